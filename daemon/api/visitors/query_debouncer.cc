@@ -87,6 +87,12 @@ void QueryDebouncer::Note(VisitorQuery query, TimePoint now) {
   Waiting& last = *place->second;
   if (query.arrived < last.query.arrived) return;
   if (!IsBlankQuery(query.text)) {
+    // Folding splits the syllables that an input method completes in place.
+    if (last.query.result != net::ResultKind::kFull && !last.is_being_erased &&
+        now >= last.due - kPause + kGlance &&
+        !storage::Fold(LoggedFormOf(query.text))
+             .starts_with(storage::Fold(LoggedFormOf(last.query.text))))
+      Count(last.query, now);
     const bool is_shorter =
         last.query.text != query.text && last.query.text.starts_with(query.text);
     last = {std::move(query), now + kPause, is_shorter};
@@ -107,8 +113,12 @@ void QueryDebouncer::SettleDue(TimePoint now) {
   for (; !waiting_.empty() && waiting_.front().due <= now; waiting_.pop_front()) {
     const Waiting& first = waiting_.front();
     places_.erase({first.query.visitor, first.query.collection});
-    if (const auto drop = Settle(first.query, first.due)) ++drops_[static_cast<size_t>(*drop)];
+    Count(first.query, first.due);
   }
+}
+
+void QueryDebouncer::Count(const VisitorQuery& query, TimePoint now) {
+  if (const auto drop = Settle(query, now)) ++drops_[static_cast<size_t>(*drop)];
 }
 
 std::optional<QueryDrop> QueryDebouncer::Settle(const VisitorQuery& query, TimePoint now) {
@@ -123,7 +133,7 @@ std::optional<QueryDrop> QueryDebouncer::Settle(const VisitorQuery& query, TimeP
   const uint64_t visit = std::hash<std::string>()(StrCat(query.visitor, '/', query.log, '/', text));
   const bool is_repeat = ++counted_.Find(visit, now)->count > 1;
   last_minute_.push_back(now);
-  settled_.push_back({query.log, std::move(text), query.result, is_repeat});
+  settled_.push_back({query.log, std::move(text), query.result, is_repeat, query.is_filtered});
   return std::nullopt;
 }
 

@@ -1,5 +1,5 @@
-// Decides which searches a query log counts: a visitor's last before a pause, within limits per
-// minute. Pure.
+// Decides which searches a query log counts: a visitor's last before a pause, and the misses that
+// were seen and given up, within limits per minute. Pure.
 #pragma once
 
 #include <array>
@@ -26,12 +26,14 @@ struct VisitorQuery {
   uint64_t collection = 0;                          // the hash of its name
   std::string log{}, text{};
   net::ResultKind result = net::ResultKind::kFull;
+  bool is_filtered = false;
 };
 
 struct SettledQuery {
   std::string log, text;  // the text is a valid id
   net::ResultKind result;
   bool is_repeat;  // its visitor has been counted for it within the minute
+  bool is_filtered;
 };
 
 // Trimmed, in lower case and NFC, and with one space between words. `typed` is valid UTF-8.
@@ -44,7 +46,7 @@ class QueryDebouncer {
  public:
   using TimePoint = std::chrono::steady_clock::time_point;
 
-  static constexpr std::chrono::seconds kPause{3}, kMinute{60};
+  static constexpr std::chrono::seconds kPause{3}, kGlance{1}, kMinute{60};
   static constexpr size_t kQueriesPerMinute = 10'000, kQueriesPerAddress = 60;
 
   // No table has more than `queries_max` entries, which is also the limit per minute.
@@ -70,6 +72,7 @@ class QueryDebouncer {
   using Queue = std::list<Waiting>;
 
   void SettleDue(TimePoint now);
+  void Count(const VisitorQuery& query, TimePoint now);
   std::optional<QueryDrop> Settle(const VisitorQuery& query, TimePoint now);
 
   const size_t queries_max_;

@@ -36,21 +36,29 @@ net::ResultKind KindOfResult(const SearchResult& result) {
   return best.typos > 0 || best.is_partial ? kCorrected : kFull;
 }
 
-// An increment keeps the tags of an item that exists, so a patch follows. Neither touches a blocked
+// An increment keeps the tags of an item that exists, so a patch follows. A miss that may be due to
+// one visitor's filters must change neither its tags nor its expiry. Nothing touches a blocked
 // item.
 void CompileLogWrites(const SettledQuery& query, const Scope& log, trifecta::Clock* clock,
                       MutationBatch* batch) {
+  using enum MutationKind;
   constexpr uint64_t kTtlSeconds = uint64_t{30} * 86'400;
+  const auto write = [&](const net::ItemObject& object, MutationKind kind) {
+    CompileWrite(query.text, object, {kind}, log, clock, batch);
+  };
   const std::string tag(net::kResultTags[static_cast<size_t>(query.result)]);
-  const net::ItemObject patch = *net::ParseItemPatch(
-      StrCat(R"({"ttl":)", kTtlSeconds, R"(,"tags":[")", tag, "\"]}"), query.text);
-  if (!query.is_repeat) {
-    net::ItemObject counted;
-    counted.item = {query.text, query.text, {}, {tag}};
-    counted.ttl = kTtlSeconds;
-    CompileWrite(query.text, counted, {MutationKind::kIncrement}, log, clock, batch);
+  net::ItemObject counted;
+  counted.item = {query.text, query.text, {}, {tag}};
+  counted.ttl = kTtlSeconds;
+  if (query.is_filtered && query.result != net::ResultKind::kFull) {
+    write(counted, kInsert);
+    if (!query.is_repeat) write({}, kIncrementExisting);
+    return;
   }
-  CompileWrite(query.text, patch, {MutationKind::kPatch}, log, clock, batch);
+  if (!query.is_repeat) write(counted, kIncrement);
+  write(*net::ParseItemPatch(StrCat(R"({"ttl":)", kTtlSeconds, R"(,"tags":[")", tag, "\"]}"),
+                             query.text),
+        kPatch);
 }
 
 }  // namespace
@@ -74,6 +82,8 @@ void QueryNote::SetScope(const SearchRequest& search, const Scope& scope) {
   if (query.log.empty()) return;
   query.collection = std::hash<std::string>()(scope.name);
   query.text = search.text;
+  query.is_filtered = !search.tags.empty() || !search.key_tags.empty() ||
+                      !std::ranges::all_of(search.clauses, &storage::Clause::lifts);
 }
 
 void QueryLog::Start() {

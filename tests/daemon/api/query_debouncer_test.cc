@@ -64,6 +64,26 @@ TEST_CASE_METHOD(Typing, "A cleared box keeps its query, but an erased one leave
   CHECK(After(3'000) == "tv;");
 }
 
+TEST_CASE_METHOD(Typing,
+                 "A miss that stood for a second counts, unless the next query extends it") {
+  const auto miss = [this](const char* text, int stood_ms) {
+    debouncer.Note({1, true, now, 0, "log", text, net::ResultKind::kNone}, now);
+    now += std::chrono::milliseconds(stood_ms);
+  };
+  miss("Tripo", 2'000);
+  miss("tripod", 2'000);
+  SECTION("erased") {
+    for (const char* text : {"tripo", "trip", "t", ""}) miss(text, 1'000);
+    CHECK(After(3'000) == "tripod;");
+  }
+  SECTION("replaced") {
+    miss("stand", 999);
+    miss("하", 1'000);
+    miss("한", 0);
+    CHECK(After(3'000) == "tripod;한;");
+  }
+}
+
 TEST_CASE_METHOD(Typing, "An address without a token logs 60 queries a minute") {
   const bool is_limited = GENERATE(false, true);
   for (uint64_t collection = 0; collection < 70; ++collection)

@@ -55,6 +55,25 @@ TEST_CASE_METHOD(LoggedShop, "A log counts visitors, with the kind of the best r
         std::string::npos);
 }
 
+TEST_CASE_METHOD(LoggedShop,
+                 "A visitor's filter does not turn a query that others find into a miss") {
+  for (const char* filter : {"tag=sale", "not_id=3"}) {
+    Visit("saw");
+    Pause();
+    Visit(StrCat("saw&", filter));
+    Pause();
+  }
+  CHECK(Logged() == "saw 4 full");
+  Admin("DELETE", "shop/items/3");
+  // If every search has filters, the tag lasts until the query expires.
+  wall.Advance(std::chrono::days(29));
+  Visit("saw&tag=sale");
+  CHECK(Logged() == "saw 5 full");
+  wall.Advance(std::chrono::days(2));
+  Visit("saw&tag=sale");
+  CHECK(Logged() == "saw 1 none");
+}
+
 TEST_CASE_METHOD(LoggedShop, "Only a log is described as one") {
   CHECK(Admin("GET", "log")["is_query_log"].boolean());
   CHECK(Admin("GET", "shop")["is_query_log"].is_null());
@@ -108,6 +127,7 @@ TEST_CASE_METHOD(LoggedShop,
                  "Logging lifts no block, and stops at a drop until the log is named again") {
   Admin("POST", "log/items", R"({"id":"rude","blocked":true})");
   Visit("Rude");
+  Visit("rude&tag=sale");
   CHECK(Logged().empty());
   Visit("tv");
   Admin("DELETE", "log");
