@@ -37,9 +37,9 @@ void DoubtIdlePins(net::Client& client, const net::RuleGroups& groups, RuleSourc
     const std::vector<std::string>& group = (*pins)->groups()[i];
     const std::string place =
         source->numbers.empty() ? StrCat("pin ", i + 1) : StrCat("line ", source->numbers[i]);
-    if ((*pins)->For(group[0]).data() != &group[1])
-      source->doubts.push_back(StrCat(place, ": an earlier pin applies to '", group[0],
-                                      "'; join the two, or move this one up"));
+    if ((*pins)->For(group[0]).ids.data() != &group[1])
+      source->doubts.push_back(
+          StrCat(place, ": an earlier pin applies to '", group[0], "'; join the two"));
     for (size_t id = 1; id < group.size() && lookups++ < kLookupsMax; ++id) {
       const Result<net::WordLookup> item = client.Get(group[id]);
       if (!item.ok()) {

@@ -88,6 +88,7 @@ std::string Explanation(const net::JsonValue& explain) {
     StrAppend(&text, ", cost ", ExplainedCost(term), "\n");
   }
   StrAppend(&text, "  total cost ", ExplainedCost(explain));
+  if (!explain["strength"].is_null()) StrAppend(&text, ", ", ExplainedValue(explain["strength"]));
   if (explain["exact_name"].boolean()) text += ", exact name";
   if (explain["exact_code"].boolean()) text += ", exact code";
   for (const auto& [name, factor] : explain["factors"].object()) {
@@ -110,6 +111,7 @@ class Search {
     request_.typos = arguments.Value("typos");
     request_.ranking = arguments.Value("ranking");
     request_.match = arguments.Value("match");
+    request_.tolerance = arguments.Value("tolerance");
     request_.explain = arguments.Has("explain");
     request_.is_logged = !arguments.Has("no-log");
     request_.visitor = arguments.Value("visitor");
@@ -283,7 +285,7 @@ int RunSearch(Context& context) {
           InvalidArgument(StrCat("'search': unexpected argument '", terms[1], "'")));
     }
     if (const Status valid = CheckTagFilter(context); !valid.ok()) return context.FailUsage(valid);
-    std::vector<std::string_view> of_items = {"ranking", "match", "explain"};
+    std::vector<std::string_view> of_items = {"ranking", "match", "tolerance", "explain"};
     of_items.insert(of_items.end(), std::begin(kContextOptions), std::end(kContextOptions));
     for (const std::string_view option : of_items) {
       if (!context.arguments().Has(option)) continue;

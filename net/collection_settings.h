@@ -99,6 +99,9 @@ inline constexpr Setting kSettings[] = {
     {"algolia", 'a', Setting::kObject, "", Setting::kItems, kMappingProtocol, "--algolia JSON",
      "with --type items: what Algolia's routes remember of the index", R"({"name":"Shop"})",
      CheckIndexSetting},
+    {"tolerance", 'o', Setting::kString, "wide|normal", Setting::kItems, kMappingProtocol,
+     "--tolerance HOW", "with --type items: normal (default), or wide to fill pages with guesses",
+     "normal", nullptr, nullptr, "normal"},
 };
 
 // An unknown name does not compile.

@@ -127,6 +127,8 @@ constexpr OptionSpec kSearchOptions[] = {
     {"--ranking", "RANKING",
      "rank items by weight or relevance (default: the collection's setting)", "weight|relevance"},
     {"--match", "TERMS", "under relevance, items need all terms, or most (default)", "all|most"},
+    {"--tolerance", "HOW", "under relevance, normal or wide (default: the collection's setting)",
+     "normal|wide"},
     {"--explain", "", "with relevance, show how each item matched", ""},
     {"--no-log", "", "keep this search out of the collection's query log", ""},
     {"--visitor", "NAME", "who is searching, for the query log (default: this address)", ""},
@@ -441,7 +443,8 @@ constexpr CommandSpec kCommands[] = {
      "trifecta collection create cities", 1, 1, ArgumentKind::kNone, kCreateOptions,
      RunCollectionCreate},
     {"collection set", "NAME KEY VALUE", "change a setting of a collection",
-     "The settings are ranking (weight or relevance), clicks (true or false), fields (JSON), "
+     "The settings are ranking (weight or relevance), tolerance (normal or wide), clicks (true or "
+     "false), fields (JSON), "
      "language (an ISO 639-1 code, such as de) and query_log (a collection). An empty VALUE "
      "removes the last three. No reload is needed, and every node obeys once the command succeeds.",
      "trifecta collection set shop ranking relevance\n"

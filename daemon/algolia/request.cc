@@ -122,6 +122,7 @@ bool IsFacetName(std::string_view name) {
 // These rule out no hit, so a search succeeds whatever their values.
 void ReadOption(std::string_view name, const JsonValue& value, Query* query) {
   if (name == "advancedSyntax") query->advanced_syntax = !IsUnset(value);
+  if (name == "enableRules") query->search.uses_pins = !IsUnset(value);
   if (name == "getRankingInfo") query->has_ranking_info = !IsUnset(value);
   if ((name == "analytics" || name == "log") && IsUnset(value)) query->search.may_be_logged = false;
   if (name == "visitor" || (name == "userToken" && query->search.visitor.empty()))

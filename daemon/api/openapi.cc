@@ -334,6 +334,7 @@ std::vector<ObjectSchema> Schemas() {
     {"Item", stored_item},
     {"MatchedItem", matched_item},
     {"Explanation", {{"cost", "integer"}, {"exact_cost", "number", false},
+                     {"strength", "string", false},
                      {"exact_name", "boolean"}, {"exact_code", "boolean", false},
                      {"terms", "TermMatch[]"},
                      {"factors",

@@ -12,6 +12,11 @@
 #include "storage/search/pins.h"
 
 namespace trifecta::daemon {
+namespace {
+
+constexpr std::string_view kStrengthLetters = "rnc", kDeclinedPin = "u";
+
+}  // namespace
 
 std::optional<std::string> FormatCursor(const SearchResult& result, size_t shown) {
   if (result.pinning && shown <= result.pinned())
@@ -33,8 +38,12 @@ std::optional<std::string> FormatCursor(const SearchResult& result, size_t shown
   const unsigned attempt = by_weight        ? terms.typos.allowed
                            : needs_costlier ? storage::kQueryErrorsMax
                                             : terms.tier_max;
-  return StrCat(by_weight ? "" : "r", attempt, ":", key.tier, ":", key.score, ":", key.length, ":",
-                name);
+  std::string kind(plan.pins != nullptr && !result.pinning ? kDeclinedPin : "");
+  if (!by_weight) {
+    kind += kStrengthLetters[static_cast<size_t>(result.pinning ? result.pinning->strength_after
+                                                                : plan.StrengthAfter(page))];
+  }
+  return StrCat(kind, attempt, ":", key.tier, ":", key.score, ":", key.length, ":", name);
 }
 
 Status ParseWordCursor(std::string_view text, bool ranked, storage::Cursor* cursor) {
@@ -60,7 +69,7 @@ Status ParseItemCursor(std::string_view text, storage::TermQuery* query, storage
       by_weight ? storage::Pattern::kErrorsMax : storage::kQueryErrorsMax, storage::kQueryErrorsMax,
       by_weight ? kWeightMax : INT64_MAX, kItemTextBytesMax};
   std::array<uint64_t, 4> numbers{};
-  std::string_view rest = by_weight ? text : text.starts_with('r') ? text.substr(1) : "";
+  std::string_view rest = by_weight ? text : StrengthOfCursor(text) ? text.substr(1) : "";
   for (size_t i = 0; i < numbers.size(); ++i) {
     const size_t colon = rest.find(':');
     numbers[i] = ParseDecimal<uint64_t>(rest.substr(0, colon)).value_or(UINT64_MAX);
@@ -75,6 +84,18 @@ Status ParseItemCursor(std::string_view text, storage::TermQuery* query, storage
   *cursor = storage::Cursor::At(
       {static_cast<unsigned>(numbers[1]), numbers[2], static_cast<uint32_t>(numbers[3]), rest});
   return Status::Ok();
+}
+
+std::optional<storage::Strength> StrengthOfCursor(std::string_view text) {
+  const size_t at = text.empty() ? std::string_view::npos : kStrengthLetters.find(text[0]);
+  if (at == std::string_view::npos) return std::nullopt;
+  return static_cast<storage::Strength>(at);
+}
+
+bool TakeDeclinedPin(std::string_view* text) {
+  if (!text->starts_with(kDeclinedPin) || !StrengthOfCursor(text->substr(1))) return false;
+  text->remove_prefix(1);
+  return true;
 }
 
 std::optional<size_t> ParsePinCursor(std::string_view text) {

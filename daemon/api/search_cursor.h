@@ -3,7 +3,10 @@
 //   WORD                            words in byte order
 //   WEIGHT:WORD                     ranked words
 //   TYPOS:ERRORS:WEIGHT:LENGTH:ID   items; the first number is what typos=auto has settled on
-//   rMOST:TIER:SCORE:LENGTH:ID      items by relevance; MOST is the highest tier that it lists
+//   rMOST:TIER:SCORE:LENGTH:ID      items by relevance; MOST is the highest tier that it lists.
+//                                   With n for r it lists no faint item, and with c only close
+//                                   ones. A u before all that says that the query's pin does not
+//                                   apply.
 //   dCOUNT                          distinct items: the number of earlier results
 #pragma once
 
@@ -22,6 +25,11 @@ std::optional<std::string> FormatCursor(const SearchResult& result, size_t shown
 // Empty text is the start.
 Status ParseWordCursor(std::string_view text, bool ranked, storage::Cursor* cursor);
 Status ParseItemCursor(std::string_view text, storage::TermQuery* query, storage::Cursor* cursor);
+
+// RelevanceOptions::strength_min, if the cursor has one.
+std::optional<storage::Strength> StrengthOfCursor(std::string_view text);
+// Removes the mark of storage::PinRequest::is_declined. Returns whether it was there.
+bool TakeDeclinedPin(std::string_view* text);
 
 // For the cursor of a page that ends with a pinned item, such as "p2": storage::PinRequest::passed.
 std::optional<size_t> ParsePinCursor(std::string_view text);

@@ -88,6 +88,13 @@ constexpr SearchParameter kSearchParameters[] = {
        to->match_all = from.Query(name) == "all";
        return Status::Ok();
      }},
+    {{"tolerance", R"({"type":"string","enum":["normal","wide"]})",
+      "With relevance: overrides the collection's tolerance."},
+     [](auto& from, auto name, auto* to) {
+       if (from.Query(name) == "normal") to->is_wide = false;
+       if (from.Query(name) == "wide") to->is_wide = true;
+       return Status::Ok();
+     }},
     {{"explain", kFlag, "Say why each result ranks where it does."},
      [](auto& from, auto name, auto* to) {
        to->format.explain = from.Query(name) == "true";
@@ -139,8 +146,19 @@ Status CompileForWords(const SearchRequest& request, storage::SearchPlan* plan) 
   return ParseWordCursor(request.after, plan->is_ranked(), &plan->after);
 }
 
+// A cursor keeps that of its first page, so that pages join up whatever changes between them.
+storage::Strength LeastStrengthOf(const SearchRequest& request, const Scope& scope,
+                                  std::string_view after) {
+  constexpr const net::Setting& kTolerance = net::SettingNamed("tolerance");
+  if (scope.protocol < kTolerance.protocol) return storage::Strength::kFaint;
+  const bool is_wide = (request.typos && !request.typos->automatic) ||
+                       request.is_wide.value_or(scope.record.Get(kTolerance) == "wide");
+  return StrengthOfCursor(after).value_or(is_wide ? storage::Strength::kFaint
+                                                  : storage::Strength::kWeak);
+}
+
 std::optional<storage::RelevanceOptions> RelevanceOf(const SearchRequest& request,
-                                                     const Scope& scope) {
+                                                     const Scope& scope, std::string_view after) {
   // Without a lift, both rankings list all items alike, and that by weight is cheaper.
   if (request.ranking.value_or(scope.ranking) == storage::Ranking::kWeight ||
       (request.text.empty() && std::ranges::none_of(request.clauses, &storage::Clause::lifts)))
@@ -148,18 +166,22 @@ std::optional<storage::RelevanceOptions> RelevanceOf(const SearchRequest& reques
   storage::RelevanceOptions options{request.match_all, scope.settings.half_life_seconds};
   if (scope.synonyms() != nullptr) options.synonyms = scope.synonyms()->For(request.text);
   options.language = storage::LanguageOf(scope.language);
+  options.strength_min = LeastStrengthOf(request, scope, after);
   return options;
 }
 
-void AddPins(std::span<const std::string> ids, size_t passed, storage::SearchPlan* plan) {
-  if (ids.empty()) return;
+void AddPins(const storage::Pins::Found& pin, size_t passed, bool is_declined,
+             storage::SearchPlan* plan) {
+  if (pin.ids.empty()) return;
   auto pins = std::make_shared<storage::PinRequest>();
-  pins->keys.reserve(ids.size());
-  for (const std::string& id : ids) {
+  pins->is_beginning = pin.is_beginning;
+  pins->is_declined = is_declined;
+  pins->keys.reserve(pin.ids.size());
+  for (const std::string& id : pin.ids) {
     if (std::string key = StrCat(plan->prefix, id); std::ranges::count(pins->keys, key) == 0)
       pins->keys.push_back(std::move(key));
   }
-  pins->passed = plan->after.empty() ? passed : pins->keys.size();
+  pins->passed = plan->after.empty() || is_declined ? passed : pins->keys.size();
   plan->limit += pins->passed;
   plan->pins = std::move(pins);
 }
@@ -176,12 +198,13 @@ Status CompileForItems(const SearchRequest& request, const Scope& scope,
   if (distinct && !request.after.empty() && distinct.passed == 0)
     return InvalidArgument(R"(after: expected the "next" value of the previous distinct page)");
   if (distinct) plan->limit = distinct.MatchesFor(request.format.limit);
-  const std::string_view after = distinct ? "" : std::string_view(request.after);
+  std::string_view after = distinct ? "" : std::string_view(request.after);
+  const bool is_pin_declined = TakeDeclinedPin(&after);
   // The key's filters are separate from the request's, which can therefore only narrow them.
   std::vector<storage::Clause> clauses = request.clauses;
   storage::AppendTagClauses(request.key_tags, &clauses);
   storage::AppendTagClauses(request.tags, &clauses);
-  std::optional<storage::RelevanceOptions> relevance = RelevanceOf(request, scope);
+  std::optional<storage::RelevanceOptions> relevance = RelevanceOf(request, scope, after);
   // By weight, `near` is only the center of a radius.
   if (!relevance &&
       std::ranges::count(clauses, storage::Clause::kWithin, &storage::Clause::kind) > 0)
@@ -191,16 +214,18 @@ Status CompileForItems(const SearchRequest& request, const Scope& scope,
   if (!query.ok()) return query.status();
   storage::TermQuery terms{std::move(*query),
                            request.typos.value_or(storage::TypoLimit{.automatic = true})};
-  if (terms.parsed->relevance() != nullptr && terms.typos.automatic) {
+  const storage::RelevanceQuery* const typed = terms.parsed->relevance();
+  const bool has_relevance = typed != nullptr;
+  if (has_relevance && terms.typos.automatic) {
     terms.typos = {storage::Pattern::kErrorsMax};
-    // One word often begins some item although another was meant.
-    if (terms.parsed->relevance()->terms().size() > 1) terms.tier_max = storage::TierOf(0);
+    // The best result decides what may follow, but a wide search of one word fills its page anyway.
+    if (typed->terms().size() > (typed->options().is_wide() ? 1 : 0))
+      terms.tier_max = storage::TierOf(0);
   }
-  const bool has_relevance = terms.parsed->relevance() != nullptr;
   const std::optional<size_t> passed = has_relevance ? ParsePinCursor(after) : std::nullopt;
   if (!passed) TRIFECTA_RETURN_IF_ERROR(ParseItemCursor(after, &terms, &plan->after));
-  if (has_relevance && scope.pins() != nullptr)
-    AddPins(scope.pins()->For(request.text), passed.value_or(0), plan);
+  if (has_relevance && request.uses_pins && scope.pins() != nullptr)
+    AddPins(scope.pins()->For(request.text), passed.value_or(0), is_pin_declined, plan);
   plan->query = std::move(terms);
   plan->values = true;
   return Status::Ok();

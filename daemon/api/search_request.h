@@ -37,7 +37,9 @@ struct SearchRequest {
   bool fold = false;
   std::optional<storage::TypoLimit> typos;
   std::optional<storage::Ranking> ranking;
+  std::optional<bool> is_wide;  // the tolerance
   bool match_all = false;
+  bool uses_pins = true;
   bool partial = false;
   bool may_be_logged = true;
   std::string visitor;

@@ -45,6 +45,7 @@ std::string ExplanationJson(const storage::Explanation& explanation, const stora
   net::JsonWriter json;
   WriteCost(explanation.cost, &json.BeginObject());
   if (explanation.is_code) json.Key("exact_code").Bool(true);
+  json.Key("strength").String(storage::NameOf(explanation.strength));
   json.Key("exact_name").Bool(explanation.equal).Key("terms").BeginArray();
   for (const storage::Explanation::Term& term : explanation.terms) {
     json.BeginObject().Key("term").String(term.typed).Key("match").String(term.match);

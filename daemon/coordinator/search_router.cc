@@ -400,7 +400,7 @@ void SearchRouter::Finish(const PendingPtr& search) {
     return Fail(search, graded);
   if (search->plan.count != nullptr && page.counts() == nullptr)
     return Resume(search, &SearchRouter::Count);
-  if (const auto& pins = search->plan.pins) {
+  if (const auto& pins = search->plan.pins; pins != nullptr && pins->AppliesTo(page)) {
     if (search->pinned.empty()) return FetchPinned(search);
     const uint64_t now = parts_.cluster_time->WallMilliseconds();
     for (size_t i = 0; i < pins->keys.size(); ++i)

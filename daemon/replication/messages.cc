@@ -47,7 +47,10 @@ std::vector<Entry> ReadEntries(FieldReader* from) {
 
 storage::RelevanceOptions ReadRelevance(FieldReader* from, uint8_t flags, unsigned* tier_max) {
   storage::RelevanceOptions options;
-  options.match_all = from->Bool();
+  constexpr unsigned kRulesMax = 2 * static_cast<unsigned>(storage::Strength::kClose) + 1;
+  const uint64_t rules = from->Number(kRulesMax, "unknown strength");
+  options.match_all = rules % 2 == 1;
+  options.strength_min = static_cast<storage::Strength>(rules / 2);
   options.half_life_seconds =
       static_cast<uint32_t>(from->Number(UINT32_MAX, "the half-life is too long"));
   options.synonyms.resize(from->Count(storage::kQuerySynonymsMax, 3, "too many synonyms"));

@@ -133,8 +133,8 @@ struct SearchRequest {
   std::string typos;  // "auto", "0", "1", "2"; empty: what the node defaults to
   bool weights = false;
   bool values = false;
-  std::vector<std::string> tags{};  // filters, for items
-  std::string ranking{}, match{};   // for items; empty: the default
+  std::vector<std::string> tags{};              // filters, for items
+  std::string ranking{}, match{}, tolerance{};  // for items; empty: the default
   bool explain = false;
   // Asks for a quorum unless the options name a level, so that no `max_staleness` applies.
   bool exact = false;

@@ -285,6 +285,7 @@ Result<SearchPage> Client::Search(const SearchRequest& request) {
   if (request.values) call.target += "&values=true";
   if (!request.ranking.empty()) AddParameter(&call, "ranking", request.ranking);
   if (!request.match.empty()) AddParameter(&call, "match", request.match);
+  if (!request.tolerance.empty()) AddParameter(&call, "tolerance", request.tolerance);
   if (request.exact && options_.consistency.empty()) call.target += "&consistency=quorum";
   if (request.explain) call.target += "&explain=true";
   for (const std::string& tag : request.tags) AddParameter(&call, "tag", tag);

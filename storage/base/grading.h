@@ -26,10 +26,11 @@ struct Grading {
   uint8_t tier = 0;
 
   // The rest, and the marks, exist only with relevance. By weight, the index alone finds the keys.
-  uint8_t text = 0;         // the index of the text or alias with the most terms
-  uint8_t typos = 0;        // the most that any term needs
-  bool is_phrase = false;   // the terms are consecutive words, and all but the last are whole
-  bool is_partial = false;  // a term matches in pieces
+  uint8_t text = 0;             // the index of the text or alias with the most terms
+  uint8_t typos = 0;            // the most that any term needs
+  bool is_phrase = false;       // the terms are consecutive words, and all but the last are whole
+  bool is_partial = false;      // a term matches in pieces
+  bool has_whole_last = false;  // the factor
 
   bool operator==(const Grading&) const = default;
 };

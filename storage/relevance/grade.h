@@ -50,6 +50,7 @@ enum Factor : Factors {
   kWholeLast = 32,   // nor does the last one
   kNoSynonym = 64,
   kLongTerm = 128,  // see RelevanceQuery::FactorFor
+  kAccents = 256,   // the terms that were typed with accents match letters with the same ones
 };
 
 struct FactorRule {
@@ -66,6 +67,7 @@ inline constexpr auto kFactorRules = std::to_array<FactorRule>({
     {kWholeLast, "whole_last", 1},
     {kNoSynonym, "no_synonym", 1},
     {kLongTerm, "long_term", 5},
+    {kAccents, "accents", 5},
 });
 
 constexpr unsigned DoublingsOf(Factors factors) {

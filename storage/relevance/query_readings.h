@@ -9,12 +9,13 @@
 
 #include "storage/relevance/language.h"
 #include "storage/relevance/reading.h"
+#include "storage/relevance/strength.h"
 
 namespace trifecta::storage {
 
 inline constexpr size_t kQuerySynonymsMax = 64;
 
-// What the order depends on, besides the text of the query and the item.
+// What the results and their order depend on, besides the text of the query and the item.
 struct RelevanceOptions {
   // The terms from `first` up to `end` also match `text`.
   struct Synonym {
@@ -28,6 +29,10 @@ struct RelevanceOptions {
   std::vector<Synonym> synonyms{};
   Language language{};
   bool puts_names_first = true;  // those that are the query; it follows from the clauses
+  // Of a result. The tolerance `normal` begins with kWeak: see SearchPlan::StrengthAfter.
+  Strength strength_min = Strength::kFaint;
+
+  bool is_wide() const { return strength_min == Strength::kFaint; }
 };
 
 struct QueryReadings {

@@ -2,23 +2,31 @@
 
 #include <algorithm>
 #include <array>
+#include <string>
+
+#include "storage/relevance/accents.h"
 
 namespace trifecta::storage {
 
 SortKey RelevanceMatcher::KeyOf(const ItemView& item, const SortKey& row) {
   Read(item.texts(), item.details());
   const std::optional<Price> price = FindSteps({typos_}, kCostMax, query_.missing_max());
-  if (!price || (price->missing > 0 && !HasSignificantMatch()))
-    return {SortKey::kNoMatch, row.score, row.length, row.key};
+  const SortKey no_match{SortKey::kNoMatch, row.score, row.length, row.key};
+  if (!price || (price->missing > 0 && !HasSignificantMatch())) return no_match;
   const auto [cost, missing, synonyms] = *price;
   const Factors phrase = PhraseFactors();
   factors_ = TermFactors() | (synonyms == 0 ? phrase | kNoSynonym : phrase & kPhrase);
+  if (query_.rewards_accents() && HasTypedAccents(item)) factors_ |= kAccents;
   grade_ = Grade::Of(cost, factors_,
                      query_.puts_identity_first() && text_.HasIdentity(query_.identity()));
   if (cost > 0 && missing == 0 && HasCode()) {
     factors_ = 0;
     grade_ = kCodeGrade;
   }
+  if (const RelevanceOptions& options = query_.options();
+      !options.is_wide() &&
+      FindStrength() < (missing > 0 ? Strength::kClose : options.strength_min))
+    return no_match;
   if (steps_.size() == 1 && steps_[0].places > 0 &&
       PlacesOf(steps_[0])[0].reading->kind == Reading::kName)
     DivideName();
@@ -232,6 +240,39 @@ bool RelevanceMatcher::HasSignificantMatch() const {
   });
 }
 
+Strength RelevanceMatcher::FindStrength() const {
+  if (grade_.level < LevelOf(kCostUnit)) return Strength::kClose;
+  const bool has_significant = HasSignificantMatch();
+  Strength best = Strength::kFaint;
+  for (const Step& step : steps_) {
+    if (has_significant && !query_.IsSignificant(step.first, step.end)) continue;
+    // All pieces of a term are as strong.
+    for (const Place& place : PlacesOf(step).first(IsInPieces(step) ? 1 : step.places)) {
+      work_ += text_.letters().size() / 4;
+      best = std::max(best, StrengthOf(query_.terms()[step.first], place, text_));
+      if (best == Strength::kClose) return best;
+    }
+  }
+  return best;
+}
+
+bool RelevanceMatcher::HasTypedAccents(const ItemView& item) const {
+  bool has_any = false;
+  for (const Step& step : steps_) {
+    std::u32string typed;
+    for (size_t term = step.first; term < step.end; ++term) typed += query_.AccentsOf(term);
+    if (typed.empty() || step.places == 0) continue;
+    has_any = std::ranges::any_of(PlacesOf(step), [&](const Place& place) {
+      const auto [begin, end] = SourceOf(step, place);
+      work_ += end - begin;
+      return AccentsIn(step.in_details ? item.details() : item.texts()[place.part->text], begin,
+                       end) == typed;
+    });
+    if (!has_any) break;
+  }
+  return has_any;
+}
+
 Factors RelevanceMatcher::TermFactors() const {
   Factors factors = kWholeWords | kWholeLast;
   for (const Step& step : steps_) {
@@ -299,6 +340,7 @@ std::pair<size_t, size_t> RelevanceMatcher::SourceOf(const Step& step, const Pla
 
 void RelevanceMatcher::Describe(Grading* grading, std::vector<MatchMark>* marks) {
   grading->is_phrase = (~factors_ & (kPhrase | kWholeWords)) == 0;
+  grading->has_whole_last = (factors_ & kWholeLast) != 0;
   grading->text = TextWithMostTerms();
   const auto add = [marks](MatchMark::Kind kind, size_t begin, size_t end) {
     marks->push_back({kind, static_cast<uint16_t>(begin), static_cast<uint16_t>(end)});
@@ -349,7 +391,8 @@ Explanation RelevanceMatcher::Explain(const ItemView& item) const {
                           cheapest_.back().price.cost,
                           steps_.empty() ? 0 : factors_,
                           grade_.level == 0,
-                          grade_ == kCodeGrade};
+                          grade_ == kCodeGrade,
+                          FindStrength()};
   for (const Step& step : steps_) explanation.terms.push_back(ExplainStep(step, item));
   return explanation;
 }

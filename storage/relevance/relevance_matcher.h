@@ -28,6 +28,7 @@ struct Explanation {
   unsigned cost = 0;
   Factors factors = 0;
   bool equal = false, is_code = false;
+  Strength strength = Strength::kClose;
 };
 
 // One thread. It ignores tags.
@@ -93,6 +94,9 @@ class RelevanceMatcher {
   // Replaces a step of Reading::kName by a step for each term.
   void DivideName();
   bool HasSignificantMatch() const;
+  // Of the item: that of its strongest term.
+  Strength FindStrength() const;
+  bool HasTypedAccents(const ItemView& item) const;
   Factors TermFactors() const;
   Factors PhraseFactors();
   uint8_t TextWithMostTerms() const;
@@ -113,7 +117,7 @@ class RelevanceMatcher {
   std::vector<Step> steps_;
   std::vector<uint8_t> phrases_, next_phrases_;  // by part: the factors of those that it continues
   std::vector<size_t> mark_of_part_;             // the latest; the parts of the details come last
-  size_t work_ = 0;
+  mutable size_t work_ = 0;
   Factors factors_ = 0;
   Grade grade_;
 };

@@ -9,6 +9,7 @@
 #include "storage/base/word.h"
 #include "storage/match/letter_kinds.h"
 #include "storage/match/query.h"
+#include "storage/relevance/accents.h"
 
 namespace trifecta::storage {
 namespace {
@@ -31,6 +32,7 @@ RelevanceQuery::RelevanceQuery(std::string_view text, RelevanceOptions options)
   SetReadings(std::move(list.readings));
   FindRepeatedReadings();
   GroupReadings();
+  if (!options_.is_wide() && !IsAscii(text) && IsValidUtf8(text)) FindAccents(text);
 
   for (const QueryWord& term : terms()) identity_ += term.letters;
   if (IsOneLetter(identity_)) exact_factor_ = kExactLetter;
@@ -106,6 +108,16 @@ void RelevanceQuery::GroupReadings() {
                  std::ranges::equal(own, other, {}, &Reading::original, &Reading::original);
         });
   }
+}
+
+// The index knows no accents, so a search may have to read every match. A letter has too many.
+void RelevanceQuery::FindAccents(std::string_view text) {
+  for (const QueryWord& term : terms()) {
+    const size_t begin = term.typed.data() - text.data();
+    accents_.push_back(
+        IsOneLetter(term.letters) ? U"" : AccentsIn(text, begin, begin + term.typed.size()));
+  }
+  if (std::ranges::all_of(accents_, &std::u32string::empty)) accents_.clear();
 }
 
 size_t RelevanceQuery::missing_max() const {

@@ -52,6 +52,9 @@ class RelevanceQuery {
   Factors FactorFor(size_t first, size_t end) const {
     return first <= long_term_ && long_term_ < end ? Factors{kLongTerm} : 0;
   }
+  // Whether kAccents may apply. Only then do the terms have these: see AccentsIn.
+  bool rewards_accents() const { return !accents_.empty(); }
+  const std::u32string& AccentsOf(size_t term) const { return accents_[term]; }
   // kExact or kExactLetter.
   Factor exact_factor() const { return exact_factor_; }
   // TextParts::identity of the items that rank first; empty if the query is too short for that.
@@ -68,6 +71,7 @@ class RelevanceQuery {
   void SetReadings(std::vector<Reading> readings);
   void FindRepeatedReadings();
   void GroupReadings();
+  void FindAccents(std::string_view text);
 
   RelevanceOptions options_;
   Decay decay_;
@@ -77,6 +81,7 @@ class RelevanceQuery {
   std::vector<ReadingGroup> groups_;
   Factor exact_factor_ = kExact;
   std::string identity_;
+  std::vector<std::u32string> accents_;  // by term
 };
 
 }  // namespace trifecta::storage

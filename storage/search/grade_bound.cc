@@ -153,12 +153,13 @@ void GradeBound::FindFactors(const Lanes* has) {
   factors_[RuleOf(kWholeLast)] = last.whole_last;
   factors_[RuleOf(kNoSynonym)] = last.no_synonym;
   factors_[RuleOf(kLongTerm)] = last.long_term;
+  factors_[RuleOf(kAccents)] = graph_.query().rewards_accents() ? kAllLanes : 0;
   equal_ = has[graph_.equal()] & last.exact;
 }
 
 Lanes GradeBound::WithDoublings(unsigned least) const {
   LaneCounter sum;
-#pragma GCC unroll 8
+#pragma GCC unroll 9
   for (size_t rule = 0; rule < kFactorRules.size(); ++rule)
     sum.Add(factors_[rule], kFactorRules[rule].doublings);
   return sum.AtLeast(least);
@@ -193,7 +194,7 @@ Factors GradeBound::DeniedBy(const Sketch& sketch, unsigned lane) {
 
 Factors GradeBound::FactorsOf(unsigned lane) const {
   Factors factors = 0;
-#pragma GCC unroll 8
+#pragma GCC unroll 9
   for (size_t rule = 0; rule < kFactorRules.size(); ++rule)
     factors |= static_cast<Factors>(factors_[rule] >> lane & 1) * kFactorRules[rule].factor;
   return factors;

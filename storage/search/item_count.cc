@@ -176,6 +176,8 @@ Status ItemCount::ScanWithRelevance() {
   RelevanceScan scan(query_.parsed.get(), query_.typos.allowed, cache_);
   const Grade least{LevelOf(std::clamp(cost_, kCostUnit - 1, kCostMax))};
   std::vector<uint32_t> certain, doubtful, unread;
+  // The index does not know the strength of a correction.
+  const bool doubts_all = cost_ >= kCostUnit && !query_.parsed->relevance()->options().is_wide();
   const auto match = [this](std::string_view key, std::string_view body) { Match(key, body); };
   return ScanIndexes([&](const IndexSource& source, const Feature* rows) {
     const bool may_match = scan.Open(source.part, std::array{RelevanceScan::Target{rows, least}});
@@ -184,7 +186,7 @@ Status ItemCount::ScanWithRelevance() {
     for (bool has_more = may_match; GoesOn(scan.TakeSteps()) && has_more;) {
       constexpr size_t kDoubtfulPerMatch = 16;
       certain.clear();
-      scan.NextUngraded(&certain, &doubtful);
+      scan.NextUngraded(doubts_all ? &doubtful : &certain, &doubtful);
       AddRows(source, certain);
       has_more = scan.next_rank() < source.part.rows;
       if (has_more && doubtful.size() <= kDoubtfulPerMatch * request_.matches_max) continue;

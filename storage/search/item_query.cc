@@ -57,6 +57,12 @@ Result<std::shared_ptr<const ItemQuery>> ItemQuery::Listing(std::string_view pre
   return std::shared_ptr<const ItemQuery>(std::move(query));
 }
 
+std::shared_ptr<const ItemQuery> ItemQuery::WithStrength(Strength least) const {
+  RelevanceOptions options = relevance()->options();
+  options.strength_min = least;
+  return *Parse(text_, clauses_.list(), std::move(options));
+}
+
 unsigned ItemQuery::typos_max() const {
   unsigned most = 0;
   for (const QueryTerm& term : terms_) most = std::max(most, term.typos_max);

@@ -32,6 +32,9 @@ class ItemQuery {
   static Result<std::shared_ptr<const ItemQuery>> Listing(std::string_view prefix,
                                                           std::vector<Clause> clauses);
 
+  // The same query with another RelevanceOptions::strength_min.
+  std::shared_ptr<const ItemQuery> WithStrength(Strength least) const;
+
   bool is_listing() const { return is_listing_; }
   const std::string& text() const { return text_; }
   // Null under Ranking::kWeight, which alone has terms().

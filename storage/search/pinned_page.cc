@@ -61,10 +61,11 @@ size_t PlaceInPage(const Page& page, std::string_view key) {
 }
 
 Pinning ApplyPins(const SearchPlan& plan, std::span<const Lookup> states, Page* page) {
-  const auto& [keys, passed] = *plan.pins;
+  const std::vector<std::string>& keys = plan.pins->keys;
+  const size_t passed = plan.pins->passed;
   const size_t limit = plan.limit - passed;
   const Page pinned = PinnedItems(plan, states, *page);
-  Pinning pinning{{}, plan.NeedsCostlierMatches(*page)};
+  Pinning pinning{{}, plan.NeedsCostlierMatches(*page), plan.StrengthAfter(*page)};
   Page joined;
   const size_t most = std::min(limit, pinned.size() + page->size());
   joined.Reserve(most, 2 * most * plan.prefix.size());

@@ -19,12 +19,21 @@ struct PinRequest {
   // How many of them earlier pages have dealt with. The plan's limit is higher by that many, since
   // the search may find them again.
   size_t passed = 0;
+  bool is_beginning = false;  // the query is only the beginning of the pin's
+  bool is_declined = false;   // on an earlier page
+
+  // A beginning that is an item's exact name was meant as that. The page is graded.
+  bool AppliesTo(const Page& found) const {
+    return !is_declined &&
+           !(is_beginning && passed == 0 && !found.empty() && found.grading(0).tier == 0);
+  }
 };
 
 // What a cursor needs to know of a page with pins.
 struct Pinning {
   std::vector<size_t> places;           // in PinRequest::keys, of the items that lead the page
-  bool needs_costlier_matches = false;  // see SearchPlan
+  bool needs_costlier_matches = false;  // for both, see SearchPlan
+  Strength strength_after{};
 };
 
 // The page's size if it lacks the key.

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "storage/base/status.h"
+#include "storage/relevance/query_word.h"
 #include "storage/search/rules.h"
 
 namespace trifecta::storage {
@@ -23,17 +24,25 @@ class Pins : public Rules {
   // any other fault.
   static Result<std::shared_ptr<const Pins>> Compile(Groups groups);
 
-  // The ids of the first pin that applies, if any.
-  std::span<const std::string> For(std::string_view query) const;
+  struct Found {
+    std::span<const std::string> ids{};  // none if no pin applies
+    bool is_beginning = false;
+  };
+  // The pin of the query, or else of its singulars or plurals, or else the first that it begins.
+  Found For(std::string_view query) const;
 
  private:
   struct Pin {
     uint64_t head;    // the WordHead of the key
-    std::string key;  // its query, folded
+    std::string key;  // the letters of its query
     size_t group;
   };
 
-  std::vector<Pin> pins_;  // by key
+  std::span<const Pin> Beginning(std::string_view prefix) const;
+  // Those whose key is `key` and then some form of each word. The first forms that have any count.
+  std::span<const Pin> WithForms(const std::string& key, std::span<const QueryWord> words) const;
+
+  std::vector<Pin> pins_;  // by key, then by group
 };
 
 }  // namespace trifecta::storage

@@ -29,6 +29,8 @@ bool Folds(const SearchPlan& plan) {
   return words != nullptr && words->fold;
 }
 
+bool HasOneTerm(const TermQuery& query) { return query.parsed->relevance()->terms().size() == 1; }
+
 void PutClauses(std::span<const Clause> clauses, bool with_kinds, std::string* to) {
   PutVarint(to, clauses.size());
   for (const Clause& clause : clauses) {
@@ -70,18 +72,29 @@ SearchPlan SearchPlan::After(Cursor cursor, size_t results) const {
 bool SearchPlan::NeedsCostlierMatches(const Page& found) const {
   const auto* const terms = std::get_if<TermQuery>(&query);
   if (terms == nullptr || terms->tier_max == kQueryErrorsMax || !after.empty()) return false;
-  return found.empty() || !found.grading(0).is_phrase ||
+  return found.empty() || !found.grading(0).is_phrase || HasOneTerm(*terms) ||
          (terms->tier_max == TierOf(0) && found.grading(0).tier > TierOf(0));
+}
+
+Strength SearchPlan::StrengthAfter(const Page& found) const {
+  const auto& terms = std::get<TermQuery>(query);
+  const RelevanceOptions& options = terms.parsed->relevance()->options();
+  const bool has_good_best = terms.tier_max == TierOf(0) && after.empty() && !found.empty() &&
+                             found.grading(0).has_whole_last;
+  return has_good_best && !options.is_wide() ? Strength::kClose : options.strength_min;
 }
 
 std::optional<SearchPlan> SearchPlan::Relaxed(const Page& found) const {
   if (found.size() < limit && NeedsCostlierMatches(found)) {
     SearchPlan next = *this;
     auto& terms = std::get<TermQuery>(next.query);
+    if (const Strength least = StrengthAfter(found);
+        least != terms.parsed->relevance()->options().strength_min)
+      terms.parsed = terms.parsed->WithStrength(least);
     terms.tier_tried = terms.tier_max;
-    terms.tier_max = (found.empty() || found.grading(0).is_phrase) && terms.tier_tried == TierOf(0)
-                         ? TierOf(kCostUnit)
-                         : kQueryErrorsMax;
+    const bool may_be_phrase = !HasOneTerm(terms) && (found.empty() || found.grading(0).is_phrase);
+    terms.tier_max =
+        may_be_phrase && terms.tier_tried == TierOf(0) ? TierOf(kCostUnit) : kQueryErrorsMax;
     return next;
   }
   if (!found.empty() || !after.empty() || !is_ranked()) return std::nullopt;
@@ -153,7 +166,8 @@ void SearchPlan::Encode(std::string* to) const {
   PutClauses(terms->parsed->clauses().list(), has_kinds, to);
   if (relevance == nullptr) return;
   const RelevanceOptions& options = relevance->options();
-  PutFixed(to, static_cast<uint8_t>(options.match_all));
+  PutFixed(to, static_cast<uint8_t>((options.match_all ? 1 : 0) +
+                                    2 * static_cast<unsigned>(options.strength_min)));
   PutVarint(to, options.half_life_seconds);
   PutVarint(to, options.synonyms.size());
   for (const auto& [first, end, text, cost] : options.synonyms) {

@@ -100,9 +100,13 @@ struct SearchPlan {
   // The plan for so many further results.
   SearchPlan After(Cursor cursor, size_t results) const;
   // Whether the first page calls for costlier matches than a plan with relevance allows. It does
-  // not if the best item has the query as a phrase: the user is typing it. If that is only
+  // not if the best item has several terms as a phrase: the user is typing it. If that is only
   // in another spelling, a typo is as likely. That item must be graded.
   bool NeedsCostlierMatches(const Page& found) const;
+  // The least strength of the results after those `found`, which are graded, in a plan with
+  // relevance. If the best needs no correction and has the whole last term, they must be close.
+  // Only the merged first page can tell.
+  Strength StrengthAfter(const Page& found) const;
   // The plan to try instead if this one `found` nothing, or left room for such matches. Whatever
   // matches this one ranks first there, so only the last attempt needs to be confirmed by other
   // replicas.

@@ -263,7 +263,8 @@ test('among 1,000 pins, a new one is shown and precedes those of longer queries,
   assert.deepEqual(await stored(name, 'pins'), pins.toSpliced(999, 0, { query: 'studio', ids: ['h3'] }));
   await shows('#pin-list .problem');
   await browser.click(button('Move down the pin “studio”'));
-  await shows('#pin-list .problem', 'Has no effect until it is above “studio lamp”.');
+  await shows('#pin-list .link', 'studio lamp', 'studio');
+  await shows('#pin-list .problem');
 });
 
 test('items and words are blocked and unblocked, also in a long list', async () => {

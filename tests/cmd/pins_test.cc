@@ -32,7 +32,7 @@ TEST_CASE("a line of pins that has no effect is named") {
   LiveNode node;
   node.Ok({"-C", "c", "load", "--items"}, R"({"id":"1","text":"Sofa"})");
   const ToolResult ran =
-      node.Run({"-C", "c", "pins", "-"}, {.input = "gift box,1\nGift,1\n#2 pencil,1\ntv,9\n"});
+      node.Run({"-C", "c", "pins", "-"}, {.input = "gift,1\nGift,1\n#2 pencil,1\ntv,9\n"});
   CHECK(ran.status == 0);
   CHECK_FALSE(Mentions(ran.error, "line 1"));
   for (const char* warning : {"line 2: an earlier pin", "line 3: skipped", "line 4: the item '9'"})

@@ -153,7 +153,8 @@ TEST_CASE("settings and synonyms survive a replacement, a backup and a restore")
   node.Ok({"restore", "-"}, backup);
   CHECK(node.Ok({"-C", "c", "synonyms"}) == "sofa, couch\n");
   CHECK(node.Ok({"collection", "show", "c"})
-            .ends_with("ranking    relevance\nclicks     true\nrecords    true\ncount      1\n"));
+            .ends_with("ranking    relevance\nclicks     true\nrecords    true\ntolerance  "
+                       "normal\ncount      1\n"));
 
   node.Ok({"collection", "set", "c", "ranking", "weight"});
   node.Ok({"-C", "c", "synonyms", "-"}, "tv,television\n");

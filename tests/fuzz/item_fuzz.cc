@@ -52,7 +52,9 @@ void CheckMarks(std::string_view text, ItemMatcher* matcher) {
 // The index never underrates a match. Returns the item's sort key.
 SortKey CheckRelevance(const IndexedItem& item, std::string_view typed) {
   const auto query = *ItemQuery::Parse(
-      typed, {}, RelevanceOptions{.language = kLanguageRows[typed.size() % kLanguageRows.size()]});
+      typed, {},
+      RelevanceOptions{.language = kLanguageRows[typed.size() % kLanguageRows.size()],
+                       .strength_min = static_cast<Strength>(item.body.size() % 3)});
   ItemMatcher matcher(query.get(), 2);
   const SortKey key = matcher.KeyOf(item.key, item.weight, item.body);
   if (!key.matches()) return key;

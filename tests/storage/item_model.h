@@ -218,6 +218,7 @@ class ItemModel {
     }
     if (test::Below(&random_, 2) == 0)
       options.language = kLanguageRows[test::Below(&random_, kLanguageRows.size())];
+    options.strength_min = static_cast<Strength>(test::Below(&random_, 3));
     return options;
   }
 

@@ -485,6 +485,63 @@ TEST_CASE("a page carries the gradings that its items would get on arrival, also
   }
 }
 
+TEST_CASE("an item is a result if its strongest term is strong enough") {
+  using enum Strength;
+  const auto [typed, text, strength] = GENERATE(table<std::string, std::string, Strength>({
+      {"lamps", "Lamp", kClose},
+      {"耳机蓝牙", "无线耳机", kClose},
+      {"schuhe", "Laufschuhe", kClose},
+      {"kitaplarda", "Kitap", kClose},
+      {"muller", "Mueller", kClose},
+      {"dvierjent", "Divergent", kClose},
+      {"jon", "John", kClose},
+      {"tyre", "Tires", kClose},
+      {"jewelry", "Jewellery", kClose},
+      {"pensel", "Pencil", kClose},
+      {"harts", "Heart", kClose},
+      {"sulfur", "Sulphur", kClose},
+      {"color", "Coloured", kClose},
+      {"ёлко", "Ёлка", kClose},
+      {"red sink", "Red Pink", kClose},
+      {"sink", "Pink", kWeak},
+      {"lamp", "Laminate", kWeak},
+      {"the sink", "The Pink", kWeak},
+      {"lederjacke", "Winterjacke", kWeak},
+      {"stool", "Camp Stove", kFaint},
+      {"heater", "Sweater", kFaint},
+      {"motor", "Monitor", kFaint},
+  }));
+  RelevanceCatalog catalog{{text}};
+  for (const Strength least : {kFaint, kWeak, kClose}) {
+    CAPTURE(typed, NameOf(least));
+    catalog.options->strength_min = least;
+    CHECK(catalog.Find(typed).empty() == (strength < least));
+  }
+}
+
+TEST_CASE("with the normal tolerance, an item that lacks a term must be close") {
+  RelevanceCatalog catalog{{"Pink Socks"}, {"Sinks"}};
+  CHECK(catalog.Find("kitchen sink") == "[Sink]s -kitchen; [Pink] Socks -kitchen");
+  catalog.options->strength_min = Strength::kWeak;
+  CHECK(catalog.Find("kitchen sink") == "[Sink]s -kitchen");
+}
+
+TEST_CASE("typed accents favor the items that have them, unless the tolerance is wide") {
+  RelevanceCatalog catalog{
+      {"Pâte", 1}, {"PÂTÉ", 1}, {"Pate", 2}, {"The Hobbit", 2}, {"The\u0301 vert", 1}};
+  const auto first = [&](std::string_view typed) {
+    return WithoutBrackets(catalog.Find(typed, 1));
+  };
+  CHECK(first("pâté") == "Pate");
+  CHECK(first("thé") == "The Hobbit");
+  catalog.options->strength_min = Strength::kWeak;
+  for (const char* typed : {"pâté", "PA\u0302TE\u0301"}) CHECK(first(typed) == "PÂTÉ");
+  CHECK(first("pâte") == "Pâte");
+  CHECK(first("pate") == "Pate");
+  CHECK(first("thé") == "The\u0301 vert");
+  CHECK(first("the") == "The Hobbit");
+}
+
 TEST_CASE("a relaxed plan names the tier that left the page unfilled") {
   SearchPlan plan{ItemLead(),
                   TermQuery{*ItemQuery::Parse("a b", {}, RelevanceOptions()), {2}, TierOf(0)}};

@@ -12,7 +12,7 @@ import { DraftControls } from './draft_controls.js';
  * @property {string[]} ids
  */
 
-const PINS_SHOWN = 10, PIN_IDS_MAX = 10, PIN_PREFIX_MIN = 3;
+const PINS_SHOWN = 10, PIN_IDS_MAX = 10;
 
 /** @param {string} query */
 const foldQuery = query => query.normalize('NFD').replace(/[\u0300-\u036f]/g, '').toLowerCase().trim().replace(/\s+/g, ' ');
@@ -92,7 +92,7 @@ export class PinsPanel {
     const pins = [...draft.entries];
     let at = pins.findIndex(pin => foldQuery(pin.query) === key);
     if (at < 0) {
-      // A pin also applies to the beginnings of its query, so that of a longer query must follow.
+      // Of the pins that a text begins, the first applies, and that should be the shorter one.
       at = pins.findIndex(pin => foldQuery(pin.query).startsWith(key));
       if (at < 0) at = pins.length;
       pins.splice(at, 0, { query, ids: [] });
@@ -124,8 +124,7 @@ export class PinsPanel {
    */
   #row(pin, all) {
     const { query, ids } = pin, index = all.indexOf(pin), key = foldQuery(query);
-    const rival = all.slice(0, index).find(other =>
-      [...key].length < PIN_PREFIX_MIN ? foldQuery(other.query) === key : foldQuery(other.query).startsWith(key));
+    const rival = all.slice(0, index).find(other => foldQuery(other.query) === key);
     /** @param {(pins: Pin[]) => Pin[]} edit */
     const editPins = edit => {
       this.#controls.query = query;

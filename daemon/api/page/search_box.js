@@ -166,7 +166,7 @@ const WORD_MATCHES = ['equals the query', 'equals the query, ignoring case, acce
   'begins with the query', 'begins with the query, ignoring case, accents and marks',
   '1 typo from the query', 'begins 1 typo from the query', '2 typos from the query', 'begins 2 typos from the query'];
 
-function relevanceReasons({ cost, exact_cost = cost, exact_name, exact_code, terms, factors }, weight) {
+function relevanceReasons({ cost, exact_cost = cost, strength, exact_name, exact_code, terms, factors }, weight) {
   const matches = terms.map(({ term, match, text, in: member, cost, exact_cost = cost }) =>
     `${quoted(term)}${text ? ' \u2192 ' + text : ''} (${match}${member ? ' in ' + member : ''}${cost ? ' +' + exact_cost : ''})`);
   const product = Object.values(factors).reduce((a, b) => a * b, 1);
@@ -175,7 +175,8 @@ function relevanceReasons({ cost, exact_cost = cost, exact_name, exact_code, ter
   const score = halfLife ? `Score: decayed weight of about ${number(weight)}`
     : `Score ${number((weight + 1) * product)}: (weight ${number(weight)} + 1)`;
   return [...exact_name ? ['Exact name'] : [], ...exact_code ? ['Exact code, which follows only a cost of 0'] : [],
-          ...terms.length ? [`Cost ${exact_cost}: ${matches.join(', ')}`] : [], score + named];
+          ...terms.length ? [`Cost ${exact_cost}: ${matches.join(', ')}`] : [],
+          ...strength && strength !== 'close' ? [`A ${strength} match`] : [], score + named];
 }
 
 function explanationOf({ explain, tier, pinned, weight = 0 }) {

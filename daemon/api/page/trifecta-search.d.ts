@@ -25,6 +25,7 @@ export interface Item {
     /** `exact_cost`, rounded up. */
     cost: number;
     exact_cost?: number;
+    strength?: 'close' | 'weak' | 'faint';
     exact_code?: boolean;
     exact_name: boolean;
     terms: { term: string; match: string; text?: string; in?: 'details'; cost: number; exact_cost?: number }[];

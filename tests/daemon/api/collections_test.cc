@@ -68,7 +68,7 @@ TEST_CASE("Settings change in place, survive a publish, and go with a drop") {
   }
   const std::string generation = api.NewGeneration("c");
   const std::string both =
-      R"({"name":"c","type":"items","ranking":"relevance","clicks":true,"records":true})";
+      R"({"name":"c","type":"items","ranking":"relevance","clicks":true,"records":true,"tolerance":"normal"})";
   CHECK(api.In("PATCH", "/c", R"({"clicks":true})").body == both);
   REQUIRE(api.Publish("c", generation).status == 200);
   CHECK(api.Read("") == StrCat(R"({"collections":[)", both, R"(],"next":null})"));
@@ -77,7 +77,8 @@ TEST_CASE("Settings change in place, survive a publish, and go with a drop") {
   REQUIRE(api.In("DELETE", "/c").status == 200);
   REQUIRE(api.In("POST", "/c/items", R"({"text":"a"})").status == 200);
   REQUIRE(api.Publish("c", api.NewGeneration("c")).status == 200);
-  CHECK(api.Read("/c") == R"({"name":"c","type":"items","records":true,"count":0})");
+  CHECK(api.Read("/c") ==
+        R"({"name":"c","type":"items","records":true,"tolerance":"normal","count":0})");
   api.Load("words", "a\n");
   CHECK(ProblemOf(api.In("PATCH", "/words", "{}")) == "409 wrong_collection_type");
 }
@@ -176,8 +177,9 @@ TEST_CASE("A publish that follows a drop takes the half-life from its items") {
   REQUIRE(api.In("POST", "/c/items?generation=" + generation, R"({"text":"a"})").status == 200);
   REQUIRE(api.In("DELETE", "/c").status == 200);
   REQUIRE(api.Publish("c", generation).status == 200);
-  CHECK(api.Read("/c") ==
-        R"({"name":"c","type":"items","half_life":"7d","records":true,"count":1})");
+  CHECK(
+      api.Read("/c") ==
+      R"({"name":"c","type":"items","half_life":"7d","records":true,"tolerance":"normal","count":1})");
 }
 
 TEST_CASE(
@@ -252,8 +254,9 @@ TEST_CASE("A collection with the longest name takes the longest word") {
 TEST_CASE("Creating a collection again succeeds only with the same settings") {
   CollectionsApi api;
   const char* const items = R"({"type":"items","half_life":"168h"})";
-  CHECK(api.In("PUT", "/cities", items).body ==
-        R"({"name":"cities","type":"items","half_life":"7d","records":true,"created":true})");
+  CHECK(
+      api.In("PUT", "/cities", items).body ==
+      R"({"name":"cities","type":"items","half_life":"7d","records":true,"tolerance":"normal","created":true})");
   CHECK_FALSE(Json(api.In("PUT", "/cities", items))["created"].boolean());
   CHECK(ProblemOf(api.In("PUT", "/cities", R"({"type":"items"})")) == "409 conflict");
   CHECK(ProblemOf(api.In("PUT", "/cities")) == "409 conflict");

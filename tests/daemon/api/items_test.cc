@@ -132,7 +132,8 @@ TEST_CASE("The first item creates its collection, and is read and deleted by pat
   CHECK(ProblemOf(api.In("DELETE", target)) == "404 collection_not_found");
   CHECK(api.Post(kMunich).body == R"({"id":"2867714","created":true,"ranking":"weight"})");
   CHECK(api.In("PUT", target, kMunich).body == R"({"id":"2867714","created":false})");
-  CHECK(api.Read("") == R"({"name":"c","type":"items","records":true,"count":1})");
+  CHECK(api.Read("") ==
+        R"({"name":"c","type":"items","records":true,"tolerance":"normal","count":1})");
   CHECK(api.Read(target) == kMunich);
   CHECK(api.In("DELETE", target).body == R"({"id":"2867714","deleted":true})");
   CHECK(ProblemOf(api.In("GET", target)) == "404 item_not_found");
@@ -409,16 +410,18 @@ TEST_CASE("Pages of items join up, with and without typos and tags") {
               R"(,"tags":["odd=)", i % 2, "\"]}\n");
   }
   api.Bulk(lines);
-  const auto [typed, parameters, count] =
-      GENERATE(table<std::string, std::string, size_t>({{"", "", 30},
-                                                        {"lamp", "", 18},
-                                                        {"lamp", "&typos=1", 30},
-                                                        {"lapm", "", 24},
-                                                        {"lamp", "&ranking=relevance", 30},
-                                                        {"red lam", "&ranking=relevance", 6},
-                                                        {"red lapm", "&ranking=relevance", 6},
-                                                        {"lamp red", "&ranking=relevance", 30},
-                                                        {"lamp", "&typos=2&tag=odd=1", 15}}));
+  const auto [typed, parameters, count] = GENERATE(table<std::string, std::string, size_t>(
+      {{"", "", 30},
+       {"lamp", "", 18},
+       {"lamp", "&typos=1", 30},
+       {"lapm", "", 24},
+       {"lamp", "&ranking=relevance", 24},
+       {"lamp", "&ranking=relevance&tolerance=wide", 30},
+       {"red lam", "&ranking=relevance", 6},
+       {"red lapm", "&ranking=relevance", 6},
+       {"lamp red", "&ranking=relevance", 24},
+       {"lamp red", "&ranking=relevance&tolerance=wide", 30},
+       {"lamp", "&typos=2&tag=odd=1", 15}}));
   CAPTURE(typed, parameters);
   const net::JsonValue all = api.Search(typed, parameters + "&limit=100");
   CHECK(all["items"].array().size() == count);
@@ -470,7 +473,7 @@ TEST_CASE("Items that lack a term say so, and fill the page unless a phrase is b
   CHECK_THAT(
       api.Read("/search?q=drill+cord&ranking=relevance&explain=true"),
       Catch::EndsWith(R"("matched":["","Cord","less Saw"],"missing":["drill"],"explain":{)"
-                      R"("cost":2,"exact_cost":2,"exact_name":false,"terms":[)"
+                      R"("cost":2,"exact_cost":2,"strength":"close","exact_name":false,"terms":[)"
                       R"({"term":"drill","match":"missing","cost":2,"exact_cost":2},)"
                       R"({"term":"cord","match":"prefix","text":"Cord","cost":0,"exact_cost":0}],)"
                       R"("factors":{"phrase":4,"start":8,"whole_words":4,"no_synonym":2}}}]})"));

@@ -11,7 +11,7 @@ struct PinnedShop : ShopApi {
     AddProduct(R"({"id":"5","text":"Drill case for the road"})");
     Admin(
         "PUT", "shop/pins",
-        R"({"pins":[{"query":"Drill Sét","ids":["3","gone","4","3"]},{"query":"drill","ids":["5"]},{"query":"tv","ids":["2"]}]})");
+        R"({"pins":[{"query":"Drill Sét","ids":["3","gone","4","3"]},{"query":"drill","ids":["3","gone","4"]},{"query":"drill stand","ids":["5"]},{"query":"tv","ids":["2"]}]})");
   }
 
   // A pinned one is followed by "*".
@@ -37,9 +37,50 @@ struct PinnedShop : ShopApi {
 TEST_CASE_METHOD(PinnedShop,
                  "The first pin applies to its query, and to beginnings from three characters") {
   for (const char* query : {"dri", "drill", "+DRÍLL++set+"}) CHECK(Ids(query).starts_with("3*4*"));
-  for (const char* query : {"", "dr", "dr+", "t", "drill+sets", "drill&ranking=weight"})
+  for (const char* query : {"", "dr", "dr+", "t", "drill+setx", "drill&ranking=weight"})
     CHECK(Ids(query).find('*') == std::string::npos);
   CHECK(Ids("TV") == "2*");
+}
+
+TEST_CASE_METHOD(PinnedShop, "A pin accepts the spellings and plurals that a search accepts") {
+  for (const auto& [pin, typed] : {std::pair{"t-shirt", "t+shirt"},
+                                   {"t-shirt", "tshirts"},
+                                   {"men's shoes", "mens+shoe+"},
+                                   {"ps 5", "ps5"},
+                                   {"whiteboard", "whiteboards"},
+                                   {"batteries", "battery"},
+                                   {"mac & cheese", "mac+and+cheese"},
+                                   {"10,000 mAh", "10000mah"},
+                                   {"?", "%3F"}}) {
+    REQUIRE(Put(StrCat(R"({"query":")", pin, R"(","ids":["3"]})")).status == 200);
+    CHECK(Ids(typed).starts_with("3*"));
+  }
+}
+
+TEST_CASE_METHOD(PinnedShop,
+                 "A whole query beats a beginning, and its own spelling beats another") {
+  Put(R"({"query":"ipad case","ids":["1"]},{"query":"i-pad","ids":["2"]},{"query":"ipad","ids":["3"]})");
+  CHECK(Ids("ipad") == "3*");
+  CHECK(Ids("i-pad") == "2*");
+  CHECK(Ids("ipad+c") == "1*");
+}
+
+TEST_CASE_METHOD(PinnedShop, "A beginning has no pin if it is finished, or an item's name") {
+  Put(R"({"query":"drilling rig","ids":["4"]})");
+  CHECK(Ids("dril") == "4*125");
+  CHECK(Ids("dril+") == "1245");
+  std::string ids, after;
+  do {
+    const net::JsonValue page = Admin("GET", "shop/search?q=drill&limit=1&after=" + after);
+    ids += IdsIn(page["items"]);
+    after = page["next"].string();
+  } while (!after.empty());
+  CHECK(ids == "1245");
+}
+
+TEST_CASE_METHOD(PinnedShop, "Algolia's enableRules turns pins off") {
+  CHECK(IdsIn(Hits("query=tv&enableRules=true")["hits"], "objectID") == "2*");
+  CHECK(Hits("query=tv&enableRules=false")["hits"].array().empty());
 }
 
 TEST_CASE_METHOD(PinnedShop, "Pages with pins join up on both routes, whatever their size") {
@@ -92,7 +133,7 @@ TEST_CASE_METHOD(PinnedShop,
   CHECK(Put("", "viewer").status == 403);
   UseProtocol(3);
   CHECK(ProblemOf(Put("")) == "503 unavailable");
-  CHECK(Admin("GET", "shop/pins")["pins"].array().size() == 3);
+  CHECK(Admin("GET", "shop/pins")["pins"].array().size() == 4);
 }
 
 TEST_CASE_METHOD(PinnedShop,

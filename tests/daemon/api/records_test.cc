@@ -65,7 +65,7 @@ TEST_CASE_METHOD(RecordsApi, "fields are shown, changed and removed like any set
   Send("PATCH", "r", R"({"records":true})");
   CHECK(Batch({Add(kDrill)}).status == 400);
   CHECK(Send("PATCH", "r", R"({"fields":null})").body ==
-        R"({"name":"r","type":"items","records":true})");
+        R"({"name":"r","type":"items","records":true,"tolerance":"normal"})");
   CHECK(Send("POST", "r/bulk?records=true", "[]").status == 400);
 }
 

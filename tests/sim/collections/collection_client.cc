@@ -120,6 +120,7 @@ void CollectionClient::DrawItemSearch(CollectionRequest* request) {
   request->words = {""};
   std::optional<storage::RelevanceOptions> relevance;
   if (random_.Below(2) == 0) relevance.emplace().match_all = random_.Below(4) == 0;
+  if (relevance) relevance->strength_min = static_cast<storage::Strength>(random_.Below(3));
   if (relevance && random_.Below(4) == 0)
     relevance->synonyms.push_back({0, 1, std::string(kTerms[random_.Below(std::size(kTerms))])});
   request->items = *storage::ItemQuery::Parse(typed, std::move(filters), std::move(relevance));

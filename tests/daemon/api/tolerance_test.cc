@@ -1,0 +1,82 @@
+#include "tests/daemon/api/shop_fixture.h"
+
+namespace trifecta::test {
+namespace {
+
+struct LightingShop : ShopApi {
+  LightingShop() {
+    Admin("PATCH", "shop", R"({"ranking":"relevance"})");
+    AddProduct(R"({"id":"a","text":"Desk Lamp","weight":2})");
+    AddProduct(R"({"id":"b","text":"Wall Lamp","weight":1})");
+    AddProduct(R"({"id":"c","text":"Camp Stove","weight":9,"tags":["use=out"]})");
+    AddProduct(R"({"id":"d","text":"Clamp","weight":5,"tags":["use=out"]})");
+    AddProduct(R"({"id":"e","text":"Laminate Floor","weight":3})");
+  }
+
+  net::JsonValue Search(std::string_view query) {
+    return Admin("GET", StrCat("shop/search?q=", query));
+  }
+  // Of all pages.
+  std::string Ids(std::string_view query, std::string after = "") {
+    std::string ids;
+    do {
+      const net::JsonValue page = Search(StrCat(query, "&after=", after));
+      for (const net::JsonValue& item : page["items"].array()) ids += item["id"].string();
+      after = page["next"].string();
+    } while (!after.empty());
+    return ids;
+  }
+};
+
+TEST_CASE_METHOD(LightingShop,
+                 "Only close results follow one with the whole word, on pages of any size") {
+  const std::string limit = StrCat("&limit=", GENERATE(range(1, 6)));
+  CHECK(Ids("lamp" + limit) == "abd");
+  CHECK(Ids("lamp&tolerance=wide" + limit) == "abdce");
+  CHECK(Ids("lamp&tag=use=out" + limit) == "dc");
+  CHECK(Ids("lami" + limit) == "eab");
+  Admin("PUT", "shop/pins", R"({"pins":[{"query":"lamp","ids":["e"]}]})");
+  CHECK(Ids("lamp" + limit) == "eabd");
+}
+
+TEST_CASE_METHOD(LightingShop, "A cursor keeps its tolerance, whatever changes between the pages") {
+  const std::string close(Search("lamp&limit=1")["next"].string());
+  const std::string wide(Search("lamp&limit=1&tolerance=wide")["next"].string());
+  CHECK(wide.starts_with("r16:"));  // as in release 0.4.0
+  CHECK(Ids("lamp", wide) == "bdce");
+  for (const char* item : {"shop/items/a", "shop/items/b"}) Admin("DELETE", item);
+  Admin("PATCH", "shop", R"({"tolerance":"wide"})");
+  CHECK(Ids("lamp", close) == "d");
+}
+
+TEST_CASE_METHOD(
+    LightingShop,
+    "The setting, the parameter, a number of typos and protocol 4 make a search wide") {
+  for (const char* query : {"stool", "stool&tolerance=other", "stool&typos=auto"})
+    CHECK(Ids(query).empty());
+  for (const char* query : {"stool&tolerance=wide", "stool&typos=2"}) CHECK(Ids(query) == "c");
+  UseProtocol(4);
+  CHECK(Ids("stool&tolerance=normal") == "c");
+  UseProtocol(net::kProtocolVersion);
+  Admin("PATCH", "shop", R"({"tolerance":"wide"})");
+  CHECK(Ids("stool") == "c");
+  CHECK(Ids("stool&tolerance=normal").empty());
+}
+
+TEST_CASE_METHOD(LightingShop, "Totals and facets count no item that is too faint") {
+  for (const char* id : {"f", "g", "h"})
+    AddProduct(StrCat(R"({"id":")", id, R"(","text":"Stole stools","tags":["use=in"]})"));
+  CHECK(Search("stoxx&facet=use&limit=1&tolerance=wide")["total"].number() == 4);
+  CHECK(Search("stoxx&facet=use&limit=1")["total"].number() == 0);
+}
+
+TEST_CASE_METHOD(LightingShop, "An explanation has the strength") {
+  for (const auto& [query, strength] :
+       {std::pair{"lamp", "close"}, {"damp", "weak"}, {"stool", "faint"}}) {
+    const net::JsonValue found = Search(StrCat(query, "&tolerance=wide&explain=true"));
+    CHECK(found["items"].array().at(0)["explain"]["strength"].string() == strength);
+  }
+}
+
+}  // namespace
+}  // namespace trifecta::test
