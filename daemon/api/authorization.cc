@@ -11,9 +11,9 @@
 #include "daemon/api/credential.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/visitors/visitor_limits.h"
-#include "net/http_text.h"
 #include "net/algolia_key.h"
 #include "net/algolia_name.h"
+#include "net/http_text.h"
 #include "storage/base/clock.h"
 #include "storage/base/text.h"
 

@@ -78,6 +78,7 @@ bool SearchPlan::NeedsCostlierMatches(const Page& found) const {
 
 Strength SearchPlan::StrengthAfter(const Page& found) const {
   const auto& terms = std::get<TermQuery>(query);
+  if (terms.parsed->relevance() == nullptr) return Strength::kFaint;
   const RelevanceOptions& options = terms.parsed->relevance()->options();
   const bool has_good_best = terms.tier_max == TierOf(0) && after.empty() && !found.empty() &&
                              found.grading(0).has_whole_last;

@@ -130,7 +130,8 @@ TEST_CASE("a match in the details is marked, explained and paged") {
       node.Ok({"-C", "c", "search", "life", "--explain", "--json"}),
       R"("matched_details":["long battery ","life"],"explain":{"cost":1,"exact_cost":0.5,)"));
   CHECK(node.Ok({"-C", "c", "search", "ts100", "--explain"}) ==
-        "Buttery\n  ts100: word 'TS-100' in details, cost 0.5\n  total cost 0.5, exact code\n");
+        "Buttery\n  ts100: word 'TS-100' in details, cost 0.5\n  total cost 0.5, close, exact "
+        "code\n");
 }
 
 TEST_CASE("a decomposed tag selects the items that have it, or else those with its composed form") {

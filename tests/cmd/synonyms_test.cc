@@ -147,7 +147,8 @@ TEST_CASE("settings and synonyms survive a replacement, a backup and a restore")
   const std::string backup = node.Ok({"backup", "-"});
   node.Ok({"collection", "drop", "c", "--yes"});
   if (GENERATE(false, true)) {
-    node.Ok({"collection", "create", "c", "--type", "items", "--records", "false"});
+    node.Ok(
+        {"collection", "create", "c", "--type", "items", "--records=false", "--tolerance=wide"});
     CHECK(ReadPlainBackup(Unpacked(node.Ok({"backup", "-"}))).head.format == 2);
   }
   node.Ok({"restore", "-"}, backup);
@@ -175,8 +176,8 @@ TEST_CASE("every setting survives a load, a sync, a replacement, a backup and a 
     return net::SettingsOfJson(*net::ParseJson(node.Ok({"collection", "show", "c", "--json"})));
   };
   const net::SettingValues expected = {{"type", type}, {name, example}};
-  std::vector<std::string> create = {"collection", "create", "c",
-                                     "--type",     type,     "--records=false"};
+  std::vector<std::string> create = {"collection",      "create",          "c", "--type", type,
+                                     "--records=false", "--tolerance=wide"};
   if (!setting.can_change()) create.push_back(StrCat(setting.flag(), '=', example));
   node.Ok(create);
   CHECK(node.Run({"collection", "set", "c", name, example}).status ==
@@ -206,7 +207,8 @@ TEST_CASE("a backup gets a format that 0.3.0 refuses only if an item has a later
   for (const ItemMember& member : kItemMembers) {
     const std::string name(member.name), json = test::MemberJson(member, "red");
     INFO(name);
-    node.Ok({"collection", "create", name, "--type", "items", "--records", "false"});
+    node.Ok(
+        {"collection", "create", name, "--type", "items", "--records=false", "--tolerance=wide"});
     node.Ok({"-C", name, "load"}, StrCat(R"({"id":"1","text":"a","weight":1,)", json, "}\n"));
     node.Ok({"-C", name, "backup", dir.File(name)});
     std::ifstream file(dir.File(name));

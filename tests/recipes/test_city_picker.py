@@ -24,8 +24,7 @@ class CityPicker(unittest.TestCase):
 
     def test_an_alias_finds_the_city_once_and_is_what_matched(self):
         for typed in ("München", "munchen"):
-            item, with_typos = search(ANYWHERE, typed)
-            self.assertEqual(with_typos["text"], "Muncie")
+            (item,) = search(ANYWHERE, typed)  # Muncie is too faint
             self.assertEqual((item["text"], item["matched"]), ("Munich", ["", "München"]))
         self.assertEqual(ids(ANYWHERE, "mun"), ["de-muc", "us-mie"])
 

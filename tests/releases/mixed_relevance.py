@@ -62,7 +62,7 @@ def require_protocol_5_refused(node: Node) -> None:
     """Under protocol 4, no node may store what release 0.4.0 cannot read."""
     for body in ('{"fields":{"text":"name","tags":["team"],"exact":["team"]}}',
                  '{"fields":{"text":"name","tags":["team"],"split":["team"]}}',
-                 '{"tag_strings":"whole"}'):
+                 '{"tag_strings":"whole"}', '{"tolerance":"normal"}'):
         expect(503, node, "PATCH", PATH, body)
 
 
