@@ -10,7 +10,7 @@ source "$(dirname "$0")/demo_cluster.sh"
 lists=(/usr/share/dict/{american-english-huge,american-english-insane,british-english-insane})
 first_words=(trial triathlon trident trie trifecta trio)
 urls=1000000
-failures=0
+failures=()
 # A count reads the entries of partitions that have just split, which takes seconds on busy cores.
 export TRIFECTA_TIMEOUT=1m TRIFECTAD_REQUEST_TIMEOUT=1m
 
@@ -22,7 +22,7 @@ check() {
     echo "ok: $1"
   else
     printf 'FAILED: %s\n  actual:   %s\n  expected: %s\n' "$1" "$2" "$3"
-    ((++failures))
+    failures+=("$1, after $SECONDS s: $2")
   fi
 }
 
@@ -123,5 +123,6 @@ succeeds "the URLs are spread evenly again" wait_until is_balanced
 succeeds "the new node dumps every URL" cmp <(at 9 dump) <(LC_ALL=C sort "$scratch/urls")
 at 5 cluster-status || true
 
-say "$failures checks failed"
-((failures == 0))
+say "${#failures[@]} checks failed"
+printf '%s\n' "${failures[@]}"
+((${#failures[@]} == 0))

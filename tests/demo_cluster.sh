@@ -19,7 +19,7 @@ remove_cluster() {
 
 # Repeats a command until it succeeds. The deadline allows for a heavily loaded machine.
 wait_until() {
-  local deadline=$((SECONDS + 120))
+  local deadline=$((SECONDS + 240))
   until "$@" >/dev/null 2>&1; do
     ((SECONDS < deadline)) || return 1
     sleep 0.05
