@@ -1,4 +1,5 @@
-// How well the best result of a search matches. A query log has it as a tag (docs/query-log.md).
+// How well the best result of a search matches. A query log has it as a tag
+// (docs/search/query-log.md).
 #pragma once
 
 #include <array>

@@ -23,7 +23,7 @@ fail() {
 }
 
 if [[ ${1-} != --inside ]]; then
-  page=docs/operations.md
+  page=docs/operate/operations.md
   while read -r section; do
     grep -qixE "\.S[hs] $section" man/trifecta-cluster.7 ||
       fail "trifecta-cluster(7) has no section '$section'"
@@ -33,13 +33,12 @@ if [[ ${1-} != --inside ]]; then
   ((EUID == 0)) || isolate+=(--map-root-user)
   "${isolate[@]}" true 2>/dev/null || exit 77
   (($#)) || set -- README.md man/trifecta.7 \
-    docs/{getting-started,concepts,collections,items,relevance,search,search-keys,tables,guarantees,operations}.md \
-    docs/{algolia,from-algolia,expiry,pins,query-log,records,search-nodes,upkeep}.md \
+    docs/{getting-started,concepts}.md docs/{data,search}/*.md docs/reference/guarantees.md \
+    docs/web/{algolia,from-algolia,search-keys}.md docs/operate/{operations,search-nodes}.md \
     docs/recipes/another-region.md=tests/recipes/test_another_region.py \
     docs/recipes/city-picker.md=tests/recipes/test_city_picker.py \
     docs/recipes/product-search.md=tests/recipes/test_product_search.py \
     docs/recipes/trending-queries.md=tests/recipes/test_trending_queries.py \
-    docs/{context,facets}.md \
     docs/recipes/mentions.md=tests/recipes/test_mentions.py \
     docs/recipes/url-shortener.md=tests/recipes/test_url_shortener.py
   scratch=$(mktemp -d)

@@ -1,5 +1,6 @@
-// How well an item matches a query, and how that combines with its weight (docs/relevance.md).
-// Replicas must agree on these rules, so a change needs a new protocol version.
+// How well an item matches a query, and how that combines with its weight
+// (docs/search/relevance.md). Replicas must agree on these rules, so a change needs a new protocol
+// version.
 #pragma once
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// What the context of a search does to the score of an item (docs/context.md).
+// What the context of a search does to the score of an item (docs/search/context.md).
 //
 // Replicas must agree on every bit. The only floating-point steps are conversions and products,
 // which IEEE 754 fixes.

@@ -1,4 +1,4 @@
-// What a search counts besides finding its page, and the result (docs/facets.md).
+// What a search counts besides finding its page, and the result (docs/search/facets.md).
 #pragma once
 
 #include <cstddef>

@@ -595,7 +595,7 @@ test('punctuation ends a mention, and a completion before it adds no space', asy
 // Saves the served declarations and the manual's React example as a project, and returns its directory.
 async function reactProject(main) {
   const project = mkdtempSync(directory + '/react-');
-  const manual = readFileSync(new URL('../../docs/search-box.md', import.meta.url), 'utf8');
+  const manual = readFileSync(new URL('../../docs/web/search-box.md', import.meta.url), 'utf8');
   symlinkSync(packages, project + '/node_modules');
   writeFileSync(project + '/trifecta-search.d.ts', await (await fetch(node + '/trifecta-search.d.ts')).text());
   writeFileSync(project + '/field.tsx', manual.match(/```tsx\n(.*?)```/s)[1]);

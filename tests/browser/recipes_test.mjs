@@ -98,7 +98,7 @@ const recipes = {
     await searchAll(800, [shoes, cap, shorts]);
     await browser.type('.aa-Input', UP);
     await browser.shows('[aria-selected=true]', [shorts]);
-    // docs/search-box.png is a copy of this one.
+    // docs/web/search-box.png is a copy of this one.
     await browser.screenshot('search-box', await browser.run(`
       const [form, panel] = ['.aa-Form', '.aa-Panel'].map(one => document.querySelector(one).getBoundingClientRect());
       return { x: form.x - 16, y: form.y - 12, width: form.width + 32, height: panel.bottom - form.y + 32, scale: 1 }`));

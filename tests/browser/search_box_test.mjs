@@ -244,7 +244,7 @@ test('Tom Select does not go on waiting for an answer that was dropped', async (
 });
 
 test('a page of any origin searches with a key signed as the manual shows, and does nothing else', async () => {
-  const page = readFileSync(new URL('../../docs/search-keys.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('../../docs/web/search-keys.md', import.meta.url), 'utf8');
   const { searchKey } = await import('data:text/javascript,' + encodeURIComponent(page.match(/```js\n([^]*?)```/)[1]));
   const secret = '0123456789abcdef'.repeat(4), keyed = mkdtempSync(folder + '/keyed-');
   writeFileSync(keyed + '/secret', secret + '\n', { mode: 0o600 });

@@ -26,9 +26,9 @@ struct ItemOperation {
   bool is_disturbed = false;  // it met a fault, so the leader may have changed meanwhile
 };
 
-// Describes the violations, or returns "". As docs/guarantees.md says, two requests may take effect
-// twice before their acknowledgment: a write that races another, and a rewrite that overlaps a
-// disturbed request.
+// Describes the violations, or returns "". As docs/reference/guarantees.md says, two requests may
+// take effect twice before their acknowledgment: a write that races another, and a rewrite that
+// overlaps a disturbed request.
 std::string CheckItemHistory(std::span<const ItemOperation> history);
 
 }  // namespace trifecta::faults

@@ -86,7 +86,7 @@ class ImageTest(unittest.TestCase):
             self.assertEqual(run(*cli, "dump"), WORDS)
 
     def test_the_manual(self):
-        run_page("docs/containers.md", STATE / "manual")
+        run_page("docs/operate/containers.md", STATE / "manual")
 
 
 if __name__ == "__main__":

@@ -440,7 +440,7 @@ class InstallationTest(PlayedTest):
 
 class ManualTest(PlayedTest):
     def test_the_manual(self):
-        run_page("docs/kubernetes.md", STATE / "manual")
+        run_page("docs/operate/kubernetes.md", STATE / "manual")
 
 
 if __name__ == "__main__":

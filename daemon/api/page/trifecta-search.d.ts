@@ -1,4 +1,4 @@
-// TypeScript declarations of <trifecta-search>. See docs/search-box.md in Trifecta's source.
+// TypeScript declarations of <trifecta-search>. See docs/web/search-box.md in Trifecta's source.
 
 /** A search result. A word is an item whose id and text are the word. */
 export interface Item {

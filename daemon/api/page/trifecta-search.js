@@ -1,4 +1,4 @@
-// <trifecta-search>: a search box for a Trifecta collection. See docs/search-box.md in Trifecta's source.
+// <trifecta-search>: a search box for a Trifecta collection. See docs/web/search-box.md in Trifecta's source.
 //
 // It is the "combobox with list autocomplete" of the ARIA Authoring Practices: the focus stays in the
 // input, and the arrow keys move aria-activedescendant. It has no shadow root, so that the page's

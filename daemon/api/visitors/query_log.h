@@ -1,6 +1,6 @@
 // Counts searches by their kind of result, and writes visitors' queries to the collections' logs
-// (docs/query-log.md). A search only leaves a note in memory. A thread of its own writes, so a slow
-// or missing log costs a search nothing.
+// (docs/search/query-log.md). A search only leaves a note in memory. A thread of its own writes, so
+// a slow or missing log costs a search nothing.
 #pragma once
 
 #include <array>

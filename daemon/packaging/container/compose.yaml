@@ -1,4 +1,4 @@
-# A three-node cluster on one machine; see docs/containers.md. It has no token, so its ports are
+# A three-node cluster on one machine; see docs/operate/containers.md. It has no token, so its ports are
 # published on the loopback address only.
 name: trifecta
 

@@ -1,4 +1,4 @@
-# docs/kubernetes.md explains these values and the procedures that change them.
+# docs/operate/kubernetes.md explains these values and the procedures that change them.
 
 # The number of nodes that store replicas. Lowering it with `helm upgrade` decommissions the surplus
 # nodes first.

@@ -109,7 +109,7 @@ imagePullSecrets:
 {{- end }}
 
 {{- define "trifecta.container" -}}
-{{- $repository := required "missing value image.repository: there is no public image; build and push one as docs/kubernetes.md describes, and set its name" .Values.image.repository -}}
+{{- $repository := required "missing value image.repository: there is no public image; build and push one as docs/operate/kubernetes.md describes, and set its name" .Values.image.repository -}}
 {{- if regexMatch "[:@][^/]*$" $repository -}}
 {{- fail (printf "invalid value image.repository: %q includes a tag or digest; move that to image.tag" $repository) -}}
 {{- end -}}
