@@ -2,7 +2,7 @@
 #include "cmd/cli/command.h"
 #include "cmd/rules_file.h"
 #include "storage/base/text.h"
-#include "storage/search/pins.h"
+#include "storage/query/pins.h"
 
 namespace trifecta::cmd {
 namespace {

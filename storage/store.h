@@ -34,7 +34,7 @@
 #include "storage/base/page.h"
 #include "storage/base/status.h"
 #include "storage/base/word_range.h"
-#include "storage/search/search_plan.h"
+#include "storage/query/search_plan.h"
 
 namespace trifecta::storage {
 

@@ -11,7 +11,7 @@
 #include "net/json.h"
 #include "net/record/fields.h"
 #include "storage/base/status.h"
-#include "storage/search/clause.h"
+#include "storage/query/clause.h"
 
 namespace trifecta::daemon::algolia {
 

@@ -9,8 +9,8 @@
 
 #include "daemon/algolia/request.h"
 #include "daemon/api/search_response.h"
-#include "storage/search/item_matcher.h"
-#include "storage/search/search_plan.h"
+#include "storage/query/item_matcher.h"
+#include "storage/query/search_plan.h"
 
 namespace trifecta::daemon::algolia {
 

@@ -9,7 +9,7 @@
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
 #include "storage/base/word.h"
-#include "storage/search/pins.h"
+#include "storage/query/pins.h"
 
 namespace trifecta::daemon {
 namespace {

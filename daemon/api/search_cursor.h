@@ -15,7 +15,7 @@
 #include <string_view>
 
 #include "daemon/coordinator/requests.h"
-#include "storage/search/search_plan.h"
+#include "storage/query/search_plan.h"
 
 namespace trifecta::daemon {
 

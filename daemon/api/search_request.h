@@ -13,8 +13,8 @@
 #include "daemon/api/parameters.h"
 #include "daemon/coordinator/collections.h"
 #include "net/record/veil.h"
-#include "storage/search/ranking.h"
-#include "storage/search/search_plan.h"
+#include "storage/query/ranking.h"
+#include "storage/query/search_plan.h"
 
 namespace trifecta::daemon {
 

@@ -17,8 +17,8 @@
 #include "storage/base/key.h"
 #include "storage/base/tags.h"
 #include "storage/base/text.h"
-#include "storage/search/item_matcher.h"
-#include "storage/search/ranker.h"
+#include "storage/query/item_matcher.h"
+#include "storage/query/ranker.h"
 
 namespace trifecta::daemon {
 namespace {

@@ -18,9 +18,9 @@
 #include "daemon/coordinator/key_space.h"
 #include "daemon/coordinator/rule_store.h"
 #include "net/protocol_version.h"
-#include "storage/search/pins.h"
-#include "storage/search/ranking.h"
-#include "storage/search/synonyms.h"
+#include "storage/query/pins.h"
+#include "storage/query/ranking.h"
+#include "storage/query/synonyms.h"
 
 namespace trifecta::daemon {
 

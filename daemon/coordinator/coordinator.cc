@@ -17,7 +17,7 @@
 #include "net/ring/preference.h"
 #include "storage/base/expiry.h"
 #include "storage/base/item.h"
-#include "storage/search/item_query.h"
+#include "storage/query/item_query.h"
 
 namespace trifecta::daemon {
 namespace {

@@ -8,7 +8,7 @@
 #include "storage/base/limits.h"
 #include "storage/base/word.h"
 #include "storage/match/deadline.h"
-#include "storage/search/ranker.h"
+#include "storage/query/ranker.h"
 
 namespace trifecta::daemon {
 namespace {

@@ -17,7 +17,7 @@
 #include "net/client_link.h"
 #include "net/request_trace.h"
 #include "storage/base/status.h"
-#include "storage/search/pinned_page.h"
+#include "storage/collect/pinned_page.h"
 #include "storage/store.h"
 
 namespace trifecta::daemon {

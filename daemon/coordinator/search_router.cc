@@ -14,10 +14,10 @@
 #include "daemon/replication/states_operation.h"
 #include "net/send_burst.h"
 #include "storage/base/key.h"
+#include "storage/collect/item_count.h"
 #include "storage/match/deadline.h"
-#include "storage/search/item_count.h"
-#include "storage/search/pins.h"
-#include "storage/search/ranker.h"
+#include "storage/query/pins.h"
+#include "storage/query/ranker.h"
 
 namespace trifecta::daemon {
 namespace {

@@ -12,7 +12,7 @@
 
 #include "net/ring/ring_messages.h"
 #include "storage/base/mutex.h"
-#include "storage/search/search_plan.h"
+#include "storage/query/search_plan.h"
 
 namespace trifecta::replication {
 

@@ -6,8 +6,8 @@
 #include <cstdint>
 #include <memory>
 
-#include "storage/search/search_plan.h"
-#include "storage/search/tag_counts.h"
+#include "storage/query/search_plan.h"
+#include "storage/query/tag_counts.h"
 
 namespace trifecta::replication {
 

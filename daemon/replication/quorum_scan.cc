@@ -1,7 +1,7 @@
 #include "daemon/replication/quorum_scan.h"
 
 #include "storage/base/key.h"
-#include "storage/search/ranker.h"
+#include "storage/query/ranker.h"
 
 namespace trifecta::replication {
 

@@ -35,7 +35,7 @@
 
 #include "daemon/replication/quorum_scan.h"
 #include "daemon/replication/read_context.h"
-#include "storage/search/ranker.h"
+#include "storage/query/ranker.h"
 
 namespace trifecta::replication {
 

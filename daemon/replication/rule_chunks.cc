@@ -4,8 +4,8 @@
 
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
-#include "storage/search/pins.h"
-#include "storage/search/synonyms.h"
+#include "storage/query/pins.h"
+#include "storage/query/synonyms.h"
 
 namespace trifecta::replication {
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "daemon/replication/catalog.h"
-#include "storage/search/rules.h"
+#include "storage/query/rules.h"
 #include "storage/store.h"
 
 namespace trifecta::replication {

@@ -10,7 +10,7 @@
 #include "net/send_burst.h"
 #include "storage/base/key.h"
 #include "storage/base/limits.h"
-#include "storage/search/ranker.h"
+#include "storage/query/ranker.h"
 
 namespace trifecta::replication {
 namespace {

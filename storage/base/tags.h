@@ -10,7 +10,7 @@ namespace trifecta {
 
 inline std::string_view NameOfTag(std::string_view tag) { return tag.substr(0, tag.find('=')); }
 
-// For one item. Searches group the filter once instead (storage/search/clause.h).
+// For one item. Searches group the filter once instead (storage/query/clause.h).
 bool PassesTagFilter(const auto& tags, std::span<const std::string> filter) {
   return std::ranges::all_of(filter, [&](std::string_view wanted) {
     return std::ranges::any_of(tags, [&](std::string_view tag) {

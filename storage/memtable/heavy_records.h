@@ -2,7 +2,7 @@
 //
 // The tree is searched level by level, no wider than is needed: once ten nodes have an entry each
 // that is as heavy, no lighter node has one of the ten heaviest. So a dozen nodes of each level are
-// looked at, and their memory is asked for together. RankedWalk (storage/search/ranked_walk.h) can
+// looked at, and their memory is asked for together. RankedWalk (storage/scan/ranked_walk.h) can
 // go on to any number of words, but opens one node after the other and takes three times as long.
 #pragma once
 

@@ -1,5 +1,5 @@
 // The way down a memtable to its heaviest words. The order of a search is RankedWalk's
-// (storage/search/ranked_walk.h).
+// (storage/scan/ranked_walk.h).
 #pragma once
 
 #include <bit>

@@ -1,4 +1,4 @@
-// Compares the words of a reading with the letters of an item. storage/search/expander.h finds in
+// Compares the words of a reading with the letters of an item. storage/scan/expander.h finds in
 // an index at least the items that these functions accept.
 #pragma once
 

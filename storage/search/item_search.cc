@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "storage/base/key.h"
-#include "storage/search/item_listing.h"
+#include "storage/collect/item_listing.h"
 #include "storage/search/relevance_search.h"
 
 namespace trifecta::storage {

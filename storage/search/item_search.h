@@ -1,6 +1,6 @@
 // Top-k search of the items of one collection, across all layers of a view.
 //
-// The indexes and then the tails (storage/search/item_layers.h) are read into one list of the best
+// The indexes and then the tails (storage/scan/item_layers.h) are read into one list of the best
 // results. An index yields its matches best first, so it is left at the first one that cannot enter
 // the list. A match that a memtable supersedes is skipped.
 //
@@ -11,9 +11,9 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "storage/search/expansion_cache.h"
-#include "storage/search/index_scan.h"
-#include "storage/search/item_results.h"
+#include "storage/collect/item_results.h"
+#include "storage/scan/expansion_cache.h"
+#include "storage/scan/index_scan.h"
 #include "storage/view/view.h"
 
 namespace trifecta::storage {

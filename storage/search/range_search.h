@@ -3,7 +3,7 @@
 
 #include <cstddef>
 
-#include "storage/search/search_plan.h"
+#include "storage/query/search_plan.h"
 #include "storage/view/view.h"
 
 namespace trifecta::storage {

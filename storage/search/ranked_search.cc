@@ -9,7 +9,7 @@
 #include "storage/base/key.h"
 #include "storage/base/word.h"
 #include "storage/memtable/memtable_walk.h"
-#include "storage/search/first_page.h"
+#include "storage/scan/first_page.h"
 #include "storage/tablet/base_walk.h"
 #include "storage/view/deleted_row.h"
 #include "storage/view/live_counts.h"

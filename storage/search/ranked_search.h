@@ -2,7 +2,7 @@
 //
 // For each closeness in turn, the closest first: walks through all layers give the few beginnings
 // that the matching words have, and the words behind these come in the order of their weights
-// (storage/search/ranked_walk.h). So words that are further from the query are looked for only
+// (storage/scan/ranked_walk.h). So words that are further from the query are looked for only
 // where closer ones do not fill the page, and words that are no answers are hardly looked at.
 //
 // A search stays in the key space of its prefix (storage/base/key.h); the empty prefix means the
@@ -23,9 +23,9 @@
 #include "storage/base/status.h"
 #include "storage/match/deadline.h"
 #include "storage/match/query.h"
-#include "storage/search/ranked_walk.h"
+#include "storage/query/search_plan.h"
+#include "storage/scan/ranked_walk.h"
 #include "storage/search/result_cache.h"
-#include "storage/search/search_plan.h"
 #include "storage/view/view.h"
 
 namespace trifecta::storage {

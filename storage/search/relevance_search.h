@@ -6,7 +6,7 @@
 // that, a longer one continues where it ended.
 //
 // If clauses lift scores, any row might still enter. Once a scan meets many such rows, it first
-// finishes an inner ring (storage/search/clause_cover.h), which lowers the bound of the others.
+// finishes an inner ring (storage/scan/clause_cover.h), which lowers the bound of the others.
 #pragma once
 
 #include <cstddef>
@@ -14,8 +14,8 @@
 #include <span>
 #include <vector>
 
-#include "storage/search/item_results.h"
-#include "storage/search/relevance_scan.h"
+#include "storage/collect/item_results.h"
+#include "storage/scan/relevance_scan.h"
 
 namespace trifecta::storage {
 

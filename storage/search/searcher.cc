@@ -9,7 +9,7 @@
 #include "storage/base/coding.h"
 #include "storage/base/key.h"
 #include "storage/base/limits.h"
-#include "storage/search/item_count.h"
+#include "storage/collect/item_count.h"
 #include "storage/search/item_search.h"
 #include "storage/search/range_search.h"
 #include "storage/search/ranked_search.h"

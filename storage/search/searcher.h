@@ -7,10 +7,10 @@
 #include <functional>
 #include <utility>
 
-#include "storage/search/expansion_cache.h"
+#include "storage/query/search_plan.h"
+#include "storage/scan/expansion_cache.h"
 #include "storage/search/page_cache.h"
 #include "storage/search/result_cache.h"
-#include "storage/search/search_plan.h"
 #include "storage/view/view.h"
 
 namespace trifecta::storage {

@@ -1,5 +1,5 @@
 // What a base file says of its best words: docs/internals/disk-format.md, "Tops" and "Best words".
-// The order of a search is RankedWalk's (storage/search/ranked_walk.h); here is only what it reads
+// The order of a search is RankedWalk's (storage/scan/ranked_walk.h); here is only what it reads
 // on the way.
 #pragma once
 

@@ -3,7 +3,7 @@
 // Below most nodes of the trie are either so many words that a list of the best is written down, or
 // so few, side by side, that the quickest way is to read through all of them, to choose by weight,
 // and to decode the chosen ones alone. Neither needs the queue of sources with which a search of
-// many layers begins (storage/search/ranked_walk.h): ten words take 0.4 to 0.8 us from a list, and
+// many layers begins (storage/scan/ranked_walk.h): ten words take 0.4 to 0.8 us from a list, and
 // 0.6 to 2 us where there is none.
 #pragma once
 

@@ -16,8 +16,8 @@
 #include "storage/base/item.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
-#include "storage/search/item_count.h"
-#include "storage/search/ranker.h"
+#include "storage/collect/item_count.h"
+#include "storage/query/ranker.h"
 
 namespace trifecta {
 namespace {

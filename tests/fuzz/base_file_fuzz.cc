@@ -9,7 +9,7 @@
 #include <string_view>
 #include <utility>
 
-#include "storage/search/ranked_walk.h"
+#include "storage/scan/ranked_walk.h"
 #include "storage/tablet/base_cursor.h"
 #include "storage/tablet/base_file.h"
 #include "storage/tablet/base_reverse_cursor.h"

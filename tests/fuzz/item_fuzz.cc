@@ -13,8 +13,8 @@
 #include "storage/base/text.h"
 #include "storage/base/word.h"
 #include "storage/index/inversion.h"
-#include "storage/search/index_scan.h"
-#include "storage/search/relevance_scan.h"
+#include "storage/scan/index_scan.h"
+#include "storage/scan/relevance_scan.h"
 
 namespace {
 

@@ -10,12 +10,12 @@
 #include "storage/base/crc32c.h"
 #include "storage/base/key.h"
 #include "storage/base/text.h"
+#include "storage/collect/tag_tally.h"
 #include "storage/index/inversion.h"
 #include "storage/index/segment_list.h"
 #include "storage/index/segment_merge.h"
-#include "storage/search/index_scan.h"
-#include "storage/search/relevance_scan.h"
-#include "storage/search/tag_tally.h"
+#include "storage/scan/index_scan.h"
+#include "storage/scan/relevance_scan.h"
 
 namespace {
 

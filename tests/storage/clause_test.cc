@@ -1,5 +1,5 @@
 // Clauses: what they mean, and that rings neither change a page nor let a scan run long.
-#include "storage/search/clause.h"
+#include "storage/query/clause.h"
 
 #include <cmath>
 #include <numbers>

@@ -1,7 +1,7 @@
-// The quick ways of a search best first (storage/search/first_page.h,
+// The quick ways of a search best first (storage/scan/first_page.h,
 // storage/search/result_cache.h), which searches without versions take: each answer is held against
 // a sort of all words.
-#include "storage/search/first_page.h"
+#include "storage/scan/first_page.h"
 
 #include <atomic>
 #include <string>

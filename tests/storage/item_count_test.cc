@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "storage/search/item_matcher.h"
-#include "storage/search/tag_tally.h"
+#include "storage/collect/tag_tally.h"
+#include "storage/query/item_matcher.h"
 #include "tests/storage/item_model.h"
 #include "tests/support/sanitizers.h"
 

@@ -1,5 +1,5 @@
 // How tight the bounds of a scan are, and how much work it takes.
-#include "storage/search/relevance_scan.h"
+#include "storage/scan/relevance_scan.h"
 
 #include <cctype>
 #include <map>
@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "storage/search/index_scan.h"
+#include "storage/scan/index_scan.h"
 #include "tests/storage/segment_of.h"
 #include "tests/support/sanitizers.h"
 

@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "storage/search/ranker.h"
-#include "storage/search/synonyms.h"
+#include "storage/query/ranker.h"
+#include "storage/query/synonyms.h"
 #include "tests/storage/item_model.h"
 #include "tests/support/graded_item.h"
 

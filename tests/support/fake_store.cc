@@ -9,8 +9,8 @@
 #include "storage/base/key.h"
 #include "storage/base/limits.h"
 #include "storage/base/word.h"
-#include "storage/search/item_count.h"
-#include "storage/search/ranker.h"
+#include "storage/collect/item_count.h"
+#include "storage/query/ranker.h"
 
 namespace trifecta::test {
 

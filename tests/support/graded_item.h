@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-#include "storage/search/item_matcher.h"
+#include "storage/query/item_matcher.h"
 
 namespace trifecta::storage {
 

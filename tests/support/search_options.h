@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
-#include "storage/search/item_matcher.h"
-#include "storage/search/search_plan.h"
+#include "storage/query/item_matcher.h"
+#include "storage/query/search_plan.h"
 
 namespace trifecta::storage {
 

@@ -4,7 +4,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 protocols='daemon/topology daemon/replication daemon/repair daemon/update'
-store='storage storage/base storage/match storage/search'
+store='storage storage/base storage/match storage/query'
 table="
 storage/base:
 storage/log: storage/base
@@ -14,8 +14,11 @@ storage/index: storage/base storage/match storage/relevance
 storage/memtable: storage/base storage/match storage/index
 storage/tablet: storage/base storage/match storage/index storage/memtable
 storage/view: storage/index storage/base storage/memtable storage/tablet
-storage/search: storage/base storage/match storage/relevance storage/index storage/memtable storage/tablet storage/view
-storage: storage/view storage/search storage/base storage/log storage/match storage/index storage/memtable storage/tablet
+storage/query: storage/base storage/match storage/relevance
+storage/scan: storage/base storage/match storage/relevance storage/query storage/index storage/memtable storage/tablet storage/view
+storage/collect: storage/base storage/match storage/relevance storage/query storage/scan storage/index storage/view
+storage/search: storage/base storage/match storage/relevance storage/query storage/scan storage/collect storage/index storage/memtable storage/tablet storage/view
+storage: storage/view storage/query storage/search storage/base storage/log storage/match storage/index storage/memtable storage/tablet
 storage/check: storage storage/index storage/base storage/log storage/memtable storage/tablet
 net/tls: storage/base
 net: storage/base net/tls
@@ -33,7 +36,7 @@ daemon/update: $store net net/record daemon/topology daemon/replication
 daemon/repair: $store storage/log net net/ring daemon/topology daemon/replication
 daemon/upgrade: storage storage/base storage/log storage/tablet net net/ring
 daemon/config: storage/base net net/tls net/ring
-daemon/coordinator: $store net net/ring net/peer $protocols
+daemon/coordinator: $store storage/collect net net/ring net/peer $protocols
 daemon/admin: $store net net/ring net/membership net/peer daemon/config daemon/coordinator $protocols
 daemon/cluster: $store net net/tls net/ring net/membership net/peer daemon/config daemon/coordinator daemon/admin $protocols
 daemon/api: $store net net/record net/table net/file net/http net/ring daemon/coordinator daemon/admin daemon/cluster daemon/api/visitors
@@ -43,7 +46,7 @@ daemon: $store storage/check net net/tls net/http net/client net/peer daemon/con
 cmd/cli: storage/base net net/tls net/client
 cmd/backup: storage/base net net/client
 cmd/load: storage/base net net/record net/table net/file net/client cmd/cli cmd/backup
-cmd: storage/base storage/search storage/check net net/record net/table net/file net/client cmd/cli cmd/backup cmd/load daemon/upgrade
+cmd: storage/base storage/query storage/check net net/record net/table net/file net/client cmd/cli cmd/backup cmd/load daemon/upgrade
 "
 
 # "FILE FOLDER INCLUDED-FOLDER" of each include of ours, held against the table.

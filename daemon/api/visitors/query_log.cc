@@ -10,7 +10,7 @@
 #include "daemon/api/visitors/visitor_limits.h"
 #include "daemon/api/write_call.h"
 #include "storage/base/text.h"
-#include "storage/search/ranker.h"
+#include "storage/query/ranker.h"
 
 namespace trifecta::daemon {
 namespace {

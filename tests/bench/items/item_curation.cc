@@ -4,7 +4,7 @@
 
 #include "net/rule_list.h"
 #include "storage/base/random.h"
-#include "storage/search/pins.h"
+#include "storage/query/pins.h"
 #include "tests/bench/common/collection_calls.h"
 #include "tests/bench/common/die.h"
 #include "tests/bench/items/item_client.h"

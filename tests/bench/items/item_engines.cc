@@ -9,7 +9,7 @@
 #include "storage/base/item.h"
 #include "storage/base/key.h"
 #include "storage/base/random.h"
-#include "storage/search/item_query.h"
+#include "storage/query/item_query.h"
 #include "tests/bench/common/die.h"
 #include "tests/bench/common/store_writer.h"
 #include "tests/bench/engines/lucene_suggester.h"

@@ -5,7 +5,7 @@
 
 #include "daemon/replication/quorum_scan.h"
 #include "storage/base/item.h"
-#include "storage/search/ranker.h"
+#include "storage/query/ranker.h"
 #include "tests/daemon/replication/collection_fixture.h"
 #include "tests/daemon/replication/routed_cluster.h"
 #include "tests/net/ring/ring_samples.h"

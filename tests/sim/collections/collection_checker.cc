@@ -13,7 +13,7 @@
 #include "storage/base/item.h"
 #include "storage/base/text.h"
 #include "storage/match/query.h"
-#include "storage/search/item_matcher.h"
+#include "storage/query/item_matcher.h"
 #include "tests/sim/key_order.h"
 
 namespace trifecta::sim {

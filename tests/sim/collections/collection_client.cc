@@ -8,7 +8,7 @@
 #include "daemon/replication/catalog_leases.h"
 #include "storage/base/item.h"
 #include "storage/base/text.h"
-#include "storage/search/item_matcher.h"
+#include "storage/query/item_matcher.h"
 #include "tests/sim/collections/sim_collections.h"
 
 namespace trifecta::sim {

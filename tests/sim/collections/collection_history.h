@@ -16,7 +16,7 @@
 #include "daemon/update/update.h"
 #include "storage/base/key.h"
 #include "storage/base/page.h"
-#include "storage/search/item_query.h"
+#include "storage/query/item_query.h"
 #include "tests/sim/history.h"
 
 namespace trifecta::sim {

@@ -6,7 +6,7 @@
 #include "storage/base/entry.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
-#include "storage/search/item_matcher.h"
+#include "storage/query/item_matcher.h"
 #include "tests/support/catch.h"
 
 namespace trifecta::storage {

@@ -1,0 +1,247 @@
+#include "storage/collect/item_count.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "storage/base/hash.h"
+#include "storage/base/key.h"
+#include "storage/collect/item_results.h"
+#include "storage/scan/index_scan.h"
+#include "storage/scan/relevance_scan.h"
+
+namespace trifecta::storage {
+
+unsigned CountedCostOf(const TermQuery& query, const SortKey& key) {
+  if (!key.matches()) return TagCounts::kNoMatch;
+  const RelevanceQuery* const relevance = query.parsed->relevance();
+  if (relevance == nullptr) return key.tier;
+  const unsigned cost = CostMaxOf(Grade::LevelIn(key, relevance->decay()));
+  return cost < kCostUnit ? 0 : cost;
+}
+
+TagCounts CountPage(const SearchPlan& plan, const Page& page) {
+  const auto* const terms = std::get_if<TermQuery>(&plan.query);
+  const CountRequest& request = *plan.count;
+  // A page is counted in full. Its work stops what the request does next.
+  WorkBudget work(WorkBudget::kUnlimited);
+  Deadline unlimited(&work);
+  TagTally tally(&request, &unlimited);
+  unsigned cost = request.cost.value_or(TagCounts::kNoMatch);
+  size_t total = 0, i = 0;
+  for (; i < page.size(); ++i) {
+    const unsigned own =
+        terms == nullptr ? 0 : CountedCostOf(*terms, {page.grading(i).tier, page.grading(i).score});
+    if (own > cost && (total > 0 || request.cost)) break;
+    cost = request.cost.value_or(own);
+    if (!request.Covers(page.word(i))) continue;
+    ++total;
+    tally.AddItem(TextOf(page.word(i)), page.state(i).value.bytes());
+  }
+  TagCounts counts = tally.Take();
+  if (plan.deadline.budget != nullptr) plan.deadline.budget->Charge(work.spent());
+  counts.exhaustive &= i < plan.limit;
+  counts.cost = total == 0 && counts.exhaustive ? TagCounts::kNoMatch : cost;
+  counts.total = total;
+  return counts;
+}
+
+bool ItemCount::SeenKeys::Insert(uint64_t hash) {
+  constexpr size_t kSlotsMin = 256;
+  if (2 * size_ >= slots_.size()) {
+    std::vector<uint64_t> old(std::max(kSlotsMin, 4 * slots_.size()));
+    old.swap(slots_);
+    size_ = 0;
+    for (const uint64_t one : old) {
+      if (one != 0) Insert(one);
+    }
+  }
+  hash = std::max<uint64_t>(hash, 1);
+  for (size_t i = hash;; ++i) {
+    uint64_t& slot = slots_[i & (slots_.size() - 1)];
+    if (slot == hash) return false;
+    if (slot != 0) continue;
+    slot = hash;
+    ++size_;
+    return true;
+  }
+}
+
+ItemCount::ItemCount(const View& view, const SearchPlan& plan, unsigned cost, ExpansionCache* cache)
+    : view_(view),
+      lead_(plan.prefix),
+      query_(std::get<TermQuery>(plan.query)),
+      request_(*plan.count),
+      cost_(cost),
+      cache_(cache),
+      layers_(view, lead_),
+      has_records_(layers_.HasRecords()),
+      needs_ids_(has_records_ || !request_.ranges.empty() ||
+                 std::ranges::count(query_.parsed->clauses().list(), Clause::kNoId, &Clause::kind) >
+                     0),
+      deadline_(plan.deadline),
+      matcher_(query_.parsed.get(), std::min(query_.typos.allowed, cost)),
+      tally_(&request_, &deadline_),
+      key_(lead_) {}
+
+Result<TagCounts> ItemCount::Run() {
+  TRIFECTA_RETURN_IF_ERROR(query_.parsed->relevance() == nullptr ? ScanByWeight()
+                                                                 : ScanWithRelevance());
+  if (has_records_ && is_exhaustive_) {
+    TRIFECTA_RETURN_IF_ERROR(
+        layers_.VisitTails(&deadline_, [this](const MemtableRecord* record) { Judge(record); }));
+  }
+  TagCounts counts = tally_.Take();
+  if (!deadline_.Spend(0)) return Deadline::Exceeded();
+  TRIFECTA_RETURN_IF_ERROR(layers_.Check());
+  counts.cost = cost_;
+  counts.total = total_;
+  counts.exhaustive &= is_exhaustive_;
+  return counts;
+}
+
+bool ItemCount::Admit() {
+  is_exhaustive_ = total_ < request_.matches_max;
+  total_ += is_exhaustive_ ? 1 : 0;
+  return is_exhaustive_;
+}
+
+std::string_view ItemCount::KeyOf(const IndexSource& source, uint32_t rank) {
+  if (source.segment == nullptr) return source.Record(rank)->word();
+  return key_.erase(lead_.size()).append(source.Row(rank).key);
+}
+
+Status ItemCount::ReadRows(const IndexSource& source, std::span<const uint32_t> ranks,
+                           const auto& use) {
+  constexpr size_t kRowsAtOnce = 32;
+  Page keys;
+  for (size_t i = 0; i < ranks.size() && deadline_.Spend(Deadline::kEntrySteps); ++i) {
+    if (const MemtableRecord* const record = source.Record(ranks[i])) {
+      use(record->word(), record->value());
+      continue;
+    }
+    keys.Add({KeyOf(source, ranks[i]), WordState()});
+    if (keys.size() < kRowsAtOnce && i + 1 < ranks.size()) continue;
+    const Result<std::vector<Lookup>> states = ReadRowStates(view_, keys);
+    if (!states.ok()) return states.status();
+    for (size_t k = 0; k < keys.size(); ++k) {
+      const std::string_view body = (*states)[k].value.bytes();
+      if (!IsItemBody(body)) source.part.segment->MarkCorrupt();
+      if (deadline_.SpendOnItem(body)) use(keys.word(k), body);
+    }
+    keys.Clear();
+  }
+  return Status::Ok();
+}
+
+Status ItemCount::ScanIndexes(const auto& scan) {
+  constexpr size_t kRecordSteps = 15, kStoredItemSteps = 100;
+  for (const IndexSource& source : layers_.indexes()) {
+    if (!GoesOn(0)) break;
+    if (source.segment == nullptr && !has_records_) continue;
+    FeaturePtr tagged;
+    if (tally_.is_selective() && source.band == nullptr) {
+      tagged = tally_.TaggedRows(source.part);
+      if (tagged == nullptr) continue;
+    }
+    ranks_.clear();
+    TRIFECTA_RETURN_IF_ERROR(scan(source, tagged == nullptr ? source.rows() : tagged.get()));
+    const size_t item_steps = source.segment == nullptr ? kRecordSteps : kStoredItemSteps;
+    if (ranks_.empty() || tally_.AddRows(source.part, ranks_, item_steps * ranks_.size())) continue;
+    TRIFECTA_RETURN_IF_ERROR(
+        ReadRows(source, ranks_, [this](std::string_view key, std::string_view body) {
+          tally_.AddItem(TextOf(key), body);
+        }));
+  }
+  return Status::Ok();
+}
+
+Status ItemCount::ScanByWeight() {
+  IndexScan scan(&matcher_);
+  std::vector<uint32_t> found;
+  return ScanIndexes([&](const IndexSource& source, const Feature* rows) {
+    const bool may_match = scan.Open(source.part, rows) && scan.errors_min() <= cost_;
+    while (GoesOn(scan.TakeSteps()) && may_match && scan.next_rank() < source.part.rows) {
+      found.clear();
+      for (const auto [rank, errors] : scan.NextBatch()) {
+        if (errors <= cost_) found.push_back(rank);
+      }
+      AddRows(source, found);
+    }
+    return Status::Ok();
+  });
+}
+
+Status ItemCount::ScanWithRelevance() {
+  RelevanceScan scan(query_.parsed.get(), query_.typos.allowed, cache_);
+  const Grade least{LevelOf(std::clamp(cost_, kCostUnit - 1, kCostMax))};
+  std::vector<uint32_t> certain, doubtful, unread;
+  // The index does not know the strength of a correction.
+  const bool doubts_all = cost_ >= kCostUnit && !query_.parsed->relevance()->options().is_wide();
+  const auto match = [this](std::string_view key, std::string_view body) { Match(key, body); };
+  return ScanIndexes([&](const IndexSource& source, const Feature* rows) {
+    const bool may_match = scan.Open(source.part, std::array{RelevanceScan::Target{rows, least}});
+    // Doubtful rows come last, since the others may reach the limit without them.
+    doubtful.clear();
+    for (bool has_more = may_match; GoesOn(scan.TakeSteps()) && has_more;) {
+      constexpr size_t kDoubtfulPerMatch = 16;
+      certain.clear();
+      scan.NextUngraded(doubts_all ? &doubtful : &certain, &doubtful);
+      AddRows(source, certain);
+      has_more = scan.next_rank() < source.part.rows;
+      if (has_more && doubtful.size() <= kDoubtfulPerMatch * request_.matches_max) continue;
+      for (size_t i = 0; i < doubtful.size() && GoesOn(0); unread.clear()) {
+        for (; i < doubtful.size() && total_ + unread.size() <= request_.matches_max; ++i) {
+          if (IsCurrent(source, doubtful[i])) unread.push_back(doubtful[i]);
+        }
+        TRIFECTA_RETURN_IF_ERROR(ReadRows(source, unread, match));
+      }
+      doubtful.clear();
+    }
+    return Status::Ok();
+  });
+}
+
+void ItemCount::AddRows(const IndexSource& source, std::span<const uint32_t> ranks) {
+  constexpr size_t kRowsAhead = 8;
+  const bool reads_rows = needs_ids_ && source.segment != nullptr;
+  for (size_t i = 0; i < ranks.size() && is_exhaustive_; ++i) {
+    if (reads_rows && i + kRowsAhead < ranks.size()) source.part.Prefetch(ranks[i + kRowsAhead]);
+    if (IsCurrent(source, ranks[i]) && Admit() && !request_.prefixes.empty())
+      ranks_.push_back(ranks[i]);
+  }
+}
+
+bool ItemCount::IsCurrent(const IndexSource& source, uint32_t rank) {
+  if (source.IsDead(rank)) return false;
+  if (!needs_ids_) return true;
+  const std::string_view key = KeyOf(source, rank);
+  if (!deadline_.Spend(Deadline::kEntrySteps) || !request_.Covers(key) ||
+      query_.parsed->clauses().Excludes(key.substr(lead_.size())))
+    return false;
+  if (!has_records_) return true;
+  const uint64_t hash = HashBytes(key);
+  const MemtableRecord* const own = source.Record(rank);
+  if (own != UnindexedRecord(view_, key, hash)) {
+    if (own != nullptr) Judge(own);
+    return false;
+  }
+  // Only a write during the count brings up the item of a segment's row again. A large count takes
+  // that chance to bound its memory.
+  return (own == nullptr && total_ > CountRequest::kUsualMatches) || seen_.Insert(hash);
+}
+
+void ItemCount::Judge(const MemtableRecord* record) {
+  if (!is_exhaustive_ || !request_.Covers(record->word())) return;
+  const uint64_t hash = HashBytes(record->word());
+  if (const MemtableRecord* newest = view_.FindRecord(record->word(), hash)) record = newest;
+  if (seen_.Insert(hash)) Match(record->word(), record->value());
+}
+
+void ItemCount::Match(std::string_view key, std::string_view body) {
+  const unsigned cost = CountedCostOf(query_, matcher_.KeyOf(key, 0, body));
+  if (deadline_.Spend(matcher_.TakeSteps()) && cost <= cost_ && Admit())
+    tally_.AddItem(TextOf(key), body);
+}
+
+}  // namespace trifecta::storage

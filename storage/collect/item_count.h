@@ -1,0 +1,88 @@
+// Counts the matches of a plan and their tags, across all layers of a view.
+//
+// The page tells the cost of the best match, and often holds all matches of that cost. Otherwise
+// the indexes are scanned for them, without regard to their order. An item is read only if the
+// index cannot prove its match, or if that is the cheaper way to learn its tags.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "storage/collect/tag_tally.h"
+#include "storage/query/item_matcher.h"
+#include "storage/query/search_plan.h"
+#include "storage/scan/expansion_cache.h"
+#include "storage/scan/item_layers.h"
+
+namespace trifecta::storage {
+
+// As TagCounts::cost.
+unsigned CountedCostOf(const TermQuery& query, const SortKey& key);
+
+// What a page of a plan with a `count` shows by itself. Its items are graded; words have no cost.
+TagCounts CountPage(const SearchPlan& plan, const Page& page);
+
+// One count, inside a guard of the epoch.
+class ItemCount {
+ public:
+  // Of the matches up to this TagCounts::cost. The plan has a TermQuery and a `count`. All outlive
+  // it.
+  ItemCount(const View& view, const SearchPlan& plan, unsigned cost, ExpansionCache* cache);
+
+  // kUnavailable: the index of the collection is incomplete or corrupt.
+  Result<TagCounts> Run();
+
+ private:
+  // A set of the hashes of keys.
+  class SeenKeys {
+   public:
+    // Returns whether it is new.
+    bool Insert(uint64_t hash);
+
+   private:
+    std::vector<uint64_t> slots_;  // 0: free
+    size_t size_ = 0;
+  };
+
+  bool GoesOn(size_t steps) { return deadline_.Spend(steps) && is_exhaustive_; }
+  // Counts one more match, unless the limit has been reached.
+  bool Admit();
+  Status ScanByWeight();
+  Status ScanWithRelevance();
+  // Calls `scan(source, rows)` for each index, and tallies the `ranks_` that it leaves.
+  Status ScanIndexes(const auto& scan);
+  // Whether the row is the newest state of an item that may be counted, and has not been yet.
+  bool IsCurrent(const IndexSource& source, uint32_t rank);
+  // These rows match.
+  void AddRows(const IndexSource& source, std::span<const uint32_t> ranks);
+  // Calls `use(key, body)` for current rows.
+  Status ReadRows(const IndexSource& source, std::span<const uint32_t> ranks, const auto& use);
+  // Matches the newest record of the key of `record`.
+  void Judge(const MemtableRecord* record);
+  void Match(std::string_view key, std::string_view body);
+  // Valid until the next call.
+  std::string_view KeyOf(const IndexSource& source, uint32_t rank);
+
+  const View& view_;
+  const std::string_view lead_;
+  const TermQuery& query_;
+  const CountRequest& request_;
+  const unsigned cost_;
+  ExpansionCache* const cache_;
+  const ItemLayers layers_;
+  const bool has_records_, needs_ids_;
+  Deadline deadline_;
+  ItemMatcher matcher_;
+  TagTally tally_;
+  SeenKeys seen_;
+  std::string key_;
+  std::vector<uint32_t> ranks_;
+  uint64_t total_ = 0;
+  bool is_exhaustive_ = true;
+};
+
+}  // namespace trifecta::storage

@@ -1,0 +1,143 @@
+#include "storage/collect/item_results.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "storage/base/hash.h"
+#include "storage/base/key.h"
+#include "storage/view/older_lookup.h"
+
+namespace trifecta::storage {
+
+Result<std::vector<Lookup>> ReadRowStates(const View& view, const Page& keys) {
+  std::vector<Entry> entries;
+  entries.reserve(keys.size());
+  for (size_t i = 0; i < keys.size(); ++i) entries.push_back(keys.entry(i));
+  std::vector<Lookup> states(keys.size());
+  if (!keys.empty()) TRIFECTA_RETURN_IF_ERROR(OlderLookup(view).Find(entries, states));
+  return states;
+}
+
+ItemResults::ItemResults(const View& view, const SearchPlan& plan, size_t limit, Deadline* deadline)
+    : view_(view),
+      lead_(plan.prefix),
+      limit_(limit),
+      query_(std::get<TermQuery>(plan.query)),
+      deadline_(*deadline),
+      matcher_(query_.parsed.get(), query_.typos.allowed),
+      after_(plan.after),
+      top_(&after_, limit),
+      key_(lead_) {
+  constexpr size_t kUsualResults = 11, kUsualKeyBytes = 48;
+  after_.key = TextOf(plan.after.key);
+  unread_.Reserve(kUsualResults, kUsualResults * kUsualKeyBytes);
+}
+
+ItemResults::Hit ItemResults::HitOf(const Candidate& row) {
+  if (row.source->segment != nullptr) return {.segment = row.source->part.segment};
+  return {.record = row.source->Record(row.rank)};
+}
+
+std::string_view ItemResults::KeyOf(std::string_view id) {
+  return key_.erase(lead_.size()).append(id);
+}
+
+bool ItemResults::IsNewest(const Hit& hit, std::string_view key, uint64_t hash) {
+  const MemtableRecord* const newest = UnindexedRecord(view_, key, hash);
+  superseded_ += newest == hit.record ? 0 : 1;
+  return newest == hit.record;
+}
+
+bool ItemResults::IsSuperseded(const Candidate& row) {
+  if (row.source->segment == nullptr) return false;
+  const std::string_view key = KeyOf(row.bound.key);
+  return !IsNewest({}, key, HashBytes(key));
+}
+
+void ItemResults::Offer(const Candidate& row) {
+  if (query_.parsed->clauses().Excludes(row.bound.key)) return;
+  Hit hit = HitOf(row);
+  hit.grading = row.bound.ToGrading();
+  const std::string_view key = KeyOf(row.bound.key);
+  const uint64_t hash = HashBytes(key);
+  if (IsNewest(hit, key, hash)) return top_.Offer(row.bound, hash, hit);
+  if (hit.record != nullptr) Judge(hit.record);
+}
+
+Status ItemResults::Verify(std::span<const Candidate> candidates) {
+  unread_.Clear();
+  for (const Candidate& row : candidates) {
+    if (row.source->segment != nullptr) unread_.Add({KeyOf(row.bound.key), WordState()});
+  }
+  Result<std::vector<Lookup>> states = ReadRowStates(view_, unread_);
+  if (!states.ok()) return states.status();
+  size_t next = 0;
+  for (const Candidate& row : candidates) {
+    if (const MemtableRecord* const record = row.source->Record(row.rank)) {
+      Judge(record);
+      continue;
+    }
+    const WordState& state = (*states)[next];
+    if (!IsItemBody(state.value.bytes())) row.source->part.segment->MarkCorrupt();
+    Match(unread_.word(next++), state.weight, state.value.bytes(), {.state = state});
+  }
+  return deadline_.Spend(0) ? Status::Ok() : Deadline::Exceeded();
+}
+
+void ItemResults::Judge(const MemtableRecord* record) {
+  const uint64_t hash = HashBytes(record->word());
+  // A record that is not in the tree yet is already durable.
+  if (const MemtableRecord* newest = view_.FindRecord(record->word(), hash)) record = newest;
+  if (!top_.Has(record->word().substr(lead_.size()), hash))
+    Match(record->word(), record->weight(), record->value(), {.record = record});
+}
+
+void ItemResults::Match(std::string_view key, uint64_t weight, std::string_view body, Hit hit) {
+  if (!deadline_.SpendOnItem(body)) return;
+  SortKey rank = matcher_.KeyOf(key, weight, body);
+  rank.key.remove_prefix(lead_.size());
+  if (!deadline_.Spend(matcher_.TakeSteps())) return;
+  if (!query_.Admits(rank) || !top_.WouldEnter(rank) || !after_.Precedes(rank)) return;
+  if (hit.record == nullptr && !deadline_.Hold(top_.size() * body.size())) return;
+  constexpr size_t kUsualMarks = 128;
+  marks_.reserve(kUsualMarks);
+  hit.first_mark = marks_.size();
+  hit.grading = matcher_.Describe(rank, &marks_);
+  hit.marks = marks_.size() - hit.first_mark;
+  top_.Offer(rank, HashBytes(key), std::move(hit));
+}
+
+Status ItemResults::Fetch(Page* page) {
+  constexpr size_t kFetchedAtOnce = 32;
+  for (size_t i = 0, bytes = 0; i < top_.size();) {
+    TRIFECTA_RETURN_IF_ERROR(Fetch(i, std::min(i + kFetchedAtOnce, top_.size()), page));
+    for (; i < page->size(); ++i) bytes += page->state(i).value.size();
+    if (!deadline_.Hold(bytes)) break;
+  }
+  return deadline_.Spend(0) ? Status::Ok() : Deadline::Exceeded();
+}
+
+Status ItemResults::Fetch(size_t begin, size_t end, Page* page) {
+  unread_.Clear();
+  for (size_t i = begin; i < end; ++i) {
+    if (top_.payload(i).segment != nullptr) unread_.Add({KeyOf(top_.key(i).key), WordState()});
+  }
+  const Result<std::vector<Lookup>> states = ReadRowStates(view_, unread_);
+  if (!states.ok()) return states.status();
+  auto next = states->begin();
+  for (size_t i = begin; i < end; ++i) {
+    const Hit& hit = top_.payload(i);
+    const std::string_view key = KeyOf(top_.key(i).key);
+    if (hit.segment == nullptr) {
+      page->Add({key, hit.record == nullptr ? hit.state : hit.record->state()});
+    } else {
+      if (!IsItemBody(next->value.bytes())) hit.segment->MarkCorrupt();
+      page->Add({key, *next++});
+    }
+    page->SetGrading(page->size() - 1, hit.grading,
+                     std::span(marks_).subspan(hit.first_mark, hit.marks));
+  }
+  return Status::Ok();
+}
+
+}  // namespace trifecta::storage

@@ -1,0 +1,96 @@
+// The best items that a search has met so far, in any layer of a view. A row of an index counts
+// only if no memtable supersedes it.
+#pragma once
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "storage/collect/top_k.h"
+#include "storage/query/item_matcher.h"
+#include "storage/query/search_plan.h"
+#include "storage/scan/item_layers.h"
+
+namespace trifecta::storage {
+
+// The states of rows of segments.
+Result<std::vector<Lookup>> ReadRowStates(const View& view, const Page& keys);
+
+// The newest record of a key, unless the segments reflect it already.
+inline const MemtableRecord* UnindexedRecord(const View& view, std::string_view key,
+                                             uint64_t hash) {
+  return view.frozen_indexed ? view.active.For(key)->Find(key, hash) : view.FindRecord(key, hash);
+}
+
+// One search, inside a guard of the epoch. Once the deadline has passed it ignores items, and the
+// caller's next check fails.
+class ItemResults {
+ public:
+  // A row, and the best key that it may have. As in rows, the key is the item's id.
+  struct Candidate {
+    SortKey bound;
+    const IndexSource* source;
+    uint32_t rank;
+  };
+
+  // All outlive it. The plan has a TermQuery, and `limit` is not 0.
+  ItemResults(const View& view, const SearchPlan& plan, size_t limit, Deadline* deadline);
+
+  const ItemMatcher& matcher() const { return matcher_; }
+  // The key of the last result. While there is room for more, one that does not match.
+  SortKey last() const {
+    return top_.full() ? top_.key(top_.size() - 1) : SortKey{SortKey::kNoMatch};
+  }
+  bool WouldEnter(const SortKey& row) const { return top_.WouldEnter(row); }
+  uint64_t superseded() const { return superseded_; }
+
+  // Whether it is a row of a segment whose key a memtable has.
+  bool IsSuperseded(const Candidate& row);
+  // Offers a row whose bound is its key.
+  void Offer(const Candidate& row);
+  // Reads and matches the items of rows that are not superseded. Lookups that run together wait for
+  // memory together, so it is best called with about batch_size() of them.
+  Status Verify(std::span<const Candidate> candidates);
+  size_t batch_size() const { return std::max<size_t>(2, limit_ - top_.size()); }
+  // Matches the newest record of the key of `record`.
+  void Judge(const MemtableRecord* record);
+
+  // Adds the results with their gradings to an empty page.
+  Status Fetch(Page* page);
+
+ private:
+  // A result's state, or where to get it: one of the first three is set.
+  struct Hit {
+    const Segment* segment = nullptr;
+    const MemtableRecord* record = nullptr;
+    WordState state{};
+    Grading grading{};
+    size_t first_mark = 0, marks = 0;  // in `marks_`
+  };
+
+  static Hit HitOf(const Candidate& row);
+  // Valid until the next call.
+  std::string_view KeyOf(std::string_view id);
+  bool IsNewest(const Hit& hit, std::string_view key, uint64_t hash);
+  void Match(std::string_view key, uint64_t weight, std::string_view body, Hit hit);
+  Status Fetch(size_t begin, size_t end, Page* page);
+
+  const View& view_;
+  const std::string_view lead_;
+  const size_t limit_;
+  const TermQuery& query_;
+  Deadline& deadline_;
+  ItemMatcher matcher_;
+  Cursor after_;
+  TopK<Hit> top_;  // by id
+  std::vector<MatchMark> marks_;
+  std::string key_;
+  Page unread_;
+  uint64_t superseded_ = 0;
+};
+
+}  // namespace trifecta::storage

@@ -1,0 +1,87 @@
+#include "storage/collect/pinned_page.h"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "storage/base/key.h"
+#include "storage/collect/item_count.h"
+
+namespace trifecta::storage {
+namespace {
+
+// Those that exist and pass the clauses, graded.
+Page PinnedItems(const SearchPlan& plan, std::span<const Lookup> states, const Page& found) {
+  const auto& terms = std::get<TermQuery>(plan.query);
+  // Typos are costly to match, and the rank does not depend on them.
+  const bool counts_typos = plan.count != nullptr && found.counts()->cost > 0;
+  std::optional<ItemMatcher> matcher;
+  Page pinned;
+  for (size_t i = 0; i < states.size(); ++i) {
+    const std::string& key = plan.pins->keys[i];
+    const std::string_view body = states[i].value.bytes();
+    if (!states[i].live() || !IsItemBody(body)) continue;
+    if (const size_t place = PlaceInPage(found, key); place < found.size()) {
+      pinned.AddFrom(found, place);
+    } else if (terms.parsed->clauses().Judge({TextOf(key), body})) {
+      if (!matcher) matcher.emplace(terms.parsed.get(), counts_typos ? terms.typos.allowed : 0);
+      std::vector<MatchMark> marks;
+      const Grading grading =
+          matcher->Describe(matcher->KeyOf(key, states[i].weight, body), &marks);
+      pinned.Add({key, states[i]});
+      pinned.SetGrading(pinned.size() - 1, grading, marks);
+    }
+  }
+  return pinned;
+}
+
+TagCounts CountsWithPinned(const SearchPlan& plan, const Page& pinned, TagCounts counts) {
+  Deadline unlimited;
+  TagTally tally(plan.count.get(), &unlimited);
+  uint64_t uncounted = 0;
+  for (size_t i = 0; i < pinned.size(); ++i) {
+    const SortKey key = SortKey::Of(pinned.grading(i), pinned.word(i));
+    if (counts.total > 0 && CountedCostOf(std::get<TermQuery>(plan.query), key) <= counts.cost)
+      continue;
+    ++uncounted;
+    tally.AddItem(TextOf(key.key), pinned.state(i).value.bytes());
+  }
+  if (uncounted == 0) return counts;
+  counts.Add({counts.cost, uncounted, true, tally.Take().tags});
+  counts.Trim(plan.count->values_max);
+  return counts;
+}
+
+}  // namespace
+
+size_t PlaceInPage(const Page& page, std::string_view key) {
+  size_t place = 0;
+  while (place < page.size() && page.word(place) != key) ++place;
+  return place;
+}
+
+Pinning ApplyPins(const SearchPlan& plan, std::span<const Lookup> states, Page* page) {
+  const std::vector<std::string>& keys = plan.pins->keys;
+  const size_t passed = plan.pins->passed;
+  const size_t limit = plan.limit - passed;
+  const Page pinned = PinnedItems(plan, states, *page);
+  Pinning pinning{{}, plan.NeedsCostlierMatches(*page), plan.StrengthAfter(*page)};
+  Page joined;
+  const size_t most = std::min(limit, pinned.size() + page->size());
+  joined.Reserve(most, 2 * most * plan.prefix.size());
+  for (size_t i = passed; i < keys.size() && joined.size() < limit; ++i) {
+    const size_t place = PlaceInPage(pinned, keys[i]);
+    if (place == pinned.size()) continue;
+    joined.AddFrom(pinned, place);
+    pinning.places.push_back(i);
+  }
+  for (size_t i = 0; i < page->size() && joined.size() < limit; ++i) {
+    if (PlaceInPage(pinned, page->word(i)) == pinned.size()) joined.AddFrom(*page, i);
+  }
+  if (plan.count != nullptr)
+    joined.set_counts(std::make_shared<TagCounts>(CountsWithPinned(plan, pinned, *page->counts())));
+  *page = std::move(joined);
+  return pinning;
+}
+
+}  // namespace trifecta::storage

@@ -1,0 +1,110 @@
+// The clauses of a query say what matters about an item besides its text. Each rejects the item or
+// lifts its score. This file alone defines the results; storage/scan/clause_cover.h saves work.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "storage/base/item.h"
+#include "storage/base/position.h"
+#include "storage/relevance/lift.h"
+
+namespace trifecta::storage {
+
+// Of tags and ids together. Each tag is a list to read, so this bounds the work of a search.
+inline constexpr size_t kQueryTagsMax = 512;
+
+struct Clause {
+  // In the encoding of a plan. DO NOT CHANGE.
+  enum Kind : uint8_t { kAnyTag, kNoTag, kNoId, kBoost, kNear, kWithin, kAnyMark, kNoMark };
+
+  static Clause AnyTag(std::vector<std::string> tags) { return {kAnyTag, std::move(tags)}; }
+  static Clause NoTag(std::vector<std::string> tags) { return {kNoTag, std::move(tags)}; }
+  static Clause NoId(std::vector<std::string> ids) { return {kNoId, std::move(ids)}; }
+  static Clause Boost(std::string tag, double factor) { return {kBoost, {std::move(tag)}, factor}; }
+  // These two are for marks (storage/base/origin.h).
+  static Clause HasMark(std::string_view mark) { return {kAnyMark, {std::string(mark)}}; }
+  static Clause LacksMark(std::string_view mark) { return {kNoMark, {std::string(mark)}}; }
+  static Clause Near(Location center) { return {.kind = kNear, .center = center}; }
+  static Clause Within(Location center, uint32_t meters) {
+    return {.kind = kWithin, .center = center, .meters = meters};
+  }
+
+  // Such a clause needs relevance.
+  bool lifts() const { return kind == kBoost || kind == kNear; }
+  bool has_marks() const { return kind == kAnyMark || kind == kNoMark; }
+  // Whether an item must have one of its tags or marks, and whether it must have none.
+  bool requires_any() const { return kind == kAnyTag || kind == kAnyMark; }
+  bool excludes_all() const { return kind == kNoTag || kind == kNoMark; }
+  bool has_center() const { return kind == kNear || kind == kWithin; }
+  bool operator==(const Clause&) const = default;
+
+  Kind kind;
+  std::vector<std::string> strings{};
+  double factor = 1;
+  Location center{};  // the same in all clauses of a query
+  uint32_t meters = 0;
+};
+
+// Appends one kAnyTag per name among `tags`. The name of a tag ends at its first '='.
+void AppendTagClauses(std::span<const std::string> tags, std::vector<Clause>* clauses);
+
+// Valid clauses, prepared to judge items. Immutable.
+class Clauses {
+ public:
+  struct Boost {
+    std::string tag;
+    double factor;
+    uint32_t rivals = 0;  // the boosts of its name, as in BoostOf
+  };
+
+  // kInvalidArgument if they exceed a limit, or a tag or id is invalid.
+  static Result<Clauses> Of(std::vector<Clause> list);
+
+  const std::vector<Clause>& list() const { return list_; }
+  bool lifts() const { return is_near_ || !boosts_.empty(); }
+  // Whether protocol 3 can express them.
+  bool only_require_tags() const;
+
+  // Nothing if the item is rejected.
+  std::optional<Lift> Judge(const ItemView& item) const;
+  Lift GreatestLift() const;
+  // From the center, if both it and the item's location exist.
+  std::optional<uint64_t> MetersTo(const ItemView& item) const;
+
+  // The parts of Judge, for those who read an index instead of the item.
+
+  bool Excludes(std::string_view id) const;
+  // The greatest factor first.
+  std::span<const Boost> boosts() const { return boosts_; }
+  // Lift::boost, given a bit for each of boosts() whose tag the item has. The greatest factor of
+  // each name counts.
+  uint64_t BoostOf(uint32_t tagged) const;
+  const Position& center() const { return center_; }
+  bool is_near() const { return is_near_; }
+  // A SquaredChord.
+  const std::optional<uint64_t>& radius() const { return radius_; }
+  // Lift::nearness; nothing outside the radius.
+  std::optional<uint64_t> NearnessAt(const Position& position) const {
+    const uint64_t chord = SquaredChord(center_, position);
+    if (radius_ && (!position.is_set() || chord > *radius_)) return std::nullopt;
+    return is_near_ && position.is_set() ? NearnessOf(chord) : 0;
+  }
+
+ private:
+  Status Add(const Clause& clause);
+
+  std::vector<Clause> list_;
+  std::vector<Boost> boosts_;
+  Position center_;
+  bool is_near_ = false;
+  std::optional<uint64_t> radius_;
+};
+
+}  // namespace trifecta::storage

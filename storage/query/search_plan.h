@@ -1,0 +1,130 @@
+// The one description of a search, from the API down to the store and across to other replicas.
+//
+// A plan is compiled once and then only read. Another page or attempt is another plan. Code outside
+// this directory needs only the plan's methods and a Ranker, and not what kind of query it holds.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <variant>
+
+#include "storage/base/page.h"
+#include "storage/base/word_range.h"
+#include "storage/match/deadline.h"
+#include "storage/match/sort_key.h"
+#include "storage/query/item_query.h"
+#include "storage/query/tag_counts.h"
+
+namespace trifecta::storage {
+
+enum class Order {
+  kAscending,
+  kDescending,
+  kRanked,  // by ComesFirst
+};
+
+struct TypoLimit {
+  unsigned allowed = 0;    // at most Pattern::kErrorsMax
+  bool automatic = false;  // SearchPlan::Relaxed allows more
+};
+
+// The keys that begin with the prefix, in byte order. The empty prefix means all keys.
+struct ByteRange {
+  bool descending = false;
+  bool tombstones = false;  // deleted entries too
+  WordRange within{};
+};
+
+// The best words that begin like the prefix, in its key space (storage/base/key.h). The empty
+// prefix means the default collection.
+struct PrefixQuery {
+  bool fold = false;  // case and accents do not matter
+  TypoLimit typos{};
+};
+
+// The best items under the prefix, which is a lead. The plan has `values`.
+struct TermQuery {
+  std::shared_ptr<const ItemQuery> parsed;  // not null
+  TypoLimit typos{};                        // per term
+  unsigned tier_max = kQueryErrorsMax;      // lower only with relevance: see SearchPlan::Relaxed
+  // A hint, which is not encoded: the matches up to this tier have not filled the page.
+  unsigned tier_tried = 0;
+
+  // Whether an item with this sort key is among the results.
+  bool Admits(const SortKey& key) const {
+    return key.tier <= tier_max ||
+           (parsed->relevance() != nullptr &&
+            Grade::LevelIn(key, parsed->relevance()->decay()) <= LevelMaxOf(tier_max));
+  }
+};
+
+struct PinRequest;
+
+struct SearchPlan {
+  // In the encoding. DO NOT CHANGE.
+  enum Flags : uint8_t {
+    kDescending = 1,
+    kRanked = 2,
+    kWithValues = 4,
+    kItems = 8,
+    kRelevance = 16,
+    kListing = 32,
+    kLanguage = 64,  // and the costs of synonyms
+    kClauses = 128,  // of other kinds than Clause::kAnyTag
+  };
+
+  std::string prefix{};
+  std::variant<ByteRange, PrefixQuery, TermQuery> query{};
+  Cursor after{};     // the tier of a word follows from its key: see Ranker::Start
+  size_t limit = 10;  // at most kPageEntriesMax
+  // Ranked results come with versions and values, at a lookup per word, and replicas must agree on
+  // the values.
+  bool values = false;
+  Deadline::Limits deadline{};  // beyond them the search fails with kTimeout
+  // For Page::counts; may be null. The plan is ranked, has `values`, and is no listing.
+  std::shared_ptr<const CountRequest> count{};
+  // For the coordinator alone; may be null. The plan has relevance. See
+  // storage/collect/pinned_page.h.
+  std::shared_ptr<const PinRequest> pins{};
+
+  Order order() const;
+  bool is_ranked() const { return !std::holds_alternative<ByteRange>(query); }
+  // Whether a match may lack the bytes of the prefix. Ranker::MayMatchBetween says where they lie.
+  bool has_scattered_matches() const;
+  // Whether a node of release 0.2.0 refuses it.
+  bool has_relevance_or_many_terms() const;
+
+  // The plan for so many further results.
+  SearchPlan After(Cursor cursor, size_t results) const;
+  // Whether the first page calls for costlier matches than a plan with relevance allows. It does
+  // not if the best item has several terms as a phrase: the user is typing it. If that is only
+  // in another spelling, a typo is as likely. That item must be graded.
+  bool NeedsCostlierMatches(const Page& found) const;
+  // The least strength of the results after those `found`, which are graded, in a plan with
+  // relevance. If the best needs no correction and has the whole last term, they must be close.
+  // Only the merged first page can tell.
+  Strength StrengthAfter(const Page& found) const;
+  // The plan to try instead if this one `found` nothing, or left room for such matches. Whatever
+  // matches this one ranks first there, so only the last attempt needs to be confirmed by other
+  // replicas.
+  std::optional<SearchPlan> Relaxed(const Page& found) const;
+  // The plan to start over with if the final result shows that leading blanks were not meant.
+  std::optional<SearchPlan> Corrected(const Page& found) const;
+  // A plan that matches whatever this one does, and that many searches have in common.
+  std::optional<SearchPlan> Widened() const;
+  // What a replica runs for a merge by version: in byte order, it covers the tombstones too, and
+  // only `range`.
+  SearchPlan ForMerge(const WordRange& range) const;
+
+  // Appends the bytes by which peers and caches know the plan (docs/internals/wire-protocol.md).
+  // They omit the deadline, the count, the pins and what ForMerge sets.
+  void Encode(std::string* to) const;
+};
+
+// The search for the items under `lead` that pass the clause: the best ones, or all by their ids.
+SearchPlan PlanOfMarkedItems(std::string lead, Clause clause, bool is_listing, size_t limit);
+
+}  // namespace trifecta::storage

@@ -1,0 +1,112 @@
+#include "storage/query/tag_counts.h"
+
+#include <algorithm>
+#include <bit>
+#include <functional>
+#include <numeric>
+#include <utility>
+
+#include "storage/base/coding.h"
+
+namespace trifecta::storage {
+namespace {
+
+void SumUpEqualTags(std::vector<TagCount>* tags) {
+  // They come as a few sorted runs, which suit a merge sort.
+  if (!std::ranges::is_sorted(*tags, {}, &TagCount::tag))
+    std::ranges::stable_sort(*tags, {}, &TagCount::tag);
+  for (size_t i = 1; i < tags->size(); ++i) {
+    TagCount &before = (*tags)[i - 1], &own = (*tags)[i];
+    if (own.tag == before.tag) own.count += std::exchange(before.count, 0);
+  }
+  std::erase_if(*tags, [](const TagCount& one) { return one.count == 0; });
+}
+
+// Gives the rarest tags beyond the limits a count of 0. Returns whether all fit.
+bool FitTags(std::vector<TagCount*> tags) {
+  constexpr size_t kNumberBytes = 4;
+  const auto add = [](size_t sum, const TagCount* one) {
+    return sum + one->tag.size() + kNumberBytes;
+  };
+  if (tags.size() <= CountRequest::kValuesMax &&
+      std::accumulate(tags.begin(), tags.end(), size_t{0}, add) <= TagCounts::kBytesMax)
+    return true;
+  std::ranges::stable_sort(tags, std::greater(), &TagCount::count);
+  for (size_t i = 0, bytes = 0; i < tags.size(); ++i) {
+    bytes = add(bytes, tags[i]);
+    if (i >= CountRequest::kValuesMax || bytes > TagCounts::kBytesMax) tags[i]->count = 0;
+  }
+  return false;
+}
+
+}  // namespace
+
+void CountRequest::Encode(std::string* to) const {
+  PutVarint(to, prefixes.size());
+  for (const std::string& prefix : prefixes) PutBytes(to, prefix);
+  PutVarint(to, matches_max);
+  PutVarint(to, values_max);
+  PutVarint(to, cost ? *cost + 1 : 0);
+  PutFixed(to, static_cast<uint8_t>(value_text.has_value()));
+  if (value_text) PutBytes(to, *value_text);
+}
+
+void TagCounts::Add(const TagCounts& other) {
+  if (other.cost < cost) {
+    *this = other;
+  } else if (other.cost == cost) {
+    total += other.total;
+    exhaustive &= other.exhaustive;
+    tags.insert(tags.end(), other.tags.begin(), other.tags.end());
+  }
+}
+
+void TagCounts::Trim(size_t values_max) {
+  SumUpEqualTags(&tags);
+  std::vector<TagCount*> all, kept;
+  all.reserve(tags.size());
+  for (TagCount& one : tags) all.push_back(&one);
+  std::stable_partition(all.begin(), all.end(),
+                        [](const TagCount* one) { return one->prefix().empty(); });
+  const auto is_commoner = [](const TagCount* a, const TagCount* b) {
+    return a->count != b->count ? a->count > b->count : a < b;
+  };
+  for (auto first = all.begin(); first != all.end();) {
+    const auto end =
+        std::ranges::upper_bound(first, all.end(), (*first)->prefix(), {}, &TagCount::prefix);
+    const auto cut = first + std::min(end - first, static_cast<ptrdiff_t>(values_max));
+    // A caller that asks for the most wants them all.
+    exhaustive &= cut == end || values_max < CountRequest::kValuesMax;
+    std::nth_element(first, cut, end, is_commoner);
+    std::sort(first, cut, is_commoner);
+    kept.insert(kept.end(), first, cut);
+    first = end;
+  }
+  exhaustive &= FitTags(kept);
+  std::vector<TagCount> trimmed;
+  trimmed.reserve(kept.size());
+  for (TagCount* one : kept) {
+    if (one->count > 0) trimmed.push_back(std::move(*one));
+  }
+  tags = std::move(trimmed);
+}
+
+size_t TagCounts::TrimSteps() const {
+  constexpr size_t kTrimmedTagSteps = 15, kComparisonSteps = 6;
+  const bool is_sorted = std::ranges::is_sorted(tags, {}, &TagCount::tag);
+  const size_t comparisons = is_sorted ? 1 : std::bit_width(tags.size());
+  return tags.size() * (kTrimmedTagSteps + kComparisonSteps * comparisons);
+}
+
+std::span<const TagCount> TagCounts::WithPrefix(std::string_view prefix) const {
+  return {std::ranges::lower_bound(tags, prefix, {}, &TagCount::prefix),
+          std::ranges::upper_bound(tags, prefix, {}, &TagCount::prefix)};
+}
+
+size_t TagCounts::bytes() const {
+  size_t sum = sizeof(TagCounts);
+  for (const TagCount& one : tags) sum += sizeof(TagCount) + one.tag.size();
+  return sum;
+}
+
+}  // namespace trifecta::storage
