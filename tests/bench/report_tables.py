@@ -214,7 +214,7 @@ def item_sizes(data: str, outputs: Outputs) -> list[Row]:
 
 def footprint(data: str, outputs: Outputs) -> str:
     return comparison(data.capitalize(), item_sizes(data, outputs),
-                      ("Load, s", "Disk, MiB", "Memory, MiB"))
+                      ("Searchable, s", "CPU until indexed, s", "Disk, MiB", "Memory, MiB"))
 
 
 def more_items(outputs: Outputs) -> str:
@@ -279,7 +279,7 @@ def headlines_of(data: str, typed: str, outputs: Outputs) -> list[Row]:
              "Present word, rows that lack it, %", "%"),
             ("Server CPU per keystroke", costs, "Mean, µs", " µs"),
             ("The same for the costliest 1%", costs, "Costliest 1%, µs", " µs"),
-            ("Load time", sizes, "Load, s", " s"),
+            ("Server CPU of a load, until indexed", sizes, "CPU until indexed, s", " s"),
             ("Disk space", sizes, "Disk, MiB", " MiB")):
         peers = sorted((row[measure] for row in rows if PEER.search(title(row))), key=number,
                        reverse=bool(MORE_IS_BETTER.search(measure)))

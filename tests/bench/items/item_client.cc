@@ -184,10 +184,13 @@ Footprint LoadItems(const Items& items, const Meilisearch& meilisearch) {
   // One task is its fastest way.
   const std::string ndjson =
       StrJoin(NdjsonBatches(items, {.location = LocationForm::kMeilisearch}), "");
+  const double cpu_before = ProcessorSeconds(meilisearch.pid());
   const Timer timer;
   meilisearch.Load(ndjson, items.size());
-  const Footprint footprint{timer.Seconds(), meilisearch.DiskBytes()};
+  Footprint footprint{timer.Seconds(), meilisearch.DiskBytes()};
   meilisearch.WaitUntilIdle();
+  footprint.cpu_us =
+      (ProcessorSeconds(meilisearch.pid()) - cpu_before) * 1e6 / static_cast<double>(items.size());
   return footprint;
 }
 

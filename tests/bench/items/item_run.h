@@ -41,7 +41,8 @@ struct ItemRun {
 
   Table times{{"Top 10, mean µs", "1 term", "2 terms", "3 terms"}};
   Table worst{{"Worst query", "Mean, ms", "Slowest, ms", "Slowest with a 1 ms deadline, ms"}};
-  Table loads{{"Server", "Load, s", "Disk, MiB", "Memory at start, MiB", "After searches, MiB"}};
+  Table loads{{"Server", "Searchable, s", "CPU until indexed, s", "Disk, MiB",
+               "Memory at start, MiB", "After searches, MiB"}};
   Table catalogs{
       {"Catalog", "Items", "Keystrokes", "Relaxed, %", "Clicks per second", "Costliest search"}};
   Table costs{

@@ -87,6 +87,7 @@ void MeasureItemServers(const ItemSet& set, ItemRun* run) {
 
   const auto add = [&](const std::string& server, const Footprint& footprint, double memory) {
     run->loads.Add({set.name + ": " + server, Figure(footprint.load_seconds, 2),
+                    Figure(footprint.cpu_us * static_cast<double>(set.items.size()) / 1e6, 2),
                     Figure(footprint.disk_bytes / kMiB, 1),
                     Figure(footprint.memory_bytes / kMiB, 1), Figure(memory / kMiB, 1)});
   };
