@@ -43,7 +43,7 @@ void SampleObjects(const ListKind& kind, const net::ByteSource& source, net::Rec
   sample->is_partial = true;
   if (kind.format == LoadFormat::kJson) {
     net::JsonReader reader(source, kind.json_member, kJsonRecordBytesMax);
-    for (Line value; reader.Next(&value);) {
+    for (net::Line value; reader.Next(&value);) {
       if (!add(value.text)) return;
     }
     sample->is_partial = !reader.status().ok();
