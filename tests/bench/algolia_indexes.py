@@ -66,7 +66,7 @@ def meilisearch_seconds(program: str, records: list[Json]) -> float:
 
     def send(method: str, path: str, body: object = None) -> Json:
         connection = http.client.HTTPConnection("127.0.0.1", port)
-        connection.request(method, path, body and json.dumps(body),
+        connection.request(method, path, None if body is None else json.dumps(body),
                            {"Content-Type": "application/json"})
         return dict(json.load(connection.getresponse()))
 
@@ -144,7 +144,7 @@ def report(name: str, first: float, second: float) -> None:
 def main() -> None:
     if len(sys.argv) not in (3, 4):
         sys.exit(__doc__)
-    programs, records = Path(sys.argv[1]), read_records(int((sys.argv[3:] or [100_000])[0]))
+    programs, records = Path(sys.argv[1]), read_records(int((sys.argv[3:] or ["100000"])[0]))
     load, move, peak = load_and_move(programs, records)
     report("Load CPU, s, of Trifecta and Meilisearch", load,
            meilisearch_seconds(sys.argv[2], records))

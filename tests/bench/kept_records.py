@@ -18,8 +18,8 @@ from typing import Callable
 
 from guarded_node import SECRET, Json, Node, anonymous_mib
 
-LEAN = {"id": "sku", "text": "name", "weight": "sales", "details": ["sku"], "tags": ["brand"]}
-USUAL = {**LEAN, "details": ["sku", "description"], "value": ["price", "image"]}
+LEAN: Json = {"id": "sku", "text": "name", "weight": "sales", "details": ["sku"], "tags": ["brand"]}
+USUAL: Json = {**LEAN, "details": ["sku", "description"], "value": ["price", "image"]}
 SEARCHES = 5_000
 GENERATOR = random.Random(1)
 VOCABULARY = ["".join(GENERATOR.choices("etaoinshrdlucmfwyp", k=GENERATOR.randint(3, 9)))

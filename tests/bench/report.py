@@ -1,5 +1,5 @@
 #!/usr/bin/env -S python3 -B
-"""Runs the benchmarks of docs/reference/benchmarks.md, saves their output, and prints that page's tables.
+"""Runs the benchmarks of docs/reference/benchmarks.md, saves their output, and prints its tables.
 
 The tables are always made from all saved output. If a run fails, its tables say "Not measured",
 the other runs continue, and the exit status is 1.
@@ -236,7 +236,7 @@ def parse_arguments() -> argparse.Namespace:
     runs.add_argument("--render", action="store_true", help="measure nothing")
     purpose = parser.add_mutually_exclusive_group()
     purpose.add_argument("--update", action="store_true",
-                         help="write the tables to docs/reference/benchmarks.md and README.md after each run")
+                         help="write the tables to benchmarks.md and README.md after each run")
     purpose.add_argument("--quick", action="store_true",
                          help="use tiny samples: a smoke test, not a measurement")
     return parser.parse_args()

@@ -56,7 +56,7 @@ def crowd(nodes: list[Node], records: list[Json], request: Request, clients: int
         with ThreadPoolExecutor(clients) as pool:
             calls = [pool.submit(request, node, key) for _ in range(2 * clients)]
             while not all(call.done() for call in calls):
-                search = {"query": "w", **FACETS}
+                search: Json = {"query": "w", **FACETS}
                 ordinary[node.call("POST", "/1/indexes/small/query", search, small_key)[0]] += 1
                 time.sleep(0.02)
     return ordinary
