@@ -22,7 +22,7 @@ before(async () => {
   node = 'http://' + await startNode(directory);
   const tools = [{ text: 'Drill', weight: 1 }, { text: 'Cordless Drill', weight: 20 }, { text: 'Drill Bits', weight: 5 },
                  { text: 'Cordless <b>Grill</b>', weight: 900 }];
-  await create('products', { type: 'items', ranking: 'relevance', clicks: true }, tools);
+  await create('products', { type: 'items', ranking: 'relevance', tolerance: 'wide', clicks: true }, tools);
   await create('parts', { type: 'items' }, tools);
   await create('queries', { type: 'items', ranking: 'relevance', half_life: '7d' }, [tools[1]]);
   await create('phrases', {}, [{ word: 'iphone', weight: 50 }, { word: 'iPhone 15', weight: 900 }]);
@@ -69,7 +69,7 @@ test('under relevance, the exact name, the cost and the score account for the or
   await lists(`Drill | Exact name | ${found} | Score 32,768: (weight 1 + 1) × 4 phrase × 8 start × 32 exact ${whole}`,
     `Drill Bits | ${found} | Score 3,072: (weight 5 + 1) × 4 phrase × 8 start ${whole}`,
     `Cordless Drill | ${found} | Score 1,344: (weight 20 + 1) × 4 phrase ${whole}`,
-    `Cordless <b>Grill</b> | Cost 1: “drill” → Grill (typo +1) | Score 57,664: (weight 900 + 1) × 4 phrase ${whole}`);
+    `Cordless <b>Grill</b> | Cost 1: “drill” → Grill (typo +1) | A weak match | Score 57,664: (weight 900 + 1) × 4 phrase ${whole}`);
   await browser.shows('.trifecta-message', ['Sorted by exact name, lower cost, higher score, shorter text, then id']);
   await browser.click('#explain');
   await browser.shows('.trifecta-detail', ['1', '5', '20', '900']);

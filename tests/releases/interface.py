@@ -46,6 +46,17 @@ def shape(value: Any, path: str = "") -> Facts:
         yield f"{path} is a {kind}"
 
 
+def values_of(value: Any, path: str) -> Facts:
+    """Each member of an object in a list has a fact of its own, so that others may join it."""
+    if isinstance(value, list) and value and all(isinstance(one, dict) for one in value):
+        yield f"{path} has {len(value)} elements"
+        for index, element in enumerate(value):
+            for key, inner in element.items():
+                yield from values_of(inner, f"{path}[{index}].{key}")
+    else:
+        yield f"{path} = {json.dumps(value)}"
+
+
 def json_facts(text: str, with_values: bool) -> Facts:
     """Facts about one JSON document, or one per line. Other text has none."""
     documents: list[Any] = []
@@ -58,8 +69,9 @@ def json_facts(text: str, with_values: bool) -> Facts:
     for document in documents:
         yield from shape(document)
         if isinstance(document, dict):
-            yield from (f".{key} = {json.dumps(value)}" for key, value in document.items()
-                        if key in CODE_FIELDS or (with_values and key not in PROSE_FIELDS))
+            for key, value in document.items():
+                if key in CODE_FIELDS or (with_values and key not in PROSE_FIELDS):
+                    yield from values_of(value, f".{key}")
 
 
 def grammar_facts(programs: Programs) -> Facts:
