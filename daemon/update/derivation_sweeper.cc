@@ -35,7 +35,7 @@ Millis DerivationSweeper::Step() {
   const Millis began = parts_.now();
   if (parts_.view()->ring->protocol < net::kMappingProtocol) return kNever;
   if (busy_since_) {
-    // A load may keep the index behind for good.
+    // A load may keep the index behind permanently.
     if (parts_.store->UnindexedItems() > kUnindexedItemsMax &&
         began < *busy_since_ + kIndexPatience)
       return began + kIndexPause;
