@@ -4,6 +4,9 @@
 
 # Each fuzz target runs for this long here; `./dev fuzz` runs them for longer.
 fuzz_seconds=3
+# What `./dev check short` sanitizes: the layers that read mapped files and sockets, and every parser.
+short_targets=(storage_tests net_tests fuzz)
+short_layers='^(storage|net)$'
 passed=0
 failed=0
 failures=()
@@ -128,9 +131,8 @@ need_ci_packages() {
 # need those builds complete them, and judge them.
 run_ci_stages() {
   start_stage packages need_ci_packages
-  start_stage "tsan: prebuild" when_idle build_preset tsan
   if stage "dev: build" build_preset dev && await_stage packages; then
-    start_stage "asan: prebuild" when_idle build_preset asan
+    start_stage "asan: prebuild" when_idle build_preset asan "${short_targets[@]}"
     # Without optimization, Clang takes a third less time than GCC.
     start_stage "last-release: build" when_idle with_huge_pages env CXX=clang++ tests/releases/build_release.sh
     ctest_stage dev || true
@@ -160,12 +162,13 @@ run_check_stages() {
   # These two fill the gaps of the other stages, so their seconds include much waiting.
   start_stage model when_idle tests/model/run.sh
   start_stage lint when_idle lint_files
-  local preset built=()
-  for preset in asan tsan; do
-    if stage "$preset: build" build_preset "$preset"; then built+=("$preset"); fi
+  local preset built=() presets=(asan tsan) targets=() layers=.
+  [[ ${1:-} != short ]] || presets=(asan) targets=("${short_targets[@]}") layers=$short_layers
+  for preset in "${presets[@]}"; do
+    if stage "$preset: build" build_preset "$preset" "${targets[@]}"; then built+=("$preset"); fi
   done
   for preset in "${built[@]}"; do
-    ctest_stage "$preset" || true
+    ctest_stage "$preset" -L "$layers" || true
     [[ $preset != asan ]] || fuzz_stage || true
   done
   await_stage model || true
