@@ -206,8 +206,9 @@ class Store {
   // files that hold such entries, some 16 MiB at a time. When it fails or the process ends, the
   // files that were rewritten stay so, and another call does the rest. Reads and writes go on; an
   // entry that is written meanwhile may stay. `keep` is called in this thread, more than once for
-  // an entry. kDiskFull: what stays has no room; until a call succeeds, a restart may bring removed
-  // entries back. kDataDamaged: a base file on the way is damaged (see Discard).
+  // an entry, perhaps without its value. kDiskFull: what stays has no room; until a call succeeds,
+  // a restart may bring removed entries back. kDataDamaged: a base file on the way is damaged (see
+  // Discard).
   virtual Status Purge(const std::function<bool(const Entry& entry)>& keep) = 0;
 
   // Like a Purge of every entry in `ranges`, but after the checkpoint with which a purge begins it

@@ -262,11 +262,11 @@ Result<TabletMerger::Survey> TabletMerger::SurveyTablet(const Tablet& tablet, co
   Version version;
   TabletCursor cursor(&tablet);
   for (cursor.Seek(""); cursor.valid(); cursor.Next()) {
-    const Entry entry(cursor.word(), cursor.entry().state());
-    if (!keep(entry)) {
+    if (!keep({cursor.word(), cursor.entry().StateWithoutValue()})) {
       ++survey.refused;
       continue;
     }
+    const Entry entry(cursor.word(), cursor.entry().state());
     survey.bytes += EstimateEntry(before, std::exchange(version, entry.version), entry);
     before = cursor.word();
   }
@@ -285,8 +285,7 @@ Status TabletMerger::Filter(std::span<const TabletPtr> tablets, const Keep& keep
     InheritFrom(*tablet);
     TabletCursor cursor(tablet.get());
     for (cursor.Seek(""); cursor.valid() && status.ok(); cursor.Next()) {
-      const Entry entry(cursor.word(), cursor.entry().state());
-      if (!keep(entry)) continue;
+      if (!keep({cursor.word(), cursor.entry().StateWithoutValue()})) continue;
       if (writer_.bytes() > part_bytes) {
         status = Emit(low, made);
         low = cursor.word();
