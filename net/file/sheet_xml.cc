@@ -61,15 +61,23 @@ std::pair<size_t, size_t> ParseCellReference(std::string_view text) {
   return {ParseDecimal<size_t>(text).value_or(0), column};
 }
 
-// With the 15 digits that a spreadsheet shows: 0.1 is stored as 0.10000000000000001.
+// With the 15 digits that a spreadsheet shows: 0.1 is stored as 0.10000000000000001. Long whole
+// numbers are codes, so they keep every digit and get no exponent.
 std::string ShownNumber(std::string text) {
   constexpr int kShownDigits = 15;
+  constexpr double kLongMin = 1e15, kLongEnd = 1e21;
   const std::optional<double> number = ParseDecimal<double>(text);
   if (!number || ParseDecimal<int64_t>(text)) return text;
   std::array<char, 32> digits{};
-  const auto end = std::to_chars(digits.data(), digits.data() + digits.size(), *number,
-                                 std::chars_format::general, kShownDigits);
-  return {digits.data(), end.ptr};
+  char *const first = digits.data(), *const last = first + digits.size();
+  if (*number >= kLongMin && *number < kLongEnd) {
+    text.assign(first, std::to_chars(first, last, *number, std::chars_format::scientific).ptr);
+    const size_t mark = text.find("e+"), exponent = *ParseDecimal<size_t>(text.substr(mark + 2));
+    std::erase(text.erase(mark), '.');
+    text.resize(exponent + 1, '0');
+    return text;
+  }
+  return {first, std::to_chars(first, last, *number, std::chars_format::general, kShownDigits).ptr};
 }
 
 void AppendCsvCell(std::string* row, std::string_view text) {

@@ -299,6 +299,18 @@ TEST_CASE("--items reads a workbook's leading zeros, dates and times") {
   }
 }
 
+TEST_CASE("a workbook's long whole numbers keep their digits, and get no exponent") {
+  const auto [stored, shown] =
+      GENERATE(table<const char*, const char*>({{"2.017769741882E+16", "20177697418820000"},
+                                                {"1.234567890123456E+15", "1234567890123456"},
+                                                {"8.9E+19", "89000000000000000000"},
+                                                {"6.02E+23", "6.02e+23"}}));
+  const std::string cell = StrCat("<c><v>", stored, "</v></c>");
+  const std::string workbook =
+      CatalogWorkbook(SheetRows({{"id", "name"}, {cell.c_str(), "Lamp"}}), "");
+  CHECK(CatalogLoader().Items(workbook).dump == DumpedItem(shown, "Lamp"));
+}
+
 TEST_CASE("--items reads the built-in dates and times of Asian workbooks") {
   CatalogLoader loader;
   for (const auto& [format, stored, shown] : {std::tuple(34, "0.75", "18:00:00"),
