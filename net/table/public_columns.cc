@@ -74,6 +74,12 @@ constexpr std::string_view kConfidentialWords =
     " note comment remark internal private password phone firstname lastname salutation contact"
     " notiz bemerkung intern remarque commentaire interne nota comentario observacion observacao"
     " observacoes obs ";
+// A header such as PERS_NR or "Item no." names an id. A phone's or a passport's number is none.
+constexpr std::string_view kNumberWords = " no nr num number nummer numero cod codigo ref ";
+constexpr std::string_view kNumberedWords =
+    " art part catalog catalogue stock inventory employee emp staff personnel serial"
+    " katalog inventar lfd pers personal mitarbeiter employe inventaire empleado inventario"
+    " funcionario ";
 constexpr std::string_view kVoteWords = " votes reviews stimmen bewertungen avis votos ";
 
 using HeaderWords = std::vector<std::string>;
@@ -129,6 +135,21 @@ const PublicKind* KindOfHeader(std::string_view header) {
   return kind == std::end(kPublicKinds) ? nullptr : kind;
 }
 
+bool NamesRecordNumber(std::string_view header) {
+  HeaderWords words = WordsOfHeader(header);
+  for (size_t i = 0; i < words.size(); ++i) {
+    for (const std::string_view ending : {"nummer", "nr"}) {  // as in Personalnummer
+      if (words[i].size() <= ending.size() || !words[i].ends_with(ending)) continue;
+      words[i].resize(words[i].size() - ending.size());
+      words.emplace_back(ending);
+    }
+  }
+  return std::erase_if(words, [](const auto& word) { return IsListed(kNumberWords, word); }) > 0 &&
+         std::ranges::all_of(words, [](const auto& word) {
+           return IsListed(kNumberedWords, word) || IsListed(kFillerWords, word);
+         });
+}
+
 bool HasPlainTexts(const SampledColumn& column) {
   return column.Mostly(column.texts + column.lists) &&
          !column.Mostly(column.links + column.objects + column.emails);
@@ -169,7 +190,7 @@ bool IsPublicId(const SampledColumn& column) {
   const PublicKind* const kind = KindOfHeader(column.name);
   const bool is_named = MatchIdName(column.name) != NameMatch::kNone ||
                         (kind != nullptr && kind->group == PublicKind::kCode) ||
-                        WordsOfHeader(column.name) == HeaderWords{"codigo"};
+                        NamesRecordNumber(column.name);
   return is_named && !column.Mostly(column.links + column.emails + column.fractions);
 }
 

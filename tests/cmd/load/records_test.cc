@@ -348,6 +348,17 @@ TEST_CASE("repeated texts get a listed id from public columns, which later loads
   CHECK(loader.Again("", "title,cost\nDune,3\n", {}).status == 2);
 }
 
+TEST_CASE("namesakes are told apart by a record's number, but not by a private number") {
+  CatalogLoader loader;
+  const std::string rows = ";Vorname;Nachname\n7;Ada;King\n9;Ada;King\n";
+  for (const char* header : {"PERS_NR", "Personalnummer", "Item no.", "Número de empleado"}) {
+    CHECK(loader.Items(header + rows).dump ==
+          DumpedItem("7", "Ada King") + DumpedItem("9", "Ada King"));
+  }
+  for (const char* header : {"Telefonnummer", "Passport no."})
+    CHECK(loader.Load("", header + rows, {"--items"}).status == 2);
+}
+
 TEST_CASE("no advice publishes a private column to tell records apart") {
   CatalogLoader loader;
   const auto loaded = loader.Load("",
