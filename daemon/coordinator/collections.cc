@@ -1,11 +1,10 @@
+// Changes to the catalog. Names are resolved in collection_scopes.cc.
 #include "daemon/coordinator/collections.h"
 
 #include <algorithm>
-#include <exception>
 #include <utility>
 
 #include "daemon/coordinator/block_list.h"
-#include "daemon/coordinator/local_read.h"
 #include "daemon/coordinator/publish_intent.h"
 #include "net/result_kind.h"
 #include "storage/base/group_id.h"
@@ -19,42 +18,6 @@ namespace {
 
 using replication::kOptionSettings;
 using replication::OptionOf;
-
-Status StaleGeneration(std::string_view name) {
-  return {
-      StatusCode::kStaleGeneration,
-      StrCat("collection '", name, "' was dropped or replaced by a later generation; start again")};
-}
-
-Result<Scope> ScopeOf(const CollectionRef& collection, Access access, const LeasedRecord& leased) {
-  const CatalogRecord& record = leased.record;
-  const Generation generation = collection.generation.value_or(record.generation);
-  if (generation < record.generation) return StaleGeneration(collection.name);
-  if (!record.exists && !collection.generation) {
-    return Status(StatusCode::kCollectionNotFound,
-                  StrCat("collection '", collection.name, "' does not exist"));
-  }
-  if (access != Access::kInspect && record.exists && record.settings.type != collection.type) {
-    return Status(StatusCode::kWrongCollectionType,
-                  StrCat("collection '", collection.name, "' is of type ",
-                         NameOf(record.settings.type), " and has no ", NameOf(collection.type)));
-  }
-  if (access >= Access::kChangeWords && !collection.generation) {
-    TRIFECTA_RETURN_IF_ERROR(CheckOnQuorum(record));
-  }
-  constexpr Option kRanking = replication::OptionOf(net::SettingNamed("ranking"));
-  return Scope{collection.name,
-               LeadOfWords(collection.name, generation),
-               generation,
-               record.settings,
-               leased.until,
-               record.exists,
-               static_cast<storage::Ranking>(record.Get(kRanking).value),
-               record,
-               {},
-               collection.generation ? replication::kNever : leased.learned_at,
-               std::string(record.Get(net::SettingNamed("language")))};
-}
 
 // Release 0.3.0 finds no word in such a member, and then cannot load any of the synonyms.
 bool HasOnlySigns(std::string member) {
@@ -83,136 +46,6 @@ Generation GenerationAfter(const CatalogRecord& record, CatalogRuntime* runtime)
 }
 
 }  // namespace
-
-struct Collections::PendingSearch {
-  CollectionRef collection;
-  PlanFor plan_for;
-  CallOptions options;
-  OnFound done;
-  // A result that arrived after its scope's safe time, and the generation that it is from.
-  std::optional<std::pair<Generation, SearchResult>> unconfirmed{};
-};
-
-void Collections::Resolve(const CollectionRef& collection, Access access,
-                          const CallOptions& options, OnScope done) {
-  if (collection.name.empty()) return done(Scope());
-  if (Status ready = coordinator_->CheckHasCollections(); !ready.ok()) return done(ready);
-  const bool has_last_resort = HasLastResort(runtime_->catch_up(), options);
-  const bool may_be_stale = (options.consistency == Consistency::kOne || has_last_resort) &&
-                            (access == Access::kInspect || access == Access::kReadWords);
-  if (may_be_stale && has_last_resort &&
-      runtime_->catch_up().StandingOf(kOptionsPrefix).is_cut_off) {
-    if (auto scope = LastKnownScope(collection, access)) return done(std::move(*scope));
-  }
-  const bool create = access == Access::kAddWords && !collection.generation;
-  catalog_.Get(
-      collection.name, create ? std::optional(collection.type) : std::nullopt, options,
-      [this, collection, access, options, may_be_stale,
-       done = std::move(done)](const Result<LeasedRecord>& leased) {
-        // A hidden generation takes its type from the record, so items need one.
-        if (leased.ok() && !leased->record.exists && access == Access::kAddWords &&
-            collection.type == CollectionType::kItems &&
-            collection.generation >= leased->record.generation) {
-          return catalog_.Get(
-              collection.name, collection.type, options,
-              [collection, access, done](const Result<LeasedRecord>& created) {
-                done(created.ok() ? ScopeOf(collection, access, *created) : created.status());
-              });
-        }
-        if (leased.ok()) return done(ScopeOf(collection, access, *leased));
-        auto known = may_be_stale ? LastKnownScope(collection, access) : std::nullopt;
-        done(known ? std::move(*known) : leased.status());
-      });
-}
-
-std::optional<Result<Scope>> Collections::LastKnownScope(const CollectionRef& collection,
-                                                         Access access) const {
-  const std::optional<LeasedRecord> known = catalog_.LastKnown(collection.name);
-  if (!known) return std::nullopt;
-  return ScopeOf(
-      collection, access,
-      {known->record, runtime_->LeaseNow() + replication::kCatalogLease, known->learned_at});
-}
-
-Result<Scope> Collections::ResolveAndWait(const CollectionRef& collection, Access access,
-                                          const CallOptions& options) {
-  Result<Scope> scope = Scope();
-  if (collection.name.empty()) return scope;
-  runtime_->Wait([&](CatalogRuntime::Task wake) {
-    Resolve(collection, access, options, [&scope, wake = std::move(wake)](Result<Scope> resolved) {
-      scope = std::move(resolved);
-      wake();
-    });
-  });
-  return scope;
-}
-
-Status Collections::Confirm(Scope* scope, const CallOptions& options) {
-  if (scope->name.empty()) return Status::Ok();
-  // A single node acknowledges a drop at once, so it has to look each time.
-  if (runtime_->LeaseNow() < scope->safe_until && !catalog_.IsOnlyMember()) return Status::Ok();
-  const Result<Scope> current =
-      ResolveAndWait({scope->name, scope->generation}, Access::kInspect, options);
-  if (current.ok()) scope->safe_until = current->safe_until;
-  return current.status();
-}
-
-void Collections::Search(CollectionRef collection, PlanFor plan_for, CallOptions options,
-                         OnFound done) {
-  options.is_search = true;
-  if (collection.name.empty()) {
-    Result<storage::SearchPlan> plan = plan_for(Scope());
-    return plan.ok() ? coordinator_->Search(std::move(*plan), options, std::move(done))
-                     : done(plan.status(), {});
-  }
-  ResolveSearch(std::make_shared<PendingSearch>(
-      PendingSearch{std::move(collection), std::move(plan_for), options, std::move(done)}));
-}
-
-void Collections::ResolveSearch(const std::shared_ptr<PendingSearch>& search) {
-  Resolve(search->collection, Access::kInspect, search->options,
-          [this, search](Result<Scope> scope) {
-            if (!scope.ok()) return search->done(scope.status(), {});
-            if (search->unconfirmed && search->unconfirmed->first == scope->generation) {
-              return search->done(Status::Ok(), std::move(search->unconfirmed->second));
-            }
-            LoadRules(search, std::move(*scope), 0);
-          });
-}
-
-void Collections::LoadRules(const std::shared_ptr<PendingSearch>& search, Scope&& scope,
-                            size_t first) {
-  for (size_t i = first; i < rules_.size(); ++i) {
-    const OptionState& revision = scope.record.Get(OptionOf(net::kRuleLists[i]));
-    if (revision.value == 0) continue;
-    scope.rules[i] = rules_[i].Find(scope.name, revision);
-    if (scope.rules[i] != nullptr) continue;
-    return rules_[i].Get(scope.name, revision, search->options.DeadlineMillis(),
-                         [this, search, scope, i](const Result<RulesPtr>& rules) mutable {
-                           if (!rules.ok()) return search->done(rules.status(), {});
-                           scope.rules[i] = *rules;
-                           LoadRules(search, std::move(scope), i + 1);
-                         });
-  }
-  SearchScope(search, std::move(scope));
-}
-
-void Collections::SearchScope(const std::shared_ptr<PendingSearch>& search, Scope&& scope) try {
-  scope.protocol = runtime_->view()->ring->protocol;
-  Result<storage::SearchPlan> plan = search->plan_for(scope);
-  if (!plan.ok()) return search->done(plan.status(), {});
-  coordinator_->Search(std::move(*plan), scope.ForRead(search->options),
-                       [this, search, generation = scope.generation, safe_until = scope.safe_until](
-                           const Status& status, SearchResult&& result) {
-                         if (!status.ok() || runtime_->LeaseNow() < safe_until) {
-                           return search->done(status, std::move(result));
-                         }
-                         search->unconfirmed.emplace(generation, std::move(result));
-                         ResolveSearch(search);
-                       });
-} catch (const std::exception& exception) {
-  search->done({StatusCode::kInternal, exception.what()}, {});
-}
 
 void Collections::AfterLeases(std::function<void()> done) {
   if (catalog_.IsOnlyMember()) return done();

@@ -188,6 +188,9 @@ class Collections {
 
  private:
   struct PendingSearch;
+  static Status StaleGeneration(std::string_view name);
+  static Result<Scope> ScopeOf(const CollectionRef& collection, Access access,
+                               const LeasedRecord& leased);
   void SearchScope(const std::shared_ptr<PendingSearch>& search, Scope&& scope);
   // Gives the scope its lists from this index on, and searches it.
   void LoadRules(const std::shared_ptr<PendingSearch>& search, Scope&& scope, size_t first);
