@@ -164,9 +164,7 @@ int RunCollectionShow(Context& context) {
       net::IndexSetting::Of(net::kIndexSetting.In(shown->settings))->Ignored();
   if (out.json()) {
     net::JsonWriter json = CollectionJson(*shown);
-    std::string names;
-    net::AppendJsonStrings(&names, ignored);
-    if (!ignored.empty()) json.Key("ignored").Raw(names);
+    if (!ignored.empty()) json.Key("ignored").Strings(ignored);
     out.Data(json.Key("count").Number(shown->count).EndObject().Take() + "\n");
     return kExitDone;
   }

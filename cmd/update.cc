@@ -38,10 +38,7 @@ Result<std::string> PatchOfArguments(const Arguments& arguments) {
   }
   for (const auto& [member, tags] :
        {std::pair("add_tags", &added), std::pair("remove_tags", &removed)}) {
-    if (tags->empty()) continue;
-    std::string list;
-    net::AppendJsonStrings(&list, *tags);
-    json.Key(member).Raw(list);
+    if (!tags->empty()) json.Key(member).Strings(*tags);
   }
   std::string patch = json.EndObject().Take();
   if (patch != "{}") return patch;

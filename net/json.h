@@ -38,6 +38,11 @@ class JsonWriter {
   JsonWriter& Number(double value, int decimals);
   JsonWriter& Bool(bool value);
   JsonWriter& Null();
+  JsonWriter& Strings(const auto& texts) {
+    BeginArray();
+    for (const auto& text : texts) String(text);
+    return EndArray();
+  }
   JsonWriter& Raw(std::string_view json);  // a value that is JSON already
 
   std::string Take() { return std::move(out_); }

@@ -444,9 +444,9 @@ constexpr CommandSpec kCommands[] = {
      RunCollectionCreate},
     {"collection set", "NAME KEY VALUE", "change a setting of a collection",
      "The settings are ranking (weight or relevance), tolerance (normal or wide), clicks (true or "
-     "false), fields (JSON), "
-     "language (an ISO 639-1 code, such as de) and query_log (a collection). An empty VALUE "
-     "removes the last three. No reload is needed, and every node obeys once the command succeeds.",
+     "false), fields (JSON), language (an ISO 639-1 code, such as de) and query_log (a "
+     "collection). An empty VALUE removes the last three. No reload is needed, and every node "
+     "obeys once the command succeeds.",
      "trifecta collection set shop ranking relevance\n"
      R"(trifecta collection set shop fields '{"id":"sku","text":"name"}' --rederive)",
      3, 3, ArgumentKind::kCollection, kSetOptions, RunCollectionSet},

@@ -54,9 +54,7 @@ std::vector<std::string_view> BatchWriter::indexes() const {
 }
 
 void BatchWriter::AppendNotes(net::JsonWriter* json) const {
-  std::string list;
-  net::AppendJsonStrings(&list, notes_);
-  if (!notes_.empty()) json->Key("notes").Raw(list);
+  if (!notes_.empty()) json->Key("notes").Strings(notes_);
 }
 
 Status BatchWriter::Check(const Target& target) {

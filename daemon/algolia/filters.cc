@@ -254,11 +254,13 @@ Status ParseFilter(std::string_view name, const net::JsonValue& value, Clauses* 
 }
 
 Status CheckTagsAreMapped(std::span<const storage::Clause> clauses, const net::Mapping& mapping) {
+  if (clauses.empty()) return Status::Ok();
+  const std::vector<std::string> mapped = mapping.Parse()->tags();
   for (const storage::Clause& clause : clauses) {
     for (const std::string& tag : clause.strings) {
       const std::string_view name = tag.find('=') == std::string::npos ? "" : NameOfTag(tag);
       if (clause.kind == storage::Clause::kNoId || tag == kFalseComparison ||
-          std::ranges::count(mapping.Parse()->tags(), name, NameOfTag) > 0)
+          std::ranges::count(mapped, name, NameOfTag) > 0)
         continue;
       return InvalidArgument(
           StrCat("cannot filter by ", Shown(name.empty() ? kTagsAttribute : name),

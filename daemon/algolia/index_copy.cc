@@ -24,11 +24,9 @@ class SourceReader {
 
   // Visits up to `limit` further items. Their values are read only if they `are_copied`.
   Status Read(uint64_t limit, bool are_copied, const auto& visit) {
-    for (size_t size = FirstPageSize(scope_); limit > 0;) {
+    while (limit > 0 && !pager_.has_ended()) {
       TRIFECTA_RETURN_IF_ERROR(call_.CheckGoesOn());
-      size = std::min<uint64_t>(size, limit);
-      const auto page = ReadEntryPage(call_.context.coordinator, scope_, {}, after_, size,
-                                      are_copied, call_.Part());
+      const Result<storage::Page> page = pager_.Next(are_copied, call_.Part(), limit);
       if (!page.ok()) return page.status();
       TRIFECTA_RETURN_IF_ERROR(call_.collections().Confirm(&scope_, call_.Part()));
       for (size_t i = 0; i < page->size(); ++i) {
@@ -38,10 +36,7 @@ class SourceReader {
         ++items_;
         TRIFECTA_RETURN_IF_ERROR(visit(entry));
       }
-      if (page->size() < size) break;
-      after_ = TextOf(page->word(size - 1));
-      limit -= size;
-      size = PageSizeAfter(*page);
+      limit -= page->size();
     }
     return Status::Ok();
   }
@@ -60,7 +55,7 @@ class SourceReader {
  private:
   const IndexCall& call_;
   Scope scope_;
-  std::string after_;
+  EntryPager pager_{call_.context.coordinator, scope_};
   uint64_t items_ = 0;
   uint32_t checksum_ = 0;
 };

@@ -59,7 +59,7 @@ Status ReadRecords(const IndexCall& call, const Index& index,
         }));
     return true;
   };
-  TRIFECTA_RETURN_IF_ERROR(call.Read(index).status());
+  if (index.collection.empty()) return call.Read(index).status();  // which says so
   return call.collections()
       .Read({index.collection, {}, CollectionType::kItems}, Access::kReadWords, call.Part(), read)
       .status();

@@ -60,18 +60,15 @@ Result<Scope> AwaitDerivation(const IndexCall& call) {
 Status DeleteMatches(const IndexCall& call, const Scope& scope, const EntryFilter& filter,
                      BulkWriter* writer) {
   TRIFECTA_RETURN_IF_ERROR(writer->Begin());
-  std::string after;
-  for (size_t size = FirstPageSize(scope);;) {
+  for (EntryPager pager(call.context.coordinator, scope, filter); !pager.has_ended();) {
     TRIFECTA_RETURN_IF_ERROR(call.CheckGoesOn());
-    const auto page =
-        ReadEntryPage(call.context.coordinator, scope, filter, after, size, true, call.Part());
+    const Result<storage::Page> page = pager.Next(true, call.Part());
     if (!page.ok()) return page.status();
     for (size_t i = 0; i < page->size(); ++i)
-      writer->Add(0, after = TextOf(page->word(i)), {}, {MutationKind::kDelete});
+      writer->Add(0, TextOf(page->word(i)), {}, {MutationKind::kDelete});
     TRIFECTA_RETURN_IF_ERROR(writer->Submit(0));
-    if (page->size() < size) return writer->Wait();
-    size = PageSizeAfter(*page);
   }
+  return writer->Wait();
 }
 
 }  // namespace

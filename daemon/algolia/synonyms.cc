@@ -107,10 +107,8 @@ Result<std::string> SearchSynonyms(IndexCall& call) {
   json.BeginObject().Key("hits").BeginArray();
   for (size_t i = 0; i < groups->size() && size > 0; ++i) {
     if (i / size != (*body)["page"].number()) continue;
-    std::string members;
-    net::AppendJsonStrings(&members, WithoutId((*groups)[i]));
     json.BeginObject().Key("objectID").String(ObjectIdOf((*groups)[i]));
-    json.Key("type").String("synonym").Key("synonyms").Raw(members).EndObject();
+    json.Key("type").String("synonym").Key("synonyms").Strings(WithoutId((*groups)[i])).EndObject();
   }
   return json.EndArray().Key("nbHits").Number(uint64_t{groups->size()}).EndObject().Take();
 }

@@ -59,18 +59,27 @@ Result<storage::Page> ReadEntryPage(Coordinator* coordinator, const Scope& scope
   return std::move(found->page);
 }
 
+Result<storage::Page> EntryPager::Next(bool values, const CallOptions& options, uint64_t limit) {
+  const size_t size = std::min<uint64_t>(size_, limit);
+  auto page = ReadEntryPage(coordinator_, scope_, filter_, after_, size, values, options);
+  if (!page.ok()) return page;
+  has_ended_ = page->size() < size;
+  if (has_ended_) return page;
+  after_ = TextOf(page->word(size - 1));
+  size_ = PageSizeAfter(*page);
+  return page;
+}
+
 Result<uint64_t> CountEntries(Coordinator* coordinator, const Scope& scope,
                               const EntryFilter& filter, const CallOptions& options) {
   if (filter.is_only_prefix()) return coordinator->Count(scope.KeyOf(filter.prefix), options);
-  std::string after;
-  for (uint64_t count = 0, size = FirstPageSize(scope);;) {
-    const auto page = ReadEntryPage(coordinator, scope, filter, after, size, false, options);
+  uint64_t count = 0;
+  for (EntryPager pager(coordinator, scope, filter); !pager.has_ended();) {
+    const Result<storage::Page> page = pager.Next(false, options);
     if (!page.ok()) return page.status();
     count += page->size();
-    if (page->size() < size) return count;
-    after = TextOf(page->word(size - 1));
-    size = PageSizeAfter(*page);
   }
+  return count;
 }
 
 }  // namespace trifecta::daemon

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "daemon/api/parameters.h"
@@ -32,6 +33,28 @@ struct EntryFilter {
 Result<storage::Page> ReadEntryPage(Coordinator* coordinator, const Scope& scope,
                                     const EntryFilter& filter, std::string_view after, size_t size,
                                     bool values, const CallOptions& options);
+
+// Reads one page after the other.
+class EntryPager {
+ public:
+  EntryPager(Coordinator* coordinator, const Scope& scope, EntryFilter filter = {})
+      : coordinator_(coordinator),
+        scope_(scope),
+        filter_(std::move(filter)),
+        size_(FirstPageSize(scope)) {}
+
+  bool has_ended() const { return has_ended_; }
+  // At most `limit` entries, which is not 0.
+  Result<storage::Page> Next(bool values, const CallOptions& options, uint64_t limit = UINT64_MAX);
+
+ private:
+  Coordinator* coordinator_;
+  const Scope& scope_;
+  EntryFilter filter_;
+  std::string after_;
+  size_t size_;
+  bool has_ended_ = false;
+};
 
 Result<uint64_t> CountEntries(Coordinator* coordinator, const Scope& scope,
                               const EntryFilter& filter, const CallOptions& options);

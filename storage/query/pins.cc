@@ -100,6 +100,7 @@ Pins::Found Pins::For(std::string_view query) const {
   const auto ids_of = [this](const Pin& pin) { return std::span(groups_[pin.group]).subspan(1); };
   const std::vector<QueryWord> words = WordsOfPin(query);
   if (const std::span<const Pin> whole = WithForms("", words); !whole.empty()) {
+    if (whole.size() == 1) return {ids_of(whole[0])};
     const auto as_typed = std::ranges::find(whole, FoldedQuery(query), [this](const Pin& pin) {
       return FoldedQuery(groups_[pin.group][0]);
     });
