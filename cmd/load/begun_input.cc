@@ -93,6 +93,10 @@ Status BegunInput::ReadBegin(const LoadOptions& options, const Process& process)
   if (!is_verbatim && net::HasOnlyCarriageReturns(begin_)) {
     TRIFECTA_RETURN_IF_ERROR(Convert(net::WithNewlines(std::move(begin_), text().source()),
                                      R"(tr '\r' '\n' < %)", options));
+  } else if (!is_verbatim && net::HasDoubledCarriageReturns(begin_)) {
+    TRIFECTA_RETURN_IF_ERROR(
+        Convert(net::WithoutCarriageReturns(std::move(begin_), text().source()),
+                R"(tr -d '\r' < %)", options));
   }
   Judge(options);
   if (kind.decode_as.empty()) return Status::Ok();

@@ -77,6 +77,17 @@ ByteSource WithNewlines(std::string begin, ByteSource rest) {
   });
 }
 
+ByteSource WithoutCarriageReturns(std::string begin, ByteSource rest) {
+  return Converted(std::move(begin), std::move(rest), "", [](std::string* from, std::string* to) {
+    from->swap(*to);
+    std::erase(*to, '\r');
+  });
+}
+
+bool HasDoubledCarriageReturns(std::string_view begin) {
+  return begin.substr(0, begin.find('\n') + 1).ends_with("\r\r\n");
+}
+
 bool HasOnlyCarriageReturns(std::string_view begin) {
   return begin.find('\n') == std::string_view::npos && std::ranges::count(begin, '\r') > 1;
 }

@@ -23,5 +23,8 @@ Result<ByteSource> DecodedText(std::string begin, ByteSource rest, const std::st
 ByteSource WithNewlines(std::string begin, ByteSource rest);
 // Whether the lines of `begin` do.
 bool HasOnlyCarriageReturns(std::string_view begin);
+// The same for lines that end with two of them and a newline, as Python writes CSV on Windows.
+ByteSource WithoutCarriageReturns(std::string begin, ByteSource rest);
+bool HasDoubledCarriageReturns(std::string_view begin);
 
 }  // namespace trifecta::net

@@ -157,6 +157,7 @@ Status Upload::Decode(const std::string& encoding) {
 Status Upload::RepairTable(bool knows_encoding) {
   const std::string_view sample = held_.back();
   if (HasOnlyCarriageReturns(sample)) source_ = WithNewlines("", std::move(source_));
+  if (HasDoubledCarriageReturns(sample)) source_ = WithoutCarriageReturns("", std::move(source_));
   const bool is_cut = sample.size() >= kUploadSampleBytes;
   const size_t foreign =
       CountForeignLines(sample.substr(0, is_cut ? sample.find_last_of("\r\n") : sample.size()));

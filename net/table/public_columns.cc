@@ -58,7 +58,10 @@ constexpr std::string_view kFillerPrefixes[] = {"produkt", "artikel", "haupt"};
 constexpr std::string_view kPersonalWords =
     " birth birthday birthdate dob gender sex salary surname geburtsdatum geburtstag geburtsort"
     " geschlecht gehalt nachname vorname naissance sexe salaire prenom nacimiento sexo salario"
-    " sueldo apellido nascimento sobrenome ";
+    " sueldo apellido nascimento sobrenome employee hired ssn mitarbeiter personalnummer employe"
+    " matricule embauche empleado legajo dni cuil funcionario cpf ";
+// These also mean the status of a record, which has few values.
+constexpr std::string_view kStatusWords = " state estado ";
 // These also mean a person's gender.
 constexpr std::string_view kGenreWords = " genre genero ";
 // Years and editions.
@@ -73,9 +76,10 @@ constexpr std::string_view kTitleWords =
 constexpr std::string_view kConfidentialWords =
     " note comment remark internal private password phone firstname lastname salutation contact"
     " notiz bemerkung intern remarque commentaire interne nota comentario observacion observacao"
-    " observacoes obs ";
+    " observacoes obs address street adresse strasse anschrift rue domicilio direccion endereco ";
 // A header such as PERS_NR or "Item no." names an id. A phone's or a passport's number is none.
-constexpr std::string_view kNumberWords = " no nr num number nummer numero cod codigo ref ";
+constexpr std::string_view kNumberWords =
+    " no nr num number nummer numero cod codigo ref id legajo matricule ";
 constexpr std::string_view kNumberedWords =
     " art part catalog catalogue stock inventory employee emp staff personnel serial"
     " katalog inventar lfd pers personal mitarbeiter employe inventaire empleado inventario"
@@ -219,7 +223,7 @@ bool NamesVotes(std::string_view header) {
 }
 
 void AddPublicColumns(const RecordSample& sample, const KnownExport* source, Fields* fields) {
-  constexpr size_t kMeanBytesMax = 120;
+  constexpr size_t kMeanBytesMax = 120, kStatusesMax = 5;
   const bool of_people = DescribesPeople(sample, *fields);
   for (const SampledColumn& column : sample.columns()) {
     const bool is_brand = source != nullptr && source->name == "Shopify" && column.name == "Vendor";
@@ -231,7 +235,8 @@ void AddPublicColumns(const RecordSample& sample, const KnownExport* source, Fie
     const size_t distinct = column.CountDistinct();
     const bool are_codes =
         kind->group == PublicKind::kCode && column.Mostly(column.figures + column.codes);
-    if (distinct < 2 || column.bytes > column.judged * kMeanBytesMax ||
+    const size_t distinct_min = HasListedWord(column.name, kStatusWords) ? kStatusesMax + 1 : 2;
+    if (distinct < distinct_min || column.bytes > column.judged * kMeanBytesMax ||
         !(HasPlainTexts(column) || (are_codes && !column.Mostly(column.links + column.emails))))
       continue;
     fields->members[kDetailsMember].push_back(column.field);

@@ -319,6 +319,9 @@ TEST_CASE("a first load searches public columns, and no others") {
         DumpedItem("Engel", "Engel", R"("details":"Klee Bild")"));
   CHECK(first("Nom du produit,Catégorie,País\nBrie,Fromage,FR\nCidre,Boisson,ES\n") ==
         DumpedItem("Brie", "Brie", R"("details":"Fromage FR")"));
+  CHECK(first("nombre,estado\r\r\nAda,activo\r\r\nBo,anulado\r\r\n") == DumpedItem("Ada", "Ada"));
+  CHECK(first("name,state\nA,OR\nB,WA\nC,CA\nD,NV\nE,UT\nF,ID\n") ==
+        DumpedItem("A", "A", R"("details":"OR")"));
   CHECK(first("name,lat,lng\nLima,-12,-77\n") ==
         DumpedItem("Lima", "Lima", R"("location":{"lat":-12,"lon":-77})"));
   CHECK(
@@ -351,7 +354,8 @@ TEST_CASE("repeated texts get a listed id from public columns, which later loads
 TEST_CASE("namesakes are told apart by a record's number, but not by a private number") {
   CatalogLoader loader;
   const std::string rows = ";Vorname;Nachname\n7;Ada;King\n9;Ada;King\n";
-  for (const char* header : {"PERS_NR", "Personalnummer", "Item no.", "Número de empleado"}) {
+  for (const char* header :
+       {"PERS_NR", "ID Funcionário", "Personalnummer", "Item no.", "Número de empleado"}) {
     CHECK(loader.Items(header + rows).dump ==
           DumpedItem("7", "Ada King") + DumpedItem("9", "Ada King"));
   }
