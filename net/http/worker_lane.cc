@@ -54,6 +54,8 @@ bool WorkerLane::Push(ServerConnection* connection, bool gives_way) {
   {
     MutexLock lock(&mutex_);
     if (IsFull(gives_way)) return false;
+    if (const auto since = std::exchange(idle_since_, {}); since != decltype(since)())
+      looks_.Note(std::chrono::steady_clock::now() - since);
     ++load_;
     (gives_way ? giving_way_ : queue_).push_back(connection);
     has_work_.store(true, std::memory_order_relaxed);
@@ -145,9 +147,9 @@ void WorkerLane::Run(Worker* self) {
 }
 
 void WorkerLane::LookForWork() {
+  const auto until = idle_since_ + look_;
   looking_ = true;
   mutex_.Unlock();
-  const auto until = std::chrono::steady_clock::now() + look_;
   while (!has_work_.load(std::memory_order_relaxed) && std::chrono::steady_clock::now() < until) {
     Pause();
   }
@@ -193,7 +195,8 @@ ServerConnection* WorkerLane::TakeFirst(Worker* self, Worker** next) {
   while (queued() == 0) {
     if (stopping_) return nullptr;
     if (std::exchange(may_look, false) && load_ == 0 && !looking_) {
-      LookForWork();
+      idle_since_ = std::chrono::steady_clock::now();
+      if (looks_.pays()) LookForWork();
       continue;
     }
     if (!Sleep(self)) return nullptr;

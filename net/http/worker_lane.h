@@ -12,7 +12,9 @@
 //
 // Where no other request is under way, the thread that has answered the last one looks for the next
 // for some microseconds before it sleeps: a lone client, which sends its next request when it has
-// the answer, then waits for no thread to wake (31,000 searches/s instead of 16,000).
+// the answer, then waits for no thread to wake (31,000 searches/s instead of 16,000). It does so
+// only while requests have lately come that soon, since looking in vain doubles the CPU time of a
+// search.
 //
 // Who sends many requests at once on each connection waits behind all others, and leaves them half
 // of the places: 1,500 connections with dozens of costly searches each kept everybody else waiting
@@ -20,6 +22,7 @@
 // address that has several requests waiting already.
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <cstddef>
@@ -34,6 +37,24 @@
 namespace trifecta::net {
 
 struct ServerConnection;
+
+// Whether a lane that has fallen idle is likely to get a request while a thread looks for one.
+class LookRecord {
+ public:
+  explicit LookRecord(std::chrono::microseconds look) : look_(look) {}
+
+  // A request has come after the lane was idle for so long. A late one outweighs two others.
+  void Note(std::chrono::nanoseconds idle) {
+    credit_ = idle < look_ ? std::min(credit_ + 1, kCreditMax) : std::max(credit_ - 2, 0);
+  }
+  bool pays() const { return 2 * credit_ >= kCreditMax; }
+
+ private:
+  static constexpr int kCreditMax = 8;
+
+  const std::chrono::microseconds look_;
+  int credit_ = 0;
+};
 
 class WorkerLane {
  public:
@@ -126,6 +147,9 @@ class WorkerLane {
   size_t load_ TRIFECTA_GUARDED_BY(mutex_) = 0;
   // When Push or Full last said that there is no place; zero: somebody has made one since.
   std::chrono::steady_clock::time_point turned_away_ TRIFECTA_GUARDED_BY(mutex_){};
+  // When a thread found nothing under way; zero: a request has come since.
+  std::chrono::steady_clock::time_point idle_since_ TRIFECTA_GUARDED_BY(mutex_){};
+  LookRecord looks_ TRIFECTA_GUARDED_BY(mutex_){look_};
   // A woken thread has not looked yet.
   bool waking_ TRIFECTA_GUARDED_BY(mutex_) = false;
   // A thread looks for work and will find what is queued.

@@ -33,6 +33,20 @@ TEST_CASE("a lane takes as many requests as it has workers and places") {
   CHECK_FALSE(lane.Full());
 }
 
+TEST_CASE("a thread looks for work only while requests have lately come within that time") {
+  using std::chrono::microseconds;
+  LookRecord record(microseconds(100));
+  const auto pays_after = [&record](int requests, int idle) {
+    for (; requests > 0; --requests) record.Note(microseconds(idle));
+    return record.pays();
+  };
+  CHECK_FALSE(record.pays());
+  CHECK(pays_after(100, 40));
+  CHECK(pays_after(1, 5'000));
+  CHECK_FALSE(pays_after(2, 5'000));
+  for (int turn = 0; turn < 20; ++turn) CHECK_FALSE((pays_after(1, 40) || pays_after(1, 300)));
+}
+
 TEST_CASE("every worker gets to work when requests block") {
   Gate gate;
   ServerConnection connection;
