@@ -361,9 +361,11 @@ class FieldChooser {
     if (const size_t merged = id_doubt_.empty() ? 0 : ChooseListedId(sample_, &fields_))
       return RefuseMerging(merged);
     const std::string_view doubt = choice_.doubt;
-    choice_.notes.push_back(StrCat(
-        doubt.substr(0, doubt.find(';')),
-        "; if the guess is wrong, use --field, --id-field or --weight-field with --replace"));
+    if (!choice_.lacks_text || !NamesTitle(fields_.word)) {
+      choice_.notes.push_back(StrCat(
+          doubt.substr(0, doubt.find(';')),
+          "; if the guess is wrong, use --field, --id-field or --weight-field with --replace"));
+    }
     choice_.doubt.clear();
     choice_.suggested = {};
   }
@@ -636,9 +638,10 @@ class FieldChooser {
   }
 
   void DoubtText(const Column* one, const Column* other, SampledColumns candidates) {
-    if (std::ranges::all_of(candidates, [this](const Column* column) {
-          return NamesOtherThing(column->name, fields_.id);
-        }))
+    std::erase_if(candidates, [this](const Column* column) {
+      return NamesOtherThing(column->name, fields_.id);
+    });
+    if (candidates.empty())
       candidates = Select([this](const Column& column) { return IsFreeText(column); });
     Doubt(StrCat("both ", Label(one), " and ", Label(other), " could be the text"), &Fields::word,
           LikeliestText(candidates));

@@ -154,6 +154,15 @@ bool NamesRecordNumber(std::string_view header) {
          });
 }
 
+// Whole numbers that all differ, although they have no more digits than the number of records, tell
+// nothing about a record.
+bool IsSerialNumber(const SampledColumn& column, size_t records) {
+  constexpr size_t kRecordsMin = 30;
+  return records >= kRecordsMin && column.figures == column.judged && column.fractions == 0 &&
+         column.bytes <= column.judged * std::to_string(records).size() &&
+         column.CountDistinct() == records;
+}
+
 bool HasPlainTexts(const SampledColumn& column) {
   return column.Mostly(column.texts + column.lists) &&
          !column.Mostly(column.links + column.objects + column.emails);
@@ -251,6 +260,11 @@ size_t ChooseListedId(const RecordSample& sample, Fields* fields) {
   SampledColumns key = {&text}, further;
   for (const std::string& field : fields->joined) key.push_back(sample.Find(field));
   std::erase(key, nullptr);
+  // An id that some records share still separates most.
+  for (const SampledColumn& column : sample.columns()) {
+    if (&column != &text && IsPublicId(column) && 10 * column.CountDistinct() >= 9 * sample.size())
+      further.push_back(&column);
+  }
   for (const SampledColumn& column : sample.columns()) {
     const HeaderWords words = WordsOfHeader(column.name);
     const auto is_of_date = [](const std::string& word) {
@@ -266,6 +280,9 @@ size_t ChooseListedId(const RecordSample& sample, Fields* fields) {
     further.push_back(sample.Find(field));
   for (size_t i = 0; location.size() == 2 && i < 2; ++i)
     further.push_back(sample.Find(location[i]));
+  for (const SampledColumn& column : sample.columns()) {
+    if (IsSerialNumber(column, sample.size())) further.push_back(&column);
+  }
   const auto count_merged = [&] {
     return sample.CheckKey(key, text, sample.Find(fields->weight)).merged;
   };

@@ -363,6 +363,26 @@ TEST_CASE("namesakes are told apart by a record's number, but not by a private n
     CHECK(loader.Load("", header + rows, {"--items"}).status == 2);
 }
 
+TEST_CASE("an article number that some records share, or a serial number, completes a listed id") {
+  CatalogLoader loader;
+  std::string numbered = "ArtikelNr,Bezeichnung,Kategorie\n", serial = "tombo,titulo\n";
+  for (int i = 0; i < 40; ++i) {
+    StrAppend(&numbered, 70'000 + std::max(i, 1), ",Kekse,", i == 0 ? "Hund" : "Katze", "\n");
+    StrAppend(&serial, 10 + i, ",Iracema\n");
+  }
+  CHECK(loader.Load("", numbered, {"--items"}).Says("40 added"));
+  const auto loaded = loader.Items(serial);
+  CHECK(loaded.dump.starts_with(DumpedItem("Iracema|10", "Iracema")));
+  CHECK_FALSE(loaded.Says("no column has a usual name"));
+}
+
+TEST_CASE("a supplier's name is not the text, however varied it is beside the product's") {
+  const std::string table =
+      "Product_ID,Product_Name,Supplier_Name\n1,Rice,Ax\n2,Rice,Bo\n3,Rice,Cy\n4,Rice,Di\n5,Tea,"
+      "Ed\n";
+  CHECK(CatalogLoader().Items(table).dump.starts_with(DumpedItem("1", "Rice")));
+}
+
 TEST_CASE("no advice publishes a private column to tell records apart") {
   CatalogLoader loader;
   const auto loaded = loader.Load("",
