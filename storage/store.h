@@ -78,7 +78,7 @@ struct StoreOptions {
   // anything else; each takes about ten times tablet_bytes. One: by the thread of the checkpoint.
   unsigned merge_threads = 1;
   unsigned close_threads = 1;
-  // Bounds the cached pages with values, and apart from them the cached expansions of terms.
+  // Bounds the cached pages with values, and apart from them the cached rows of terms.
   uint64_t cache_bytes = 40u << 20;
   // False: checkpoints run only when Checkpoint() is called (tests).
   bool background = true;
@@ -104,6 +104,8 @@ struct IndexStats {
   uint64_t segments = 0, bytes = 0;
   uint64_t rows = 0, dead_rows = 0;          // the former include the latter
   uint64_t merges = 0, indexed_tablets = 0;  // since opening; the latter from their base files
+  // The age of the oldest write that searches still scan for; 0 if those are few.
+  uint64_t lag_ms = 0;
   bool merge_pending = false;
   bool incomplete = false;  // some searches of items fail with kUnavailable
 };

@@ -214,12 +214,11 @@ Status CompileForItems(const SearchRequest& request, const Scope& scope,
   if (!query.ok()) return query.status();
   storage::TermQuery terms{std::move(*query),
                            request.typos.value_or(storage::TypoLimit{.automatic = true})};
-  const storage::RelevanceQuery* const typed = terms.parsed->relevance();
-  const bool has_relevance = typed != nullptr;
+  const bool has_relevance = terms.parsed->relevance() != nullptr;
   if (has_relevance && terms.typos.automatic) {
     terms.typos = {storage::Pattern::kErrorsMax};
     // The best result decides what may follow, but a wide search of one word fills its page anyway.
-    if (typed->terms().size() > (typed->options().is_wide() ? 1 : 0))
+    if (terms.parsed->relevance_terms() > (terms.parsed->relevance_options().is_wide() ? 1 : 0))
       terms.tier_max = storage::TierOf(0);
   }
   const std::optional<size_t> passed = has_relevance ? ParsePinCursor(after) : std::nullopt;

@@ -12,6 +12,7 @@
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
+#include "storage/relevance/query_word.h"
 
 namespace trifecta::daemon {
 namespace {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -17,10 +18,17 @@
 namespace trifecta::storage {
 namespace {
 
-// Every row also counts as a posting of this.
+// Every row also counts as a posting of this. Its record has the numbers of NumberOfWord.
 uint64_t HashOfRecord(const ForwardRecord& record) {
-  return HashBytes(record.sketch) + HashBytes(record.position_bytes());
+  return HashBytes(record.words) + HashBytes(record.position_bytes());
 }
+
+// A number that does not depend on the segment.
+uint32_t NumberOfWord(uint64_t token_hash) {
+  return static_cast<uint32_t>(token_hash) >> WordRecord::kSlotFlagBits;
+}
+
+uint64_t HashOfWord(uint64_t token_hash, unsigned flags) { return token_hash + 1 + flags; }
 
 uint64_t HashOfPosting(uint64_t token_hash, uint32_t row) {
   const std::array<uint64_t, 2> both = {token_hash, row};
@@ -34,16 +42,30 @@ uint64_t SumOfPostings(const LiveSegment& segment) {
   };
   for (uint32_t i = 0; i < segment->parts(); ++i) {
     const SegmentPart part = segment->Part(i);
-    RowReader rows(part, 0);
-    for (uint32_t rank = 0; rank < part.rows; ++rank) {
-      rows.Next();
-      add(HashOfRecord(rows.record()), part.first_row + rank);
-    }
+    std::vector<std::pair<uint32_t, uint32_t>> numbers;  // in the part, and by NumberOfWord
     for (TokenTrie trie(&part); trie.NextToken();) {
       const uint64_t hash = HashBytes(trie.token());
-      PostingCursor list = trie.list();
-      for (list.Start(); list.rank() != PostingCursor::kEnd; list.Next())
-        add(hash, part.first_row + list.rank());
+      for (PostingCursor list : trie.lists()) {
+        for (list.Start(); list.rank() != PostingCursor::kEnd; list.Next())
+          add(hash, part.first_row + list.rank());
+      }
+      if (trie.word().empty()) continue;
+      numbers.emplace_back(trie.word().begin, NumberOfWord(hash));
+      part.VisitPostings(trie.word(), [&](uint32_t posting) {
+        add(HashOfWord(hash, posting % (1U << kWordFlagBits)),
+            part.first_row + std::min(posting >> kWordFlagBits, part.rows - 1));
+      });
+    }
+    const auto renumber = [&numbers](uint32_t own) {
+      const auto found = std::ranges::lower_bound(numbers, std::pair(own, 0U));
+      return found != numbers.end() && found->first == own ? found->second : UINT32_MAX;
+    };
+    std::string_view stored;
+    for (uint32_t rank = 0; rank < part.rows; ++rank) {
+      part.Row(rank, &stored);
+      std::string words;
+      WordRecord::AppendRenumbered(stored, renumber, &words);
+      add(HashOfRecord({words, part.PositionOf(rank)}), part.first_row + rank);
     }
   }
   return sum;
@@ -90,7 +112,12 @@ void IndexCheck::AddTablet(const Tablet& tablet, std::string_view end) {
   SubtractRange(&unverified_, {tablet.record.low, std::string(end)});
   if (!tablet.has_items()) return;
   std::vector<uint64_t> tokens;
-  ItemTokens item_tokens([&](std::string_view token) { tokens.push_back(HashBytes(token)); });
+  std::map<uint64_t, unsigned> words;  // with their flags
+  ItemTokens item_tokens([&](std::string_view token) { tokens.push_back(HashBytes(token)); },
+                         [&](std::string_view token, unsigned flags) {
+                           words[HashBytes(token)] |= flags;
+                           return NumberOfWord(HashBytes(token));
+                         });
   TabletCursor cursor(&tablet);
   for (cursor.Seek(""); cursor.valid(); cursor.Next()) {
     if (!IsItem(cursor.word(), cursor.entry().value())) continue;
@@ -106,6 +133,8 @@ void IndexCheck::AddTablet(const Tablet& tablet, std::string_view end) {
     const ForwardRecord record = item_tokens.Visit({id, cursor.entry().value()});
     std::ranges::sort(tokens);
     tokens.erase(std::unique(tokens.begin(), tokens.end()), tokens.end());
+    for (const auto& [word, flags] : std::exchange(words, {}))
+      tokens.push_back(HashOfWord(word, flags));
     tokens.push_back(HashOfRecord(record));
     for (const uint64_t token : tokens) sums_[place->segment] += HashOfPosting(token, place->row);
   }

@@ -1,14 +1,13 @@
 #include "storage/collect/item_count.h"
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
 #include "storage/base/hash.h"
 #include "storage/base/key.h"
 #include "storage/collect/item_results.h"
 #include "storage/scan/index_scan.h"
-#include "storage/scan/relevance_scan.h"
+#include "storage/scan/path_search.h"
 
 namespace trifecta::storage {
 
@@ -46,28 +45,7 @@ TagCounts CountPage(const SearchPlan& plan, const Page& page) {
   return counts;
 }
 
-bool ItemCount::SeenKeys::Insert(uint64_t hash) {
-  constexpr size_t kSlotsMin = 256;
-  if (2 * size_ >= slots_.size()) {
-    std::vector<uint64_t> old(std::max(kSlotsMin, 4 * slots_.size()));
-    old.swap(slots_);
-    size_ = 0;
-    for (const uint64_t one : old) {
-      if (one != 0) Insert(one);
-    }
-  }
-  hash = std::max<uint64_t>(hash, 1);
-  for (size_t i = hash;; ++i) {
-    uint64_t& slot = slots_[i & (slots_.size() - 1)];
-    if (slot == hash) return false;
-    if (slot != 0) continue;
-    slot = hash;
-    ++size_;
-    return true;
-  }
-}
-
-ItemCount::ItemCount(const View& view, const SearchPlan& plan, unsigned cost, ExpansionCache* cache)
+ItemCount::ItemCount(const View& view, const SearchPlan& plan, unsigned cost, RowCache* cache)
     : view_(view),
       lead_(plan.prefix),
       query_(std::get<TermQuery>(plan.query)),
@@ -173,33 +151,68 @@ Status ItemCount::ScanByWeight() {
 }
 
 Status ItemCount::ScanWithRelevance() {
-  RelevanceScan scan(query_.parsed.get(), query_.typos.allowed, cache_);
-  const Grade least{LevelOf(std::clamp(cost_, kCostUnit - 1, kCostMax))};
-  std::vector<uint32_t> certain, doubtful, unread;
-  // The index does not know the strength of a correction.
-  const bool doubts_all = cost_ >= kCostUnit && !query_.parsed->relevance()->options().is_wide();
-  const auto match = [this](std::string_view key, std::string_view body) { Match(key, body); };
+  const QueryEdges graph(query_.parsed->relevance(), query_.typos.allowed,
+                         std::clamp(cost_, kCostUnit - 1, kCostMax));
   return ScanIndexes([&](const IndexSource& source, const Feature* rows) {
-    const bool may_match = scan.Open(source.part, std::array{RelevanceScan::Target{rows, least}});
-    // Doubtful rows come last, since the others may reach the limit without them.
-    doubtful.clear();
-    for (bool has_more = may_match; GoesOn(scan.TakeSteps()) && has_more;) {
-      constexpr size_t kDoubtfulPerMatch = 16;
-      certain.clear();
-      scan.NextUngraded(doubts_all ? &doubtful : &certain, &doubtful);
-      AddRows(source, certain);
-      has_more = scan.next_rank() < source.part.rows;
-      if (has_more && doubtful.size() <= kDoubtfulPerMatch * request_.matches_max) continue;
-      for (size_t i = 0; i < doubtful.size() && GoesOn(0); unread.clear()) {
-        for (; i < doubtful.size() && total_ + unread.size() <= request_.matches_max; ++i) {
-          if (IsCurrent(source, doubtful[i])) unread.push_back(doubtful[i]);
-        }
-        TRIFECTA_RETURN_IF_ERROR(ReadRows(source, unread, match));
-      }
-      doubtful.clear();
-    }
-    return Status::Ok();
+    return ScanWithRelevance(graph, source, rows);
   });
+}
+
+Status ItemCount::ScanWithRelevance(const QueryEdges& graph, const IndexSource& source,
+                                    const Feature* rows) {
+  constexpr size_t kDoubtfulPerMatch = 16;
+  RowArena arena(&deadline_);
+  SearchedPart part(&source.part, &graph, &query_.parsed->clauses(), cache_, &arena);
+  const auto find = [&](const Rows& among, PathSearch::Finds finds) {
+    PathSearch search(&graph, &arena, finds);
+    Rows found;
+    for (search.Add({&part}, among); !search.empty() && GoesOn(0);) {
+      for (const PathSearch::Path& path : search.Advance()) found = arena.Or(found, path.rows);
+    }
+    return found;
+  };
+  const auto append = [&](Rows* found, std::vector<uint32_t>* ranks) {
+    const size_t before = ranks->size();
+    found->TakeFront(kDoubtfulPerMatch).Visit([&](uint32_t rank) {
+      if (!query_.parsed->clauses().radius() || part.clauses.LiftOf(rank)) ranks->push_back(rank);
+    });
+    deadline_.Spend(kDoubtfulPerMatch + (ranks->size() - before) / 2);
+  };
+  const Rows coded = part.edges.WithCode(), joined = part.edges.WithJoinedTerms();
+  Rows rest = part.clauses.required();
+  if (rows != nullptr) rest = arena.And(rest, part.rows.OfLists(rows->lists()));
+  // The limit is often reached within the first ranks. Doubtful rows come last, since the others
+  // may reach it without them.
+  std::vector<uint32_t> ranks, doubtful;
+  for (uint32_t blocks = 1'024; !rest.empty() && GoesOn(0); blocks *= 4) {
+    const Rows window = rest.TakeFront(blocks);
+    Rows certain = arena.AndNot(find(window, PathSearch::Finds::kCertain),
+                                arena.Or(joined, part.clauses.excluded()));
+    for (Rows left = certain; !left.empty() && GoesOn(0); ranks.clear()) {
+      append(&left, &ranks);
+      AddRows(source, ranks);
+    }
+    Rows others = arena.Or(find(window, PathSearch::Finds::kPossible), arena.And(window, coded));
+    others = arena.AndNot(arena.AndNot(others, certain), part.clauses.excluded());
+    while (!others.empty() && GoesOn(0)) {
+      append(&others, &doubtful);
+      if (doubtful.size() > kDoubtfulPerMatch * request_.matches_max)
+        TRIFECTA_RETURN_IF_ERROR(MatchRows(source, std::exchange(doubtful, {})));
+    }
+  }
+  return MatchRows(source, doubtful);
+}
+
+Status ItemCount::MatchRows(const IndexSource& source, std::span<const uint32_t> ranks) {
+  const auto match = [this](std::string_view key, std::string_view body) { Match(key, body); };
+  std::vector<uint32_t> unread;
+  for (size_t i = 0; i < ranks.size() && GoesOn(0); unread.clear()) {
+    for (; i < ranks.size() && total_ + unread.size() <= request_.matches_max; ++i) {
+      if (IsCurrent(source, ranks[i])) unread.push_back(ranks[i]);
+    }
+    TRIFECTA_RETURN_IF_ERROR(ReadRows(source, unread, match));
+  }
+  return Status::Ok();
 }
 
 void ItemCount::AddRows(const IndexSource& source, std::span<const uint32_t> ranks) {

@@ -12,13 +12,16 @@
 #include <string_view>
 #include <vector>
 
+#include "storage/base/seen_hashes.h"
 #include "storage/collect/tag_tally.h"
 #include "storage/query/item_matcher.h"
 #include "storage/query/search_plan.h"
-#include "storage/scan/expansion_cache.h"
 #include "storage/scan/item_layers.h"
+#include "storage/scan/row_cache.h"
 
 namespace trifecta::storage {
+
+class QueryEdges;
 
 // As TagCounts::cost.
 unsigned CountedCostOf(const TermQuery& query, const SortKey& key);
@@ -31,34 +34,27 @@ class ItemCount {
  public:
   // Of the matches up to this TagCounts::cost. The plan has a TermQuery and a `count`. All outlive
   // it.
-  ItemCount(const View& view, const SearchPlan& plan, unsigned cost, ExpansionCache* cache);
+  ItemCount(const View& view, const SearchPlan& plan, unsigned cost, RowCache* cache);
 
   // kUnavailable: the index of the collection is incomplete or corrupt.
   Result<TagCounts> Run();
 
  private:
-  // A set of the hashes of keys.
-  class SeenKeys {
-   public:
-    // Returns whether it is new.
-    bool Insert(uint64_t hash);
-
-   private:
-    std::vector<uint64_t> slots_;  // 0: free
-    size_t size_ = 0;
-  };
-
   bool GoesOn(size_t steps) { return deadline_.Spend(steps) && is_exhaustive_; }
   // Counts one more match, unless the limit has been reached.
   bool Admit();
   Status ScanByWeight();
   Status ScanWithRelevance();
+  // Of those that `rows` leaves, or of all if that is null.
+  Status ScanWithRelevance(const QueryEdges& graph, const IndexSource& source, const Feature* rows);
   // Calls `scan(source, rows)` for each index, and tallies the `ranks_` that it leaves.
   Status ScanIndexes(const auto& scan);
   // Whether the row is the newest state of an item that may be counted, and has not been yet.
   bool IsCurrent(const IndexSource& source, uint32_t rank);
   // These rows match.
   void AddRows(const IndexSource& source, std::span<const uint32_t> ranks);
+  // These may match.
+  Status MatchRows(const IndexSource& source, std::span<const uint32_t> ranks);
   // Calls `use(key, body)` for current rows.
   Status ReadRows(const IndexSource& source, std::span<const uint32_t> ranks, const auto& use);
   // Matches the newest record of the key of `record`.
@@ -72,13 +68,13 @@ class ItemCount {
   const TermQuery& query_;
   const CountRequest& request_;
   const unsigned cost_;
-  ExpansionCache* const cache_;
+  RowCache* const cache_;
   const ItemLayers layers_;
   const bool has_records_, needs_ids_;
   Deadline deadline_;
   ItemMatcher matcher_;
   TagTally tally_;
-  SeenKeys seen_;
+  SeenHashes seen_;  // of keys
   std::string key_;
   std::vector<uint32_t> ranks_;
   uint64_t total_ = 0;

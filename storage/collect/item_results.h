@@ -30,13 +30,6 @@ inline const MemtableRecord* UnindexedRecord(const View& view, std::string_view 
 // caller's next check fails.
 class ItemResults {
  public:
-  // A row, and the best key that it may have. As in rows, the key is the item's id.
-  struct Candidate {
-    SortKey bound;
-    const IndexSource* source;
-    uint32_t rank;
-  };
-
   // All outlive it. The plan has a TermQuery, and `limit` is not 0.
   ItemResults(const View& view, const SearchPlan& plan, size_t limit, Deadline* deadline);
 
@@ -55,7 +48,7 @@ class ItemResults {
   // Reads and matches the items of rows that are not superseded. Lookups that run together wait for
   // memory together, so it is best called with about batch_size() of them.
   Status Verify(std::span<const Candidate> candidates);
-  size_t batch_size() const { return std::max<size_t>(2, limit_ - top_.size()); }
+  size_t batch_size() const { return std::max<size_t>(1, limit_ - top_.size()); }
   // Matches the newest record of the key of `record`.
   void Judge(const MemtableRecord* record);
 

@@ -11,6 +11,7 @@
 
 #include "storage/base/item.h"
 #include "storage/index/feature.h"
+#include "storage/index/segment.h"
 #include "storage/match/deadline.h"
 #include "storage/match/terms.h"
 #include "storage/query/tag_counts.h"

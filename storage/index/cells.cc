@@ -28,6 +28,7 @@ std::string CellToken(const Position& position, size_t depth) {
 
 std::vector<std::string> CellsAround(const Position& center, size_t depth) {
   constexpr int kCells = 8;
+  if (depth == 0) return {""};
   std::vector<std::string> prefixes;
   prefixes.reserve(kCells);
   for (int cell = 0; cell < kCells; ++cell) {

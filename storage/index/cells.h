@@ -18,7 +18,7 @@ inline constexpr size_t kCellDepthMax = 7;
 std::string CellToken(const Position& position, size_t depth = kCellDepthMax);
 
 // The prefixes of the cells that meet at the corner nearest to `center`, of which there are up to
-// eight.
+// eight. At depth 0, one has all positions.
 std::vector<std::string> CellsAround(const Position& center, size_t depth);
 // No position outside those has a lower SquaredChord. It does not rise with the depth.
 uint64_t SquaredChordBeyondCells(const Position& center, size_t depth);

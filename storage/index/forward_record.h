@@ -8,7 +8,7 @@
 namespace trifecta::storage {
 
 struct ForwardRecord {
-  std::string_view sketch{};  // the bytes of a Sketch
+  std::string_view words{};  // the bytes of a WordRecord
   Position position{};
 
   std::string_view position_bytes() const {

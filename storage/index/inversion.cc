@@ -53,12 +53,13 @@ class TokenNumbers {
   std::vector<uint32_t> ends_ = {0};
 };
 
-struct Posting {
-  uint32_t token, rank;
+// Each token has two lists: twice its number for its ranks, and the next for its postings.
+struct ListEntry {
+  uint32_t list, value;
 };
 
-// Sorts the tokens, and the postings by token with a counting sort.
-void SortPostings(const TokenNumbers& tokens, const std::vector<Posting>& postings, Inversion* to) {
+// Sorts the tokens, and the entries by list with a counting sort.
+void SortEntries(const TokenNumbers& tokens, const std::vector<ListEntry>& entries, Inversion* to) {
   struct Sorted {
     uint64_t head;
     uint32_t token;
@@ -70,16 +71,21 @@ void SortPostings(const TokenNumbers& tokens, const std::vector<Posting>& postin
     return a.head != b.head ? a.head < b.head : tokens[a.token] < tokens[b.token];
   });
 
-  std::vector<uint32_t> next(tokens.size());  // by number: its count, then where its ranks go
-  for (const Posting& posting : postings) ++next[posting.token];
+  std::vector<uint32_t> next(size_t{2} * tokens.size());  // its count, then where its entries go
+  for (const ListEntry& entry : entries) ++next[entry.list];
+  to->numbers.resize(tokens.size());
+  uint32_t postings = 0;
   for (const Sorted& one : sorted) {
     to->token_ends.push_back(
         static_cast<uint32_t>(to->token_bytes.append(tokens[one.token]).size()));
-    const uint32_t begin = to->rank_ends.back();
-    to->rank_ends.push_back(begin + std::exchange(next[one.token], begin));
+    to->numbers[one.token] = std::exchange(postings, postings + next[2 * one.token + 1]);
+    for (const uint32_t list : {2 * one.token, 2 * one.token + 1}) {
+      const uint32_t begin = to->entry_ends.back();
+      to->entry_ends.push_back(begin + std::exchange(next[list], begin));
+    }
   }
-  to->ranks.resize(postings.size());
-  for (const Posting& posting : postings) to->ranks[next[posting.token]++] = posting.rank;
+  to->entries.resize(entries.size());
+  for (const ListEntry& entry : entries) to->entries[next[entry.list]++] = entry.value;
 }
 
 }  // namespace
@@ -95,16 +101,27 @@ Inversion::Inversion(std::span<const IndexedItem>* items) : lead(LeadOf(items->f
     return ComesFirst({0, a.weight, a.length}, {0, b.weight, b.length});
   });
 
-  TokenNumbers numbers;
-  std::vector<Posting> postings;
-  std::vector<uint32_t> last_rank;  // by token
+  TokenNumbers known;
+  std::vector<ListEntry> unsorted;
+  std::vector<uint32_t> entries_through;  // by list: the index of its last entry, plus 1
   positions.reserve(rows.size());
   uint32_t rank = 0;
-  ItemTokens item_tokens([&](std::string_view text) {
-    const uint32_t token = numbers.NumberOf(text);
-    if (token == last_rank.size()) last_rank.push_back(UINT32_MAX);
-    if (std::exchange(last_rank[token], rank) != rank) postings.push_back({token, rank});
-  });
+  size_t earlier_entries = 0;  // of earlier rows
+  const auto add = [&](std::string_view text, bool is_word, uint32_t value) {
+    const uint32_t token = known.NumberOf(text), list = 2 * token + (is_word ? 1 : 0);
+    if (list >= entries_through.size()) entries_through.resize(2 * list + 2);
+    if (entries_through[list] > earlier_entries) {
+      unsorted[entries_through[list] - 1].value |= value;
+    } else {
+      unsorted.push_back({list, value});
+      entries_through[list] = static_cast<uint32_t>(unsorted.size());
+    }
+    return token;
+  };
+  ItemTokens item_tokens([&](std::string_view text) { add(text, false, rank); },
+                         [&](std::string_view text, unsigned flags) {
+                           return add(text, true, rank << kWordFlagBits | flags);
+                         });
   for (; rank < rows.size(); ++rank) {
     constexpr uint32_t kAhead = 4;
     if (rank + 2 * kAhead < rows.size()) {
@@ -112,29 +129,34 @@ Inversion::Inversion(std::span<const IndexedItem>* items) : lead(LeadOf(items->f
       __builtin_prefetch(rows[rank + kAhead].item->body.data());
     }
     const IndexedItem& item = *rows[rank].item;
-    const auto [sketch, position] = item_tokens.Visit({item.key.substr(lead.size()), item.body});
-    sketches += sketch;
+    earlier_entries = unsorted.size();
+    const auto [words, position] = item_tokens.Visit({item.key.substr(lead.size()), item.body});
+    records += words;
     positions.push_back(position);
-    rows[rank].sketch_bytes = static_cast<uint32_t>(sketch.size());
+    rows[rank].record_bytes = static_cast<uint32_t>(words.size());
   }
-  SortPostings(numbers, postings, this);
+  SortEntries(known, unsorted, this);
 }
 
 Result<SegmentPtr> BuildSegment(std::span<const IndexedItem> items, IndexDirectory* directory,
                                 std::vector<uint32_t>* places) {
   SegmentWriter writer(directory);
-  while (!items.empty()) {
+  for (std::string words; !items.empty();) {
     const Inversion part(&items);
-    Decoder sketches(part.sketches);
-    for (const Inversion::Row& row : part.rows) {
-      writer.AddRow({0, row.weight, row.length, row.item->key.substr(part.lead.size())},
-                    {sketches.Bytes(row.sketch_bytes), part.positions[&row - part.rows.data()]});
-      if (places != nullptr) places->push_back(static_cast<uint32_t>(row.item->place));
-    }
+    writer.BeginPart(static_cast<uint32_t>(part.rows.size()));
     RankSet ranks(static_cast<uint32_t>(part.rows.size()));
     for (uint32_t i = 0; i < part.tokens(); ++i) {
       for (const uint32_t rank : part.Ranks(i)) ranks.Add(rank);
-      writer.AddToken(part.Token(i), &ranks);
+      writer.AddToken(part.Token(i), &ranks, part.Postings(i));
+    }
+    Decoder records(part.records);
+    for (const Inversion::Row& row : part.rows) {
+      words.clear();
+      WordRecord::AppendRenumbered(
+          records.Bytes(row.record_bytes), [&](uint32_t own) { return part.numbers[own]; }, &words);
+      writer.AddRow({0, row.weight, row.length, row.item->key.substr(part.lead.size())},
+                    {words, part.positions[&row - part.rows.data()]});
+      if (places != nullptr) places->push_back(static_cast<uint32_t>(row.item->place));
     }
     TRIFECTA_RETURN_IF_ERROR(writer.EndPart(part.lead));
   }

@@ -36,22 +36,25 @@ struct Inversion {
   std::string_view Token(uint32_t i) const {
     return {token_bytes.data() + token_ends[i], token_ends[i + 1] - token_ends[i]};
   }
-  // The ascending ranks of a token.
-  std::span<const uint32_t> Ranks(uint32_t i) const {
-    return {ranks.data() + rank_ends[i], ranks.data() + rank_ends[i + 1]};
+  // The ascending ranks in the list of a token, and its postings as a word. One may be empty.
+  std::span<const uint32_t> Ranks(uint32_t i) const { return Entries(2 * i); }
+  std::span<const uint32_t> Postings(uint32_t i) const { return Entries(2 * i + 1); }
+  std::span<const uint32_t> Entries(uint32_t list) const {
+    return {entries.data() + entry_ends[list], entries.data() + entry_ends[list + 1]};
   }
 
   struct Row {
     uint64_t weight;
-    uint32_t length, sketch_bytes;
+    uint32_t length, record_bytes;
     const IndexedItem* item;
   };
   std::string_view lead;
   std::vector<Row> rows;            // by rank
-  std::string sketches;             // by rank
+  std::string records;              // by rank, with the numbers that index `numbers`
+  std::vector<uint32_t> numbers;    // of the words in a segment
   std::vector<Position> positions;  // by rank
   std::string token_bytes;
-  std::vector<uint32_t> token_ends = {0}, rank_ends = {0}, ranks;
+  std::vector<uint32_t> token_ends = {0}, entry_ends = {0}, entries;
 };
 
 // `items` are as for Inversion. Without a directory, the segment is in memory and this cannot fail.

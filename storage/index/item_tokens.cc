@@ -4,6 +4,7 @@
 #include <array>
 #include <bit>
 #include <span>
+#include <utility>
 
 #include "storage/base/crc32c.h"
 #include "storage/base/origin.h"
@@ -12,32 +13,39 @@
 #include "storage/match/letter_kinds.h"
 #include "storage/relevance/grams.h"
 #include "storage/relevance/han_variants.h"
-#include "storage/relevance/reading.h"
+#include "storage/relevance/word_match.h"
 
 namespace trifecta::storage {
+namespace {
+
+bool HasSeparator(const TextPart& part) { return part.separator != 0 || part.follows_point; }
+
+// A combining mark may follow the last letter.
+unsigned AccentFlagOf(const TextParts& parts, const TextPart& part, std::string_view text) {
+  const auto [begin, end] = parts.Source(part.begin, part.chunk_end);
+  return IsAscii(text.substr(begin, end + 1 - begin)) ? kAnyWord : kMayHaveAccents;
+}
+
+}  // namespace
 
 std::string IdentityToken(std::string_view identity) {
   const uint32_t hash = IsAscii(identity) ? Crc32c(identity) : Crc32c(Simplified(identity));
   return {static_cast<char>('0' + hash % 64), static_cast<char>('0' + hash / 64 % 64)};
 }
 
-std::string CodeToken(std::string_view letters) { return std::string(CutAsTerm(letters)) + ' '; }
-
 std::string RepeatToken(size_t parts, std::string_view letters) {
   return std::string(1, static_cast<char>('0' + parts)).append(letters.substr(0, sizeof(uint64_t)));
 }
 
-std::string PointToken(char digit) { return {'.', digit}; }
-
 ForwardRecord ItemTokens::Visit(const ItemView& item) {
-  beginnings_.clear();
-  for (const std::string_view& text : item.texts()) {
+  for (const std::string_view text : item.texts()) {
     terms_.Assign(text);
-    for (size_t i = 0; i < terms_.size(); ++i) visitor_(terms_[i]);
-    VisitParts(text, &text != item.texts().data());
-    VisitSpacedDigits();
-    VisitGrams();
+    for (size_t i = 0; i < terms_.size(); ++i) visit_list_(terms_[i]);
   }
+  parts_.Assign(item.texts());
+  VisitTexts(item.texts());
+  VisitIdentities();
+  VisitGrams();
   VisitRepeats();
   if (const std::string_view details = item.details(); !details.empty()) VisitDetails(details);
   for (const std::string_view tag : item.tags()) {
@@ -46,49 +54,82 @@ ForwardRecord ItemTokens::Visit(const ItemView& item) {
   for (const std::string& mark : MarksOf(item)) VisitMarked(kOriginTokenMark, mark);
   const Position position = Position::Of(item.location());
   if (position.is_set()) VisitMarked(kCellTokenMark, CellToken(position));
-  return {sketch_.Finish(), position};
+  return {record_, position};
 }
 
-void ItemTokens::VisitParts(std::string_view text, bool is_alias) {
-  parts_.Assign({&text, 1});
-  sketch_.Add(parts_);
-  VisitMarked(kIdentityTokenMark, IdentityToken(parts_.identity()));
-  // Most parts are terms too, in the same order. Missing that only costs a token.
-  auto is_term = [this, next = size_t{0}](std::string_view letters) mutable {
-    for (size_t i = next; i < std::min(next + 3, terms_.size()); ++i) {
-      if (terms_[i] != letters) continue;
-      next = i + 1;
-      return true;
-    }
-    return false;
+void ItemTokens::VisitTexts(std::span<const std::string_view> texts) {
+  const std::span<const TextPart> parts = parts_.parts();
+  has_separators_ = std::ranges::any_of(parts, HasSeparator);
+  record_.clear();
+  is_recording_ = !parts.empty() && parts.size() <= WordRecord::kPartsMax;
+  if (is_recording_) WordRecord::AppendHead(parts_, &record_);
+  for (const TextPart& part : parts) {
+    is_at_next_place_ = &part != parts.data();
+    const unsigned flags = (is_at_next_place_ ? 0 : kBeginsText) |
+                           (part.begins_name ? kBeginsName : 0) |
+                           AccentFlagOf(parts_, part, texts[part.text]);
+    VisitPart(kTermMark, part, flags);
+    if (part.ampersand_end != 0) VisitWord(kTermMark, kAmpersand, kAnyWord);
+    if (IsAsciiDigit(parts_.letters()[part.begin])) VisitNumber(part, flags);
+  }
+  is_recording_ = false;
+}
+
+void ItemTokens::VisitPart(char mark, const TextPart& part, unsigned flags) {
+  const size_t end = part.begin + CutAsTerm(parts_.Letters(part, part.chunk_end)).size();
+  const auto visit = [&](size_t to, unsigned own_flags) {
+    if (!has_separators_) return VisitWord(mark, parts_.Letters(part, to), own_flags, to == end);
+    const std::string_view point = part.follows_point ? kLeadingPoint : "";
+    VisitWord(mark, std::string(point) + parts_.Spelling(part, to), own_flags, to == end);
   };
-  for (const TextPart& part : parts_.parts()) {
-    const std::string_view rest = CutAsTerm(parts_.Letters(part, part.chunk_end));
-    const std::string_view word = rest.substr(0, part.word_end - part.begin);
-    if (!is_term(rest)) VisitMarked(kPartTokenMark, rest);
-    if (word.size() < rest.size()) VisitMarked(kPartTokenMark, word);
-    if (part.begins == TextPart::kText && !is_alias) {
-      VisitMarked(kStartTokenMark, rest);
-    } else if (part.begins_name) {
-      VisitMarked(kAliasTokenMark, rest);
-      VisitMarked(kAliasTokenMark, word);
+  visit(end, flags | (part.ends_name ? kEndsName : 0));
+  if (part.word_end < end) visit(part.word_end, flags);
+}
+
+// The other spellings of the digits from here on: see MatchSpelling.
+void ItemTokens::VisitNumber(const TextPart& part, unsigned flags) {
+  if (part.separator != 0 && part.begins == TextPart::kPart) return;
+  const auto end_of = [this](const TextPart& one) {
+    const TextPart* const next = parts_.Next(one, 0);
+    return next == nullptr ? one.chunk_end : next->begin;
+  };
+  const size_t zeros = part.follows_point ? 0 : LeadingZerosOf(parts_.Letters(part, end_of(part)));
+  bool has_gap = false;
+  for (const TextPart* last = &part;;) {
+    if (has_gap || zeros > 0) {
+      const std::string spelled = parts_.Spelling(part, end_of(*last), false);
+      const unsigned own = flags | kMayHaveAccents | (last->ends_name ? kEndsName : 0);
+      const std::string_view stripped = std::string_view(spelled).substr(zeros);
+      if (has_gap) VisitWord(kGapTokenMark, CutAsWord(spelled), own);
+      if (zeros > 0) VisitWord(has_gap ? kGapTokenMark : kZerosTokenMark, CutAsWord(stripped), own);
+      if (MayBeCutWord(stripped)) return;
     }
-    if (!part.unspaced) beginnings_.push_back(WordHead(rest));
-    if (part.follows_point) VisitMarked(kSignTokenMark, PointToken(rest[0]));
-    if (part.ampersand_end != 0) VisitMarked(kSignTokenMark, kAmpersand);
-    if (part.ends_name && part.begins >= TextPart::kWord) VisitMarked(kEndTokenMark, rest);
-    if (part.separator != 0 && part.begins == TextPart::kPart)
-      VisitMarked(kSignTokenMark, std::string{rest.data()[-1], part.separator, rest[0]});
+    last = parts_.Next(*last, 0);
+    if (last == nullptr || last->follows_point || !IsAsciiDigit(parts_.letters()[last->begin]))
+      return;
+    has_gap |= last->is_grouping || last->begins == TextPart::kChunk;
   }
 }
 
-void ItemTokens::VisitSpacedDigits() {
-  size_t end = 0;  // of the digits that the part begins, if there is a space among them
+void ItemTokens::VisitWord(char mark, std::string_view spelled, unsigned flags, bool ends_chunk) {
+  if (mark != kTermMark) spelled = token_.assign(1, mark).append(spelled);
+  const uint32_t number = visit_word_(spelled, flags);
+  if (!is_recording_) return;
+  uint32_t slot = number << WordRecord::kSlotFlagBits;
+  if (std::exchange(is_at_next_place_, false)) slot |= WordRecord::kAtNextPlace;
+  if (ends_chunk) slot |= WordRecord::kEndsChunk;
+  if ((flags & kMayHaveAccents) != 0) slot |= WordRecord::kAccented;
+  PutFixed(&record_, slot);
+}
+
+void ItemTokens::VisitIdentities() {
+  VisitMarked(kIdentityTokenMark, IdentityToken(parts_.identity()));
+  size_t end = parts_.letters().size();
   const std::span<const TextPart> parts = parts_.parts();
-  for (auto part = parts.rbegin(); part != parts.rend(); ++part) {
-    if (!IsAsciiDigit(parts_.letters()[part->begin])) end = 0;
-    if (end != 0) VisitMarked(kDigitsTokenMark, CutAsTerm(parts_.Letters(*part, end)));
-    if (end == 0 && parts_.ContinuesDigits(*part)) end = part->chunk_end;
+  for (auto part = parts.rbegin(); part != parts.rend() && part->text > 0; ++part) {
+    if (part->begins != TextPart::kText) continue;
+    VisitMarked(kIdentityTokenMark,
+                IdentityToken(parts_.Letters(*part, std::exchange(end, part->begin))));
   }
 }
 
@@ -112,9 +153,13 @@ void ItemTokens::VisitGrams() {
 
 // In sorted order, the parts with a common beginning are neighbors.
 void ItemTokens::VisitRepeats() {
+  beginnings_.clear();
+  for (const TextPart& part : parts_.parts()) {
+    if (!part.unspaced) beginnings_.push_back(WordHead(parts_.Letters(part, part.chunk_end)));
+  }
   std::ranges::sort(beginnings_);
   for (std::span rest(beginnings_); !rest.empty(); rest = rest.subspan(1)) {
-    for (size_t parts = 2; parts <= std::min<size_t>(rest.size(), Reading::kPlacesMax); ++parts) {
+    for (size_t parts = 2; parts <= std::min<size_t>(rest.size(), kPlacesMax); ++parts) {
       const size_t shared = std::countl_zero(rest[0] ^ rest[parts - 1]) / 8;
       if (shared == 0) break;
       std::string letters;
@@ -127,19 +172,18 @@ void ItemTokens::VisitRepeats() {
 
 void ItemTokens::VisitDetails(std::string_view details) {
   parts_.Assign({&details, 1});
+  has_separators_ = std::ranges::any_of(parts_.parts(), HasSeparator);
   for (const TextPart& part : parts_.parts()) {
-    const std::string_view rest = CutAsTerm(parts_.Letters(part, part.chunk_end));
-    const std::string_view word = rest.substr(0, part.word_end - part.begin);
-    VisitMarked(kDetailsTokenMark, rest);
-    if (word.size() < rest.size()) VisitMarked(kDetailsTokenMark, word);
-    if (parts_.BeginsCode(part)) VisitMarked(kDetailsTokenMark, CodeToken(rest));
+    VisitPart(kDetailsTokenMark, part, AccentFlagOf(parts_, part, details));
+    if (parts_.BeginsCode(part))
+      VisitWord(kCodeTokenMark, CutAsTerm(parts_.Letters(part, part.chunk_end)), kAnyWord);
   }
 }
 
 void ItemTokens::VisitMarked(char mark, std::string_view text) {
   std::array<char, kTokenBytesMax> token;
   token[0] = mark;
-  visitor_({token.data(), 1 + text.copy(&token[1], token.size() - 1)});
+  visit_list_({token.data(), 1 + text.copy(&token[1], token.size() - 1)});
 }
 
 }  // namespace trifecta::storage

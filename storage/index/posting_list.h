@@ -17,7 +17,7 @@
 
 namespace trifecta::storage {
 
-inline constexpr uint32_t kUniverseMax = 1U << 30;
+inline constexpr uint32_t kUniverseMax = (1U << 28) - 1;  // a rank and its flags fit 32 bits
 // A reader loads up to this many bytes past the end of a list.
 inline constexpr size_t kListSlack = 8;
 
@@ -25,9 +25,10 @@ inline constexpr size_t kListSlack = 8;
 struct ListShape {
   static constexpr uint32_t kBucketsPerSkip = 64, kBitmapDensity = 10;
 
-  // `count` is from 1 to `universe`.
+  // `count` is at most `universe`.
   ListShape(uint32_t count, uint32_t universe)
       : is_bitmap(uint64_t{count} * kBitmapDensity >= universe) {
+    if (count == 0) return;
     if (!is_bitmap) {
       low_bits = std::bit_width(universe / count) - 1;
       skip_bytes = ((universe - 1) >> low_bits) / kBucketsPerSkip * sizeof(uint32_t);
@@ -37,7 +38,7 @@ struct ListShape {
   }
 
   bool is_bitmap;
-  uint32_t low_bits = 0, skip_bytes = 0, high_bits, bytes;
+  uint32_t low_bits = 0, skip_bytes = 0, high_bits = 0, bytes = 0;
 };
 
 // Reads a list in ascending order. Malformed bytes give wrong ranks, but only within the universe.
@@ -64,6 +65,7 @@ class PostingCursor {
   std::string_view bitmap() const { return {bits_, shape_.bytes}; }
 
   void Start() {
+    read_ = 0;
     JumpTo(0);
     Next();
   }

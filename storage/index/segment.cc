@@ -8,77 +8,57 @@
 #include "storage/base/crc32c.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
-#include "storage/index/posting_list.h"
 
 namespace trifecta::storage {
 namespace {
 
-// Where the block of a row begins and ends.
-std::pair<uint64_t, uint64_t> BlockOf(const SegmentPart& part, uint32_t rank) {
-  constexpr uint64_t kOffsetMask = (uint64_t{1} << 8 * kBlockOffsetBytes) - 1;
-  const std::string_view offsets = part.segment->Read(
-      part.blocks + rank / kRowsPerBlock * kBlockOffsetBytes, 2 * kBlockOffsetBytes);
-  if (offsets.size() < 2 * kBlockOffsetBytes) return {};
+// Where a row begins and ends.
+std::pair<uint64_t, uint64_t> ExtentOfRow(const SegmentPart& part, uint32_t rank) {
+  constexpr uint64_t kOffsetMask = (uint64_t{1} << 8 * kRowOffsetBytes) - 1;
+  const std::string_view offsets =
+      part.segment->Read(part.row_offsets + rank * kRowOffsetBytes, 2 * kRowOffsetBytes);
+  if (offsets.size() < 2 * kRowOffsetBytes) return {};
   return {LoadFixed<uint64_t>(offsets.data()) & kOffsetMask,
-          LoadFixed<uint64_t>(offsets.data() + kBlockOffsetBytes) & kOffsetMask};
+          LoadFixed<uint64_t>(offsets.data() + kRowOffsetBytes) & kOffsetMask};
 }
 
 }  // namespace
 
-[[gnu::flatten]] RowReader::RowReader(const SegmentPart& part, uint32_t rank)
-    : part_(&part), rank_(rank / kRowsPerBlock * kRowsPerBlock) {
-  while (rank_ < rank) Next();
-}
-
-SortKey RowReader::Next() {
-  const Segment& segment = *part_->segment;
-  if (rank_ % kRowsPerBlock == 0) {
-    const auto [begin, end] = BlockOf(*part_, rank_);
-    block_ = Decoder(segment.Read(begin, end - begin));
-    weight_ = block_.Varint();
-    sketch_from_end_ = 0;
-  } else {
-    weight_ -= block_.Varint();
-  }
-  ++rank_;
-  const auto length = static_cast<uint32_t>(block_.Varint());
-  const std::string_view id = block_.LengthPrefixed();
-  sketch_bytes_ = block_.Fixed<uint8_t>();
-  sketch_from_end_ += sketch_bytes_;
-  if (!block_.ok()) segment.MarkCorrupt();
-  return {0, weight_, length, id};
-}
-
-std::string_view RowReader::sketch() const {
-  const std::string_view rest = block_.rest();
-  if (sketch_from_end_ > rest.size()) return part_->segment->MarkCorrupt();
-  return rest.substr(rest.size() - sketch_from_end_, sketch_bytes_);
-}
-
-[[gnu::flatten]] SortKey SegmentPart::Row(uint32_t rank) const {
-  return RowReader(*this, rank).Next();
+[[gnu::flatten]] SortKey SegmentPart::Row(uint32_t rank, std::string_view* words) const {
+  const auto [begin, end] = ExtentOfRow(*this, rank);
+  Decoder from(segment->Read(begin, end - begin));
+  const SortKey row{0, from.Varint(), static_cast<uint32_t>(from.Varint()), from.LengthPrefixed()};
+  if (!from.ok()) segment->MarkCorrupt();
+  *words = from.rest();
+  return row;
 }
 
 void SegmentPart::Prefetch(uint32_t rank) const {
-  const auto [begin, end] = BlockOf(*this, rank);
-  const uint64_t bytes = (end - begin) * (rank % kRowsPerBlock + 1) / kRowsPerBlock / 2;
-  for (const uint64_t offset : {begin, begin + bytes, end - bytes}) segment->Prefetch(offset);
+  const auto [begin, end] = ExtentOfRow(*this, rank);
+  for (const uint64_t offset : {begin, end - 1}) segment->Prefetch(offset);
 }
 
-[[gnu::flatten]] Sketch SegmentPart::SketchOf(uint32_t rank) const {
-  RowReader reader(*this, rank);
-  reader.Next();
-  return Sketch(reader.sketch());
+std::optional<PostingCursor> SegmentPart::FindUnion(WordSpan words, WordFlag flag) const {
+  if (words.postings() < StoredUnionPostingsMin(rows)) return std::nullopt;
+  const std::string_view table = segment->Read(unions, union_count * sizeof(StoredUnion));
+  const auto at = [table](size_t i) {
+    return LoadFixed<StoredUnion>(&table[i * sizeof(StoredUnion)]);
+  };
+  const StoredUnion::Key key = StoredUnion::KeyOf(words, flag);
+  const auto count = static_cast<uint32_t>(table.size() / sizeof(StoredUnion));
+  const uint32_t found = FirstNotBefore(count, [&](uint32_t i) { return at(i).key < key; });
+  if (found == count || at(found).key != key) return std::nullopt;
+  const uint32_t ranks = std::min(at(found).count, rows);
+  const size_t size = ListShape(ranks, rows).bytes;
+  const std::string_view bytes = segment->Read(at(found).offset, size);
+  if (bytes.data() != nullptr && bytes.size() == size)
+    return PostingCursor(bytes.data(), ranks, rows);
+  segment->MarkCorrupt();
+  return std::nullopt;
 }
 
 uint32_t SegmentPart::RowsThrough(const SortKey& row) const {
-  const uint32_t block =
-      FirstNotBefore((rows + kRowsPerBlock - 1) / kRowsPerBlock,
-                     [&](uint32_t i) { return !ComesFirst(row, Row(i * kRowsPerBlock)); });
-  if (block == 0) return 0;
-  uint32_t rank = (block - 1) * kRowsPerBlock;
-  for (RowReader reader(*this, rank); rank < rows && !ComesFirst(row, reader.Next());) ++rank;
-  return rank;
+  return FirstNotBefore(rows, [&](uint32_t rank) { return !ComesFirst(row, Row(rank)); });
 }
 
 std::optional<uint32_t> SegmentPart::RankOf(const SortKey& row) const {
@@ -134,9 +114,10 @@ SegmentPart Segment::Part(uint32_t i) const {
   Decoder from = Descriptor(i);
   const SegmentPart part{
       this,          from.LengthPrefixed(), from.Fixed<uint32_t>(), from.Fixed<uint32_t>(),
+      from.Varint(), from.Varint(),         from.Varint(),          from.Varint(),
       from.Varint(), from.Varint(),         from.Varint(),          from.Varint()};
   if (from.ok() && part.rows > 0 && uint64_t{part.first_row} + part.rows <= rows_ &&
-      part.root < body_.size())
+      part.root < body_.size() && part.posting_count < body_.size())
     return part;
   return {this, MarkCorrupt()};
 }

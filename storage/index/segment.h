@@ -19,9 +19,10 @@
 
 #include "storage/base/coding.h"
 #include "storage/base/word_range.h"
+#include "storage/index/dictionary.h"
 #include "storage/index/forward_record.h"
+#include "storage/index/posting_list.h"
 #include "storage/index/segment_format.h"
-#include "storage/index/sketch.h"
 #include "storage/index/spill_file.h"
 #include "storage/match/sort_key.h"
 
@@ -35,16 +36,24 @@ struct SegmentPart {
   uint32_t first_row = 0;  // in the segment, of rank 0
   uint32_t rows = 0;       // 0 only if the segment is corrupt
   // Offsets in the segment; that of the root is relative to `nodes`.
-  uint64_t blocks = 0, nodes = 0, root = 0;
+  uint64_t row_offsets = 0, nodes = 0, root = 0;
   uint64_t positions = 0;  // 0: no row has one
+  uint64_t postings = 0, posting_count = 0, unions = 0, union_count = 0;
 
-  // The key of a row is the item's id, and its tier is 0.
-  SortKey Row(uint32_t rank) const;
-  Sketch SketchOf(uint32_t rank) const;
+  // The key of a row is the item's id, and its tier is 0. Sets `words` to its WordRecord.
+  SortKey Row(uint32_t rank, std::string_view* words) const;
+  SortKey Row(uint32_t rank) const {
+    std::string_view words;
+    return Row(rank, &words);
+  }
   Position PositionOf(uint32_t rank) const;
   // Starts to load a row into the CPU's cache, so that several rows wait for memory together.
   void Prefetch(uint32_t rank) const;
   void PrefetchPosition(uint32_t rank) const;
+  // Calls `visit(posting)` for those of some words. A malformed one may have any rank.
+  void VisitPostings(WordSpan words, const auto& visit) const;
+  // The rows in which these words have the flag, if they are stored. The list is not started.
+  std::optional<PostingCursor> FindUnion(WordSpan words, WordFlag flag) const;
   // How many rows do not come after `row`.
   uint32_t RowsThrough(const SortKey& row) const;
   std::optional<uint32_t> RankOf(const SortKey& row) const;
@@ -52,25 +61,6 @@ struct SegmentPart {
   bool operator==(const SegmentPart& other) const {
     return segment == other.segment && first_row == other.first_row;
   }
-};
-
-// Reads the rows of a part in order.
-class RowReader {
- public:
-  RowReader(const SegmentPart& part, uint32_t rank);
-  // Not past the last row.
-  SortKey Next();
-  // Of the row that Next returned.
-  std::string_view sketch() const;
-  ForwardRecord record() const { return {sketch(), part_->PositionOf(rank_ - 1)}; }
-
- private:
-  const SegmentPart* part_;
-  uint32_t rank_;
-  Decoder block_{{}};
-  uint64_t weight_ = 0;
-  // Sketches are counted from the end of the block, so that they do not lie between the rows.
-  size_t sketch_bytes_ = 0, sketch_from_end_ = 0;
 };
 
 // Thread-safe.
@@ -135,6 +125,15 @@ inline Position SegmentPart::PositionOf(uint32_t rank) const {
   if (bytes.size() == sizeof position)
     std::memcpy(position.axes.data(), bytes.data(), sizeof position);
   return position;
+}
+
+void SegmentPart::VisitPostings(WordSpan words, const auto& visit) const {
+  const size_t width = PostingBytes(rows);
+  const std::string_view bytes =
+      segment->Read(postings + words.begin * width, words.postings() * width);
+  const uint32_t mask = UINT32_MAX >> (32 - 8 * width);
+  for (size_t at = 0; at < bytes.size(); at += width)
+    visit(LoadFixed<uint32_t>(bytes.data() + at) & mask);
 }
 
 inline void SegmentPart::PrefetchPosition(uint32_t rank) const {

@@ -6,6 +6,7 @@
 
 #include "storage/base/text.h"
 #include "storage/index/token_trie.h"
+#include "storage/index/word_record.h"
 
 namespace trifecta::storage {
 
@@ -32,7 +33,7 @@ std::vector<LiveSegment> MergePolicy::Choose(const SegmentSet& set) const {
 
 SegmentMerge::SegmentMerge(std::vector<LiveSegment> inputs, IndexDirectory* directory,
                            const std::atomic<bool>* stopping)
-    : stopping_(*stopping), writer_(directory) {
+    : directory_(directory), stopping_(*stopping), writer_(directory) {
   for (LiveSegment& input : inputs)
     inputs_.push_back({std::move(input), std::make_unique<SpillFile>(directory)});
 }
@@ -49,32 +50,26 @@ Status SegmentMerge::CheckInputs() const {
 Status SegmentMerge::Run() {
   // Numbering the rows first lets one mapped file per input serve all collections.
   uint32_t rows = 0;
+  std::vector<uint32_t> first_rows;  // by collection
   TRIFECTA_RETURN_IF_ERROR(VisitCollections([&](std::span<const Source> sources) {
-    return VisitRows(sources, [&](const Input& input, const SortKey* row, const ForwardRecord&) {
+    first_rows.push_back(rows);
+    return VisitRows(sources, [&](const Source& source, const SortKey* row, const ForwardRecord&) {
       const uint32_t number = row == nullptr ? kDropped : rows++;
-      input.new_rows->Append({reinterpret_cast<const char*>(&number), sizeof number});
+      source.input->new_rows->Append({reinterpret_cast<const char*>(&number), sizeof number});
     });
   }));
+  first_rows.push_back(rows);
   for (const Input& input : inputs_) {
     if (input.new_rows->size() != input.segment->rows() * sizeof(uint32_t))
       input.segment->MarkCorrupt();
     TRIFECTA_RETURN_IF_ERROR(input.new_rows->Finish());
   }
 
-  rows = 0;
-  const auto merge = [&](std::span<const Source> sources) -> Status {
-    const uint32_t first_row = rows;
-    TRIFECTA_RETURN_IF_ERROR(
-        VisitRows(sources, [&](const Input&, const SortKey* row, const ForwardRecord& record) {
-          if (row == nullptr) return;
-          writer_.AddRow(*row, record);
-          ++rows;
-        }));
-    if (rows > first_row)
-      TRIFECTA_RETURN_IF_ERROR(MergeLists(sources, first_row, rows - first_row));
-    return writer_.EndPart(sources.front().part.lead);
-  };
-  TRIFECTA_RETURN_IF_ERROR(VisitCollections(merge));
+  TRIFECTA_RETURN_IF_ERROR(
+      VisitCollections([this, next = first_rows.begin()](std::span<const Source> sources) mutable {
+        const uint32_t first = *next++;
+        return *next == first ? Status::Ok() : MergePart(sources, first, *next - first);
+      }));
   // A page may have changed since it was first verified, and must not get a new checksum.
   for (const Input& input : inputs_) {
     input.segment->FindCorruptPage();
@@ -105,19 +100,19 @@ Status SegmentMerge::VisitCollections(const VisitCollection& visit) const {
 Status SegmentMerge::VisitRows(std::span<const Source> sources, const VisitRow& visit) const {
   struct Head {
     const Source* source;
-    RowReader reader;
     uint32_t read = 0;
     SortKey row{};
+    std::string_view words{};
   };
   std::vector<Head> heads;
-  for (const Source& source : sources) heads.push_back({&source, RowReader(source.part, 0)});
+  for (const Source& source : sources) heads.push_back({&source});
   std::vector<Head*> queue;  // the best last; rows often come from one input for a while
   const auto advance = [&](Head* head) {
     const Source& source = *head->source;
     while (head->read < source.part.rows) {
-      head->row = head->reader.Next();
+      head->row = source.part.Row(head->read, &head->words);
       if (source.input->segment.IsDead(source.part.first_row + head->read++)) {
-        visit(*source.input, nullptr, {});
+        visit(source, nullptr, {});
         continue;
       }
       auto place = queue.end();
@@ -130,14 +125,36 @@ Status SegmentMerge::VisitRows(std::span<const Source> sources, const VisitRow& 
   while (!queue.empty() && !stopping_) {
     Head* const best = queue.back();
     queue.pop_back();
-    visit(*best->source->input, &best->row, best->reader.record());
+    visit(*best->source, &best->row, {best->words, best->source->part.PositionOf(best->read - 1)});
     advance(best);
   }
   return CheckInputs();
 }
 
-Status SegmentMerge::MergeLists(std::span<const Source> sources, uint32_t first_row,
-                                uint32_t rows) {
+Status SegmentMerge::MergePart(std::span<const Source> sources, uint32_t first_row, uint32_t rows) {
+  std::deque<SpillFile> new_words;
+  for (size_t i = 0; i < sources.size(); ++i) new_words.emplace_back(directory_);
+  writer_.BeginPart(rows);
+  TRIFECTA_RETURN_IF_ERROR(MergeTokens(sources, first_row, rows, &new_words));
+  for (SpillFile& file : new_words) TRIFECTA_RETURN_IF_ERROR(file.Finish());
+  std::string words;
+  const auto add = [&](const Source& source, const SortKey* row, const ForwardRecord& record) {
+    if (row == nullptr) return;
+    const std::string_view numbers = new_words[&source - sources.data()].bytes();
+    const auto renumber = [numbers](size_t old) {
+      const size_t at = old * sizeof(uint32_t);
+      return at < numbers.size() ? LoadFixed<uint32_t>(&numbers[at]) : kDropped;
+    };
+    words.clear();
+    WordRecord::AppendRenumbered(record.words, renumber, &words);
+    writer_.AddRow(*row, {words, record.position});
+  };
+  TRIFECTA_RETURN_IF_ERROR(VisitRows(sources, add));
+  return writer_.EndPart(sources.front().part.lead);
+}
+
+Status SegmentMerge::MergeTokens(std::span<const Source> sources, uint32_t first_row, uint32_t rows,
+                                 std::deque<SpillFile>* new_words) {
   std::vector<TokenTrie> tries;
   std::vector<size_t> heap;
   for (const Source& source : sources) {
@@ -146,18 +163,40 @@ Status SegmentMerge::MergeLists(std::span<const Source> sources, uint32_t first_
   const auto is_later = [&](size_t a, size_t b) { return tries[a].token() > tries[b].token(); };
   std::ranges::make_heap(heap, is_later);
   RankSet ranks(rows);
+  std::vector<uint32_t> postings, numbers;
   for (std::string token; !heap.empty() && !stopping_ && writer_.status().ok();) {
     token = tries[heap.front()].token();
+    const uint32_t number = writer_.next_word();
     while (!heap.empty() && tries[heap.front()].token() == token) {
       std::ranges::pop_heap(heap, is_later);
       const Source& source = sources[heap.back()];
       TokenTrie& trie = tries[heap.back()];
-      PostingCursor list = trie.list();
-      list.Start();
-      list.VisitBelow(source.part.rows, [&](uint32_t old) {
-        const uint32_t rank = NewRow(*source.input, source.part.first_row + old) - first_row;
-        if (rank < rows) ranks.Add(rank);
-      });
+      const auto new_rank = [&](uint32_t old) {
+        return old < source.part.rows
+                   ? NewRow(*source.input, source.part.first_row + old) - first_row
+                   : kDropped;
+      };
+      for (PostingCursor list : trie.lists()) {
+        list.Start();
+        list.VisitBelow(source.part.rows, [&](uint32_t old) {
+          if (const uint32_t rank = new_rank(old); rank < rows) ranks.Add(rank);
+        });
+      }
+      SpillFile& own_numbers = (*new_words)[heap.back()];
+      if (const WordSpan word = trie.word(); !word.empty()) {
+        if (word.begin * sizeof number != own_numbers.size() ||
+            word.end > source.part.posting_count) {
+          source.part.segment->MarkCorrupt();
+          return CheckInputs();
+        }
+        source.part.VisitPostings(word, [&](uint32_t old) {
+          if (const uint32_t rank = new_rank(old >> kWordFlagBits); rank < rows)
+            postings.push_back(rank << kWordFlagBits | old % (1U << kWordFlagBits));
+        });
+        numbers.assign(word.postings(), number);
+        own_numbers.Append(
+            {reinterpret_cast<const char*>(numbers.data()), numbers.size() * sizeof number});
+      }
       if (!trie.NextToken()) {
         heap.pop_back();
       } else if (trie.token() > token) {
@@ -167,7 +206,9 @@ Status SegmentMerge::MergeLists(std::span<const Source> sources, uint32_t first_
         return CheckInputs();
       }
     }
-    writer_.AddToken(token, &ranks);
+    SortRanks(&postings, 0, rows << kWordFlagBits);
+    writer_.AddToken(token, &ranks, postings);
+    postings.clear();
   }
   return CheckInputs();
 }

@@ -1,10 +1,11 @@
-// Merges segments into one without reading or tokenizing any item: first the rows, which gives each
-// old row its new number, and then the lists, token by token.
+// Merges segments into one without reading or tokenizing any item: it numbers the rows, merges the
+// tokens, which numbers the words, and then copies the rows with those numbers in their records.
 #pragma once
 
 #include <algorithm>
 #include <atomic>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <memory>
 #include <span>
@@ -50,7 +51,7 @@ class SegmentMerge {
   };
   using VisitCollection = std::function<Status(std::span<const Source> sources)>;
   using VisitRow =
-      std::function<void(const Input& input, const SortKey* row, const ForwardRecord& record)>;
+      std::function<void(const Source& source, const SortKey* row, const ForwardRecord& record)>;
 
   static uint32_t NewRow(const Input& input, uint32_t row) {
     return LoadFixed<uint32_t>(input.new_rows->bytes().data() + row * sizeof(uint32_t));
@@ -58,10 +59,14 @@ class SegmentMerge {
   Status VisitCollections(const VisitCollection& visit) const;
   // Live rows come best first. A dead one is null, and comes in the order of its input.
   Status VisitRows(std::span<const Source> sources, const VisitRow& visit) const;
-  Status MergeLists(std::span<const Source> sources, uint32_t first_row, uint32_t rows);
+  Status MergePart(std::span<const Source> sources, uint32_t first_row, uint32_t rows);
+  // Appends to the `new_words` of each source a u32 per posting: the new number of its word.
+  Status MergeTokens(std::span<const Source> sources, uint32_t first_row, uint32_t rows,
+                     std::deque<SpillFile>* new_words);
   Status CheckInputs() const;
 
   std::vector<Input> inputs_;
+  IndexDirectory* const directory_;
   const std::atomic<bool>& stopping_;
   SegmentWriter writer_;
   SegmentPtr output_;

@@ -41,9 +41,8 @@ void SegmentSet::KillWithin(std::span<const WordRange> ranges,
       const SegmentPart part = segment->Part(i);
       if (!AnyOverlaps(ranges, RangeOfPrefix(part.lead))) continue;
       std::string key(part.lead);
-      RowReader rows(part, 0);
       for (uint32_t row = part.first_row; row < part.first_row + part.rows; ++row) {
-        key.erase(part.lead.size()).append(rows.Next().key);
+        key.erase(part.lead.size()).append(part.Row(row - part.first_row).key);
         if (!segment.IsDead(row) && AnyContains(ranges, key) && !(keep && keep(key)))
           segment.Kill(row);
       }

@@ -1,5 +1,6 @@
 #include "storage/index/segment_writer.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "storage/base/crc32c.h"
@@ -10,8 +11,9 @@ namespace trifecta::storage {
 SegmentWriter::SegmentWriter(IndexDirectory* directory)
     : directory_(directory),
       file_(std::make_unique<SpillFile>(directory)),
-      block_offsets_(std::make_unique<SpillFile>(directory)),
+      row_offsets_(std::make_unique<SpillFile>(directory)),
       nodes_(std::make_unique<SpillFile>(directory)),
+      postings_(std::make_unique<SpillFile>(directory)),
       positions_(std::make_unique<SpillFile>(directory)) {
   std::string header(kSegmentMagic);
   PutFixed(&header, kIndexVersion);
@@ -37,35 +39,31 @@ Status SegmentWriter::PutAll(std::unique_ptr<SpillFile>* scratch) {
   return status();
 }
 
-// Notes where the next block begins, or the last one ends.
-void SegmentWriter::PutBlock() {
-  Put(block_.append(sketches_));
-  sketches_.clear();
-  block_.clear();
+void SegmentWriter::BeginPart(uint32_t rows) {
+  part_rows_ = rows;
+  Push(0);
+}
+
+// Where the next row begins, or the last one ends.
+void SegmentWriter::NoteRowOffset() {
   const uint64_t offset = file_->size();
-  block_offsets_->Append({reinterpret_cast<const char*>(&offset), kBlockOffsetBytes});
+  row_offsets_->Append({reinterpret_cast<const char*>(&offset), kRowOffsetBytes});
 }
 
 void SegmentWriter::AddRow(const SortKey& row, const ForwardRecord& record) {
+  CloseDownTo(0);
   if (record.position.is_set() || positions_->size() > 0) {
-    for (uint64_t rank = positions_->size() / sizeof(Position); rank < part_rows_; ++rank)
+    for (uint64_t rank = positions_->size() / sizeof(Position); rank < added_rows_; ++rank)
       positions_->Append(ForwardRecord().position_bytes());
     positions_->Append(record.position_bytes());
   }
-  const bool begins_block = part_rows_++ % kRowsPerBlock == 0;
-  if (begins_block) PutBlock();
-  PutVarint(&block_, begins_block ? row.score : weight_ - row.score);
-  weight_ = row.score;
-  PutVarint(&block_, row.length);
-  PutBytes(&block_, row.key);
-  PutFixed(&block_, static_cast<uint8_t>(record.sketch.size()));
-  sketches_.insert(0, record.sketch);
-}
-
-void SegmentWriter::EndRows() {
-  if (open_ > 0) return;
-  PutBlock();
-  Push(0);
+  ++added_rows_;
+  NoteRowOffset();
+  bytes_.clear();
+  PutVarint(&bytes_, row.score);
+  PutVarint(&bytes_, row.length);
+  PutBytes(&bytes_, row.key);
+  Put(bytes_.append(record.words));
 }
 
 void SegmentWriter::PutList(RankSet* ranks, std::string* reference) {
@@ -83,26 +81,62 @@ SegmentWriter::OpenNode& SegmentWriter::Push(size_t depth) {
   OpenNode& node = path_[open_++];
   node.depth = depth;
   node.lists = 0;
+  node.word = {next_word(), next_word()};
   for (std::string* bytes : {&node.own, &node.first_bytes, &node.child_offsets, &node.children})
     bytes->clear();
   return node;
 }
 
-void SegmentWriter::AddToken(std::string_view token, RankSet* ranks) {
-  if (ranks->empty()) return;
-  EndRows();
+void SegmentWriter::AddToken(std::string_view token, RankSet* ranks,
+                             std::span<const uint32_t> postings) {
+  if (ranks->empty() && postings.empty()) return;
   CloseDownTo(SharedLength(token_, token));
   token_ = token;
   OpenNode& node = Push(token.size());
   node.lists = 1;
-  PutList(ranks, &node.own);
+  if (!ranks->empty()) PutList(ranks, &node.own);
   node.below.TakeAll(ranks);
+
+  const size_t width = PostingBytes(part_rows_);
+  bytes_.resize(postings.size() * width + sizeof(uint32_t));
+  for (size_t i = 0; i < postings.size(); ++i) StoreFixed(&bytes_[i * width], postings[i]);
+  postings_->Append({bytes_.data(), postings.size() * width});
+  node.word.end = static_cast<uint32_t>(posting_count_ += postings.size());
+  NoteUnions(node.word, true);
+}
+
+// Only whole words make a name.
+void SegmentWriter::NoteUnions(WordSpan words, bool is_one_word) {
+  if (words.postings() < StoredUnionPostingsMin(part_rows_)) return;
+  if (!unions_.empty() && unions_.back() == StoredUnion::KeyOf(words, kMayHaveAccents)) return;
+  for (const WordFlag flag : {kAnyWord, kBeginsText, kBeginsName, kEndsName, kMayHaveAccents}) {
+    if (is_one_word || (flag != kBeginsName && flag != kEndsName))
+      unions_.push_back(StoredUnion::KeyOf(words, flag));
+  }
+}
+
+std::string SegmentWriter::PutUnions(std::string_view postings) {
+  const size_t width = PostingBytes(part_rows_);
+  const uint32_t mask = UINT32_MAX >> (32 - 8 * width);
+  std::string table;
+  RankSet ranks(part_rows_);
+  for (const StoredUnion::Key& key : std::exchange(unions_, {})) {
+    for (size_t at = ~key.inverted_begin * width; at < key.end * width; at += width) {
+      const uint32_t posting = LoadFixed<uint32_t>(&postings[at]) & mask;
+      if ((posting & key.flag) == key.flag) ranks.Add(posting >> kWordFlagBits);
+    }
+    PutFixed(&table, StoredUnion{key, ranks.Encode(&list_), file_->size()});
+    Put(list_);
+    ranks.Clear();
+  }
+  return table;
 }
 
 void SegmentWriter::CloseDownTo(size_t depth) {
   for (; path_[open_ - 1].depth > depth; --open_) {
     if (path_[open_ - 2].depth < depth) {
-      Push(depth);
+      const uint32_t first = path_[open_ - 1].word.begin;
+      Push(depth).word = {first, first};
       std::swap(path_[open_ - 1], path_[open_ - 2]);
     }
     OpenNode& node = path_[open_ - 1];
@@ -117,6 +151,7 @@ void SegmentWriter::CloseDownTo(size_t depth) {
     parent.lists += has_union ? 1 : node.lists;
     if (by_prefix && parent.depth > 0) parent.below.TakeAll(&node.below);
     node.below.Clear();
+    if (!node.first_bytes.empty()) NoteUnions({node.word.begin, next_word()}, false);
   }
 }
 
@@ -125,36 +160,52 @@ void SegmentWriter::AppendNode(OpenNode* node, std::string_view label, bool has_
                                std::string* to) {
   PutBytes(to, label);
   PutBytes(to, node->first_bytes);
-  if (!node->first_bytes.empty()) {
+  const bool has_children = !node->first_bytes.empty();
+  if (has_children) {
     PutVarint(&to->append(node->child_offsets), nodes_->size());
     nodes_->Append(node->children);
-    has_union ? PutList(&node->below, to) : PutVarint(to, 0);
   }
+  PutVarint(to, posting_count_ - node->word.begin);
+  if (posting_count_ > node->word.begin) {
+    PutVarint(to, node->word.begin);
+    if (has_children) PutVarint(to, node->word.postings());
+  }
+  if (has_children) has_union ? PutList(&node->below, to) : PutVarint(to, 0);
   to->append(node->own);
   if (node->own.empty()) PutVarint(to, 0);
 }
 
 Status SegmentWriter::EndPart(std::string_view lead) {
-  if (part_rows_ == 0) return status();
-  EndRows();
-  CloseDownTo(0);
+  if (posting_count_ > UINT32_MAX)
+    return {StatusCode::kTooLarge, "a segment of the index would have too many postings"};
+  NoteRowOffset();
   std::string root, descriptor;
   AppendNode(&path_.front(), {}, false, &root);
   PutBytes(&descriptor, lead);
   PutFixed(&descriptor, rows_);
   PutFixed(&descriptor, part_rows_);
   PutVarint(&descriptor, file_->size());
-  TRIFECTA_RETURN_IF_ERROR(PutAll(&block_offsets_));
+  TRIFECTA_RETURN_IF_ERROR(PutAll(&row_offsets_));
   PutVarint(&descriptor, file_->size());
   PutVarint(&descriptor, nodes_->size());
   TRIFECTA_RETURN_IF_ERROR(PutAll(&nodes_));
   Put(root);
   PutVarint(&descriptor, positions_->size() == 0 ? 0 : file_->size());
   TRIFECTA_RETURN_IF_ERROR(PutAll(&positions_));
+  postings_->Append(std::string(sizeof(uint32_t), '\0'));  // for loads of four bytes
+  TRIFECTA_RETURN_IF_ERROR(postings_->Finish());
+  PutVarint(&descriptor, file_->size());
+  PutVarint(&descriptor, std::exchange(posting_count_, 0));
+  Put(postings_->bytes());
+  const std::string unions = PutUnions(postings_->bytes());
+  postings_ = std::make_unique<SpillFile>(directory_);
+  PutVarint(&descriptor, file_->size());
+  PutVarint(&descriptor, unions.size() / sizeof(StoredUnion));
+  Put(unions);
   PutFixed(&part_offsets_, file_->size());
   Put(descriptor);
 
-  rows_ += std::exchange(part_rows_, 0);
+  rows_ += std::exchange(added_rows_, 0);
   token_.clear();
   path_.clear();
   open_ = 0;

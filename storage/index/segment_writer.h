@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -15,17 +16,21 @@
 
 namespace trifecta::storage {
 
-// For each collection in the order of leads: its rows, then its tokens, then EndPart.
+// For each collection in the order of leads: BeginPart, its tokens, its rows, and EndPart.
 class SegmentWriter {
  public:
   // Null: the segment is built in memory.
   explicit SegmentWriter(IndexDirectory* directory);
 
+  // `rows` is not 0.
+  void BeginPart(uint32_t rows);
+  // In ascending order. Empties `ranks`, whose universe is the number of rows of the part. The
+  // postings ascend.
+  void AddToken(std::string_view token, RankSet* ranks, std::span<const uint32_t> postings);
+  // The number that the next token gets, if it has postings.
+  uint32_t next_word() const { return static_cast<uint32_t>(posting_count_); }
   // Best first. The key is the item's id.
   void AddRow(const SortKey& row, const ForwardRecord& record);
-  // In ascending order. Empties `ranks`, whose universe is the number of rows of the part.
-  void AddToken(std::string_view token, RankSet* ranks);
-  // A part without rows is left out.
   Status EndPart(std::string_view lead);
   // Why it is no use going on.
   const Status& status() const { return file_->status(); }
@@ -37,18 +42,21 @@ class SegmentWriter {
     RankSet below;  // all ranks under its prefix
     size_t depth = 0;
     uint32_t lists = 0;  // that a reader needs for those
+    WordSpan word{};     // its own
     std::string own{}, first_bytes{}, child_offsets{}, children{};
   };
 
   void Put(std::string_view bytes);
   Status PutAll(std::unique_ptr<SpillFile>* scratch);
-  void PutBlock();
-  void EndRows();
+  void NoteRowOffset();
+  // `postings` are those of the part. Returns the table.
+  std::string PutUnions(std::string_view postings);
   // Writes the list, and appends the reference to it.
   void PutList(RankSet* ranks, std::string* reference);
   OpenNode& Push(size_t depth);
   // Closes the nodes that are deeper, and makes sure that there is one at `depth`.
   void CloseDownTo(size_t depth);
+  void NoteUnions(WordSpan words, bool is_one_word);
   void AppendNode(OpenNode* node, std::string_view label, bool has_union, std::string* to);
 
   IndexDirectory* const directory_;
@@ -57,10 +65,11 @@ class SegmentWriter {
   uint32_t page_checksum_ = 0, rows_ = 0;
 
   // Of the current part.
-  std::unique_ptr<SpillFile> block_offsets_, nodes_, positions_;
-  uint32_t part_rows_ = 0;
-  uint64_t weight_ = 0;
-  std::string block_, sketches_, token_, list_;
+  std::unique_ptr<SpillFile> row_offsets_, nodes_, postings_, positions_;
+  uint32_t part_rows_ = 0, added_rows_ = 0;
+  uint64_t posting_count_ = 0;
+  std::vector<StoredUnion::Key> unions_;  // that are worth storing
+  std::string bytes_, token_, list_;
   std::vector<OpenNode> path_;  // those from `open_` on are spare
   size_t open_ = 0;
 };

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "storage/index/dictionary.h"
+
 namespace trifecta::storage {
 
 TermAutomaton::TermAutomaton(std::string_view typed, const Pattern* pattern)
@@ -14,12 +16,17 @@ TermAutomaton::TermAutomaton(std::string_view typed, const Pattern* pattern)
     uint8_t& own = class_of_[static_cast<uint8_t>(byte)];
     if (own < untyped) own = classes_++;
   }
+  for (const char separator : kNumberSeparators)
+    class_of_[static_cast<uint8_t>(separator)] = classes_;
+  ++classes_;
   constexpr size_t kUsualStates = 32;
   states_.reserve(kUsualStates);
   table_.resize(kUsualStates * classes_);
 }
 
 TermAutomaton::State TermAutomaton::Compute(State state, uint8_t byte) {
+  if (IsNumberSeparator(static_cast<char>(byte)))
+    return table_[state * classes_ + class_of_[byte]] = state;
   Pattern::State after = states_[state];
   const State next = !pattern_->Step(byte, &after) ? kDead
                      : after.matches               ? kMatch

@@ -1,6 +1,6 @@
 // The Pattern of a typed term as a table that is filled on demand. Bytes that were not typed all
 // act alike, so a walk through thousands of trie nodes, and through several segments, takes few
-// real steps.
+// real steps. It skips the separators of numbers.
 #pragma once
 
 #include <array>

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "storage/match/letter_kinds.h"
-
 namespace trifecta::storage {
 
 const TokenTrie::Node& TokenTrie::Root(char mark) {
@@ -36,7 +34,7 @@ TokenTrie::Node TokenTrie::Child(const Node& parent, size_t i) {
     node.child_offsets = from.Bytes(node.first_bytes.size() * kChildOffsetBytes).data();
     node.children = from.Varint();
   }
-  node.lists = from.rest();
+  node.rest = from.rest();
   if (++visits_ <= visits_max_ && from.ok() && node.depth <= kTokenBytesMax) return node;
   part_.segment->MarkCorrupt();
   return {};
@@ -50,13 +48,31 @@ inline size_t TokenTrie::ChildToward(const Node& node, std::string_view* rest) {
   return node.first_bytes.find(next);
 }
 
-std::optional<TokenTrie::Node> TokenTrie::Descend(MarkedToken prefix) {
-  for (Node node = Root(prefix.mark);;) {
-    const size_t i = ChildToward(node, &prefix.text);
-    if (i == kNoWay) return std::nullopt;
-    if (i == kArrived) return node;
+TokenTrie::Spot TokenTrie::Start(char mark) {
+  Spot spot;
+  spot.node_ = Root(mark);
+  return spot;
+}
+
+bool TokenTrie::Follow(std::string_view bytes, Spot* spot) {
+  for (Node& node = spot->node_;;) {
+    const size_t i = ChildToward(node, &bytes);
+    if (i == kNoWay) return false;
+    if (i == kArrived) {
+      node.label.remove_prefix(bytes.size());
+      return true;
+    }
     node = Child(node, i);
   }
+}
+
+[[gnu::flatten]] TokenTrie::NodeWords TokenTrie::WordsOf(const Node& node) {
+  Decoder from(node.rest);
+  const auto count = static_cast<uint32_t>(from.Varint());
+  if (count == 0) return {{}, {}, from};
+  const auto first = static_cast<uint32_t>(from.Varint());
+  const uint32_t own = node.first_bytes.empty() ? count : static_cast<uint32_t>(from.Varint());
+  return {{first, first + count}, {first, first + own}, from};
 }
 
 [[gnu::flatten]] bool TokenTrie::ReadList(Decoder* from, PostingLists* lists) const {
@@ -77,42 +93,20 @@ std::optional<TokenTrie::Node> TokenTrie::Descend(MarkedToken prefix) {
 }
 
 bool TokenTrie::AppendOwn(const Node& node, PostingLists* lists) const {
-  Decoder from(node.lists);
+  Decoder from = WordsOf(node).lists;
   if (!node.first_bytes.empty()) ReadList(&from, nullptr);
   return ReadList(&from, lists);
 }
 
 void TokenTrie::AppendBelow(const Node& node, PostingLists* lists) {
-  Decoder from(node.lists);
+  Decoder from = WordsOf(node).lists;
   if (ReadList(&from, lists) || node.first_bytes.empty()) return;  // a union, or a leaf's own list
   ReadList(&from, lists);
   for (size_t i = 0; i < node.first_bytes.size(); ++i) AppendBelow(Child(node, i), lists);
 }
 
-void TokenTrie::AppendToken(MarkedToken token, PostingLists* lists) {
-  const std::optional<Node> node = Descend(token);
-  if (node && node->depth == token.size()) AppendOwn(*node, lists);
-}
-
 void TokenTrie::AppendPrefix(MarkedToken prefix, PostingLists* lists) {
-  if (const std::optional<Node> node = Descend(prefix)) AppendBelow(*node, lists);
-}
-
-void TokenTrie::AppendRun(MarkedToken prefix, PostingLists* lists) {
-  const std::optional<Node> node = Descend(prefix);
-  if (!node) return;
-  const auto ends_run = [&](char next) {
-    return IsAsciiDigit(next) != IsAsciiDigit(prefix.text.back());
-  };
-  if (const size_t beyond = node->depth - prefix.size(); beyond > 0) {
-    if (beyond <= node->label.size() && ends_run(node->label[node->label.size() - beyond]))
-      AppendBelow(*node, lists);
-    return;
-  }
-  AppendOwn(*node, lists);
-  for (size_t i = 0; i < node->first_bytes.size(); ++i) {
-    if (ends_run(node->first_bytes[i])) AppendBelow(Child(*node, i), lists);
-  }
+  if (Spot spot = Start(prefix.mark); Follow(prefix.text, &spot)) AppendBelow(spot.node_, lists);
 }
 
 void TokenTrie::AppendEach(char mark, std::span<const std::string> texts, bool whole,
@@ -144,27 +138,24 @@ void TokenTrie::AppendEach(char mark, std::span<const std::string> texts, bool w
   }
 }
 
-void TokenTrie::AppendMatches(char mark, TermAutomaton* automaton, PostingLists* lists,
-                              Variants* variants) {
-  const Node& root = Root(kTermMark);
-  if (mark == kTermMark) {
-    Enqueue({part_.root, 0, TermAutomaton::kStart});
-  } else if (const size_t i = root.first_bytes.find(mark); i != std::string_view::npos) {
-    Enqueue({OffsetOf(root, i), 1, TermAutomaton::kStart});
-  }
-  Walk(automaton, lists, variants);
+void TokenTrie::AppendMatches(TermAutomaton* automaton, PostingLists* lists) {
+  Enqueue({part_.root, 0, TermAutomaton::kStart});
+  Walk(automaton, lists, nullptr);
 }
 
-void TokenTrie::AppendMatchesIn(std::string_view branches, TermAutomaton* automaton,
-                                PostingLists* lists, Variants* variants) {
-  for (Decoder from(branches); !from.empty();) {
-    Reached node{from.Varint(), static_cast<uint32_t>(from.Varint()), TermAutomaton::kStart,
-                 from.LengthPrefixed()};
+TokenTrie::NearWords TokenTrie::FindNearWords(TermAutomaton* automaton,
+                                              const std::string* earlier) {
+  if (earlier == nullptr) Enqueue({part_.root, 0, TermAutomaton::kStart});
+  for (Decoder from(earlier == nullptr ? std::string_view() : *earlier); !from.empty();) {
+    Reached node{from.Varint(), 0, TermAutomaton::kStart, from.LengthPrefixed()};
+    node.depth = static_cast<uint32_t>(node.before.size());
     for (size_t i = 0; i < node.before.size() && node.state != TermAutomaton::kDead; ++i)
       node.state = automaton->Next(node.state, node.before[i]);
     if (node.state != TermAutomaton::kDead) Enqueue(node);
   }
-  Walk(automaton, lists, variants);
+  NearWords near;
+  Walk(automaton, nullptr, &near);
+  return near;
 }
 
 inline void TokenTrie::Enqueue(const Reached& node) {
@@ -174,15 +165,16 @@ inline void TokenTrie::Enqueue(const Reached& node) {
   queue_.push_back(node);
 }
 
-std::string TokenTrie::PathTo(uint32_t index) const {
+void TokenTrie::AppendPath(uint32_t index, std::string* to) const {
   const Reached& node = queue_[index];
-  if (node.parent == Reached::kNoParent) return std::string(node.before);
-  std::string path = PathTo(node.parent);
-  path.append(queue_[node.parent].label).append(node.before);
-  return path;
+  if (node.parent != Reached::kNoParent) {
+    AppendPath(node.parent, to);
+    to->append(queue_[node.parent].label);
+  }
+  to->append(node.before);
 }
 
-void TokenTrie::Walk(TermAutomaton* automaton, PostingLists* lists, Variants* variants) {
+void TokenTrie::Walk(TermAutomaton* automaton, PostingLists* lists, NearWords* near) {
   BeginWalk();
   for (uint32_t at = 0; at < queue_.size(); ++at) {
     const Node node = ReadNode(queue_[at].offset, queue_[at].depth);
@@ -193,19 +185,19 @@ void TokenTrie::Walk(TermAutomaton* automaton, PostingLists* lists, Variants* va
          state = automaton->Next(state, node.label[read++])) {
       if (!appended && automaton->IsNear(state)) {
         appended = true;
-        AppendBelow(node, lists);
-        if (variants == nullptr) break;
-        std::string& prefix = variants->prefixes.emplace_back(PathTo(at));
-        PutVarint(&variants->branches, queue_[at].offset);
-        PutVarint(&variants->branches, queue_[at].depth);
-        PutBytes(&variants->branches, prefix);
-        prefix.append(node.label, 0, read);
+        if (near == nullptr) {
+          AppendBelow(node, lists);
+          break;
+        }
+        near->begun.push_back(WordsOf(node).all);
+        PutVarint(&near->branches, queue_[at].offset);
+        PutVarint(&near->branches, queue_[at].depth);  // which is the length of its path
+        AppendPath(at, &near->branches);
       }
       if (read == node.label.size()) break;
     }
-    if (state == TermAutomaton::kDead || (appended && variants == nullptr)) continue;
-    if (appended && automaton->IsNear(state) && AppendOwn(node, &variants->word_lists))
-      variants->words.emplace_back(PathTo(at)).append(node.label);
+    if (state == TermAutomaton::kDead || (appended && near == nullptr)) continue;
+    if (appended && automaton->IsNear(state)) near->whole.push_back(WordsOf(node).own);
     for (size_t i = 0; i < node.first_bytes.size(); ++i) {
       const TermAutomaton::State next = automaton->Next(state, node.first_bytes[i]);
       if (next != TermAutomaton::kDead &&
@@ -222,11 +214,10 @@ void TokenTrie::Walk(TermAutomaton* automaton, PostingLists* lists, Variants* va
 }
 
 bool TokenTrie::VisitTokens(MarkedToken prefix, const TokenVisitor& visit) {
-  const std::optional<Node> node = Descend(prefix);
-  if (!node || node->depth < prefix.size()) return true;
-  const size_t beyond = std::min(node->depth - prefix.size(), node->label.size());
-  token_.assign(prefix.text).append(node->label.substr(node->label.size() - beyond));
-  return VisitTokensBelow(*node, visit);
+  Spot spot = Start(prefix.mark);
+  if (!Follow(prefix.text, &spot)) return true;
+  token_.assign(prefix.text).append(spot.node_.label);
+  return VisitTokensBelow(spot.node_, visit);
 }
 
 bool TokenTrie::VisitTokensBelow(const Node& node, const TokenVisitor& visit) {
@@ -245,7 +236,7 @@ bool TokenTrie::VisitTokensBelow(const Node& node, const TokenVisitor& visit) {
 bool TokenTrie::NextToken() {
   if (visits_ == 0) path_.push_back({Root(kTermMark)});
   list_.clear();
-  while (!path_.empty() && list_.empty()) {
+  while (!path_.empty()) {
     Step& step = path_.back();
     if (step.next_child == step.node.first_bytes.size()) {
       path_.pop_back();
@@ -256,8 +247,9 @@ bool TokenTrie::NextToken() {
     token_.append(1, step.node.first_bytes[step.next_child++]).append(child.label);
     AppendOwn(child, &list_);
     path_.push_back({child});
+    if (!list_.empty() || !word().empty()) return true;
   }
-  return !list_.empty();
+  return false;
 }
 
 }  // namespace trifecta::storage

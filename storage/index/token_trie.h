@@ -1,4 +1,5 @@
-// The dictionary of a segment part: a radix trie from terms and tags to their posting lists.
+// The tokens of a segment part: a radix trie from terms and tags to their posting lists, and from
+// words to their numbers.
 #pragma once
 
 #include <array>
@@ -17,46 +18,61 @@
 
 namespace trifecta::storage {
 
-inline constexpr char kTermMark = 0;  // stands for no mark
 struct MarkedToken {
   char mark;
   std::string_view text;
-
-  size_t size() const { return text.size() + (mark == kTermMark ? 0 : 1); }
 };
 
 // One thread. The part outlives it.
 class TokenTrie {
- public:
-  explicit TokenTrie(const SegmentPart* part) : part_(*part) {}
-
-  // What an automaton for whole words has found, without marks.
-  struct Variants {
-    std::vector<std::string> prefixes;  // the shortest ones
-    std::vector<std::string> words;
-    PostingLists word_lists;
-    std::string branches;  // where the prefixes are in the trie: see AppendMatchesIn
+  struct Node {
+    size_t depth = 0;        // the length of its path
+    std::string_view label;  // the end of its path, after the byte by which its parent knows it
+    std::string_view first_bytes;  // of its children
+    const char* child_offsets = nullptr;
+    uint64_t children = 0;  // the offset of the first one
+    std::string_view rest;  // its words and lists
   };
 
-  // These append the lists whose union is the items with the token, with one that begins with
-  // `prefix`, or with one whose beginning the automaton matches.
-  void AppendToken(MarkedToken token, PostingLists* lists);
+ public:
+  // The end of some bytes that begin a token.
+  class Spot {
+   public:
+    // With which tokens go on.
+    std::string_view next_bytes() const {
+      return node_.label.empty() ? node_.first_bytes : node_.label.substr(0, 1);
+    }
+    // The words that begin with those bytes, and the one that has no more.
+    WordSpan words() const { return WordsOf(node_).all; }
+    WordSpan word() const { return node_.label.empty() ? WordsOf(node_).own : WordSpan(); }
+
+   private:
+    friend class TokenTrie;
+    Node node_;  // with what is left of its label
+  };
+  // The words whose beginnings an automaton for whole words accepts, and those that it accepts.
+  struct NearWords {
+    std::vector<WordSpan> begun, whole;  // in no order
+    std::string branches;                // where the beginnings are in the trie
+  };
+
+  explicit TokenTrie(const SegmentPart* part) : part_(*part) {}
+
+  // These append the lists whose union is the items with a token that begins with `prefix`, or with
+  // a term whose beginning the automaton matches.
   void AppendPrefix(MarkedToken prefix, PostingLists* lists);
-  void AppendMatches(char mark, TermAutomaton* automaton, PostingLists* lists,
-                     Variants* variants = nullptr);
-  // As AppendPrefix, but only where its last run of digits, or of other letters, does not go on.
-  void AppendRun(MarkedToken prefix, PostingLists* lists);
-  bool HasPrefix(MarkedToken prefix) { return Descend(prefix).has_value(); }
-  // As AppendToken or AppendPrefix for each text, but the lookups wait for memory together.
+  void AppendMatches(TermAutomaton* automaton, PostingLists* lists);
+  // The same for each of some tokens, or of some prefixes. The lookups wait for memory together.
   void AppendEach(char mark, std::span<const std::string> texts, bool whole, PostingLists* lists);
-  // As AppendMatches, but only in the branches where an earlier walk found its prefixes. Whatever
-  // matches "lond" with a typo also matches "lon" with one, so the next keystroke need not start at
-  // the root.
-  void AppendMatchesIn(std::string_view branches, TermAutomaton* automaton, PostingLists* lists,
-                       Variants* variants);
-  bool HasMark(char mark) {
-    return Root(kTermMark).first_bytes.find(mark) != std::string_view::npos;
-  }
+
+  // Begins a lookup.
+  Spot Start(char mark);
+  // Returns false if no token goes on so. The spot is then of no use.
+  bool Follow(std::string_view bytes, Spot* spot);
+  // Looks only in the `earlier` branches, unless that is null. Whatever matches "lond" with a typo
+  // also matches "lon" with one, so the next keystroke need not start at the root.
+  NearWords FindNearWords(TermAutomaton* automaton, const std::string* earlier);
+
   // Visits the tokens that begin with `prefix` in byte order, without their mark. The list is not
   // started. Returns false as soon as the visitor does.
   using TokenVisitor = std::function<bool(std::string_view token, PostingCursor list)>;
@@ -67,17 +83,14 @@ class TokenTrie {
   // Moves to the next token in byte order, at first to the least. False at the end.
   bool NextToken();
   const std::string& token() const { return token_; }
-  // Not started yet.
-  PostingCursor list() const { return list_.front(); }
+  // Its list, if it has one, which is not started yet; its postings, if it is a word.
+  const PostingLists& lists() const { return list_; }
+  WordSpan word() const { return WordsOf(path_.back().node).own; }
 
  private:
-  struct Node {
-    size_t depth = 0;        // the length of its path
-    std::string_view label;  // the end of its path, after the byte by which its parent knows it
-    std::string_view first_bytes;  // of its children
-    const char* child_offsets = nullptr;
-    uint64_t children = 0;  // the offset of the first one
-    std::string_view lists;
+  struct NodeWords {
+    WordSpan all, own;
+    Decoder lists;  // what follows them
   };
   struct Step {
     Node node;
@@ -92,12 +105,13 @@ class TokenTrie {
     TermAutomaton::State state;   // likewise
     std::string_view before{};    // its path between the labels of its parent and itself
     uint32_t parent = kNoParent;  // in `queue_`
-    bool appended = false;        // so are all lists below it
+    bool appended = false;        // so is all that is below it
     std::string_view label{};
   };
 
-  // The root is the last node, so a walk that reads more nodes than its offset goes in circles.
-  void BeginWalk() { visits_max_ = visits_ + part_.root + 1; }
+  static NodeWords WordsOf(const Node& node);
+  // The root is the last node, so a walk that reads far more nodes than its offset goes in circles.
+  void BeginWalk() { visits_max_ = visits_ + 8 * (part_.root + 64); }
   // The highest node of the tokens with a mark; an empty one if there are none.
   const Node& Root(char mark);
   static uint64_t OffsetOf(const Node& parent, size_t child);
@@ -107,8 +121,6 @@ class TokenTrie {
   // kArrived if `rest` ends within the node's label, and kNoWay if no token has it.
   static constexpr size_t kNoWay = std::string_view::npos, kArrived = kNoWay - 1;
   static size_t ChildToward(const Node& node, std::string_view* rest);
-  // The highest node whose path begins with `prefix`.
-  std::optional<Node> Descend(MarkedToken prefix);
   // Reads a reference to a list, and appends the list unless `lists` is null. False: it is empty.
   bool ReadList(Decoder* from, PostingLists* lists) const;
   bool AppendOwn(const Node& node, PostingLists* lists) const;
@@ -116,11 +128,11 @@ class TokenTrie {
   // `token_` is the path of the node.
   bool VisitTokensBelow(const Node& node, const TokenVisitor& visit);
   // Visits the nodes of `queue_` and those below. It goes breadth first, so that a node is
-  // prefetched long before it is read.
-  void Walk(TermAutomaton* automaton, PostingLists* lists, Variants* variants);
+  // prefetched long before it is read. One of the last two is null.
+  void Walk(TermAutomaton* automaton, PostingLists* lists, NearWords* near);
   void Enqueue(const Reached& node);
-  // Up to the label of a node of `queue_`, without a mark.
-  std::string PathTo(uint32_t index) const;
+  // Up to the label of a node of `queue_`.
+  void AppendPath(uint32_t index, std::string* to) const;
 
   const SegmentPart& part_;
   std::array<std::optional<Node>, kLastTokenMark + 1> roots_;  // by mark, once they are read

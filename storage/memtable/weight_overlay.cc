@@ -26,6 +26,10 @@ WeightOverlay::Band::Band(std::vector<const Row*> rows, uint32_t part_rows)
   for (size_t i = rows_.size() - 1; i > 0; --i)
     best_from_[i - 1] = std::min(rows_[i - 1], best_from_[i], IsHeavierRow);
   feature_ = Feature::Of(ranks_, part_rows);
+  for (const uint32_t rank : ranks_) {
+    if (blocks_.empty() || blocks_.back().index != rank / 64) blocks_.push_back({rank / 64, 0});
+    blocks_.back().bits |= uint64_t{1} << rank % 64;
+  }
 }
 
 size_t WeightOverlay::Band::IndexOf(uint32_t rank) const {
@@ -55,7 +59,7 @@ WeightOverlay::WeightOverlay(SegmentPtr segment, const SegmentPart& part,
                               : WeightAt(rest.size() / kBandGrowth, rest);
     const auto lighter = std::stable_partition(
         rest.begin(), rest.end(), [most](const Row* row) { return row->weight > most; });
-    bytes_ += bands_.emplace_back(std::vector(lighter, rest.end()), part.rows).feature()->bytes();
+    bytes_ += bands_.emplace_back(std::vector(lighter, rest.end()), part.rows).bytes();
     rest.erase(lighter, rest.end());
   }
   std::ranges::reverse(bands_);

@@ -11,6 +11,8 @@
 #include <vector>
 
 #include "storage/index/feature.h"
+#include "storage/index/rows.h"
+#include "storage/index/segment.h"
 
 namespace trifecta::storage {
 
@@ -33,6 +35,9 @@ class WeightOverlay {
     Band(std::vector<const Row*> rows, uint32_t part_rows);
 
     const Feature* feature() const { return feature_.get(); }
+    // The same rows.
+    Rows rows() const { return Rows(blocks_); }
+    size_t bytes() const { return feature_->bytes() + blocks_.capacity() * sizeof(RowBlock); }
     // One of its rows has that rank.
     const Row& Find(uint32_t rank) const { return *rows_[IndexOf(rank)]; }
     // No row from this rank on has a better key.
@@ -44,6 +49,7 @@ class WeightOverlay {
     std::vector<uint32_t> ranks_;
     std::vector<const Row*> rows_, best_from_;
     FeaturePtr feature_;
+    std::vector<RowBlock> blocks_;
   };
 
   // `newer` has distinct ranks, which replace those of `older` unless that is null.

@@ -1,5 +1,5 @@
 // The clauses of a query say what matters about an item besides its text. Each rejects the item or
-// lifts its score. This file alone defines the results; storage/scan/clause_cover.h saves work.
+// lifts its score. This file alone defines the results; storage/scan/clause_rows.h saves work.
 #pragma once
 
 #include <cstddef>

@@ -6,12 +6,14 @@
 #include "storage/base/key.h"
 #include "storage/base/word.h"
 #include "storage/match/graphemes.h"
+#include "storage/relevance/relevance_matcher.h"
 
 namespace trifecta::storage {
 
 ItemMatcher::ItemMatcher(const ItemQuery* query, unsigned typos)
     : query_(query), marked_{typos, false} {
-  if (query->relevance() != nullptr) relevance_.emplace(query->relevance(), typos);
+  if (query->relevance() != nullptr)
+    relevance_ = std::make_unique<RelevanceMatcher>(query->relevance(), typos);
   if (typos == 0) return;
   for (const QueryTerm& term : query->terms()) {
     std::vector<Pattern>& patterns = patterns_.emplace_back();
@@ -20,6 +22,13 @@ ItemMatcher::ItemMatcher(const ItemQuery* query, unsigned typos)
       patterns.emplace_back(term.text, nullptr, Pattern::Extent::kBeginning, errors);
     }
   }
+}
+
+ItemMatcher::ItemMatcher(ItemMatcher&&) noexcept = default;
+ItemMatcher::~ItemMatcher() = default;
+
+size_t ItemMatcher::TakeSteps() {
+  return std::exchange(steps_, 0) + (relevance_ ? relevance_->TakeWork() : 0);
 }
 
 unsigned ItemMatcher::ErrorsIn(size_t term, std::string_view word) {

@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string_view>
@@ -15,15 +16,19 @@
 #include "storage/match/sort_key.h"
 #include "storage/query/item_query.h"
 #include "storage/query/text_screen.h"
-#include "storage/relevance/relevance_matcher.h"
+#include "storage/relevance/explanation.h"
 
 namespace trifecta::storage {
+
+class RelevanceMatcher;
 
 // A query with up to `typos` errors per term. One thread.
 class ItemMatcher {
  public:
   // `query` outlives the matcher.
   ItemMatcher(const ItemQuery* query, unsigned typos);
+  ItemMatcher(ItemMatcher&&) noexcept;
+  ~ItemMatcher();
 
   const ItemQuery& query() const { return *query_; }
   // The automata of a term for one error and for two, as far as those are allowed.
@@ -32,9 +37,7 @@ class ItemMatcher {
   }
 
   // The work done since the last call, in the steps of Deadline.
-  size_t TakeSteps() {
-    return std::exchange(steps_, 0) + (relevance_ ? relevance_->TakeWork() : 0);
-  }
+  size_t TakeSteps();
 
   // Without relevance only. Nothing if the item does not match.
   std::optional<unsigned> ErrorsOf(const ItemView& item);
@@ -86,7 +89,7 @@ class ItemMatcher {
   bool marked_all_terms_ = false;
   std::optional<TextScreen> screen_;            // from the first Mark on
   std::vector<std::vector<Pattern>> patterns_;  // by term; empty without typos
-  std::optional<RelevanceMatcher> relevance_;
+  std::unique_ptr<RelevanceMatcher> relevance_;
   std::vector<unsigned> least_;  // errors, by term
   ItemTerms terms_, located_terms_{ItemTerms::Sources::kKeep};
   std::vector<Extent> extents_, other_extents_;

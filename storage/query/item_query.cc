@@ -6,6 +6,7 @@
 #include "storage/base/hash.h"
 #include "storage/base/repeats.h"
 #include "storage/base/text.h"
+#include "storage/relevance/relevance_query.h"
 
 namespace trifecta::storage {
 namespace {
@@ -40,7 +41,7 @@ Result<std::shared_ptr<const ItemQuery>> ItemQuery::Parse(
   query->text_ = text;
   if (relevance) {
     relevance->puts_names_first = !query->clauses_.is_near();
-    query->relevance_.emplace(query->text_, std::move(*relevance));
+    query->relevance_ = std::make_shared<RelevanceQuery>(query->text_, std::move(*relevance));
   } else {
     query->terms_ = TermsOfQuery(text);
     query->originals_ = OriginalsOf(query->terms_);
@@ -62,6 +63,10 @@ std::shared_ptr<const ItemQuery> ItemQuery::WithStrength(Strength least) const {
   options.strength_min = least;
   return *Parse(text_, clauses_.list(), std::move(options));
 }
+
+size_t ItemQuery::relevance_terms() const { return relevance_->terms().size(); }
+
+const RelevanceOptions& ItemQuery::relevance_options() const { return relevance_->options(); }
 
 unsigned ItemQuery::typos_max() const {
   unsigned most = 0;

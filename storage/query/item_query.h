@@ -14,9 +14,11 @@
 #include "storage/match/pattern.h"
 #include "storage/match/terms.h"
 #include "storage/query/clause.h"
-#include "storage/relevance/relevance_query.h"
+#include "storage/relevance/relevance_options.h"
 
 namespace trifecta::storage {
+
+class RelevanceQuery;
 
 // The highest tier in either ranking.
 inline constexpr unsigned kQueryErrorsMax = TierOf(kCostMax);
@@ -38,7 +40,10 @@ class ItemQuery {
   bool is_listing() const { return is_listing_; }
   const std::string& text() const { return text_; }
   // Null under Ranking::kWeight, which alone has terms().
-  const RelevanceQuery* relevance() const { return relevance_ ? &*relevance_ : nullptr; }
+  const RelevanceQuery* relevance() const { return relevance_.get(); }
+  // Of that.
+  size_t relevance_terms() const;
+  const RelevanceOptions& relevance_options() const;
   const std::vector<QueryTerm>& terms() const { return terms_; }
   // An earlier term that equals this one, or else the term itself.
   size_t OriginalOf(size_t term) const { return originals_[term]; }
@@ -54,7 +59,7 @@ class ItemQuery {
   std::vector<QueryTerm> terms_;
   std::vector<size_t> originals_;
   Clauses clauses_;
-  std::optional<RelevanceQuery> relevance_;
+  std::shared_ptr<const RelevanceQuery> relevance_;
 };
 
 }  // namespace trifecta::storage

@@ -9,6 +9,7 @@
 #include "storage/base/text.h"
 #include "storage/base/word.h"
 #include "storage/match/query.h"
+#include "storage/relevance/relevance_query.h"
 
 namespace trifecta::storage {
 namespace {
@@ -44,6 +45,12 @@ void PutClauses(std::span<const Clause> clauses, bool with_kinds, std::string* t
 }
 
 }  // namespace
+
+bool TermQuery::Admits(const SortKey& key) const {
+  return key.tier <= tier_max ||
+         (parsed->relevance() != nullptr &&
+          Grade::LevelIn(key, parsed->relevance()->decay()) <= LevelMaxOf(tier_max));
+}
 
 Order SearchPlan::order() const {
   if (is_ranked()) return Order::kRanked;
@@ -92,10 +99,9 @@ std::optional<SearchPlan> SearchPlan::Relaxed(const Page& found) const {
     if (const Strength least = StrengthAfter(found);
         least != terms.parsed->relevance()->options().strength_min)
       terms.parsed = terms.parsed->WithStrength(least);
-    terms.tier_tried = terms.tier_max;
     const bool may_be_phrase = !HasOneTerm(terms) && (found.empty() || found.grading(0).is_phrase);
     terms.tier_max =
-        may_be_phrase && terms.tier_tried == TierOf(0) ? TierOf(kCostUnit) : kQueryErrorsMax;
+        may_be_phrase && terms.tier_max == TierOf(0) ? TierOf(kCostUnit) : kQueryErrorsMax;
     return next;
   }
   if (!found.empty() || !after.empty() || !is_ranked()) return std::nullopt;

@@ -50,15 +50,9 @@ struct TermQuery {
   std::shared_ptr<const ItemQuery> parsed;  // not null
   TypoLimit typos{};                        // per term
   unsigned tier_max = kQueryErrorsMax;      // lower only with relevance: see SearchPlan::Relaxed
-  // A hint, which is not encoded: the matches up to this tier have not filled the page.
-  unsigned tier_tried = 0;
 
   // Whether an item with this sort key is among the results.
-  bool Admits(const SortKey& key) const {
-    return key.tier <= tier_max ||
-           (parsed->relevance() != nullptr &&
-            Grade::LevelIn(key, parsed->relevance()->decay()) <= LevelMaxOf(tier_max));
-  }
+  bool Admits(const SortKey& key) const;
 };
 
 struct PinRequest;

@@ -7,6 +7,9 @@
 #include "storage/base/group_id.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
+#include "storage/match/pattern.h"
+#include "storage/relevance/grade.h"
+#include "storage/relevance/query_word.h"
 
 namespace trifecta::storage {
 

@@ -10,7 +10,8 @@
 
 #include "storage/base/status.h"
 #include "storage/query/rules.h"
-#include "storage/relevance/relevance_query.h"
+#include "storage/relevance/letter_set.h"
+#include "storage/relevance/relevance_options.h"
 
 namespace trifecta::storage {
 

@@ -7,6 +7,7 @@
 #include <span>
 
 #include "storage/match/letter_kinds.h"
+#include "storage/relevance/relevance_query.h"
 
 namespace trifecta::storage {
 namespace {

@@ -25,6 +25,7 @@ inline constexpr unsigned kPartialCostMin = kCostUnit + 1;
 inline constexpr unsigned kMissingCost = 2 * kCostUnit;
 inline constexpr unsigned kCostMax = 15 * kCostUnit;
 inline constexpr size_t kMissingTermsMax = 4;
+inline constexpr uint8_t kPlacesMax = 4;  // see Reading::places_min
 constexpr unsigned RoundedUp(unsigned eighths) { return (eighths + kCostUnit - 1) / kCostUnit; }
 
 // A level is a tier in eighths. Level 0 and tier 0 are for the items whose name is the query.

@@ -104,7 +104,7 @@ class ReadingLister {
     const size_t rivals = term().unspaced || first_ >= kRelatedTermsMax
                               ? 0
                               : std::min(terms_.size(), kRelatedTermsMax);
-    for (size_t other = 0; other < rivals && prefix.places_min < Reading::kPlacesMax; ++other) {
+    for (size_t other = 0; other < rivals && prefix.places_min < kPlacesMax; ++other) {
       const std::string &own = term().spelled(), &rival = terms_[other].spelled();
       if (rival == own ? other < first_ : prefix.ending == kAnywhere && rival.starts_with(own))
         ++prefix.places_min;

@@ -9,6 +9,7 @@
 #include "storage/relevance/grade.h"
 #include "storage/relevance/letter_set.h"
 #include "storage/relevance/query_word.h"
+#include "storage/relevance/relevance_options.h"
 
 namespace trifecta::storage {
 
@@ -28,7 +29,6 @@ struct Reading {
   };
   // Where a strict match ends.
   enum Ending : uint8_t { kAnywhere, kWithNumber, kWithWord };
-  static constexpr uint8_t kPlacesMax = 4;
 
   Kind kind;
   unsigned cost;
@@ -52,21 +52,13 @@ struct Reading {
     return ((typo_count() * 4 + ending) * kPlacesMax + places_min - 1) * 2 + (may_be_loose ? 1 : 0);
   }
   bool is_of_one_term() const { return end == first + 1; }
+  bool IsAllowedBy(const Tolerance& tolerance) const {
+    if (kind == kName) return tolerance.extra_term;
+    return kind == kPartial ? tolerance.partial : typo_count() <= tolerance.typos;
+  }
   bool applies_to_details() const { return kind == kPrefix || kind == kPlural || kind == kArticle; }
   // Whether a partial match, which is cheaper, takes its places and factors from this one.
   bool lends_places() const { return cost == kMissingCost && (kind == kTypo || kind == kDigits); }
-};
-
-// Which corrections a match may have.
-struct Tolerance {
-  unsigned typos;  // per term
-  bool partial = typos > 0;
-  bool extra_term = partial;
-
-  bool Allows(const Reading& reading) const {
-    if (reading.kind == Reading::kName) return extra_term;
-    return reading.kind == Reading::kPartial ? partial : reading.typo_count() <= typos;
-  }
 };
 
 }  // namespace trifecta::storage

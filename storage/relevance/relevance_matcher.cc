@@ -5,6 +5,7 @@
 #include <string>
 
 #include "storage/relevance/accents.h"
+#include "storage/relevance/strength.h"
 
 namespace trifecta::storage {
 
@@ -107,7 +108,7 @@ RelevanceMatcher::Step RelevanceMatcher::StepOf(std::span<const Reading> reading
   work_ += readings.size() / 4;
   for (const Reading& reading : readings) {
     if (reading.cost > step.price.cost && !IsInPieces(step)) break;
-    if (!initials_.MayHave(reading.initials) || !tolerance.Allows(reading) ||
+    if (!initials_.MayHave(reading.initials) || !reading.IsAllowedBy(tolerance) ||
         !letters_.MayHave(reading.letters, reading.typo_count()) ||
         (reading.kind == Reading::kLayout && reading.cost == 0 && !is_retyped))
       continue;

@@ -12,24 +12,11 @@
 
 #include "storage/base/item.h"
 #include "storage/match/sort_key.h"
+#include "storage/relevance/explanation.h"
 #include "storage/relevance/relevance_query.h"
 #include "storage/relevance/word_match.h"
 
 namespace trifecta::storage {
-
-// Why an item has its place. The views point into the query and the item. Costs are in eighths.
-struct Explanation {
-  struct Term {
-    std::string_view typed, match, found;  // `found` is empty if the term is missing
-    unsigned cost;
-    bool in_details = false;
-  };
-  std::vector<Term> terms;
-  unsigned cost = 0;
-  Factors factors = 0;
-  bool equal = false, is_code = false;
-  Strength strength = Strength::kClose;
-};
 
 // One thread. It ignores tags.
 class RelevanceMatcher {

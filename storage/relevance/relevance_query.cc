@@ -110,7 +110,7 @@ void RelevanceQuery::GroupReadings() {
   }
 }
 
-// The index knows no accents, so a search may have to read every match. A letter has too many.
+// The index knows only where accents may be, so a search reads those matches. A letter has too many.
 void RelevanceQuery::FindAccents(std::string_view text) {
   for (const QueryWord& term : terms()) {
     const size_t begin = term.typed.data() - text.data();

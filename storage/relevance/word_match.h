@@ -1,5 +1,5 @@
-// Compares the words of a reading with the letters of an item. storage/scan/expander.h finds in
-// an index at least the items that these functions accept.
+// Compares the words of a reading with the letters of an item. storage/scan/word_finder.h finds
+// in an index at least the items that these functions accept.
 #pragma once
 
 #include <cstddef>

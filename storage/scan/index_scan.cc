@@ -37,7 +37,7 @@ bool IndexScan::FindConditions(TokenTrie* trie) {
     for (size_t i = 0; i < patterns.size(); ++i) {
       if (!add(term.repeats)) errors_min_ += term.repeats;
       if (i == term.automata.size()) term.automata.emplace_back(text, &patterns[i]);
-      trie->AppendMatches(kTermMark, &term.automata[i], &lists_);
+      trie->AppendMatches(&term.automata[i], &lists_);
     }
     if (!add(kRequired) || errors_min_ > kQueryErrorsMax) return false;
   }
@@ -54,11 +54,12 @@ bool IndexScan::Open(const SegmentPart& part, const Feature* only) {
   required_.clear();
   required_.reserve(conditions_.size() + 1);
   optional_.clear();
-  cover_.Enter(cover_.whole());
-  for (const Feature* feature : cover_.required()) required_.emplace_back(feature, &part_, &steps_);
-  if (only != nullptr) required_.emplace_back(only, &part_, &steps_);
+  cover_.Restart();
+  for (const FeaturePtr& feature : cover_.required())
+    required_.emplace_back(feature.get(), &steps_);
+  if (only != nullptr) required_.emplace_back(only, &steps_);
   for (const auto& [feature, errors] : conditions_) {
-    const FeatureReader reader(feature.get(), &part_, &steps_);
+    const FeatureReader reader(feature.get(), &steps_);
     errors == kRequired ? required_.push_back(reader)
                         : void(optional_.emplace_back(reader, errors));
   }
@@ -77,15 +78,7 @@ std::span<const IndexScan::Match> IndexScan::NextBatch() {
     next_ = required_[0].Read(next_, end, &candidates_);
   }
   for (size_t i = 1; i < required_.size(); ++i) required_[i].Filter(&candidates_, &lanes_);
-  cover_.Exclude(&candidates_);
-  if (!candidates_.empty() && !cover_.is_plain()) {
-    cover_.Probe(&candidates_);
-    lanes_.assign(candidates_.words(), 0);
-    for (size_t i = 0; i < candidates_.ranks().size(); ++i)
-      lanes_[i / kLaneCount] |= Lanes{cover_.LiftOf(i, candidates_.ranks()[i]).has_value()}
-                                << i % kLaneCount;
-    candidates_.Keep(lanes_);
-  }
+  cover_.Filter(&candidates_);
   if (candidates_.empty()) return {};
   matches_.resize(candidates_.ranks().size());
   for (size_t lane = 0; lane < matches_.size(); ++lane)

@@ -77,7 +77,7 @@ class IndexScan {
   std::vector<Lanes> lanes_;
   std::vector<Match> matches_;
   size_t steps_ = 0;
-  ClauseCover cover_{&matcher_.query().clauses(), nullptr, &steps_};
+  ClauseCover cover_{&matcher_.query().clauses(), &steps_};
 };
 
 }  // namespace trifecta::storage

@@ -39,6 +39,13 @@ struct IndexSource {
   const MemtableRecord* Record(uint32_t rank) const;
 };
 
+// A row, and the best key that it may have. As in rows, the key is the item's id.
+struct Candidate {
+  SortKey bound;
+  const IndexSource* source;
+  uint32_t rank;
+};
+
 // One search, inside a guard of the epoch. Its indexes stay the same, and its tails grow.
 class ItemLayers {
  public:

@@ -4,12 +4,11 @@
 
 #include "storage/base/key.h"
 #include "storage/collect/item_listing.h"
-#include "storage/search/relevance_search.h"
+#include "storage/scan/best_first.h"
 
 namespace trifecta::storage {
 
-ItemSearch::ItemSearch(const View& view, const SearchPlan& plan, size_t limit,
-                       ExpansionCache* cache)
+ItemSearch::ItemSearch(const View& view, const SearchPlan& plan, size_t limit, RowCache* cache)
     : view_(view),
       plan_(plan),
       limit_(limit),
@@ -24,10 +23,8 @@ ItemSearch::~ItemSearch() { deadline_.Release(); }
 Status ItemSearch::Fill(Page* page) {
   const auto& query = std::get<TermQuery>(plan_.query);
   if (query.parsed->is_listing()) return List(page);
-  TRIFECTA_RETURN_IF_ERROR(
-      query.parsed->relevance() == nullptr
-          ? SearchByWeight(query)
-          : RelevanceSearch(layers_, plan_, cache_, &deadline_, &results_).Run());
+  TRIFECTA_RETURN_IF_ERROR(query.parsed->relevance() == nullptr ? SearchByWeight(query)
+                                                                : SearchByRelevance(query));
   TRIFECTA_RETURN_IF_ERROR(results_.Fetch(page));
   return layers_.Check();
 }
@@ -44,6 +41,18 @@ Status ItemSearch::List(Page* page) {
     TRIFECTA_RETURN_IF_ERROR(listing.TakeCollected());
   }
   return layers_.Check();
+}
+
+Status ItemSearch::SearchByRelevance(const TermQuery& query) {
+  BestFirst search(query, layers_.indexes(), cache_, &deadline_);
+  while (true) {
+    std::vector<Candidate>& rows = search.Next(results_.last(), results_.batch_size());
+    if (rows.empty()) break;
+    std::erase_if(rows, [this](const Candidate& row) { return results_.IsSuperseded(row); });
+    TRIFECTA_RETURN_IF_ERROR(results_.Verify(rows));
+  }
+  return layers_.VisitTails(&deadline_,
+                            [this](const MemtableRecord* record) { results_.Judge(record); });
 }
 
 Status ItemSearch::SearchByWeight(const TermQuery& query) {

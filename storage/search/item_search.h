@@ -5,15 +5,15 @@
 // the list. A match that a memtable supersedes is skipped.
 //
 // By weight, the index gives the sort keys, and only the final page reads base files. With
-// relevance it gives bounds: see storage/search/relevance_search.h.
+// relevance it gives bounds: see storage/scan/best_first.h.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
 
 #include "storage/collect/item_results.h"
-#include "storage/scan/expansion_cache.h"
 #include "storage/scan/index_scan.h"
+#include "storage/scan/row_cache.h"
 #include "storage/view/view.h"
 
 namespace trifecta::storage {
@@ -22,7 +22,7 @@ namespace trifecta::storage {
 class ItemSearch {
  public:
   // The plan has a TermQuery. All outlive the search. `limit` is not 0.
-  ItemSearch(const View& view, const SearchPlan& plan, size_t limit, ExpansionCache* cache);
+  ItemSearch(const View& view, const SearchPlan& plan, size_t limit, RowCache* cache);
   ~ItemSearch();
 
   // kUnavailable: the index of the collection is incomplete or corrupt.
@@ -37,6 +37,7 @@ class ItemSearch {
  private:
   static constexpr size_t kRowSteps = 32;
 
+  Status SearchByRelevance(const TermQuery& query);
   Status SearchByWeight(const TermQuery& query);
   Status List(Page* page);
   // Adds the results with at least `errors_min` errors.
@@ -45,7 +46,7 @@ class ItemSearch {
   const View& view_;
   const SearchPlan& plan_;
   const size_t limit_;
-  ExpansionCache* const cache_;
+  RowCache* const cache_;
   const ItemLayers layers_;
   Deadline deadline_;
   ItemResults results_;

@@ -56,7 +56,7 @@ Status Searcher::Search(const View& view, bool counts_hold, const SearchPlan& pl
   if (words != nullptr) {
     status = RankedSearch(view, results_, plan, counts_hold).Fill(limit, page);
   } else if (IsLeadOfNamedWords(plan.prefix)) {
-    ItemSearch search(view, plan, limit, &expansions_);
+    ItemSearch search(view, plan, limit, &rows_);
     status = search.Fill(page);
     if (search.wasted_steps() > 0) upkeep_.suggest_checkpoint(view, search.wasted_steps());
     if (status.code() == StatusCode::kUnavailable) upkeep_.repair_index();
@@ -80,8 +80,7 @@ Status Searcher::Count(const View& view, bool counts_hold, const SearchPlan& pla
     first.count = plan.count;
     counts = CountPage(first, best);
   }
-  if (has_items && !counts->exhaustive)
-    counts = ItemCount(view, plan, counts->cost, &expansions_).Run();
+  if (has_items && !counts->exhaustive) counts = ItemCount(view, plan, counts->cost, &rows_).Run();
   if (counts.ok()) page->set_counts(std::make_shared<TagCounts>(std::move(*counts)));
   if (counts.status().code() == StatusCode::kUnavailable) upkeep_.repair_index();
   return counts.status();

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "storage/query/search_plan.h"
-#include "storage/scan/expansion_cache.h"
+#include "storage/scan/row_cache.h"
 #include "storage/search/page_cache.h"
 #include "storage/search/result_cache.h"
 #include "storage/view/view.h"
@@ -29,7 +29,7 @@ class Searcher {
       : results_(results),
         pages_(cache_bytes),
         faceted_pages_(cache_bytes / 2, kFacetedPageBytesMax),
-        expansions_(cache_bytes),
+        rows_(cache_bytes),
         upkeep_(std::move(upkeep)) {}
 
   // As Store::Search, inside a guard of the epoch. `counts_hold`: see LiveCounts.
@@ -46,7 +46,7 @@ class Searcher {
 
   ResultCache* const results_;
   PageCache pages_, faceted_pages_;
-  ExpansionCache expansions_;
+  RowCache rows_;
   const Upkeep upkeep_;
   std::atomic<uint64_t> hits_ = 0, misses_ = 0;
 };

@@ -13,8 +13,9 @@
 #include "storage/base/text.h"
 #include "storage/base/word.h"
 #include "storage/index/inversion.h"
+#include "storage/query/item_matcher.h"
+#include "storage/scan/best_first.h"
 #include "storage/scan/index_scan.h"
-#include "storage/scan/relevance_scan.h"
 
 namespace {
 
@@ -64,13 +65,14 @@ SortKey CheckRelevance(const IndexedItem& item, std::string_view typed) {
   matcher.MarkLike(view, &grading);
   CheckMarks(view.text(), &matcher);
   CheckHighlight(view, &matcher, grading, marks);
-  const Grade grade{Grade::LevelIn(key, query->relevance()->decay()),
-                    DoublingsOf(matcher.Explain(view).factors)};
   const SegmentPtr segment = *BuildSegment({&item, 1}, nullptr);
-  ExpansionCache cache(0);
-  RelevanceScan scan(query.get(), 2, &cache);
-  const RelevanceScan::Target all[] = {{nullptr, grade}};
-  TRIFECTA_CHECK(scan.Open(segment->Part(0), all) && !scan.NextBatch(all).empty());
+  const IndexSource source{segment->Part(0)};
+  RowCache cache(0);
+  Deadline deadline;
+  const TermQuery terms{query, {2}};
+  BestFirst search(terms, {&source, 1}, &cache, &deadline);
+  const std::vector<Candidate>& found = search.Next({SortKey::kNoMatch}, 1);
+  TRIFECTA_CHECK(!found.empty() && !Bound(found[0].bound).IsWorseThan(Bound(key)));
   return key;
 }
 

@@ -14,8 +14,8 @@
 #include "storage/index/inversion.h"
 #include "storage/index/segment_list.h"
 #include "storage/index/segment_merge.h"
+#include "storage/scan/best_first.h"
 #include "storage/scan/index_scan.h"
-#include "storage/scan/relevance_scan.h"
 
 namespace {
 
@@ -27,7 +27,7 @@ SegmentPtr SampleSegment() {
   std::vector<IndexedItem> items;
   for (uint64_t i = 100; i < 900; ++i) {
     Item item{StrCat(i),
-              StrCat("item ", 100 + i % 30, i % 11 == 0 ? " lamp" : ""),
+              StrCat("item ", 100 + i % 30, i % 11 == 0 ? " lamp" : " la lb lc ld le lf"),
               {},
               {StrCat("t=", i % 99)}};
     if (i >= 500) item.Set(kLocationMember, {StrCat(i % 5, ",", i % 7)});
@@ -38,17 +38,17 @@ SegmentPtr SampleSegment() {
 }
 
 void ScanByRelevance(const SegmentPart& part, const ItemQuery& by_weight) {
-  const auto query =
-      *ItemQuery::Parse(by_weight.text(), by_weight.clauses().list(), RelevanceOptions());
-  ExpansionCache cache(1 << 20);
-  RelevanceScan scan(query.get(), 2, &cache);
-  const RelevanceScan::Target all[] = {{nullptr, {LevelOf(kCostMax)}}};
-  // Later rounds merge the lists that the first one has read.
-  for (int round = 0; round < 3 && scan.Open(part, all); ++round) {
-    while (scan.next_rank() < part.rows) {
-      for (const RelevanceScan::Match& match : scan.NextBatch(all))
-        TRIFECTA_CHECK(match.rank < part.rows);
-    }
+  const TermQuery query{*ItemQuery::Parse(by_weight.text(), by_weight.clauses().list(),
+                                          RelevanceOptions{.strength_min = Strength::kClose}),
+                        {2}};
+  const IndexSource source{part};
+  RowCache cache(1 << 20);
+  Deadline deadline;
+  // The second round reads what the first has cached.
+  for (int round = 0; round < 2; ++round) {
+    BestFirst search(query, {&source, 1}, &cache, &deadline);
+    for (const Candidate& row : search.Next({SortKey::kNoMatch}, 100))
+      TRIFECTA_CHECK(row.rank < part.rows);
   }
 }
 
@@ -67,8 +67,8 @@ void UseSegment(std::string_view bytes, const SegmentPtr& sample) {
   const Result<SegmentPtr> segment = Segment::Open(std::move(file));
   if (!segment.ok()) return;
   for (const auto& query :
-       {*ItemQuery::Parse("itme 1"), *ItemQuery::Parse("item11"),
-        *ItemQuery::Parse("lamp 10", {Clause::AnyTag({"t=0", "t=1"})}),
+       {*ItemQuery::Parse("itme 1"), *ItemQuery::Parse("item11"), *ItemQuery::Parse("l"),
+        *ItemQuery::Parse("lemp"), *ItemQuery::Parse("lamp 10", {Clause::AnyTag({"t=0", "t=1"})}),
         *ItemQuery::Parse("lamp", {Clause::NoTag({"t=0"}), Clause::Within({}, 300'000)})}) {
     const ItemMatcher matcher(query.get(), 2);
     IndexScan scan(&matcher);

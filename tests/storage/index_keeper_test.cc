@@ -1,6 +1,6 @@
 // The item index of a store through upgrades, crashes, corruption and merges.
 //
-// `TRIFECTA_WRITE_GOLDEN=1 storage_tests "[write-golden-index]"` writes tests/golden/index-5, until
+// `TRIFECTA_WRITE_GOLDEN=1 storage_tests "[write-golden-index]"` writes tests/golden/index-6, until
 // it is released.
 #include <algorithm>
 #include <chrono>
@@ -272,10 +272,10 @@ TEST_CASE_METHOD(IndexedStore, "Segments merge in the background beside checkpoi
   CHECK(IndexedStoreFaults(dir.path()).empty());
 }
 
-constexpr const char* kIndex5Directory = TRIFECTA_SOURCE "/tests/golden/index-5";
+constexpr const char* kIndex6Directory = TRIFECTA_SOURCE "/tests/golden/index-6";
 
 // Two segments and collections; dead rows; inline lists, skips, bitmaps, unions and positions.
-test::FolderImage WriteIndex5() {
+test::FolderImage WriteIndex6() {
   IndexedStore made;
   test::EntryMap entries = NumberedItems(1'200);
   entries[ItemLead(1) + "x"] =
@@ -285,8 +285,14 @@ test::FolderImage WriteIndex5() {
                  {"München: 1.5kg", "jQuery.ajaxSend", "H&M .5 10 000 2×4µF"},
                  {"size=L"}});
   Item located{"y", "Sydney"};
+  located.Set(kDetailsMember, {"Harbour AU-2000"});
   located.Set(kLocationMember, {"-33.87,151.21"});
   entries[ItemLead(1) + "y"] = ItemState(1, 0, located);
+  // A prefix that is common enough for stored unions.
+  for (size_t i = 0; i < 1'200; ++i) {
+    entries[StrCat(ItemLead(2), i)] =
+        ItemState(1, 0, {StrCat(i), StrCat("aa ab ac ad é 00", i % 3)});
+  }
   made.Put(entries);
   made.Put(RenamedItem("1199", "lamp"));
   return made.Close();
@@ -294,9 +300,9 @@ test::FolderImage WriteIndex5() {
 
 TEST_CASE_METHOD(
     IndexedStore,
-    "The files of index version 5 are written byte for byte, and searched as they are") {
-  const test::FolderImage golden = test::ReadFolder(kIndex5Directory);
-  CHECK((WriteIndex5() == golden));
+    "The files of index version 6 are written byte for byte, and searched as they are") {
+  const test::FolderImage golden = test::ReadFolder(kIndex6Directory);
+  CHECK((WriteIndex6() == golden));
   test::WriteFolder(dir.path(), golden);
   CHECK(IndexedStoreFaults(dir.path()).empty());
   Open();
@@ -304,8 +310,8 @@ TEST_CASE_METHOD(
   CHECK(stats().indexed_tablets == 0);
 }
 
-TEST_CASE_METHOD(IndexedStore, "An index of version 1 to 4 is rebuilt from its base file") {
-  const char* const name = GENERATE("format-5", "index-2", "index-3", "index-4");
+TEST_CASE_METHOD(IndexedStore, "An index of version 1 to 5 is rebuilt from its base file") {
+  const char* const name = GENERATE("format-5", "index-2", "index-3", "index-4", "index-5");
   test::WriteFolder(dir.path(), test::ReadFolder(StrCat(TRIFECTA_SOURCE "/tests/golden/", name)));
   Open();
   CHECK(FoundIds(*store, "1 ite") == "1198 1197 1196");
@@ -314,10 +320,10 @@ TEST_CASE_METHOD(IndexedStore, "An index of version 1 to 4 is rebuilt from its b
   CHECK(IndexedStoreFaults(dir.path()).empty());
 }
 
-TEST_CASE("Writes the golden files of index version 5", "[.][write-golden-index]") {
+TEST_CASE("Writes the golden files of index version 6", "[.][write-golden-index]") {
   if (std::getenv("TRIFECTA_WRITE_GOLDEN") == nullptr) return;
-  REQUIRE(PosixFileSystem()->CreateFolder(kIndex5Directory).ok());
-  test::WriteFolder(kIndex5Directory, WriteIndex5());
+  REQUIRE(PosixFileSystem()->CreateFolder(kIndex6Directory).ok());
+  test::WriteFolder(kIndex6Directory, WriteIndex6());
 }
 
 TEST_CASE_METHOD(IndexedStore, "A store has indexed the items of its log when it opens",

@@ -10,6 +10,7 @@
 
 #include "storage/collect/tag_tally.h"
 #include "storage/query/item_matcher.h"
+#include "storage/relevance/relevance_query.h"
 #include "tests/storage/item_model.h"
 #include "tests/support/sanitizers.h"
 

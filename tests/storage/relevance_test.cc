@@ -542,12 +542,12 @@ TEST_CASE("typed accents favor the items that have them, unless the tolerance is
   CHECK(first("the") == "The Hobbit");
 }
 
-TEST_CASE("a relaxed plan names the tier that left the page unfilled") {
+TEST_CASE("a plan of several terms that finds nothing allows one correction, and then all") {
   SearchPlan plan{ItemLead(),
                   TermQuery{*ItemQuery::Parse("a b", {}, RelevanceOptions()), {2}, TierOf(0)}};
-  for (const unsigned cost : {0U, kCostUnit}) {
+  for (const unsigned cost : {kCostUnit, kCostMax}) {
     plan = plan.Relaxed({}).value();
-    CHECK(std::get<TermQuery>(plan.query).tier_tried == TierOf(cost));
+    CHECK(std::get<TermQuery>(plan.query).tier_max == TierOf(cost));
   }
 }
 

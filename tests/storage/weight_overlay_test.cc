@@ -52,7 +52,7 @@ struct OverlaidSegment {
   std::shared_ptr<const SegmentSet> index;
   Epoch epoch;
   Memtable memtable{&epoch, 1 << 20};
-  ExpansionCache cache{1 << 20};
+  RowCache cache{1 << 20};
   Deadline::Limits deadline;
   uint64_t time = 1;
 };

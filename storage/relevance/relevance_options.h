@@ -1,0 +1,49 @@
+// What a search by relevance may find. Code that only passes a query on needs no more than this.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "storage/relevance/language.h"
+
+namespace trifecta::storage {
+
+// See storage/relevance/strength.h. DO NOT CHANGE the numbers, which plans carry.
+enum class Strength : uint8_t { kFaint, kWeak, kClose };
+constexpr std::string_view NameOf(Strength strength) {
+  return strength == Strength::kFaint ? "faint" : strength == Strength::kWeak ? "weak" : "close";
+}
+
+inline constexpr size_t kQuerySynonymsMax = 64;
+
+// What the results and their order depend on, besides the text of the query and the item.
+struct RelevanceOptions {
+  // The terms from `first` up to `end` also match `text`.
+  struct Synonym {
+    size_t first, end;
+    std::string text;
+    unsigned cost = 0;  // up to kMissingCost, for a member that is half typed or mistyped
+  };
+
+  bool match_all = false;
+  uint32_t half_life_seconds = 0;
+  std::vector<Synonym> synonyms{};
+  Language language{};
+  bool puts_names_first = true;  // those that are the query; it follows from the clauses
+  // Of a result. The tolerance `normal` begins with kWeak: see SearchPlan::StrengthAfter.
+  Strength strength_min = Strength::kFaint;
+
+  bool is_wide() const { return strength_min == Strength::kFaint; }
+};
+
+// Which corrections a match may have.
+struct Tolerance {
+  unsigned typos;  // per term
+  bool partial = typos > 0;
+  bool extra_term = partial;
+};
+
+}  // namespace trifecta::storage

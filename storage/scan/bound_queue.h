@@ -1,0 +1,56 @@
+// A priority queue of work, each piece under the best sort key that it can lead to.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <vector>
+
+#include "storage/match/sort_key.h"
+
+namespace trifecta::storage {
+
+// A sort key without the id, which only breaks ties.
+struct Bound {
+  explicit Bound(const SortKey& key, uint32_t tie = 0)
+      : score(key.score), tier(key.tier), length(key.length), order(tie) {}
+
+  bool IsWorseThan(const Bound& other) const {
+    if (tier != other.tier) return tier > other.tier;
+    if (score != other.score) return score < other.score;
+    return length != other.length ? length > other.length : order > other.order;
+  }
+
+  uint64_t score;
+  uint32_t tier, length;
+  uint32_t order;      // the lower goes first
+  uint32_t index = 0;  // of the work, for whoever queued it
+};
+
+class BoundQueue {
+ public:
+  BoundQueue() {
+    constexpr size_t kUsualEntries = 64;
+    heap_.reserve(kUsualEntries);
+  }
+
+  bool empty() const { return heap_.empty(); }
+  const Bound& best() const { return heap_.front(); }
+  void Push(Bound bound, size_t index) {
+    bound.index = static_cast<uint32_t>(index);
+    heap_.push_back(bound);
+    std::push_heap(heap_.begin(), heap_.end(), kIsWorse);
+  }
+  Bound Pop() {
+    std::pop_heap(heap_.begin(), heap_.end(), kIsWorse);
+    const Bound best = heap_.back();
+    heap_.pop_back();
+    return best;
+  }
+
+ private:
+  static constexpr auto kIsWorse = [](const Bound& a, const Bound& b) { return a.IsWorseThan(b); };
+
+  std::vector<Bound> heap_;
+};
+
+}  // namespace trifecta::storage

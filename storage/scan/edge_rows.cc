@@ -1,0 +1,299 @@
+#include "storage/scan/edge_rows.h"
+
+#include <algorithm>
+#include <bit>
+#include <string>
+#include <utility>
+
+#include "storage/index/item_tokens.h"
+#include "storage/relevance/strength.h"
+
+namespace trifecta::storage {
+namespace {
+
+// Sets of up to so many blocks are made exact by their records.
+constexpr uint32_t kCheckedBlocksMax = 64;
+
+size_t CountRows(const Rows& rows) {
+  size_t count = 0;
+  rows.VisitBlocks([&count](RowBlock block) { count += std::popcount(uint64_t{block.bits}); });
+  return count;
+}
+
+}  // namespace
+
+EdgeRows::EdgeRows(const QueryEdges* edges, PartRows* rows)
+    : edges_(*edges),
+      query_(edges->query()),
+      rows_(*rows),
+      arena_(rows->arena()),
+      finder_(&query_, rows),
+      found_(edges->edges().size()),
+      is_empty_(found_.size()),
+      least_costs_(edges->terms() + 1) {
+  const bool has_details = !rows_.trie().Start(kDetailsTokenMark).words().empty();
+  for (const Edge& edge : edges_.edges()) {
+    if (edge.kind == Edge::kDetails && !has_details) is_empty_[edges_.IndexOf(edge)] = 1;
+    // A term that is no word raises the bound of every path before it.
+    if (edge.cost == 0 && edge.has_words()) LookUp(edge);
+  }
+}
+
+EdgeRows::Found& EdgeRows::LookUpFirst(const Edge& edge) {
+  constexpr size_t kLookupSteps = 10;
+  Found& found = *(found_[edges_.IndexOf(edge)] = std::make_unique<Found>());
+  edges_.VisitReadings(edge, [&](const Reading& reading, bool is_loose) {
+    if (!arena_.Spend(kLookupSteps)) return;
+    edge.kind == Edge::kDetails ? finder_.FindInDetails(reading, &found.forms)
+                                : finder_.FindInText(reading, is_loose, &found.forms);
+    rows_.ChargeLookups();
+  });
+  if (found.forms.empty() && edge.kind != Edge::kPartial) NoteEmpty(edge);
+  return found;
+}
+
+// Only the terms up to its first one are affected, and only while their costs change.
+void EdgeRows::NoteEmpty(const Edge& edge) {
+  is_empty_[edges_.IndexOf(edge)] = 1;
+  for (size_t term = edge.first + 1; term-- > 0;) {
+    unsigned least = kCostMax + 1;
+    for (const Edge& one : edges_.EdgesFrom(term)) {
+      if (!IsKnownEmpty(one)) least = std::min(least, one.cost + least_costs_[one.end]);
+    }
+    arena_.Spend(2);
+    if (std::exchange(least_costs_[term], least) == least && term == edge.first) return;
+  }
+}
+
+TermPieces& EdgeRows::PiecesOf(const Edge& edge) {
+  pieces_.resize(edges_.terms());
+  std::unique_ptr<TermPieces>& pieces = pieces_[edge.first];
+  if (pieces == nullptr)
+    pieces = std::make_unique<TermPieces>(&query_, edge.group, &rows_, &finder_);
+  return *pieces;
+}
+
+Rows EdgeRows::Filter(const Edge& edge, const Rows& rows, bool* is_exact) {
+  *is_exact = true;
+  if (!edge.has_words() || rows.empty()) return rows;
+  if (edge.kind == Edge::kPartial) return PiecesOf(edge).WithCost(edge.cost, rows);
+  Found& found = LookUp(edge);
+  if (found.forms.empty()) return {};
+  Rows kept = rows;
+  bool has_empty_records = false;
+  if (edge.kind == Edge::kWords && PrefersRecords(&found, rows)) {
+    kept = Check(found.forms, rows, &has_empty_records);
+    if (!has_empty_records) return kept;
+  }
+  kept = arena_.And(kept, RowsOf(edge, kAll));
+  if (RowsOf(edge, kAll).empty()) NoteEmpty(edge);
+  if (found.is_exact) return kept;
+  *is_exact = kept.size() <= kCheckedBlocksMax / 2;
+  return *is_exact ? Check(found.forms, kept, &has_empty_records) : kept;
+}
+
+Rows EdgeRows::FilterCertain(const Edge& edge, const Rows& rows) {
+  bool is_exact = true;
+  const bool has_forms = edge.kind == Edge::kWords || edge.kind == Edge::kDetails;
+  return has_forms ? arena_.And(rows, RowsOf(edge, kCertain)) : Filter(edge, rows, &is_exact);
+}
+
+// Until checks of records have cost as much as the union of the postings would.
+bool EdgeRows::PrefersRecords(Found* found, const Rows& rows) {
+  constexpr uint64_t kPostingsPerRecord = 64, kRowsMax = 32;
+  if (found->rows[kAll] || rows.is_dense() || rows.size() > kRowsMax) return false;
+  uint64_t postings = 0;
+  for (const Form& form : found->forms) {
+    for (size_t i = 0; i < form.pieces; ++i) postings += PostingsOf(finder_.WordsOf(form, i));
+  }
+  found->checked_rows += CountRows(rows);
+  return found->checked_rows <= kRowsMax && kPostingsPerRecord * found->checked_rows < postings;
+}
+
+Rows EdgeRows::Check(std::span<const Form> forms, const Rows& rows, bool* has_empty_records) {
+  const SegmentPart& part = rows_.part();
+  rows.Visit([&part](uint32_t rank) { part.Prefetch(rank); });
+  return arena_.Filter(rows, [&](uint32_t rank) {
+    if (!arena_.Spend(WordRecord::kSteps + 2 * forms.size())) return false;
+    std::string_view words;
+    part.Row(rank, &words);
+    const WordRecord record(words);
+    *has_empty_records |= record.empty();
+    EdgeMatch match{record.empty()};
+    for (size_t i = 0; i < forms.size() && !match.is_found; ++i)
+      Match(forms[i], record, {}, &match);
+    return match.is_found;
+  });
+}
+
+Rows EdgeRows::RowsOf(const Edge& edge, Role role) {
+  Found& found = LookUp(edge);
+  if (role == kCertain && std::ranges::all_of(found.forms, &Form::is_certain)) role = kAll;
+  if (!found.rows[role]) found.rows[role] = FindRows(&found, role);
+  return *found.rows[role];
+}
+
+bool EdgeRows::HasSynonym(const Edge& edge) {
+  return std::ranges::any_of(
+      LookUp(edge).forms, [](const Form& form) { return form.reading->kind == Reading::kSynonym; });
+}
+
+Rows EdgeRows::FindRows(Found* found, Role role) {
+  constexpr WordFlag kFlags[kRoles] = {kAnyWord,    kAnyWord,    kAnyWord,  kAnyWord,
+                                       kBeginsText, kBeginsName, kEndsName, kMayHaveAccents};
+  const bool needs_typed = role == kTyped || (role >= kBeginningText && role <= kEndingName);
+  const auto applies = [&](const Form& form) {
+    return (role != kCertain || form.is_certain) &&
+           (!needs_typed || form.reading->kind != Reading::kSynonym);
+  };
+  const auto needs_phrase = [role](const Form& form) {
+    return role <= kTyped ? !form.is_plain() : role == kAccented && form.pieces > 1;
+  };
+  Rows rows;
+  for (const Form& form : found->forms) {
+    if (applies(form) && needs_phrase(form))
+      rows = arena_.Or(rows, RowsOfPhrase(form, &found->is_exact));
+  }
+  words_.clear();
+  for (const Form& form : found->forms) {
+    if (!applies(form) || needs_phrase(form)) continue;
+    const bool is_whole =
+        role == kWhole || role == kEndingName || (role == kBeginningName && form.pieces == 1);
+    const auto own = is_whole ? finder_.WholeWordsOf(form) : finder_.WordsOf(form, 0);
+    words_.insert(words_.end(), own.begin(), own.end());
+  }
+  if (found->forms.size() > 1) NormalizeSpans(&words_);
+  return arena_.Or(rows, rows_.OfWords(words_, kFlags[role]));
+}
+
+Rows EdgeRows::RowsOfPhrase(const Form& form, bool* is_exact) {
+  constexpr uint32_t kFewBlocks = 4;
+  const auto of_repeats = [&] {
+    const std::string token =
+        RepeatToken(form.places_min, query_.WordsIn(*form.reading)[0].letters);
+    return rows_.OfTokens(kRepeatTokenMark, {&token, 1});
+  };
+  if (form.is_certain) return of_repeats();
+  const bool is_name = form.reading->kind == Reading::kName;
+  std::string key{static_cast<char>(form.places_min), static_cast<char>(is_name)};
+  if (form.places_min > 1) PutBytes(&key, query_.WordsIn(*form.reading)[0].letters);
+  for (size_t i = 0; i <= form.pieces; ++i)
+    PutBytes(&key, PartRows::BytesOf(finder_.WordsOf(form, i)));
+  const CachedRows* known = rows_.Recall(PartRows::Kind::kPhrase, key);
+  if (known == nullptr) {
+    const auto of_piece = [&](size_t i) {
+      if (is_name && i + 1 == form.pieces)
+        return rows_.OfWords(finder_.WholeWordsOf(form), kEndsName);
+      return rows_.OfWords(finder_.WordsOf(form, i), is_name && i == 0 ? kBeginsName : kAnyWord);
+    };
+    size_t rarest = 0;
+    for (size_t i = 1; i < form.pieces; ++i) {
+      if (PostingsOf(finder_.WordsOf(form, i)) < PostingsOf(finder_.WordsOf(form, rarest)))
+        rarest = i;
+    }
+    Rows rows = of_piece(rarest);
+    if (form.places_min > 1) rows = arena_.And(rows, of_repeats());
+    // Without a record, only the postings can refuse a row.
+    bool has_empty_records = false, is_checked = false;
+    for (size_t i = 0; i <= form.pieces && !rows.empty(); ++i) {
+      if (!is_checked && rows.size() <= (i < form.pieces ? kFewBlocks : kCheckedBlocksMax)) {
+        rows = Check({&form, 1}, rows, &has_empty_records);
+        is_checked = true;
+      }
+      if (i < form.pieces && i != rarest && (!is_checked || has_empty_records))
+        rows = arena_.And(rows, of_piece(i));
+    }
+    known = &rows_.Keep(PartRows::Kind::kPhrase, key,
+                        {.sets = {rows}, .is_exact = is_checked || rows.empty()});
+  }
+  *is_exact &= known->is_exact;
+  return known->sets[0];
+}
+
+Rows EdgeRows::CloseRows(const Edge& edge) {
+  const QueryWord& term = query_.terms()[edge.first];
+  Rows rows = PiecesOf(edge).Sharing();
+  edges_.VisitReadings(edge, [&](const Reading& reading, bool /*is_loose*/) {
+    if (!reading.typos || LeastStrengthOfTypos(term, reading.typo_count()) == Strength::kClose) {
+      rows = arena_.Or(rows, RowsOf(edge, kAll));
+      return;
+    }
+    const std::string key = static_cast<char>(reading.typo_count()) + term.letters;
+    rows = arena_.Or(rows, rows_.Remember(PartRows::Kind::kClose, key, [&] {
+      words_.clear();
+      finder_.FindCloseTypos(reading, &words_);
+      NormalizeSpans(&words_);
+      return rows_.OfWords(words_, kAnyWord);
+    }));
+  });
+  rows_.ChargeLookups();
+  return rows;
+}
+
+void EdgeRows::Match(const Form& form, const WordRecord& record, Phrases before,
+                     EdgeMatch* match) const {
+  const Reading& reading = *form.reading;
+  std::span<const WordSpan> words = finder_.WordsOf(form, 0);
+  WordRecord::Found found = record.Find(words);
+  Places at = reading.kind == Reading::kName ? found.all & record.name_begins() : found.all;
+  if (at == 0 || (form.places_min > 1 && std::popcount(at) < form.places_min)) return;
+  before = {before.any & at, before.of_names & at, before.of_start & at};
+  for (size_t i = 1; i < form.pieces; ++i) {
+    found = record.Find(words = finder_.WordsOf(form, i));
+    at = record.Following(at) & found.all;
+    if (at == 0) return;
+    before = {record.Following(before.any) & at, record.Following(before.of_names) & at,
+              record.Following(before.of_start) & at};
+  }
+  const std::span<const WordSpan> whole_words = finder_.WholeWordsOf(form);
+  const WordRecord::Found whole = whole_words.empty() ? WordRecord::Found()
+                                  : std::ranges::equal(whole_words, words)
+                                      ? found
+                                      : record.Find(whole_words);
+  if (reading.kind == Reading::kName &&
+      (record.Following(at & whole.to_chunk_end) & record.name_ends()) == 0)
+    return;
+  match->is_found = true;
+  match->is_whole |= (at & whole.all) != 0;
+  match->may_have_accents |= form.pieces > 1 || found.accented != 0;
+  if (reading.kind == Reading::kSynonym) {
+    const bool takes_no_place = query_.WordsIn(reading)[0].letters == kAmpersand;
+    match->next.any |= takes_no_place ? before.any : record.Following(before.any);
+    return;
+  }
+  match->is_typed = true;
+  match->next.any |= record.Following(before.any);
+  match->next.of_start |= record.Following(before.of_start);
+  match->next.of_names |= (record.Following(before.of_names & whole.all) & record.inner()) |
+                          record.Following(before.of_names & whole.to_chunk_end);
+}
+
+EdgeMatch EdgeRows::Match(const Edge& edge, const WordRecord& record, uint32_t rank,
+                          const Phrases& before) {
+  if (edge.kind == Edge::kDetails) {
+    return {true, RowsOf(edge, kWhole).Contains(rank), true,
+            edge.has_accents && RowsOf(edge, kAccented).Contains(rank)};
+  }
+  const bool is_partial = edge.kind == Edge::kPartial;
+  EdgeMatch match{is_partial, false, is_partial, is_partial};
+  for (const Form& form : LookUp(edge).forms) Match(form, record, before, &match);
+  return match;
+}
+
+Rows EdgeRows::WithCode() {
+  if (!query_.may_be_code() || edges_.cost_max() == 0) return {};
+  words_.clear();
+  finder_.FindLetters(kCodeTokenMark, query_.identity(), true, &words_);
+  NormalizeSpans(&words_);
+  return rows_.OfWords(words_, kAnyWord);
+}
+
+Rows EdgeRows::WithJoinedTerms() {
+  words_.clear();
+  for (std::span terms = query_.terms(); terms.size() > 1; terms = terms.subspan(1))
+    finder_.FindLetters(kTermMark, terms[0].letters + terms[1].letters, true, &words_);
+  NormalizeSpans(&words_);
+  return rows_.OfWords(words_, kAnyWord);
+}
+
+}  // namespace trifecta::storage

@@ -1,0 +1,180 @@
+#include "storage/scan/path_search.h"
+
+#include <utility>
+
+namespace trifecta::storage {
+namespace {
+
+// A larger set is not copied only to lose a few rows. Keeping those is harmless.
+constexpr uint32_t kNarrowedBlocksMax = 256;
+
+}  // namespace
+
+SortKey BoundOf(const RelevanceQuery& query, SortKey row, unsigned cost, Factors factors,
+                const Lift* lift) {
+  row = Grade::Of(cost, factors, (factors & kMayBeQuery) != 0).Apply(row, query.decay());
+  return lift == nullptr ? row : lift->Apply(row, query.decay());
+}
+
+PathSearch::PathSearch(const QueryEdges* graph, RowArena* arena, Finds finds)
+    : graph_(*graph), arena_(*arena), finds_(finds), last_states_(graph->terms() + 1, kNone) {
+  constexpr size_t kUsualStates = 16;
+  states_.reserve(kUsualStates);
+  steps_.reserve(kUsualStates);
+  attempts_.reserve(2 * kUsualStates);
+  path_edges_.reserve(kUsualStates);
+}
+
+void PathSearch::Add(const Root& root, const Rows& rows) {
+  roots_.push_back(root);
+  if (!rows.empty())
+    AddState(
+        {.at = graph_.Start(), .root = static_cast<uint32_t>(roots_.size() - 1), .rows = rows});
+}
+
+void PathSearch::AddState(const State& state) {
+  const int index = static_cast<int>(states_.size());
+  states_.emplace_back(state).other = std::exchange(last_states_[state.at.term], index);
+  for (const Edge& edge : graph_.EdgesFrom(state.at.term)) {
+    if (edge.opens_group) Push({&edge, index});
+  }
+}
+
+unsigned PathSearch::LeastCostOf(const State& state, const Edge& edge) const {
+  return state.at.cost + edge.cost + roots_[state.root].part->edges.LeastCostFrom(edge.end);
+}
+
+void PathSearch::Push(Attempt attempt) {
+  const State& state = states_[attempt.state];
+  const Root& root = roots_[state.root];
+  while (root.part->edges.IsKnownEmpty(*attempt.edge)) {
+    if (attempt.edge++->closes_group) return;
+  }
+  attempt.least_cost = LeastCostOf(state, *attempt.edge);
+  if (attempt.least_cost > graph_.cost_max() ||
+      !graph_.MayLeadToResult(state.at.After(*attempt.edge)))
+    return;
+  // Of equal bounds the earlier term goes first, so that paths meet before they go on.
+  const SortKey key =
+      BoundOf(graph_.query(), root.best, attempt.least_cost, state.at.factors, root.lift);
+  queue_.Push(Bound(key, state.at.term), attempts_.size());
+  attempts_.push_back(attempt);
+}
+
+Rows PathSearch::Unite(State* state) {
+  if (!state->rows.empty()) return state->rows;
+  for (int at = state->last_step; at != kNone; at = steps_[at].other)
+    state->rows = arena_.Or(state->rows, steps_[at].rows);
+  return state->rows;
+}
+
+Rows PathSearch::Narrow(Rows rows, int cheaper) {
+  for (; cheaper != kNone; cheaper = steps_[cheaper].cheaper)
+    rows = arena_.AndNot(rows, steps_[cheaper].rows);
+  return rows;
+}
+
+std::span<const PathSearch::Path> PathSearch::Advance() {
+  constexpr size_t kAttemptSteps = 15;
+  paths_.clear();
+  arena_.Spend(kAttemptSteps);
+  Attempt attempt = attempts_[queue_.Pop().index];
+  const Edge& edge = *attempt.edge;
+  State& state = states_[attempt.state];
+  EdgeRows& edges = roots_[state.root].part->edges;
+  if (edges.IsKnownEmpty(edge) || LeastCostOf(state, edge) > attempt.least_cost) {
+    Push(attempt);
+    return {};
+  }
+  const Progress next = state.at.After(edge);
+  Rows rows = Unite(&state);
+  bool is_narrowed = false, is_exact = true;
+  const auto narrow = [&] {
+    if (is_narrowed || rows.size() > kNarrowedBlocksMax) return;
+    rows = Narrow(rows, attempt.cheaper);
+    is_narrowed = true;
+  };
+  narrow();
+  if (rows.empty()) return {};
+  if (finds_ == Finds::kCertain) {
+    rows = edges.FilterCertain(edge, rows);
+  } else {
+    // If this correction alone must be close, few rows need a lookup of all that it may mean.
+    if (next.term == graph_.terms() && edge.is_significant && !state.at.is_significant &&
+        !graph_.IsStrongEnough(next)) {
+      rows = arena_.And(rows, edges.CloseRows(edge));
+      narrow();
+    }
+    rows = edges.Filter(edge, rows, &is_exact);
+  }
+  narrow();
+
+  const int step = static_cast<int>(steps_.size());
+  if (!rows.empty()) steps_.push_back({rows, &edge, attempt.state, kNone, attempt.cheaper});
+  if (!edge.closes_group) {
+    if (!rows.empty() && is_exact && (&edge)[1].cost > edge.cost) attempt.cheaper = step;
+    Push({&edge + 1, attempt.state, attempt.cheaper});
+  }
+  if (!rows.empty()) Arrive(next, state.root, step);
+  return paths_;
+}
+
+void PathSearch::Arrive(const Progress& at, uint32_t root, int step) {
+  if (at.term == graph_.terms()) return TraceBack(step, {root, steps_[step].rows, at, 0, 0});
+  size_t compared = 0;
+  for (int other = last_states_[at.term]; other != kNone;
+       other = states_[other].other, ++compared) {
+    State& state = states_[other];
+    if (state.at != at || state.root != root) continue;
+    if (!state.rows.empty()) break;
+    steps_[step].other = std::exchange(state.last_step, step);
+    return;
+  }
+  arena_.Spend(compared / 4);
+  AddState({at, root, step});
+}
+
+void PathSearch::TraceBack(int step, Path path) {
+  constexpr size_t kForksMax = 512;
+  const size_t later_edges = trail_.size();
+  for (;; step = states_[steps_[step].from].last_step) {
+    if (steps_[step].edge->has_words()) trail_.push_back(steps_[step].edge);
+    const int before = states_[steps_[step].from].last_step;
+    if (before != kNone && steps_[before].other == kNone) continue;
+    if (before == kNone || ++forks_ > kForksMax) {
+      Finish(path, before == kNone);
+      break;
+    }
+    for (int fork = before; fork != kNone; fork = steps_[fork].other) {
+      Path own = path;
+      own.rows = arena_.And(path.rows, steps_[fork].rows);
+      if (!own.rows.empty()) TraceBack(fork, own);
+    }
+    break;
+  }
+  arena_.Spend(1 + trail_.size() / 4);
+  trail_.resize(later_edges);
+}
+
+void PathSearch::Finish(Path path, bool is_traced) {
+  if (!graph_.IsStrongEnough(path.at)) {
+    if (finds_ == Finds::kCertain) return;
+    // Without a significant match, the strength is that of any other.
+    if (is_traced && path.at.is_significant) {
+      Rows close;
+      for (const Edge* edge : trail_) {
+        if (!edge->is_significant) continue;
+        const Rows own = roots_[path.root].part->edges.CloseRows(*edge);
+        close = arena_.Or(close, arena_.And(path.rows, own));
+      }
+      path.rows = close;
+    }
+  }
+  if (path.rows.empty()) return;
+  path.first_edge = static_cast<uint32_t>(path_edges_.size());
+  path.edges = is_traced ? static_cast<uint32_t>(trail_.size()) : 0;
+  if (is_traced) path_edges_.insert(path_edges_.end(), trail_.rbegin(), trail_.rend());
+  paths_.push_back(path);
+}
+
+}  // namespace trifecta::storage

@@ -1,0 +1,123 @@
+// Finds the rows of segment parts that match a query, the cheapest paths first.
+//
+// This is A* over the query's graph, for sets of rows. A state is the rows that have come to a node
+// with the same Progress, and an attempt intersects them with one edge. The next costlier edge
+// waits in the queue without being looked up, so the typos of a term cost nothing unless they are
+// needed.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <span>
+#include <vector>
+
+#include "storage/scan/bound_queue.h"
+#include "storage/scan/clause_rows.h"
+#include "storage/scan/edge_rows.h"
+
+namespace trifecta::storage {
+
+// A segment part as one search sees it.
+struct SearchedPart {
+  // All outlive it.
+  SearchedPart(const SegmentPart* part, const QueryEdges* graph, const Clauses* all_clauses,
+               RowCache* cache, RowArena* arena)
+      : rows(part, graph->query().options().language.simplifies_han, cache, arena),
+        clauses(all_clauses, &rows),
+        edges(graph, &rows) {}
+
+  PartRows rows;
+  ClauseRows clauses;
+  EdgeRows edges;
+};
+
+// The best key of a row with these factors and this lift. It is null if the search lifts no key.
+SortKey BoundOf(const RelevanceQuery& query, SortKey row, unsigned cost, Factors factors,
+                const Lift* lift);
+
+// One search.
+class PathSearch {
+ public:
+  struct Root {
+    SearchedPart* part;
+    SortKey best{};              // no row is better
+    const Lift* lift = nullptr;  // nor has a greater one; null if the search lifts no key
+  };
+  // Rows that have passed all terms.
+  struct Path {
+    uint32_t root;  // in the order of Add
+    Rows rows;
+    Progress at;
+    uint32_t first_edge, edges;  // see EdgesOf
+  };
+  // kCertain finds only rows whose items are sure to match within the cost. Otherwise each item
+  // that matches is on a path whose cost and factors are no worse than its own.
+  enum class Finds : bool { kPossible, kCertain };
+
+  // Both outlive it.
+  PathSearch(const QueryEdges* graph, RowArena* arena, Finds finds);
+
+  void Add(const Root& root, const Rows& rows);
+  bool empty() const { return queue_.empty(); }
+  // Of the paths that are still to be found.
+  const Bound& best() const { return queue_.best(); }
+  // Makes the best attempt. The paths that it completes are valid until the next call.
+  std::span<const Path> Advance();
+  // Those that have words, in the order of terms; none if there were too many paths to tell apart.
+  std::span<const Edge* const> EdgesOf(const Path& path) const {
+    return {path_edges_.data() + path.first_edge, path.edges};
+  }
+
+ private:
+  static constexpr int kNone = -1;
+
+  // Paths that agree in their progress go on as one, or their number would explode.
+  struct State {
+    Progress at;
+    uint32_t root;
+    int last_step = kNone;
+    int other = kNone;  // the state before it with the same term
+    Rows rows{};        // of its steps, from its first attempt on; until then it takes more steps
+  };
+  // Rows that came by an edge from a state.
+  struct Step {
+    Rows rows;
+    const Edge* edge;
+    int from;
+    int other = kNone;    // the step before it into the same state
+    int cheaper = kNone;  // a step from the same state, whose rows need no costlier edge
+  };
+  struct Attempt {
+    const Edge* edge;
+    int state;
+    int cheaper = kNone;  // as in Step
+    unsigned least_cost = 0;
+  };
+
+  void AddState(const State& state);
+  // Queues the first edge of the group, from this one on, that may have rows.
+  void Push(Attempt attempt);
+  unsigned LeastCostOf(const State& state, const Edge& edge) const;
+  Rows Unite(State* state);
+  // Without the rows of that step and of those that are cheaper still.
+  Rows Narrow(Rows rows, int cheaper);
+  void Arrive(const Progress& at, uint32_t root, int step);
+  // Divides the rows of a step by the paths that led to it. `trail_` has the edges after it.
+  void TraceBack(int step, Path path);
+  void Finish(Path path, bool is_traced);
+
+  const QueryEdges& graph_;
+  RowArena& arena_;
+  const Finds finds_;
+  std::vector<Root> roots_;
+  BoundQueue queue_;
+  std::vector<State> states_;
+  std::vector<int> last_states_;  // by term
+  std::vector<Step> steps_;
+  std::vector<Attempt> attempts_;
+  std::vector<Path> paths_;
+  std::vector<const Edge*> trail_, path_edges_;
+  size_t forks_ = 0;
+};
+
+}  // namespace trifecta::storage

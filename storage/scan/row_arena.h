@@ -1,0 +1,106 @@
+// Combines sets of rows, in memory that lasts for one search and that the thread's next one reuses.
+#pragma once
+
+#include <algorithm>
+#include <bit>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <vector>
+
+#include "storage/index/rows.h"
+#include "storage/match/deadline.h"
+
+namespace trifecta::storage {
+
+// One thread. It charges its work and memory to the deadline. Once that refuses, sets may lack
+// rows, and the caller's next check fails.
+class RowArena {
+  struct Memory;
+
+ public:
+  // Collects rows in any order. The arena does nothing else until Take.
+  class Union {
+   public:
+    void Add(RowBlock block) const {
+      bits_[block.index] |= block.bits;
+      touched_[block.index / 64] |= uint64_t{block.bits != 0} << block.index % 64;
+    }
+    void Add(uint32_t rank, bool is_wanted = true) const {
+      Add({rank / 64, uint64_t{is_wanted} << rank % 64});
+    }
+    void Add(const Rows& rows) const;
+    Rows Take() const;
+
+   private:
+    friend class RowArena;
+    Union(RowArena* arena, uint32_t blocks);
+
+    RowArena& arena_;
+    const uint32_t blocks_;
+    uint64_t *bits_, *touched_;
+  };
+
+  // The deadline outlives it.
+  explicit RowArena(Deadline* deadline);
+  ~RowArena();
+  RowArena(const RowArena&) = delete;
+  RowArena& operator=(const RowArena&) = delete;
+
+  bool Spend(size_t steps) { return deadline_.Spend(steps); }
+  // Charges more memory that lasts as long as the search.
+  void Hold(size_t bytes) {
+    if ((held_bytes_ += bytes) > kUnheldBytes) deadline_.Hold(held_bytes_);
+  }
+
+  Rows And(Rows a, Rows b);
+  Rows AndNot(Rows a, Rows b);
+  Rows Or(Rows a, Rows b);
+  // Of rows in so many blocks.
+  Union BeginUnion(uint32_t blocks) { return {this, blocks}; }
+
+  // The rows that `change(block)` returns the bits of, for each block in turn.
+  Rows Transform(const Rows& rows, const auto& change) {
+    RowBlock* const begin = Room(rows.size() + 1);
+    RowBlock* end = begin;
+    rows.VisitBlocks([&](RowBlock block) {
+      const uint64_t bits = change(block);
+      *end = {block.index, bits};
+      end += bits != 0 ? 1 : 0;
+    });
+    return Keep(begin, end, rows.size());
+  }
+  // The rows whose ranks `keep` accepts. It must not use the arena's sets.
+  Rows Filter(const Rows& rows, const auto& keep) {
+    return Transform(rows, [&](RowBlock block) {
+      uint64_t kept = block.bits;
+      for (uint64_t rest = kept; rest != 0; rest &= rest - 1) {
+        if (!keep(64 * block.index + std::countr_zero(rest))) kept ^= rest & -rest;
+      }
+      return kept;
+    });
+  }
+
+ private:
+  static constexpr size_t kUnheldBytes = 128 << 10;
+
+  // `combine(bits of a, bits of b)` for each block of `a`.
+  Rows Combine(const Rows& a, const Rows& b, const auto& combine);
+  // For so many blocks, until the next call.
+  RowBlock* Room(size_t blocks);
+  // Ends the use of the room, in which so many blocks have been read.
+  Rows Keep(RowBlock* begin, RowBlock* end, size_t read);
+  // At least so many words, all zero, which the caller sets back to zero.
+  uint64_t* Scratch(uint32_t blocks);
+
+  static thread_local std::unique_ptr<Memory> spare_;
+
+  Deadline& deadline_;
+  std::unique_ptr<Memory> memory_;
+  std::vector<std::unique_ptr<RowBlock[]>> chunks_;  // beyond that of `memory_`
+  size_t held_bytes_ = 0;
+  RowBlock *free_, *free_end_;
+  bool is_in_union_ = false;
+};
+
+}  // namespace trifecta::storage

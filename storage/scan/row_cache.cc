@@ -1,0 +1,47 @@
+#include "storage/scan/row_cache.h"
+
+#include <iterator>
+#include <utility>
+
+#include "storage/base/hash.h"
+
+namespace trifecta::storage {
+
+size_t CachedRows::bytes() const {
+  return sizeof(CachedRows) + sets.capacity() * sizeof(Rows) + memory_bytes +
+         (near.begun.capacity() + near.whole.capacity()) * sizeof(WordSpan) +
+         near.branches.capacity();
+}
+
+CachedRowsPtr RowCache::Find(std::string_view key) {
+  const uint64_t hash = HashBytes(key);
+  Shard& shard = shards_[hash % kShards];
+  const MutexLock lock(&shard.mutex);
+  const auto found = shard.by_hash.find(hash);
+  if (found == shard.by_hash.end() || found->second->key != key) return nullptr;
+  shard.by_use.splice(shard.by_use.begin(), shard.by_use, found->second);
+  return found->second->rows;
+}
+
+void RowCache::Keep(std::string_view key, CachedRowsPtr rows) {
+  constexpr size_t kNodeBytes = 224;  // of both containers, and what the allocator adds
+  size_t bytes = rows->bytes() + key.size();
+  if (bytes > entry_bytes_max()) return;
+  bytes += kNodeBytes;
+  std::list<Cached> evicted;  // freed without the lock
+  const uint64_t hash = HashBytes(key);
+  Shard& shard = shards_[hash % kShards];
+  const MutexLock lock(&shard.mutex);
+  const auto evict = [&](std::list<Cached>::iterator one) {
+    shard.mutex.AssertHeld();
+    shard.bytes -= one->bytes;
+    shard.by_hash.erase(one->hash);
+    evicted.splice(evicted.end(), shard.by_use, one);
+  };
+  if (const auto old = shard.by_hash.find(hash); old != shard.by_hash.end()) evict(old->second);
+  shard.by_use.push_front({std::string(key), std::move(rows), bytes, hash});
+  shard.by_hash.emplace(hash, shard.by_use.begin());
+  for (shard.bytes += bytes; shard.bytes > shard_bytes_;) evict(std::prev(shard.by_use.end()));
+}
+
+}  // namespace trifecta::storage

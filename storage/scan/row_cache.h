@@ -1,0 +1,64 @@
+// What searches have derived from segments: sets of rows, and the words that are near a term.
+// Segments never change, so no write invalidates an entry.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <list>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <vector>
+
+#include "storage/base/mutex.h"
+#include "storage/index/rows.h"
+#include "storage/index/token_trie.h"
+
+namespace trifecta::storage {
+
+// It may outlive its segment, but is then not read.
+struct CachedRows {
+  std::vector<Rows> sets{};  // in `memory`, or in the segment
+  std::unique_ptr<RowBlock[]> memory{};
+  size_t memory_bytes = 0;
+  bool is_exact = true;
+  TokenTrie::NearWords near{};
+
+  size_t bytes() const;
+};
+using CachedRowsPtr = std::shared_ptr<const CachedRows>;
+
+// Evicts the least recently used. Thread-safe.
+class RowCache {
+ public:
+  explicit RowCache(size_t bytes) : shard_bytes_(bytes / kShards) {}
+
+  CachedRowsPtr Find(std::string_view key);
+  // Replaces any other entry of the key. A larger one than entry_bytes_max() is not kept.
+  void Keep(std::string_view key, CachedRowsPtr rows);
+  size_t entry_bytes_max() const { return shard_bytes_ / 2; }
+
+ private:
+  static constexpr size_t kShards = 16;
+
+  struct Cached {
+    std::string key;
+    CachedRowsPtr rows;
+    size_t bytes;
+    uint64_t hash;  // of the key
+  };
+  struct alignas(64) Shard {
+    Mutex mutex;
+    std::list<Cached> by_use TRIFECTA_GUARDED_BY(mutex);  // the latest first
+    // Keys with the same hash evict each other.
+    std::unordered_map<uint64_t, std::list<Cached>::iterator> by_hash TRIFECTA_GUARDED_BY(mutex);
+    size_t bytes TRIFECTA_GUARDED_BY(mutex) = 0;
+  };
+
+  const size_t shard_bytes_;
+  std::array<Shard, kShards> shards_;
+};
+
+}  // namespace trifecta::storage

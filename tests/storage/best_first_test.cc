@@ -1,0 +1,260 @@
+// How tight the bounds of the best-first search are, and how much work it takes.
+#include "storage/scan/best_first.h"
+
+#include <cctype>
+#include <deque>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "storage/relevance/relevance_matcher.h"
+#include "storage/scan/index_scan.h"
+#include "tests/storage/segment_of.h"
+#include "tests/support/sanitizers.h"
+
+namespace trifecta::storage {
+namespace {
+
+// The texts have their positions as ranks.
+struct ScannedTexts {
+  explicit ScannedTexts(const std::vector<std::string>& texts) {
+    test::EntryMap entries;
+    for (size_t i = 0; i < texts.size(); ++i)
+      entries[StrCat(ItemLead(), i)] = ItemState(1, texts.size() - i, {StrCat(i), texts[i]});
+    segment = SegmentOf(entries).segment();
+  }
+
+  // Of all candidates, by rank. They must come best first.
+  std::map<uint32_t, Grade> Bounds(std::string_view typed, const RelevanceOptions& options = {}) {
+    const TermQuery query{*ItemQuery::Parse(typed, {}, options), {2}};
+    const IndexSource source{segment->Part(0)};
+    BestFirst search(query, {&source, 1}, cache.get(), &deadline);
+    std::map<uint32_t, Grade> bounds;
+    std::optional<Bound> before;
+    for (const auto& [bound, own, rank] : search.Next({SortKey::kNoMatch}, SIZE_MAX)) {
+      if (before && before->IsWorseThan(Bound(bound))) FAIL("'" << typed << "' at rank " << rank);
+      before.emplace(bound);
+      Grade& grade = bounds[rank] = {Grade::LevelIn(bound, Decay(0))};
+      while (grade.Apply(source.Row(rank), Decay(0)).score < bound.score) ++grade.doublings;
+    }
+    return bounds;
+  }
+
+  SegmentPtr segment;
+  std::unique_ptr<RowCache> cache = std::make_unique<RowCache>(8 << 20);
+  WorkBudget work{WorkBudget::kUnlimited};
+  Deadline deadline{&work};
+};
+
+std::vector<std::string> RandomTitles(size_t count) {
+  test::Twister random(1);
+  std::vector<std::string> titles(count);
+  for (std::string& title : titles) title = "the " + RandomItemText(&random, 5);
+  return titles;
+}
+
+TEST_CASE("A search bounds costs, phrases, beginnings and names without reading items") {
+  ScannedTexts texts({"New York", "New Delhi", "York", "New Hall, York", "New York - City",
+                      "New York to York", "New in New York", "Bonn"});
+  const auto bounds = texts.Bounds("new yrok");
+  const Factors words = kWholeWords | kWholeLast | kNoSynonym, start = words | kPhrase | kStart;
+  const auto grade = [](unsigned cost, Factors factors) {
+    return Grade::Of(cost * kCostUnit, factors, false);
+  };
+  CHECK(bounds.at(0) == grade(1, start | kExact));
+  CHECK(bounds.at(1) == grade(2, start));
+  CHECK(bounds.at(2) == grade(3, start | kExact));
+  CHECK(bounds.at(3) == grade(1, words));
+  CHECK(bounds.at(4) == grade(1, start | kExact));
+  CHECK(bounds.at(5) == grade(1, start));
+  CHECK(bounds.at(6) == grade(1, words | kPhrase));
+  CHECK_FALSE(bounds.contains(7));
+}
+
+TEST_CASE("In every script and spelling, no item has a better grade than its bound") {
+  test::Twister random(Catch::rngSeed());
+  std::vector<std::string> titles(test::kSanitized ? 60 : 400);
+  for (std::string& title : titles) title = RandomItemText(&random, 3);
+  ScannedTexts texts(titles);
+  size_t compared = 0;
+  for (const std::string& title : titles) {
+    std::string typed;
+    for (const char byte : title) {
+      if (!isascii(byte) || test::Below(&random, std::isalnum(byte) != 0 ? 12 : 2) > 0)
+        typed += byte;
+      if (isascii(byte) && test::Below(&random, 8) == 0) typed += ' ';
+    }
+    const RelevanceOptions options{
+        .language = kLanguageRows[test::Below(&random, kLanguageRows.size())],
+        .strength_min = static_cast<Strength>(test::Below(&random, 3))};
+    const auto bounds = texts.Bounds(typed, options);
+    const RelevanceQuery query(typed, options);
+    RelevanceMatcher matcher(&query, 2);
+    for (uint32_t rank = 0; rank < titles.size(); ++rank) {
+      const Value body = EncodeItem({"id", titles[rank]});
+      const SortKey key = matcher.KeyOf({"id", body.bytes()}, {});
+      if (!key.matches()) continue;
+      ++compared;
+      if (!bounds.contains(rank) || ComesFirst(key, bounds.at(rank).Apply({}, query.decay())))
+        FAIL_CHECK("'" << typed << "' for '" << titles[rank] << "' in " << options.language.code);
+    }
+  }
+  CHECK(compared >= titles.size());
+}
+
+TEST_CASE("Matches that the tolerance rejects are no candidates") {
+  ScannedTexts texts({"Camp Stove", "Stoole", "Footstool", "Steel Rack", "Tool Box", "Soup Bowl"});
+  const auto ranks = [&texts](const char* typed, Strength least) {
+    std::string found;
+    for (const auto& [rank, grade] : texts.Bounds(typed, {.strength_min = least}))
+      StrAppend(&found, rank);
+    return found;
+  };
+  CHECK(ranks("stool", Strength::kFaint) == "01234");
+  CHECK(ranks("stool", Strength::kClose) == "124");
+  CHECK(ranks("lamp", Strength::kWeak) == "0");
+  CHECK(ranks("lamp", Strength::kClose).empty());
+  CHECK(ranks("lamp shade", Strength::kFaint) == "0");
+  CHECK(ranks("lamp shade", Strength::kWeak).empty());
+}
+
+TEST_CASE("Typed accents raise only the bounds of words that are not ASCII") {
+  ScannedTexts texts({"Pate Brisée", "Pâté"});
+  const auto bounds = texts.Bounds("pât", {.strength_min = Strength::kWeak});
+  CHECK(bounds.at(1).doublings == bounds.at(0).doublings + DoublingsOf(kAccents));
+}
+
+TEST_CASE("The stored unions of common words give the same rows as their postings") {
+  std::vector<std::string> titles;
+  for (size_t i = 0; i < 12'000; ++i)
+    titles.push_back(StrCat(i % 2 == 0 ? "street " : "", i % 3 == 0 ? "stone" : "stréam", i % 7));
+  const ScannedTexts texts(titles);
+  const SegmentPart part = texts.segment->Part(0);
+  RowCache cache(0);
+  Deadline deadline;
+  RowArena arena(&deadline);
+  PartRows rows(&part, false, &cache, &arena);
+  size_t stored = 0;
+  for (const char* prefix : {"s", "str", "street", "stream"}) {
+    TokenTrie::Spot spot = rows.trie().Start(kTermMark);
+    REQUIRE(rows.trie().Follow(prefix, &spot));
+    const WordSpan words = spot.words();
+    for (const WordFlag flag : {kAnyWord, kBeginsText, kBeginsName, kEndsName, kMayHaveAccents}) {
+      stored += part.FindUnion(words, flag) ? 1 : 0;
+      std::set<uint32_t> expected, found;
+      part.VisitPostings(words, [&](uint32_t posting) {
+        if ((posting & flag) == flag) expected.insert(posting >> kWordFlagBits);
+      });
+      rows.OfWords({&words, 1}, flag).Visit([&](uint32_t rank) { found.insert(rank); });
+      REQUIRE((found == expected));
+    }
+  }
+  CHECK(stored == 3 + 3 + 5 + 3);
+}
+
+TEST_CASE("Sets of rows combine like sets of numbers, whatever their forms and windows") {
+  test::Twister random(Catch::rngSeed());
+  for (int round = 0; round < 300; ++round) {
+    const auto universe = static_cast<uint32_t>(1 + test::Below(&random, 64U << round % 9));
+    Deadline deadline;
+    RowArena arena(&deadline);
+    std::deque<std::string> bitmaps;
+    const auto ranks_of = [](const Rows& rows) {
+      std::vector<uint32_t> ranks;
+      rows.Visit([&](uint32_t rank) { ranks.push_back(rank); });
+      REQUIRE(rows.empty() == ranks.empty());
+      return ranks;
+    };
+    const auto make = [&] {
+      std::string& bits = bitmaps.emplace_back(8 * BlocksOf(universe), '\0');
+      for (size_t left = test::Below(&random, 2U << test::Below(&random, 10)); left > 0; --left) {
+        const size_t bit = test::Below(&random, 8 * bits.size());  // perhaps past the last row
+        bits[bit / 8] = static_cast<char>(bits[bit / 8] | 1 << bit % 8);
+      }
+      const size_t form = test::Below(&random, 5);
+      Rows rows(form == 0 ? nullptr : bits.data(), universe);
+      if (form > 2) rows = arena.Filter(rows, [](uint32_t) { return true; });
+      const Rows front = rows.TakeFront(test::Below(&random, 2) * test::Below(&random, 40));
+      return front.empty() || test::Below(&random, 2) == 0 ? rows : front;
+    };
+    const Rows a = make(), b = make();
+    std::vector<uint32_t> both, either, only;
+    std::ranges::set_intersection(ranks_of(a), ranks_of(b), std::back_inserter(both));
+    std::ranges::set_union(ranks_of(a), ranks_of(b), std::back_inserter(either));
+    std::ranges::set_difference(ranks_of(a), ranks_of(b), std::back_inserter(only));
+    REQUIRE(ranks_of(arena.And(a, b)) == both);
+    REQUIRE(ranks_of(arena.Or(a, b)) == either);
+    REQUIRE(ranks_of(arena.AndNot(a, b)) == only);
+    REQUIRE((either.empty() || either.back() < universe));
+  }
+}
+
+TEST_CASE("A joined word or a synonym admits only the rows that have its words in order") {
+  std::string many_parts = "York";
+  for (size_t i = 0; i < WordRecord::kPartsMax; ++i) many_parts += " x";
+  std::vector<std::string> titles = {"York, New Hall", "In New York", many_parts + " New York"};
+  RelevanceOptions options;
+  while (options.synonyms.size() + 1 < kQuerySynonymsMax)
+    options.synonyms.push_back({0, 1, titles.emplace_back(StrCat("hall ", titles.size()))});
+  ScannedTexts texts(titles);
+  options.synonyms.push_back({0, 1, "new york"});
+  const auto joined = texts.Bounds("newyork", {.match_all = true}),
+             synonyms = texts.Bounds("nyc", options);
+  CHECK((joined.size() == 2 && !joined.contains(0)));
+  CHECK((synonyms.size() == titles.size() - 1 && !synonyms.contains(0)));
+}
+
+TEST_CASE("Repeated words hide no unknown word from the index, in either ranking") {
+  ScannedTexts texts(RandomTitles(300));
+  const size_t repeats = GENERATE(8, 240);
+  const std::string typed = StrJoin(std::vector<std::string>(repeats, "the"), " ") + " zq";
+  CHECK(texts.Bounds(typed).empty());
+  const auto by_weight = *ItemQuery::Parse(typed);
+  const ItemMatcher matcher(by_weight.get(), 2);
+  CHECK_FALSE(IndexScan(&matcher).Open(texts.segment->Part(0)));
+}
+
+TEST_CASE("The rarest terms of a long query choose the candidates, however short they are") {
+  const std::string common =
+      "alpha bravo charlie delta echo foxtrot golf hotel india juliet kilo lima";
+  ScannedTexts texts({common, common + " zq zx zv zw zy"});
+  const auto bounds = texts.Bounds(common + " zq zx zv zw zy");
+  CHECK((bounds.size() == 1 && bounds.contains(1)));
+}
+
+TEST_CASE("Cached and continued lookups give the same bounds with less work") {
+  const std::vector<std::string> titles = RandomTitles(2'000);
+  ScannedTexts cached(titles), uncached(titles);
+  uncached.cache = std::make_unique<RowCache>(0);
+  cached.Bounds("abca");
+  for (const char* typed : {"abcab", "abcabdc", "ab abcab", "thea abcabdc"}) {
+    for (int round = 0; round < 6; ++round) {
+      const auto expected = uncached.Bounds(typed);
+      REQUIRE_FALSE(expected.empty());
+      REQUIRE((cached.Bounds(typed) == expected));
+    }
+  }
+  CHECK(cached.work.spent() < uncached.work.spent());
+}
+
+TEST_CASE("The cache of rows stays within its bytes, and keeps what is in use") {
+  constexpr size_t kBytes = 200'000, kKeys = 2'000;
+  RowCache cache(kBytes);
+  const auto of_size = [](size_t bytes) {
+    return std::make_shared<CachedRows>(CachedRows{.memory_bytes = bytes});
+  };
+  for (size_t i = 0; i < kKeys; ++i) {
+    cache.Keep(StrCat(i), of_size(1'000));
+    REQUIRE(cache.Find("0") != nullptr);
+  }
+  size_t held = 0;
+  for (size_t i = 0; i < kKeys; ++i) held += cache.Find(StrCat(i)) == nullptr ? 0 : 1'000;
+  CHECK((held > kBytes / 2 && held <= kBytes));
+  cache.Keep("large", of_size(cache.entry_bytes_max()));
+  CHECK(cache.Find("large") == nullptr);
+}
+
+}  // namespace
+}  // namespace trifecta::storage
