@@ -167,6 +167,7 @@ Result<LoadOptions> ReadOptions(const Arguments& arguments) {
       CommandOf(arguments, {"start-line", "sync", "replace", "yes", "keep-weights", "tag", "expect",
                             "search-all", "hide-field", "discard-field", "no-records"});
   options.dry_run = arguments.Has("dry-run");
+  options.awaits_index = !arguments.Has("no-wait");
   options.progress = ParseProgress(arguments.Value("progress"));
   if (arguments.Values(kLocationMember.load_option.key()).size() > 2)
     return InvalidArgument(

@@ -8,6 +8,20 @@
 #include "storage/view/index_update.h"
 
 namespace trifecta::storage {
+namespace {
+
+// A search scans so many records in less than a millisecond.
+constexpr uint64_t kShortTail = 64;
+
+// Its checkpoint indexes it.
+bool HasFrozenBacklog(const Layers& layers) {
+  const Epoch::Guard guard(layers.epoch());
+  const View& view = layers.view();
+  return view.frozen != nullptr && !view.frozen_indexed && view.frozen->items() != nullptr &&
+         view.frozen->items()->tail_size() > kShortTail;
+}
+
+}  // namespace
 
 void ItemIndexer::OnApplied(const MemtableSet& active) {
   constexpr uint64_t kForegroundTailMax = 32;
@@ -27,6 +41,7 @@ void ItemIndexer::OnApplied(const MemtableSet& active) {
           return true;
         });
       }
+      if (waiting_since_.load() == kNever) waiting_since_ = Clock::now();
       return task_->Request();
     }
   }
@@ -39,6 +54,14 @@ uint64_t ItemIndexer::Backlog(const Layers& layers) {
     if (const RecentItems* items = part.memtable->items()) records += items->tail_size();
   }
   return records;
+}
+
+uint64_t ItemIndexer::LagMillis() const {
+  const Clock::time_point waiting = waiting_since_,
+                          since = std::min(waiting, working_since_.load());
+  if (Backlog(*layers_) <= kShortTail && !HasFrozenBacklog(*layers_)) return 0;
+  const Clock::time_point now = Clock::now();
+  return 1 + std::chrono::floor<std::chrono::milliseconds>(now - std::min(now, since)).count();
 }
 
 void ItemIndexer::Index(RecentItems* items) const {
@@ -67,11 +90,13 @@ void ItemIndexer::IndexTails() {
 
 // The pause lets writes accumulate, so that a bulk load makes few runs and keeps its CPUs.
 void ItemIndexer::IndexAndPause() {
-  using Clock = std::chrono::steady_clock;
   constexpr Clock::duration kPauseMin = std::chrono::milliseconds(5);
   constexpr Clock::duration kPauseMax = std::chrono::milliseconds(250);
   const Clock::time_point began = Clock::now();
+  working_since_ = std::min(working_since_.load(), waiting_since_.load());
+  waiting_since_ = kNever;
   IndexTails();
+  if (!HasFrozenBacklog(*layers_)) working_since_ = kNever;
   std::this_thread::sleep_for(std::clamp(3 * (Clock::now() - began), kPauseMin, kPauseMax));
 }
 

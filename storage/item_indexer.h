@@ -2,6 +2,9 @@
 // (storage/memtable/recent_items.h). Searches are correct whether or not it keeps up.
 #pragma once
 
+#include <atomic>
+#include <chrono>
+#include <cstdint>
 #include <memory>
 
 #include "storage/background_task.h"
@@ -22,14 +25,21 @@ class ItemIndexer {
 
   // The length of the tails of the active memtables.
   static uint64_t Backlog(const Layers& layers);
+  // See IndexStats::lag_ms.
+  uint64_t LagMillis() const;
 
  private:
+  using Clock = std::chrono::steady_clock;
+  static constexpr Clock::time_point kNever = Clock::time_point::max();
+
   void Index(RecentItems* items) const;
   void IndexTails();
   void IndexAndPause();
 
   Layers* const layers_;
   const bool background_;
+  // Of the oldest write that no round has begun with, and of the oldest that none has finished.
+  std::atomic<Clock::time_point> waiting_since_ = kNever, working_since_ = kNever;
   std::unique_ptr<BackgroundTask> task_;  // started by the first item
 };
 

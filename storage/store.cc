@@ -243,6 +243,7 @@ StoreStats StoreOnDisk::Stats() const {
       stats.damaged_ranges.push_back(now.tablets.RangeOf(i));
     }
   }
+  stats.index.lag_ms = writes_->indexer().LagMillis();
   stats.log_bytes = log_->bytes();
   stats.log_segments = log_->segments();
   stats.log_frames = log_->last_sequence();

@@ -46,6 +46,8 @@ class WritePath {
   void Observe(EntryObserver* observer);
   void BetweenWrites(const std::function<void()>& read) const;
 
+  const ItemIndexer& indexer() const { return indexer_; }
+
   // Ends the background thread.
   void Stop() { prepare_.reset(); }
 

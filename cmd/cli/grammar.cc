@@ -221,6 +221,7 @@ constexpr OptionSpec kOwnLoadOptions[] = {
     {"--on-error", "WHAT", "skip invalid lines, or stop at the first (default: skip)", "skip|stop"},
     {"--rejects", "FILE", "write the rejected lines to this file, unchanged", ""},
     {"--start-line", "N", "start at this line of the first file", ""},
+    {"--no-wait", "", "return before the nodes have indexed the items", ""},
     {"--dry-run", "", "validate the input and show the first words, but send nothing", ""},
     kProgressOption,
 };

@@ -116,6 +116,7 @@ class LoadJob final : RecordParser::Sink {
     sender_->Drain();
     if (sync_ && IsStored()) not_replaced_ = FinishSync();
     if (replacement_ && IsStored()) Replace();
+    if (IsStored() && totals_.of_items && options_.awaits_index && !options_.dry_run) AwaitIndex();
     if (publication_ && IsStored()) not_replaced_ = Publish();
     if (IsStored() && !not_replaced_) fields_.Describe(first_item_);
     progress_->Stop();
@@ -189,6 +190,20 @@ class LoadJob final : RecordParser::Sink {
                       "--items, or run: trifecta collection set ",
                       name, " ranking relevance"));
     return true;
+  }
+
+  // The items are stored whatever comes of this, and an earlier release lacks the route.
+  void AwaitIndex() {
+    constexpr std::chrono::milliseconds kPause{50}, kPatience{60'000};
+    const auto stored_at = steady_clock::now();
+    for (std::chrono::milliseconds age{0}; age < kPatience;) {
+      const Result<std::string> report = context_.client().Indexing(context_.settings().collection);
+      if (!report.ok() ||
+          ParseDecimal<int64_t>(net::JsonMember(*report, "lag_ms")).value_or(0) <= age.count() ||
+          !context_.Pause(kPause))
+        return;
+      age = std::chrono::floor<std::chrono::milliseconds>(steady_clock::now() - stored_at);
+    }
   }
 
   // After an atomic load. Hidden paths are in force before its items are.

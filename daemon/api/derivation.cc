@@ -1,10 +1,12 @@
 // GET /api/v1/collections/NAME/derivation: how far the stored items follow the collection's fields.
+// GET /api/v1/collections/NAME/indexing: how far the indexes follow the stored items.
 #include <algorithm>
 #include <memory>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "daemon/admin/cluster_snapshot.h"
 #include "daemon/api/collection_request.h"
 #include "daemon/api/parameters.h"
 #include "net/json.h"
@@ -103,10 +105,23 @@ void ShowDerivation(const ApiContext& context, const net::Request& request,
   if (!Refuses(&response, body.status())) response.body = *body;
 }
 
+void ShowIndexing(const ApiContext& context, const net::Request& request, net::Response& response) {
+  const Result<CollectionRef> collection = CollectionOf(request);
+  if (Refuses(&response, collection.status())) return;
+  const Result<Scope> scope = context.coordinator->collections().ResolveAndWait(
+      *collection, Access::kInspect, CallOptionsOf(request, Consistency::kQuorum));
+  if (Refuses(&response, scope.status())) return;
+  uint64_t lag_ms = 0;
+  for (const NodeSnapshot& node : SnapshotOf(context, request).nodes)
+    lag_ms = std::max(lag_ms, node.status ? node.status->index_lag_ms : 0);
+  response.body = net::JsonWriter().BeginObject().Key("lag_ms").Number(lag_ms).EndObject().Take();
+}
+
 }  // namespace
 
 std::vector<ApiRoute> DerivationRoutes() {
-  return OnCollection({{"GET", "/api/v1/collections/*/derivation", ShowDerivation, {}}});
+  return OnCollection({{"GET", "/api/v1/collections/*/derivation", ShowDerivation, {}},
+                       {"GET", "/api/v1/collections/*/indexing", ShowIndexing, {}}});
 }
 
 }  // namespace trifecta::daemon

@@ -71,6 +71,7 @@ replication::StatusReply OwnStatus(const storage::StoreStats& stats, const std::
   status.uptime_seconds =
       std::chrono::duration_cast<std::chrono::seconds>(std::chrono::steady_clock::now() - started)
           .count();
+  status.index_lag_ms = stats.index.lag_ms;
   status.reads = health.reads;
   status.writes = health.writes;
   status.message = health.message;

@@ -184,6 +184,7 @@ struct StatusReply {
   std::optional<MirrorStats> mirrors{};        // of a search node
   std::vector<std::string> mirror_patterns{};  // sent only with `mirrors`
   std::optional<ClockReport> clocks{};         // from release 0.5.0 on; without `machine_ahead`
+  uint64_t index_lag_ms = 0;                   // see storage::IndexStats; sent only with `clocks`
 };
 
 // Added to the kind of a request that is to be answered with what is there, although words were

@@ -226,6 +226,7 @@ std::string Encode(const ReplyHead& head, const StatusReply& reply) {
   if (reply.clocks) {
     PutVarint(&bytes, reply.clocks->versions_ahead);
     PutVarint(&bytes, reply.clocks->expiry_hold);
+    PutVarint(&bytes, reply.index_lag_ms);
   }
   return bytes;
 }
@@ -313,7 +314,10 @@ Status Decode(std::string_view bytes, ReplyHead* head, StatusReply* reply) {
     for (std::string& pattern : reply->mirror_patterns)
       pattern = from.Text(kCollectionNameBytesMax + 1);
   }
-  if ((flags & kHasClocks) != 0) reply->clocks = ClockReport{0, from.Varint(), from.Varint()};
+  if ((flags & kHasClocks) != 0) {
+    reply->clocks = ClockReport{0, from.Varint(), from.Varint()};
+    reply->index_lag_ms = from.Varint();
+  }
   return from.status();
 }
 

@@ -279,7 +279,8 @@ class Client {
   Result<Scope> CreateGeneration(std::string_view name);
   Status Publish(const Scope& scope, std::chrono::milliseconds patience,
                  std::function<void()> on_retry = {});
-  // These two return the JSON as the node sent it. The second previews the stored records.
+  // These three return the JSON as the node sent it. The last previews the stored records.
+  Result<std::string> Indexing(std::string_view name);
   Result<std::string> Derivation(std::string_view name);
   Result<std::string> Preview(std::string_view name, std::string_view fields);
   // A search key that a node signs. `ttl` is in seconds; 0: it never expires.

@@ -121,6 +121,10 @@ Status Client::Publish(const Scope& scope, std::chrono::milliseconds patience,
       .status();
 }
 
+Result<std::string> Client::Indexing(std::string_view name) {
+  return Document(CollectionPath(name) + "/indexing");
+}
+
 Result<std::string> Client::Derivation(std::string_view name) {
   return Document(CollectionPath(name) + "/derivation");
 }

@@ -200,6 +200,15 @@ TEST_CASE("A later version may say more of its status") {
   CHECK(reply.version == "0.1.0");
 }
 
+TEST_CASE("A status with clocks tells the lag of the index") {
+  StatusReply sent, received;
+  sent.clocks.emplace();
+  sent.index_lag_ms = 1'234;
+  ReplyHead head;
+  REQUIRE(Decode(Encode(head, sent), &head, &received).ok());
+  CHECK(received.index_lag_ms == 1'234);
+}
+
 TEST_CASE("The status of a search node has its first patterns, each in full") {
   StatusReply sent, received;
   sent.mirrors.emplace();
