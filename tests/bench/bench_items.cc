@@ -23,6 +23,7 @@ constexpr char kUsage[] = R"(usage: bench_items [FLAGS]
                         context    nearness, boosts, exclusions, counts and Algolia's route
                         log        a query log and 1,000 pins; memory after a million visitors
                         spread     six nodes and three, with the items in 12 collections
+                        span       the same with one collection, and max_staleness=1s
                         engine     the top 10 in the storage engine, Lucene and SQLite
                         changed    the same with changed items in the memtables
                         worst      the most expensive queries within the limits
@@ -32,7 +33,7 @@ constexpr char kUsage[] = R"(usage: bench_items [FLAGS]
   --sets NAMES        for `keystrokes`, some of cities,titles,addresses (all, or only the catalog);
                       for `languages`, some of zh,de (both);
                       for `context`, some of cities,addresses (both);
-                      for `size` and `spread`, places or names (places);
+                      for `size`, `spread` and `span`, places or names (places);
                       from `engine` on, some of packages,cities,mixed,names (the first three)
   --variants NAMES    what `context` compares with a plain search (all): some of
                       near,within,boost,not_tag,not_id,facet,tags,algolia,towns, or plain
@@ -77,9 +78,9 @@ void MeasureKeystrokes(const Flags& flags, size_t count, ItemRun* run) {
                            {.min = tail_min}},
                           run);
   };
-  measure("cities", 6, 3);
-  measure("titles", 2, 1);
-  measure("addresses", 3, 2);
+  measure("cities", 5.5, 3);
+  measure("titles", 2.5, 1.5);
+  measure("addresses", 5, 1.5);
 }
 
 // The queries look for items of the first tenth, so that both sizes have what is wanted.
@@ -137,7 +138,7 @@ void Run(const Flags& flags) {
                                               "growth", "load",    "http"};
   std::vector<std::string> parts = set_parts;
   parts.insert(parts.end(),
-               {"keystrokes", "languages", "repeats", "size", "context", "log", "spread"});
+               {"keystrokes", "languages", "repeats", "size", "context", "log", "spread", "span"});
   run.chosen = flags.Choices("parts", parts, "keystrokes,languages,repeats,size");
   const bool uses_sets = std::ranges::any_of(set_parts, std::bind_front(&ItemRun::Has, &run));
   run.chosen.merge(flags.Choices(

@@ -142,6 +142,34 @@ std::vector<double> LoadRateRatios(const Items& items, const ItemRun& run) {
   return ratios;
 }
 
+// Other kinds of searches than the keystrokes by relevance must not become slower.
+void CompareOtherKinds(const TypedCatalog& catalog, Texts keystrokes, LoadedCluster& node,
+                       LoadedCluster& other_node, ItemRun* run) {
+  constexpr size_t kPastedTexts = 960;
+  const auto pasted = [&catalog](size_t titles) {
+    std::vector<std::string> texts(kPastedTexts);
+    for (size_t i = 0; i < titles * texts.size(); ++i)
+      StrAppend(&texts[i / titles], catalog.items[i * 7'919 % catalog.items.size()].text, " ");
+    return texts;
+  };
+  const auto compare = [&](const char* kind, Texts queries, const std::string& parameters) {
+    Searched ours("", node, parameters), other("", other_node, parameters);
+    SearchInTurns(queries, {&ours, &other}, run->rounds);
+    std::vector<double> ratios(run->rounds);
+    std::ranges::transform(other.rounds, ours.rounds, ratios.begin(), std::divides());
+    const std::string title = StrCat(catalog.name, ": other build / this, ", kind);
+    run->ratios.Add(title, 1, ratios, {.min = 1});
+    run->ratios.Add(title + ", costliest 1%", 1, {other.Tail() / ours.Tail()});
+  };
+  const std::string& tag = catalog.items[0].tag;
+  compare("by weight", keystrokes, "&ranking=weight");
+  if (tag.find('=') != std::string::npos)
+    compare("with a facet", keystrokes,
+            StrCat(kByRelevance, "&facet=", tag.substr(0, tag.find('='))));
+  compare("a pasted text", pasted(1), kByRelevance);
+  compare("two pasted texts", pasted(2), kByRelevance);
+}
+
 }  // namespace
 
 void MeasureItemKeystrokes(const TypedCatalog& catalog, ItemRun* run) {
@@ -212,6 +240,7 @@ void MeasureItemKeystrokes(const TypedCatalog& catalog, ItemRun* run) {
   compare("other build / this", *other, ours, {}, {});
   run->ratios.Add(StrCat(prefix, "pages that differ, of ", singles.size()), 1,
                   {CountDifferentPages(singles, ours, *other)}, {.max = 0}, 0);
+  CompareOtherKinds(catalog, keystrokes, node.cluster, other_node->cluster, run);
   add("this build / other, data directory", {node.load.disk_bytes / other_node->load.disk_bytes},
       {.max = 1.5});
   add("this build / other, load rate", LoadRateRatios(catalog.items, *run), {.min = 0.85});

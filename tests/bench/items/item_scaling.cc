@@ -9,6 +9,7 @@ struct Deployment {
   std::string set;
   size_t items;  // per collection
   size_t nodes = 1, collections = 1;
+  std::vector<std::string> flags = {};  // of every node
 };
 
 // A loaded cluster and its keystroke traffic.
@@ -17,7 +18,7 @@ struct Deployed {
       : collections(setup.collections),
         set(name, ReadItems(DataSetFile(setup.set, setup.items), setup.items),
             run.work.Fresh(name)),
-        cluster({run.daemon, setup.nodes, name}, run.work),
+        cluster({run.daemon, setup.nodes, name, setup.flags}, run.work),
         load(LoadItems(set.items, &cluster, collections)),
         searches{StrCat(setup.collections, " × ", Figure(static_cast<double>(setup.items)), " ",
                         setup.set),
@@ -101,7 +102,11 @@ void MeasurePart(const ScalingPart& part, ItemRun* run) {
 
 void MeasureItemScaling(const std::string& set, size_t count, ItemRun* run) {
   const double cpu_max = count > 3'000'000 ? 2 : 1.5;
+  const auto spanned = [&](size_t nodes) {
+    return Deployment{set, std::min<size_t>(count, 1'000'000), nodes, 1, {"--max-staleness", "1s"}};
+  };
   const std::vector<ScalingPart> parts = {
+      {"span", "Six / three, one collection", spanned(6), spanned(3), 3, -1, -1, 1.6},
       {"size", "All items / a tenth", {set, count}, {set, count / 10}, cpu_max, -1, 1.4, 2},
       {"spread",
        "Six / three, 12 collections",
