@@ -5,8 +5,7 @@
 // 1. Advance. It is intersected with one edge of the query (storage/scan/path_search.h).
 // 2. Divide. A large set that has passed all terms is split by a list, such as "begins the text" or
 //    "is near the center". The rest gets a lower bound.
-// 3. Grade. Its first rows get bounds of their own, from their records
-// (storage/index/word_record.h).
+// 3. Grade. Its first rows get their own bounds, from their records (storage/index/word_record.h).
 // 4. Yield. A row that nothing in the queue beats is a candidate, whose item the caller reads.
 //
 // This is "new yrok" among 135,000 cities. No word begins with "yrok", so no bound is below 0.25.
