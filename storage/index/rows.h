@@ -35,6 +35,7 @@ class Rows {
   bool empty() const { return begin_ >= end_; }
   // The blocks that reading it takes.
   uint32_t size() const { return end_ - begin_; }
+  size_t count() const;
   bool is_dense() const { return blocks_ == nullptr; }
   // Whether it has every row of its blocks.
   bool is_full() const { return is_dense() && bitmap_ == nullptr && !empty(); }
@@ -115,5 +116,11 @@ class Rows {
   uint32_t begin_ = 0, end_ = 0;  // in `blocks_`, or else the indexes of blocks
   uint32_t rows_ = 0;             // of the part, if it is dense
 };
+
+inline size_t Rows::count() const {
+  size_t count = 0;
+  VisitBlocks([&count](RowBlock block) { count += std::popcount(uint64_t{block.bits}); });
+  return count;
+}
 
 }  // namespace trifecta::storage

@@ -14,12 +14,6 @@ namespace {
 // Sets of up to so many blocks are made exact by their records.
 constexpr uint32_t kCheckedBlocksMax = 64;
 
-size_t CountRows(const Rows& rows) {
-  size_t count = 0;
-  rows.VisitBlocks([&count](RowBlock block) { count += std::popcount(uint64_t{block.bits}); });
-  return count;
-}
-
 }  // namespace
 
 EdgeRows::EdgeRows(const QueryEdges* edges, PartRows* rows)
@@ -65,6 +59,16 @@ void EdgeRows::NoteEmpty(const Edge& edge) {
   }
 }
 
+uint64_t EdgeRows::PostingsOfTerm(size_t term) {
+  uint64_t postings = 0;
+  for (const Edge& edge : edges_.EdgesFrom(term)) {
+    if (edge.cost > 0 || !edge.has_words()) continue;
+    for (const Form& form : LookUp(edge).forms)
+      postings += PostingsOf(finder_.WordsOf(form, form.pieces - 1));
+  }
+  return postings;
+}
+
 TermPieces& EdgeRows::PiecesOf(const Edge& edge) {
   pieces_.resize(edges_.terms());
   std::unique_ptr<TermPieces>& pieces = pieces_[edge.first];
@@ -101,13 +105,15 @@ Rows EdgeRows::FilterCertain(const Edge& edge, const Rows& rows) {
 // Until checks of records have cost as much as the union of the postings would.
 bool EdgeRows::PrefersRecords(Found* found, const Rows& rows) {
   constexpr uint64_t kPostingsPerRecord = 64, kRowsMax = 32;
+  constexpr uint64_t kPostingsPerUncachedRecord = 1'024;  // the cache holds few such unions
   if (found->rows[kAll] || rows.is_dense() || rows.size() > kRowsMax) return false;
   uint64_t postings = 0;
   for (const Form& form : found->forms) {
     for (size_t i = 0; i < form.pieces; ++i) postings += PostingsOf(finder_.WordsOf(form, i));
   }
-  found->checked_rows += CountRows(rows);
-  return found->checked_rows <= kRowsMax && kPostingsPerRecord * found->checked_rows < postings;
+  found->checked_rows += rows.count();
+  return found->checked_rows <= std::max(kRowsMax, postings / kPostingsPerUncachedRecord) &&
+         kPostingsPerRecord * found->checked_rows < postings;
 }
 
 Rows EdgeRows::Check(std::span<const Form> forms, const Rows& rows, bool* has_empty_records) {

@@ -50,6 +50,8 @@ class EdgeRows {
   bool IsKnownEmpty(const Edge& edge) const { return is_empty_[edges_.IndexOf(edge)] != 0; }
   // No path from this term to the end is cheaper. It rises as edges turn out to be empty.
   unsigned LeastCostFrom(size_t term) const { return least_costs_[term]; }
+  // About so many rows have the term as it was typed.
+  uint64_t PostingsOfTerm(size_t term);
 
   // Those of `rows` that have the edge. Unless it sets `is_exact`, Match may refuse some.
   Rows Filter(const Edge& edge, const Rows& rows, bool* is_exact);

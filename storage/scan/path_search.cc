@@ -1,5 +1,6 @@
 #include "storage/scan/path_search.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace trifecta::storage {
@@ -7,6 +8,8 @@ namespace {
 
 // A larger set is not copied only to lose a few rows. Keeping those is harmless.
 constexpr uint32_t kNarrowedBlocksMax = 256;
+// So many cost about as much as looking up all edges.
+constexpr size_t kLazyStatesMax = 40;
 
 }  // namespace
 
@@ -26,14 +29,22 @@ PathSearch::PathSearch(const QueryEdges* graph, RowArena* arena, Finds finds)
 }
 
 void PathSearch::Add(const Root& root, const Rows& rows) {
-  roots_.push_back(root);
-  if (!rows.empty())
-    AddState(
-        {.at = graph_.Start(), .root = static_cast<uint32_t>(roots_.size() - 1), .rows = rows});
+  constexpr uint64_t kRarePostingsMax = 2'048, kCommonPostingsMin = 8'192;
+  Start& start = roots_.emplace_back(Start{root, rows});
+  uint64_t postings = 0;  // the last term is mostly judged by the records of few rows
+  for (size_t term = 0; term + 1 < graph_.terms(); ++term)
+    postings += root.part->edges.PostingsOfTerm(term);
+  if (postings >= kCommonPostingsMin && !rows.empty()) Sift(&start, kRarePostingsMax);
+  if (!start.rows.empty())
+    AddState({.at = graph_.Start(),
+              .root = static_cast<uint32_t>(roots_.size() - 1),
+              .rows = start.rows});
 }
 
 void PathSearch::AddState(const State& state) {
   const int index = static_cast<int>(states_.size());
+  Start& root = roots_[state.root];
+  if (state.at.missing > 0 && ++root.states == kLazyStatesMax) Sift(&root, UINT64_MAX);
   states_.emplace_back(state).other = std::exchange(last_states_[state.at.term], index);
   for (const Edge& edge : graph_.EdgesFrom(state.at.term)) {
     if (edge.opens_group) Push({&edge, index});
@@ -68,6 +79,36 @@ Rows PathSearch::Unite(State* state) {
   return state->rows;
 }
 
+void PathSearch::Sift(Start* root, uint64_t postings_max) {
+  constexpr uint32_t kFewRows = 8;
+  EdgeRows& edges = root->part->edges;
+  std::vector<std::pair<uint64_t, size_t>> terms;
+  for (size_t term = 0; term < graph_.terms(); ++term) {
+    if (const uint64_t postings = edges.PostingsOfTerm(term); postings <= postings_max)
+      terms.emplace_back(postings, term);
+  }
+  // By the number of terms so far that they lack at most.
+  std::vector<Rows> lacking(graph_.missing_max() + 1, root->rows);
+  if (terms.size() < lacking.size()) return;
+  std::ranges::sort(terms);
+  for (size_t i = 0; i < terms.size(); ++i) {
+    if (lacking.back().size() <= kFewRows && lacking.back().count() <= kFewRows) break;
+    Rows matching;
+    for (const Edge& edge : graph_.edges()) {
+      if (edge.first > terms[i].second || edge.end <= terms[i].second ||
+          edge.kind == Edge::kMissing || edges.IsKnownEmpty(edge))
+        continue;
+      bool is_exact = true;
+      matching = arena_.Or(matching, edges.Filter(edge, lacking.back(), &is_exact));
+    }
+    for (size_t most = std::min(i + 1, lacking.size()); most-- > 0;) {
+      lacking[most] = arena_.And(lacking[most], matching);
+      if (most > 0) lacking[most] = arena_.Or(lacking[most], lacking[most - 1]);
+    }
+  }
+  root->rows = lacking.back();
+}
+
 Rows PathSearch::Narrow(Rows rows, int cheaper) {
   for (; cheaper != kNone; cheaper = steps_[cheaper].cheaper)
     rows = arena_.AndNot(rows, steps_[cheaper].rows);
@@ -88,6 +129,7 @@ std::span<const PathSearch::Path> PathSearch::Advance() {
   }
   const Progress next = state.at.After(edge);
   Rows rows = Unite(&state);
+  if (roots_[state.root].states >= kLazyStatesMax) rows = arena_.And(rows, roots_[state.root].rows);
   bool is_narrowed = false, is_exact = true;
   const auto narrow = [&] {
     if (is_narrowed || rows.size() > kNarrowedBlocksMax) return;

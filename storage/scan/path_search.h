@@ -4,6 +4,9 @@
 // with the same Progress, and an attempt intersects them with one edge. The next costlier edge
 // waits in the queue without being looked up, so the typos of a term cost nothing unless they are
 // needed.
+//
+// The order of the terms may be a poor one: the first ones may be common, and a long query that may
+// lack terms has very many paths. Then the rarest terms first choose the rows that take part.
 #pragma once
 
 #include <cstddef>
@@ -94,11 +97,18 @@ class PathSearch {
     unsigned least_cost = 0;
   };
 
+  struct Start : Root {
+    Rows rows;          // that may match
+    size_t states = 0;  // with a missing term
+  };
+
   void AddState(const State& state);
   // Queues the first edge of the group, from this one on, that may have rows.
   void Push(Attempt attempt);
   unsigned LeastCostOf(const State& state, const Edge& edge) const;
   Rows Unite(State* state);
+  // Keeps the rows that lack no more than they may of the terms with up to so many postings.
+  void Sift(Start* root, uint64_t postings_max);
   // Without the rows of that step and of those that are cheaper still.
   Rows Narrow(Rows rows, int cheaper);
   void Arrive(const Progress& at, uint32_t root, int step);
@@ -109,7 +119,7 @@ class PathSearch {
   const QueryEdges& graph_;
   RowArena& arena_;
   const Finds finds_;
-  std::vector<Root> roots_;
+  std::vector<Start> roots_;
   BoundQueue queue_;
   std::vector<State> states_;
   std::vector<int> last_states_;  // by term

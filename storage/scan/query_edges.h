@@ -2,6 +2,7 @@
 // the same terms with the same cost, and an item matches by a path from the first node to the last.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <span>
@@ -56,6 +57,9 @@ class QueryEdges {
   const RelevanceQuery& query() const { return query_; }
   size_t terms() const { return query_.terms().size(); }
   unsigned cost_max() const { return cost_max_; }
+  size_t missing_max() const {
+    return std::min<size_t>(query_.missing_max(), cost_max_ / kMissingCost);
+  }
   // By first term.
   std::span<const Edge> edges() const { return edges_; }
   std::span<const Edge> EdgesFrom(size_t term) const {

@@ -76,11 +76,13 @@ TEST_CASE("A search bounds costs, phrases, beginnings and names without reading 
 TEST_CASE("In every script and spelling, no item has a better grade than its bound") {
   test::Twister random(Catch::rngSeed());
   std::vector<std::string> titles(test::kSanitized ? 60 : 400);
-  for (std::string& title : titles) title = RandomItemText(&random, 3);
+  const bool is_pasted = GENERATE(false, true);  // long queries, with words of another text
+  if (is_pasted) titles.resize(titles.size() / 3);
+  for (std::string& title : titles) title = RandomItemText(&random, is_pasted ? 8 : 3);
   ScannedTexts texts(titles);
   size_t compared = 0;
   for (const std::string& title : titles) {
-    std::string typed;
+    std::string typed = is_pasted ? RandomItemText(&random, 4) + " " : "";
     for (const char byte : title) {
       if (!isascii(byte) || test::Below(&random, std::isalnum(byte) != 0 ? 12 : 2) > 0)
         typed += byte;
@@ -101,7 +103,7 @@ TEST_CASE("In every script and spelling, no item has a better grade than its bou
         FAIL_CHECK("'" << typed << "' for '" << titles[rank] << "' in " << options.language.code);
     }
   }
-  CHECK(compared >= titles.size());
+  CHECK(compared >= (is_pasted ? titles.size() / 4 : titles.size()));
 }
 
 TEST_CASE("Matches that the tolerance rejects are no candidates") {
@@ -222,6 +224,23 @@ TEST_CASE("The rarest terms of a long query choose the candidates, however short
   ScannedTexts texts({common, common + " zq zx zv zw zy"});
   const auto bounds = texts.Bounds(common + " zq zx zv zw zy");
   CHECK((bounds.size() == 1 && bounds.contains(1)));
+}
+
+TEST_CASE("A long query of common words takes work in proportion to its terms") {
+  std::vector<std::string> words, titles(5'000);
+  for (const char* first : {"amber", "birch", "cedar", "daisy"}) {
+    for (const char* last : {"ford", "gate", "hill", "lock"}) words.push_back(StrCat(first, last));
+  }
+  test::Twister random(1);
+  for (std::string& title : titles) {
+    for (int i = 0; i < 2; ++i) StrAppend(&title, words[test::Below(&random, words.size())], ' ');
+  }
+  const auto work_for = [&](size_t terms) {
+    ScannedTexts texts(titles);
+    texts.Bounds(StrJoin(std::vector(words.begin(), words.begin() + terms), " "));
+    return texts.work.spent();
+  };
+  CHECK(work_for(16) < 4 * work_for(8));
 }
 
 TEST_CASE("Cached and continued lookups give the same bounds with less work") {
