@@ -12,8 +12,10 @@
 #include "daemon/api/metrics.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/routes.h"
+#include "daemon/api/trial_fields.h"
 #include "daemon/api/upload_reader.h"
 #include "net/entry_json.h"
+#include "net/json_source.h"
 #include "net/limits.h"
 #include "net/url.h"
 #include "storage/base/limits.h"
@@ -30,6 +32,7 @@ struct BulkCall : WriteCall {
   bool stop_on_error = false;
   CallOptions options;  // the deadline is that of the whole request
   CollectionRef collection;
+  std::string_view fields{};  // in place of the collection's
 };
 
 Result<BulkCall> ParseCall(const Request& request) {
@@ -54,6 +57,11 @@ Result<BulkCall> ParseCall(const Request& request) {
   call.records = *records == 1;
   if (!call.records && (request.Query("sheet") || request.Query("encoding")))
     return InvalidArgument("sheet and encoding require records=true");
+  call.fields = net::WithoutJsonSpace(request.Query("fields").value_or(""));
+  TRIFECTA_RETURN_IF_ERROR(CheckTrialFields(call.fields));
+  if (!call.fields.empty() &&
+      !(call.records && collection->generation && call.operation == WriteCall::kAdd))
+    return InvalidArgument("fields requires records=true, op=add and a generation");
   call.existing |= call.records && call.operation == WriteCall::kPatch;
   call.raw_weights = *raw == 1;
   // Whether a patch is valid shows only when it is applied.
@@ -229,8 +237,8 @@ class Bulk {
   }
 
   Status AdoptFields() {
-    const std::string_view setting = FieldsSettingOf(writer_.scope());
-    if (has_items_) FollowFields();
+    if (has_items_) TRIFECTA_RETURN_IF_ERROR(FollowFields());
+    const std::string_view setting = given_.empty() ? FieldsSettingOf(writer_.scope()) : given_;
     if (!call_.records && (type_ != BodyType::kTable || setting.empty())) return Status::Ok();
     TRIFECTA_RETURN_IF_ERROR(context_.coordinator->CheckProtocol(kNeedOfRecords));
     if (setting.empty()) {
@@ -255,9 +263,10 @@ class Bulk {
   }
 
   // Each line follows the fields that were in force when it arrived, however long the body lasts.
-  void FollowFields() {
+  Status FollowFields() {
     if (call_.operation == WriteCall::kAdd)
       reader_.AddWholeItems(call_.stop_on_error ? net::Leniency::kNone : net::Leniency::kOptional);
+    if (!call_.fields.empty()) return TakeGivenFields();
     const auto adopt = [this] {
       const net::Mapping mapping = writer_.scope().record.mapping();
       if (!mapping.fields.empty()) reader_.SetFields(fields_ = mapping.Parse());
@@ -267,6 +276,19 @@ class Bulk {
       writer_.RereadSettings();
       adopt();
     };
+    return Status::Ok();
+  }
+
+  // The items get no revision, as those that a client has derived.
+  Status TakeGivenFields() {
+    TRIFECTA_RETURN_IF_ERROR(context_.coordinator->CheckProtocol(kNeedOfOrigins));
+    const Scope& scope = writer_.scope();
+    Result<std::string> setting = SettingIn(scope, call_.fields);
+    if (!setting.ok()) return InvalidArgument(StrCat("fields: ", setting.status().message()));
+    given_ = std::move(*setting);
+    const net::Mapping mapping{given_, WouldSplitTags(scope), scope.record.mapping().keeps_records};
+    reader_.SetFields(fields_ = mapping.Parse());
+    return Status::Ok();
   }
 
   Status OpenUpload() {
@@ -411,6 +433,7 @@ class Bulk {
   const BulkCall call_;
   BodyType type_;
   std::shared_ptr<const Lexicon> lexicon_;
+  std::string given_;                          // the setting that `call_.fields` makes
   std::shared_ptr<const net::Fields> fields_;  // null if the collection has none
   UploadReader upload_;
   DeadlineReader body_;
@@ -469,7 +492,7 @@ std::vector<ApiRoute> BulkRoutes() {
                 true};
   bulk.problem_of = TypeProblem;
   ApiRoute named = InCollection(bulk, "/api/v1/collections/*/bulk");
-  named.parameters.insert(named.parameters.end(), {"records", "sheet", "encoding"});
+  named.parameters.insert(named.parameters.end(), {"records", "sheet", "encoding", "fields"});
   return {bulk, named};
 }
 

@@ -180,8 +180,10 @@ constexpr Parameter kParameters[] = {
     {"records", kFlag,
      "In a write, the objects or rows are your own records, which the setting fields maps to "
      "items. A read adds each item's record and origin."},
-    {"fields", kString, "JSON with some members of the setting fields. The others are guessed."},
+    {"fields", kString,
+     "JSON in place of the setting fields. A preview guesses what it leaves open."},
     {"sheet", kString, "The name or number of a workbook's sheet."},
+    {"truncated", kFlag, "The body is only the beginning of the file."},
     {"encoding", kString, "The encoding of a file, such as WINDOWS-1250."},
     {"generation", kString, "The generation of the collection to use instead of the current one."},
     {"key", R"({"type":"string"})", "A search key, instead of the Authorization header."},

@@ -12,6 +12,7 @@
 #include "daemon/api/collection_request.h"
 #include "daemon/api/entry_pages.h"
 #include "daemon/api/parameters.h"
+#include "daemon/api/trial_fields.h"
 #include "daemon/api/upload_reader.h"
 #include "net/fields_setting.h"
 #include "net/file/json_reader.h"
@@ -54,12 +55,16 @@ class Preview {
         stored_(scope.record.mapping()),
         given_(given) {}
 
-  Status ReadFile(net::BodyReader* body) {
+  // The body may be only the beginning of the file.
+  Status ReadFile(net::BodyReader* body, bool is_truncated) {
+    is_cut_ = is_truncated;
     UploadReader upload(context_, request_, body);
     const std::vector<std::string> keys =
         net::KeyFieldsOf(given_.empty() ? stored_.fields : given_);
     TRIFECTA_RETURN_IF_ERROR(upload.OpenWhole(keys.empty() ? "" : keys[0]));
     TRIFECTA_RETURN_IF_ERROR(ReadText(upload.text()));
+    if (const size_t end = text_.rfind('\n'); is_cut_ && end != std::string::npos)
+      text_.resize(end + 1);
     if (!has_file()) return Status::Ok();
     if (!upload.note().empty()) Note(upload.note());
     upload.type() == BodyType::kTable ? ChooseColumns(upload.is_workbook())
@@ -109,21 +114,19 @@ class Preview {
   }
 
  private:
-  // Whole lines, unless the text has too few.
   Status ReadText(const net::ByteSource& source) {
     constexpr size_t kLinesMax = 50 * net::kSampledRecords;
     for (size_t lines = 0; text_.size() < kPreviewBytesMax && lines < kLinesMax;) {
       const Result<std::string_view> piece = source();
       if (!piece.ok() && (!has_file() || piece.status().code() != StatusCode::kDataDamaged))
         return piece.status();
-      if (!piece.ok()) notes_.insert(piece.status().message());
+      if (!piece.ok() && !is_cut_) notes_.insert(piece.status().message());
       if (!piece.ok() || piece->empty()) return Status::Ok();
       TRIFECTA_RETURN_IF_ERROR(request_.Reserve(piece->size()));
       text_.append(*piece);
       lines += std::ranges::count(*piece, '\n');
     }
     is_cut_ = true;
-    if (const size_t end = text_.rfind('\n'); end != std::string::npos) text_.resize(end + 1);
     return Status::Ok();
   }
 
@@ -150,14 +153,9 @@ class Preview {
   }
 
   net::Fields Given() const {
-    net::Fields given = net::FieldsOfSetting(given_, SplitsTags());
+    net::Fields given = net::FieldsOfSetting(given_, WouldSplitTags(scope_));
     given.keeps_records = !scope_.exists || stored_.keeps_records || stored_.fields.empty();
     return given;
-  }
-
-  // As WithImpliedSettings leaves it.
-  bool SplitsTags() const {
-    return stored_.splits_tags && !net::FieldsOfSetting(stored_.fields).tags().empty();
   }
 
   net::LoadHistory History() const {
@@ -218,20 +216,13 @@ class Preview {
 
   // Takes the setting as a collection would store it. False if none would.
   bool Adopt() {
-    const Result<net::JsonValue> json = net::ParseJson(setting_);
-    Result<std::string> text = json.ok() ? net::kFieldsSetting.Parse(*json) : json.status();
-    if (text.ok()) {
-      const auto all = net::WithImpliedSettings({{"fields", *text}}, scope_.record.Shown(),
-                                                net::kMappingProtocol);
-      text =
-          all.ok() ? Result<std::string>(std::string(net::kFieldsSetting.In(*all))) : all.status();
-    }
+    Result<std::string> text = SettingIn(scope_, setting_);
     if (!text.ok()) Doubt(text.status().message());
     if (!text.ok()) return false;
     setting_ = std::move(*text);
     for (const std::string& path : net::LiftedPaths(stored_.fields, setting_))
       Note(StrCat('\'', path, "' is no longer hidden or discarded"));
-    const net::Mapping mapping{setting_, SplitsTags(), true, stored_.revision + 1};
+    const net::Mapping mapping{setting_, WouldSplitTags(scope_), true, stored_.revision + 1};
     fields_ = mapping.Parse();
     veil_ = net::Veil(mapping, true);
     return true;
@@ -261,12 +252,17 @@ class Preview {
     if (type == BodyType::kTable) TRIFECTA_RETURN_IF_ERROR(reader.BeginTable(net::TableUse::kAdd));
     Doubt(reader.problem().message());
     size_t count = 0, record_bytes = 0;
+    bool is_last_rejected = false;
     for (; count < net::kSampledRecords && (more = reader.Next()).ok() && *more; ++count) {
       const net::ItemObject& entry = reader.record();
       const Status valid = reader.problem().ok() ? ValidateItem(entry.item) : reader.problem();
       valid.ok() ? Show(entry.item, entry.weight.value_or(0)) : Reject(reader.line(), valid);
+      is_last_rejected = !valid.ok();
       record_bytes += valid.ok() ? entry.item.field(kRecordField).size() : 0;
     }
+    // The cut may be within a quoted cell.
+    if (is_cut_ && is_last_rejected && count < net::kSampledRecords && --rejected_ < errors_.size())
+      errors_.pop_back();
     if (!more.ok() && !is_cut_) Doubt(more.status().message());
     for (const std::string& note : reader.notes()) Note(note);
     if (record_bytes > count * net::kCostlyRecordBytes)
@@ -326,18 +322,11 @@ class Preview {
   std::set<std::string, std::less<>> notes_;
 };
 
-Status CheckPreviewedFields(std::string_view given) {
-  if (given.empty()) return Status::Ok();
-  Status valid = net::CheckJson(given);
-  if (valid.ok() && !given.starts_with('{')) valid = InvalidArgument("expected a JSON object");
-  if (valid.ok()) valid = net::CheckSomeFields(given, false);
-  return valid.ok() ? valid : InvalidArgument(StrCat("fields: ", valid.message()));
-}
-
 void RunPreview(const ApiContext& context, const net::Request& request, net::Response& response) {
   Result<CollectionRef> collection = CollectionOf(request);
   const std::string_view given = net::WithoutJsonSpace(request.Query("fields").value_or(""));
-  if (Refuses(&response, collection.status(), CheckPreviewedFields(given),
+  const Result<size_t> truncated = ChoiceParameter(request, "truncated", {"false", "true"});
+  if (Refuses(&response, collection.status(), CheckTrialFields(given), truncated.status(),
               context.coordinator->CheckProtocol(kNeedOfOrigins)))
     return;
   collection->type = CollectionType::kItems;
@@ -350,7 +339,8 @@ void RunPreview(const ApiContext& context, const net::Request& request, net::Res
   std::optional<DecompressingReader> plain;
   if (const BodyCoding coding = *BodyCodingOf(request); coding != BodyCoding::kNone)
     plain.emplace(request.body, coding);
-  if (const Status read = preview.ReadFile(plain ? &*plain : request.body); !read.ok()) {
+  if (const Status read = preview.ReadFile(plain ? &*plain : request.body, *truncated == 1);
+      !read.ok()) {
     response = BodyProblem(read);
   } else if (preview.has_file() || !Refuses(&response, preview.ReadStored())) {
     response.body = preview.Json();
@@ -372,7 +362,7 @@ std::vector<ApiRoute> PreviewRoutes() {
   ApiRoute route{"POST",
                  "/api/v1/collections/*/preview",
                  RunPreview,
-                 {"fields", "sheet", "encoding"},
+                 {"fields", "sheet", "encoding", "truncated"},
                  net::Lane::kStream,
                  true};
   route.problem_of = ProblemOfPreview;

@@ -83,6 +83,32 @@ TEST_CASE_METHOD(KeptApi, "a preview chooses fields, shows what visitors see, an
   CHECK(Get("team-new").find("collection_not_found") != std::string::npos);
 }
 
+TEST_CASE_METHOD(KeptApi, "a preview of a file's beginning finds no fault with its last record") {
+  const std::string beginning =
+      GENERATE("sku,name\n1,Drill\n2,Saw\n3,Caf\xc3", "sku,name\n1,Drill\n2,Saw\n3,\"Two\nli",
+               R"([{"sku":1,"name":"Drill"},{"sku":2,"name":"Saw"},{"sku":3,"na)",
+               R"({"hits":[{"sku":1,"name":"Drill"},{"sku":2,"name":"Saw"},{"sku":3,"na)",
+               "{\"sku\":1,\"name\":\"Drill\"}\n{\"sku\":2,\"name\":\"Saw\"}\n{\"sku\":3,");
+  const net::Response preview = Post("team-a/preview?truncated=true", beginning);
+  CAPTURE(beginning, preview.body);
+  CHECK(Json(preview)["items"].array().size() == 2);
+  CHECK(Part(preview, "errors") + Part(preview, "notes") + Part(preview, "doubt") == "[][]null");
+}
+
+TEST_CASE_METHOD(KeptApi, "a generation is filled by other fields, which change no setting") {
+  const std::string fields = "&fields=" + net::PercentEncode(R"({"id":"no","text":"title"})");
+  const std::string table = "no,title\n7,Saw\n", before = Get("team-a");
+  const std::string generation =
+      StrCat("generation=", Json(Post("team-a/generations", ""))["generation"].string());
+  const std::string bulk = "team-a/bulk?records=true&" + generation;
+  CHECK(Json(Post(bulk + fields, table))["added"].number() == 1);
+  CHECK(Get("team-a/items/7?" + generation) == R"({"id":"7","text":"Saw","weight":0})");
+  CHECK(Get("team-a") == before);
+  CHECK(Post("team-a/bulk?records=true" + fields, table).status == 400);
+  CHECK(Post(bulk + fields + "&op=update", table).status == 400);
+  CHECK(Post(bulk + "&fields=%7B%7D", table).status == 400);
+}
+
 TEST_CASE_METHOD(KeptApi, "records are for tokens, and previews for those that may write") {
   CHECK(Post("shop/preview", "name\na\n", "text/csv", "viewer").status == 403);
   CHECK(Post("other/preview", "name\na\n", "text/csv", "team").status == 403);
