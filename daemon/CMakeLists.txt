@@ -18,9 +18,10 @@ list(REMOVE_ITEM daemon_sources ${CMAKE_CURRENT_SOURCE_DIR}/main.cc)
 # The status page is written as files that an editor knows, and becomes a part of the program.
 # Its modules are joined into one without their imports, so each must follow those that it imports.
 set(page_modules dom.js api.js draft.js draft_controls.js synonyms.js pins.js blocks.js queries.js
-                 record.js collection_page.js cluster.js search_box.js)
+                 record.js roles.js fields_editor.js upload.js import_panel.js settings_panel.js
+                 site_panel.js collection_page.js cluster.js search_box.js)
 foreach(file status_page.html status_page.css collection_page.html collection_page.css
-             trifecta-search.js trifecta-search.d.ts ${page_modules})
+             setup.html setup.css trifecta-search.js trifecta-search.d.ts ${page_modules})
   file(READ api/page/${file} ${file})
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS api/page/${file})
 endforeach()

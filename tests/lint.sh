@@ -43,7 +43,7 @@ lint_python() {
 lint_javascript() {
   local all typed status=0 tools=build/javascript
   select_files all '\.m?js$'
-  select_files typed '\.m?js$' "$test_files"
+  select_files typed '\.m?js$' "^tests/|$test_files"
   ((${#all[@]})) || return 0
   npm install --silent --prefix $tools eslint@9 @eslint/js@9 globals@15 typescript@5 || return 1
   cat >$tools/eslint.config.cjs <<'END'

@@ -117,6 +117,8 @@ export class Browser {
   async click(selector) {
     await this.call('POST', `/element/${await this.element(selector)}/click`, {});
   }
+  // Chooses a file for an input, as its dialog would.
+  choose(selector, path) { return this.type(selector, path); }
   // A command of the DevTools protocol.
   command(cmd, params) { return this.call('POST', '/goog/cdp/execute', { cmd, params }); }
   // With null, the visitor declines to tell the place.

@@ -7,7 +7,15 @@
  * @property {string} [ranking]
  * @property {string} [query_log]
  * @property {boolean} [is_query_log]
+ * @property {number} [count]
+ * @property {Record<string, string | string[] | boolean | undefined>} [fields]
+ * @property {string} [tolerance]
+ * @property {string} [language]
+ * @property {boolean} [clicks]
  */
+
+export const NAME = /^[a-z0-9][a-z0-9_.-]{0,47}$/;
+export const NAME_RULE = 'a collection name is 1 to 48 characters of a-z0-9_.- and begins with a letter or digit';
 
 // A change of settings waits for all nodes, which takes seconds.
 const REQUEST_MS = 20_000;
@@ -50,18 +58,21 @@ function failRequest(error) {
 }
 
 /**
+ * An error with the members of an error response.
+ * @param {{ detail: string }} body
+ */
+export const refusalOf = body => Object.assign(new Error(body.detail), body);
+
+/**
  * Resolves with a successful response, and throws any other with the members of its body.
  * @param {string} path
  * @param {RequestInit} options
  */
 export async function send(path, { headers, signal = AbortSignal.timeout(REQUEST_MS), ...options } = {}) {
-  // Under the page's own referrer policy, a browser may send a write with "Origin: null", which nodes refuse.
-  const response = await fetch(root + path,
-    { ...options, signal, headers: { ...credentials(), ...headers }, referrerPolicy: 'same-origin' }).catch(failRequest);
+  const response = await fetch(root + path, { ...options, signal, headers: { ...credentials(), ...headers } }).catch(failRequest);
   if (response.ok) return response;
   if (response.status === 401) throw new Locked('invalid token');
-  const { detail, code, blocked } = await response.json().catch(failRequest);
-  throw Object.assign(new Error(detail || response.statusText), { code, blocked });
+  throw refusalOf({ detail: response.statusText, ...await response.json().catch(failRequest) });
 }
 
 /**
@@ -70,6 +81,14 @@ export async function send(path, { headers, signal = AbortSignal.timeout(REQUEST
  * @param {AbortSignal} [signal] Its AbortError is thrown as it is.
  */
 export const ask = async (path, signal) => (await send(path, { signal })).json().catch(failRequest);
+
+/**
+ * Posts a file or nothing, and resolves with the response's JSON document.
+ * @param {string} path
+ * @param {Blob} [body]
+ * @param {AbortSignal} [signal]
+ */
+export const post = async (path, body, signal) => (await send(path, { method: 'POST', body, signal })).json().catch(failRequest);
 
 /**
  * Writes a JSON document, and resolves with the response's.

@@ -1,6 +1,6 @@
 // The state of the cluster: asked for again and again, and put into the page as text, never as HTML.
 import { Gone, Locked, ask, codeOf, failure, root, token, useToken } from './api.js';
-import { $, make, number, quoted, report, several, write } from './dom.js';
+import { $, make, number, quoted, report, several, size, write } from './dom.js';
 
 for (const link of document.querySelectorAll('footer a')) link.href = root + link.getAttribute('href');
 
@@ -28,13 +28,6 @@ function writeAdvice(element, sentence) {
   element.dataset.sentence = sentence;
   element.replaceChildren(...sentence.split(/'(trifecta[^']*)'/).map(
     (part, i) => i % 2 ? make('code', {}, part) : part));
-}
-
-function size(bytes) {
-  const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
-  let unit = 0;
-  for (; bytes >= 1024 && unit < units.length - 1; ++unit) bytes /= 1024;
-  return bytes.toFixed(unit && bytes < 100 ? 1 : 0) + ' ' + units[unit];
 }
 
 const sum = (list, key) => list.reduce((total, one) => total + one[key], 0);

@@ -6,6 +6,8 @@ import { unsavedDrafts } from './draft.js';
 import { PinsPanel } from './pins.js';
 import { QueriesPanel } from './queries.js';
 import { RecordPanel } from './record.js';
+import { SettingsPanel } from './settings_panel.js';
+import { SitePanel } from './site_panel.js';
 import { SynonymsPanel } from './synonyms.js';
 /** @import { Collection } from './api.js' */
 /** @import { Item } from './trifecta-search.d.ts' */
@@ -20,12 +22,19 @@ export class CollectionPage {
   #listsToken = '';
   #record = new RecordPanel();
   #blocks = new BlocksPanel(() => this.#refreshLists());
+  #site = new SitePanel();
+  #settings;
   #synonyms;
   #pins;
   #queries;
 
-  /** @param {(query: string) => void} tryQuery Puts it into the search box. */
-  constructor(tryQuery) {
+  /**
+   * @param {(query: string) => void} tryQuery Puts it into the search box.
+   * @param {() => void} searchAgain
+   */
+  constructor(tryQuery, searchAgain) {
+    this.#settings = new SettingsPanel(searchAgain);
+    for (const id of ['settings', 'site']) $('open-' + id).addEventListener('click', () => this.#showPanel($(id).hidden ? id : ''));
     this.#synonyms = new SynonymsPanel(tryQuery);
     this.#pins = new PinsPanel(tryQuery);
     this.#queries = new QueriesPanel(tryQuery, query => this.#synonyms.start(query));
@@ -44,7 +53,11 @@ export class CollectionPage {
       this.#listsDue = 0;
       report($('ranking-status'), '');
     }
+    if (collection?.name !== this.#collection?.name) this.closePanels();
     this.#collection = collection;
+    $('open-settings').hidden = collection?.type !== 'items' || Boolean(collection.is_query_log);
+    $('open-site').hidden = !collection || Boolean(collection.is_query_log);
+    if (collection) this.#site.open(collection);
     showList($('unsaved'), unsavedDrafts().filter(([name]) => name !== collection?.name).map(([name, list]) =>
       make('li', {}, `The ${list} of `, make('a', { href: '#collection=' + name }, name), ' have unsaved changes.')));
     $('tuning').hidden = $('record-actions').hidden = !collection;
@@ -69,6 +82,18 @@ export class CollectionPage {
   }
 
   clearChoice() { this.#record.close(); }
+
+  closePanels() { this.#showPanel(''); }
+
+  /** @param {string} shown Its id, or nothing. */
+  #showPanel(shown) {
+    for (const id of ['settings', 'site']) {
+      $(id).hidden = id !== shown;
+      $('open-' + id).ariaExpanded = String(id === shown);
+    }
+    if (shown === 'settings' && this.#collection) this.#settings.open(this.#collection.name);
+    else this.#settings.close();
+  }
 
   #refreshLists() {
     if (!this.#collection) return;

@@ -12,6 +12,14 @@ export const several = (count, noun) => `${number(count)} ${noun}${count === 1 ?
 /** @param {string} text */
 export const quoted = text => `\u201c${text}\u201d`;
 
+/** @param {number} bytes */
+export function size(bytes) {
+  const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
+  let unit = 0;
+  for (; bytes >= 1024 && unit < units.length - 1; ++unit) bytes /= 1024;
+  return bytes.toFixed(unit && bytes < 100 ? 1 : 0) + ' ' + units[unit];
+}
+
 /**
  * Leaves text alone that is right already, so that screen readers do not read it again and a selection stays.
  * @param {Element} element

@@ -1,13 +1,12 @@
 // The list of collections, and two <trifecta-search> elements: the collection chooser and the search box.
-import { ask, credentials, pathOf, root } from './api.js';
+import { NAME, NAME_RULE, ask, credentials, pathOf, root } from './api.js';
 import { isScoped, pointTo, showRows } from './cluster.js';
 import { CollectionPage } from './collection_page.js';
 import { $, make, number, quoted, several, write } from './dom.js';
+import { ImportPanel } from './import_panel.js';
 
 // --- Collections ---
 
-const NAME = /^[a-z0-9][a-z0-9_.-]{0,47}$/;
-const NAME_RULE = 'a collection name is 1 to 48 characters of a-z0-9_.- and begins with a letter or digit';
 const NAMES_LISTED = 10;
 
 let collection = '';     // the one that is searched; '' is the default collection
@@ -16,7 +15,8 @@ let halfLife = '';       // likewise
 let sizing = null;       // the request for its size, while one is in progress
 
 const chooser = $('collection').parentElement, box = $('search').parentElement;
-const collectionPage = new CollectionPage(tryQuery);
+const collectionPage = new CollectionPage(tryQuery, () => box.search());
+const importPanel = new ImportPanel(() => collection, showLoaded);
 const typedName = () => $('collection').value.trim().toLowerCase();
 
 // The name is checked here because the browser would resolve ".." to the default collection's routes.
@@ -91,6 +91,14 @@ function followUrl() {
   useCollection();
 }
 
+function showLoaded(name) {
+  $('collection').value = name;
+  useCollection();
+  collectionPage.closePanels();
+  showSize();
+  showCatalog();
+}
+
 // --- The list of collections ---
 
 // Each row costs a count, so the list is refreshed less often than the nodes.
@@ -145,7 +153,9 @@ async function showCatalog() {
     const text = await inspect(pathOf(name), signal).then(({ count }) => number(count), () => 'unknown');
     if (signal.aborted) return;
     showCount(name, text);
+    if (text === '0' && !name && collections.length === 1 && !problem) importPanel.invite();
   }
+  if (!collections.length && !after && !problem) importPanel.invite();
 }
 
 $('catalog-previous').addEventListener('click', () => {

@@ -1,0 +1,323 @@
+// Loads a file: the choice of the file and the collection, the preview, and the upload with its outcome.
+import { NAME, NAME_RULE, ask, codeOf, failure, pathOf } from './api.js';
+import { $, field, make, number, onSubmit, report, several, size, write } from './dom.js';
+import { FieldsEditor } from './fields_editor.js';
+import { isSameName, namesIn } from './roles.js';
+import { Upload } from './upload.js';
+/** @import { Collection } from './api.js' */
+/** @import { Fields } from './roles.js' */
+/** @import { BulkSummary, UploadMode } from './upload.js' */
+
+const TYPING_PAUSE_MS = 300;
+const UPLOAD_ACTIONS = { create: 'Load into a new collection', add: 'Add the rows', merge: 'Merge the rows', replace: 'Replace all items' };
+
+/** @param {string} fileName */
+const collectionNameOf = fileName => fileName.replace(/\.\w+$/, '').normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase()
+  .replace(/[^a-z0-9_.]+/g, '-').replace(/^[_.-]+/, '').slice(0, 48).replace(/-$/, '') || 'catalog';
+
+/**
+ * @param {BulkSummary} summary
+ * @param {UploadMode} mode
+ */
+const countsOf = ({ added, existing, missing = 0, rejected }, mode) => [
+  mode !== 'merge' && `${several(added, 'item')} ${mode === 'replace' ? 'stored' : 'added'}`,
+  mode === 'merge' ? `${several(existing, 'item')} changed`
+    : existing && `${several(existing, 'row')} replaced ${mode === 'add' ? 'an item' : 'an earlier row'} with the same id`,
+  missing && `${several(missing, 'row')} had an unknown id`, rejected && `${several(rejected, 'row')} rejected`].filter(Boolean).join(', ');
+
+export class ImportPanel {
+  /** @type {Upload | null} */
+  #upload = null;
+  /** @type {Collection} As it was previewed. A new one has no count. */
+  #target = { name: '', type: 'items' };
+  #previewing = new AbortController();
+  /** @type {Promise<boolean>} Whether the last preview allows the upload. */
+  #verdict = Promise.resolve(false);
+  /** @type {AbortController | null} */
+  #sending = null;
+  /** @type {(() => void) | null} Publishes a replacement that lacks rejected rows. */
+  #replaceAnyway = null;
+  #wasInvited = false;
+  /** @type {Map<string, Fields>} The user's roles for this file, which outlast another name or a failed upload. */
+  #edits = new Map();
+  /** @type {FieldsEditor} */
+  #editor = new FieldsEditor($('import-editor'), () => {
+    this.#edits.set(this.#circumstances, this.#editor.fields);
+    this.#preview(false);
+  });
+  #openName;
+  #onLoaded;
+
+  /**
+   * @param {() => string} openName The collection that the page shows.
+   * @param {(name: string) => void} onLoaded
+   */
+  constructor(openName, onLoaded) {
+    this.#openName = openName;
+    this.#onLoaded = onLoaded;
+    const chooser = /** @type {HTMLInputElement} */ ($('file'));
+    chooser.addEventListener('change', () => {
+      this.#take(chooser.files?.[0]);
+      chooser.value = '';  // so that the same file can be chosen again, once it is corrected
+    });
+    for (const type of /** @type {const} */ (['dragover', 'dragleave', 'drop'])) document.addEventListener(type, event => this.#drag(event));
+    for (const id of ['import-name', 'import-sheet', 'import-encoding']) $(id).addEventListener('input', () => this.#preview(true, TYPING_PAUSE_MS));
+    $('import-modes').addEventListener('change', () => this.#preview(true));
+    onSubmit('import-form', () => this.#confirm());
+    $('import-stop').addEventListener('click', () => this.#sending?.abort());
+    $('import-anyway').addEventListener('click', () => this.#replaceAnyway?.());
+    $('import-close').addEventListener('click', () => this.#show(false));
+    $('open-import').addEventListener('click', () => this.#show(Boolean($('import').hidden)));
+    window.addEventListener('beforeunload', event => { if (this.#sending) event.preventDefault(); });
+    $('tools').hidden = false;
+  }
+
+  // For a cluster without data, once.
+  invite() {
+    if (!this.#wasInvited) this.#show(true, false);
+    this.#wasInvited = true;
+  }
+
+  /** @returns {UploadMode} */
+  get #mode() {
+    const chosen = /** @type {HTMLInputElement} */ ($('import-modes').querySelector(':checked'));
+    return this.#target.count === undefined ? 'create' : /** @type {UploadMode} */ (chosen.value);
+  }
+
+  get #circumstances() { return JSON.stringify([this.#upload?.sheet, this.#upload?.encoding, this.#target.fields]); }
+
+  /** @param {boolean} shown */
+  #show(shown, takesFocus = true) {
+    if (this.#sending) return;
+    $('import').hidden = !shown;
+    $('open-import').ariaExpanded = String(shown);
+    if (!shown) this.#forgetFile();
+    this.#showOutcome('');
+    if (takesFocus) $(shown ? 'file' : 'open-import').focus();
+  }
+
+  #forgetFile() {
+    this.#previewing.abort();
+    this.#upload = null;
+    this.#edits.clear();
+    $('import-form').hidden = true;
+  }
+
+  /** @param {DragEvent} event */
+  #drag(event) {
+    if (!event.dataTransfer?.types.includes('Files') || $('open').hidden) return;
+    event.preventDefault();
+    $('drop').classList.toggle('dragging', event.type === 'dragover');
+    if (event.type === 'drop') this.#take(event.dataTransfer.files[0]);
+  }
+
+  /** @param {File | undefined} file */
+  async #take(file) {
+    if (!file || this.#sending) return;
+    const keepsName = this.#upload !== null;  // such as for a corrected file
+    this.#show(true, false);
+    this.#forgetFile();
+    try {
+      if (!file.size) throw new Error('it is empty');
+      this.#upload = await Upload.of(file);
+    } catch (error) {
+      return this.#showOutcome(failure(`cannot read ${file.name}`, error));
+    }
+    write($('import-file'), `${file.name}, ${size(file.size)}`);
+    if (!keepsName) field('import-name').value = this.#openName() || collectionNameOf(file.name);
+    field('import-sheet').value = field('import-encoding').value = '';
+    if (!keepsName) /** @type {HTMLInputElement} */ ($('mode-add')).checked = true;
+    $('sheet-option').hidden = !this.#upload.isWorkbook;
+    $('encoding-option').hidden = this.#upload.isWorkbook;
+    $('import-form').hidden = false;
+    $('import-name').focus();
+    this.#editor.close();
+    this.#preview(true);
+  }
+
+  /**
+   * @param {boolean} startsOver With the collection's roles or new guesses, and not with the editor's.
+   * @param {number} delay
+   */
+  #preview(startsOver, delay = 0) {
+    this.#previewing.abort();
+    const { signal } = this.#previewing = new AbortController();
+    this.#showOutcome(startsOver ? 'Reading the file\u2026' : '');
+    this.#verdict = new Promise(resolve => setTimeout(resolve, delay)).then(async () => {
+      signal.throwIfAborted();
+      const preview = await (startsOver ? this.#examine(signal) : this.#previewRoles(signal));
+      this.#editor.showPreview(preview, this.#mode === 'merge' ? 'Each row changes these columns of the item with its id.' : '');
+      this.#showOutcome('');
+      return !preview.doubt;
+    }).catch(error => {
+      if (signal.aborted) return false;
+      if (startsOver) this.#editor.close();
+      else this.#editor.showPreview(error);
+      this.#showOutcome(startsOver ? failure('cannot load the file', error) : '');
+      write($('import-command'), Object(error).command ?? '');
+      return false;
+    });
+  }
+
+  /**
+   * @param {Fields | undefined} fields
+   * @param {boolean} isFirst
+   * @param {AbortSignal} signal
+   */
+  async #ask(fields, isFirst, signal) {
+    const preview = await /** @type {Upload} */ (this.#upload).preview(this.#target.name, fields, isFirst, signal);
+    signal.throwIfAborted();
+    return preview;
+  }
+
+  /**
+   * Opens the editor for the collection, the mode and the options that are chosen now.
+   * @param {AbortSignal} signal
+   */
+  async #examine(signal) {
+    const upload = /** @type {Upload} */ (this.#upload), name = field('import-name').value.trim().toLowerCase();
+    if (!NAME.test(name)) throw new Error(NAME_RULE);
+    const command = upload.commandInstead(name);
+    if (command) throw Object.assign(new Error('a workbook may have at most 32 MiB here; save its sheet as CSV, or run this command'), { command });
+    Object.assign(upload, { sheet: field('import-sheet').value.trim(), encoding: field('import-encoding').value.trim() });
+    const target = await ask(pathOf(name), signal).catch(error => {
+      if (codeOf(error) !== 'collection_not_found') throw error;
+      return { name, type: 'items' };
+    });
+    signal.throwIfAborted();
+    this.#showTarget(target);
+    if (target.type !== 'items') throw new Error(`the collection ${name} holds words, which have no columns; choose another name`);
+
+    return target.fields && this.#mode !== 'replace' ? this.#examineByRoles(target.fields, signal) : this.#chooseRoles(signal);
+  }
+
+  /**
+   * @param {Fields} stored
+   * @param {AbortSignal} signal
+   */
+  async #examineByRoles(stored, signal) {
+    const isMerge = this.#mode === 'merge', preview = await this.#ask(isMerge ? { text: stored.id, id: stored.id } : stored, true, signal);
+    const lacked = namesIn(stored, 'id').find(id => !preview.columns.some(({ name }) => isSameName(name, id)));
+    this.#editor.open(stored, preview.columns, 'fixed');
+    if (isMerge) return { ...preview, notes: [], rejected: 0, doubt: lacked ? `a merge needs the column ${lacked}, which has the ids` : null };
+    return { ...preview, doubt: preview.doubt && preview.doubt + '; choose Merge, Replace or another name' };
+  }
+
+  /** @param {AbortSignal} signal */
+  async #chooseRoles(signal) {
+    const { hidden = [], discard = [] } = this.#target.fields ?? {}, guess = await this.#ask(undefined, true, signal);
+    if (!guess.columns.length) throw new Error(guess.doubt ?? 'it has no rows');
+    // The node guesses nothing for a file that does not fit the collection's roles.
+    const open = guess.columns.map(({ name }) => name).filter(name => ![hidden, discard].flat().includes(name));
+    const fields = this.#edits.get(this.#circumstances)
+      ?? (namesIn(guess.fields, 'text').length ? guess.fields : { text: open.find(name => /name|title/i.test(name)) ?? open[0], hidden, discard });
+    this.#editor.open(fields, guess.columns, 'free');
+    if (fields === guess.fields && !guess.doubt) return guess;
+    // A doubtful guess is good enough once the user has seen it.
+    const preview = await this.#previewRoles(signal);
+    return { ...preview, notes: [...guess.doubt ? [`check the title and the id: ${guess.doubt}`] : [], ...preview.notes] };
+  }
+
+  /**
+   * The node may add to the roles, such as the decimal mark. The editor shows what will be stored.
+   * @param {AbortSignal} signal
+   */
+  async #previewRoles(signal) {
+    const { id } = this.#editor.fields, preview = await this.#ask(this.#editor.fields, false, signal);
+    if (!preview.doubt) this.#editor.adopt({ ...preview.fields, id });
+    return preview;
+  }
+
+  /** @param {Collection} target */
+  #showTarget(target) {
+    this.#target = target;
+    $('import-modes').hidden = target.count === undefined || target.type !== 'items';
+    write($('import-existing'), `${target.name} has ${several(target.count ?? 0, 'item')} already`);
+    const merge = /** @type {HTMLInputElement} */ ($('mode-merge'));
+    merge.disabled = !target.fields?.id;
+    if (merge.disabled && merge.checked) /** @type {HTMLInputElement} */ ($('mode-add')).checked = true;
+    write($('import-confirm'), UPLOAD_ACTIONS[this.#mode]);
+  }
+
+  async #confirm() {
+    const upload = this.#upload, verdict = this.#verdict, shown = $('import-confirm').textContent;
+    const wasShown = !$('import-editor').hidden && this.#target.name === field('import-name').value.trim().toLowerCase();
+    const isSound = await verdict;
+    // Only what the user has seen is confirmed.
+    if (this.#sending || !upload || verdict !== this.#verdict || !wasShown || shown !== $('import-confirm').textContent) return;
+    if (!isSound) {
+      this.#showOutcome(new Error('nothing was sent; correct what the preview objects to'));
+      return $('import-status').focus();
+    }
+    const mode = this.#mode, { signal } = this.#sending = new AbortController();
+    /** @param {number} sent */
+    const showProgress = sent => {
+      /** @type {HTMLProgressElement} */ ($('import-progress')).value = sent / upload.file.size;
+      write($('import-sent'), sent < upload.file.size ? `${size(sent)} of ${size(upload.file.size)} sent` : 'Storing and indexing\u2026');
+    };
+    showProgress(0);
+    this.#showOutcome('');
+    this.#showSending(true);
+    try {
+      const summary = await upload.store(mode, this.#target, this.#editor.fields, showProgress, signal);
+      const isEmpty = summary.added + summary.existing === 0;
+      if (!summary.publish || !(summary.rejected || isEmpty)) return await this.#finish(summary, mode);
+      this.#showOutcome(new Error(`the collection is unchanged, because ${isEmpty ? 'the file has no usable row' : several(summary.rejected, 'row') + ' cannot be stored'}; correct the file, and choose it again`), summary);
+      $('import-anyway').hidden = isEmpty;
+      this.#replaceAnyway = () => this.#finish(summary, mode);
+    } catch (error) {
+      const rest = mode === 'replace' ? 'the collection is unchanged' : 'some rows may be stored, and sending the file again is harmless';
+      const outcome = signal.aborted ? `Cancelled: ${rest}.` : new Error(`${failure('the upload failed', error).message}; ${rest}`);
+      this.#preview(true);  // the collection may exist by now, or have other columns
+      await this.#verdict;
+      this.#showOutcome(outcome, Object(error));
+    } finally {
+      this.#showSending(false);
+    }
+  }
+
+  /**
+   * @param {BulkSummary & { publish?: () => Promise<void> }} summary
+   * @param {UploadMode} mode
+   */
+  async #finish(summary, mode) {
+    const { name } = this.#target;
+    $('import-status').focus();
+    $('import-stop').hidden = true;
+    this.#showOutcome(summary.publish ? 'Switching to the new items\u2026' : '');
+    try {
+      await summary.publish?.();
+    } catch (error) {
+      this.#preview(true);
+      await this.#verdict;
+      return this.#showOutcome(new Error(`${failure('cannot switch to the new items', error).message}; ${name} has either all old items or all new ones, so replace them again`));
+    }
+    this.#forgetFile();
+    this.#showOutcome(`Loaded into ${name}: ${countsOf(summary, mode)}.`, summary);
+    this.#onLoaded(name);
+  }
+
+  /** @param {boolean} isSending */
+  #showSending(isSending) {
+    if (!isSending) this.#sending = null;
+    for (const id of ['import-choices', 'file']) $(id).toggleAttribute('disabled', isSending);
+    $('import-close').hidden = isSending;
+    $('import-sending').hidden = $('import-stop').hidden = !isSending;
+    $(isSending ? 'import-stop' : 'import-status').focus();
+  }
+
+  /**
+   * @param {string | Error} outcome
+   * @param {Partial<BulkSummary>} summary
+   */
+  #showOutcome(outcome, { errors = [], rejected = 0, notes = [] } = {}) {
+    report($('import-status'), outcome);
+    write($('import-command'), '');
+    $('import-anyway').hidden = true;
+    this.#replaceAnyway = null;
+    const lines = [...errors.map(({ line, detail }) => `line ${line}: ${detail}`),
+      ...rejected > errors.length ? [`and ${number(rejected - errors.length)} more rejected rows`] : [], ...notes];
+    $('import-rejected').replaceChildren(...lines.map(line => make('li', { class: 'sentence' }, line)));
+    $('import-rejected').hidden = !lines.length;
+  }
+}

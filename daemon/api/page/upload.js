@@ -1,0 +1,153 @@
+// Sends a file to a collection: as its first contents, as more rows, as a merge, or in place of all items.
+import { Gone, ask, change, credentials, pathOf, post, refusalOf, root } from './api.js';
+import { interimFields, settingOf, spelledOut } from './roles.js';
+/** @import { Collection } from './api.js' */
+/** @import { Preview, RejectedLine } from './fields_editor.js' */
+/** @import { Fields } from './roles.js' */
+
+/**
+ * @typedef {'create' | 'add' | 'merge' | 'replace'} UploadMode
+ * @typedef {object} BulkSummary The response of POST bulk.
+ * @property {number} added
+ * @property {number} existing
+ * @property {number} [missing]
+ * @property {number} rejected
+ * @property {RejectedLine[]} errors
+ * @property {string[]} [notes]
+ */
+
+const WORKBOOK_BYTES_MAX = 32 << 20;  // kUploadBytesMax in net/limits.h
+// The first preview guesses the roles. Later ones only show their effect.
+const GUESSED_BYTES = 8 << 20, PREVIEWED_BYTES = 1 << 20;
+const INDEX_POLL_MS = 100, INDEX_PATIENCE_MS = 60_000;
+
+/** @param {string} text */
+const shellWord = text => /^\w[\w.-]*$/.test(text) ? text : `'${text.replace(/^-/, './-').replaceAll("'", "'\\''")}'`;
+
+/** @param {number} milliseconds */
+export const pause = milliseconds => new Promise(resolve => setTimeout(resolve, milliseconds));
+
+/**
+ * Fails if the collection has other fields by now, which a save would undo unseen.
+ * @param {Collection} seen
+ */
+export async function checkFieldsUnchanged(seen) {
+  if (JSON.stringify((await ask(pathOf(seen.name))).fields) !== JSON.stringify(seen.fields))
+    throw Object.assign(new Error("someone else has changed the collection's columns; check them, and try again"), { code: 'conflict' });
+}
+
+// A file on the user's disk. The browser reads it as it sends it, so the page never holds more than its first bytes.
+export class Upload {
+  sheet = '';
+  encoding = '';
+  /** @type {XMLHttpRequest | null} */
+  #request = null;
+
+  /**
+   * @param {File} file
+   * @param {boolean} isWorkbook
+   */
+  constructor(file, isWorkbook) {
+    this.file = file;
+    this.isWorkbook = isWorkbook;
+  }
+
+  /** @param {File} file */
+  static async of(file) { return new Upload(file, await file.slice(0, 4).text() === 'PK\x03\x04'); }
+
+  /**
+   * The command for a file that is too large to send, or nothing.
+   * @param {string} name Of the collection.
+   */
+  commandInstead(name) {
+    return this.isWorkbook && this.file.size > WORKBOOK_BYTES_MAX
+      ? `trifecta --node ${shellWord(location.origin)} -C ${shellWord(name)} load --items ${shellWord(this.file.name)}` : '';
+  }
+
+  /**
+   * @param {string} name
+   * @param {Fields | undefined} fields Without them, the node guesses.
+   * @param {boolean} isFirst
+   * @param {AbortSignal} signal
+   * @returns {Promise<Preview>}
+   */
+  preview(name, fields, isFirst, signal) {
+    const bytes = this.isWorkbook ? this.file.size : isFirst ? GUESSED_BYTES : PREVIEWED_BYTES;
+    const given = fields && { ...spelledOut(fields), id: fields.id ?? fields.text };
+    return post(this.#target(name, 'preview', { fields: given && JSON.stringify(given), truncated: bytes < this.file.size ? 'true' : '' }),
+      this.file.slice(0, bytes), signal);
+  }
+
+  /**
+   * Resolves with what was stored. A replacement stays hidden until its `publish` is called.
+   * @param {UploadMode} mode
+   * @param {Collection} collection As it was previewed.
+   * @param {Fields} fields
+   * @param {(sent: number) => void} onProgress In bytes.
+   * @param {AbortSignal} signal
+   * @returns {Promise<BulkSummary & { publish?: () => Promise<void> }>}
+   */
+  async store(mode, collection, fields, onProgress, signal) {
+    const path = pathOf(collection.name), setting = settingOf(fields, false);
+    signal.addEventListener('abort', () => this.#request?.abort());
+    if (mode === 'create') await change('PUT', path, { type: 'items', ranking: 'relevance', fields: setting });
+    else await checkFieldsUnchanged(collection);
+    if (mode === 'add' && !collection.fields) await change('PATCH', path, { fields: setting });
+    const { generation } = mode === 'replace' ? await post(path + '/generations') : {};
+    signal.throwIfAborted();
+    const summary = await this.#send(this.#target(collection.name, 'bulk',
+      { records: 'true', op: mode === 'merge' ? 'update' : '', generation, fields: generation && JSON.stringify(setting) }), onProgress);
+    for (const stored = performance.now(); !signal.aborted; await pause(INDEX_POLL_MS)) {
+      const age = performance.now() - stored, { lag_ms = 0 } = await ask(path + '/indexing').catch(() => ({}));
+      if (lag_ms <= age || age > INDEX_PATIENCE_MS) break;
+    }
+    if (!generation) return summary;
+    signal.throwIfAborted();
+    return { ...summary, publish: () => Upload.#publish(collection, setting, generation) };
+  }
+
+  /**
+   * Hidden paths are in force before their items are, and until the old items are gone.
+   * @param {Collection} collection
+   * @param {Fields} setting
+   * @param {string} generation
+   */
+  static async #publish(collection, setting, generation) {
+    const path = pathOf(collection.name), interim = interimFields(collection.fields ?? {}, setting);
+    await checkFieldsUnchanged(collection);
+    await change('PATCH', path, { fields: interim });
+    await change('POST', path + '/publish', { generation });
+    if (interim !== setting) await change('PATCH', path, { fields: setting });
+  }
+
+  /**
+   * @param {string} name
+   * @param {string} route
+   * @param {Record<string, string | undefined>} parameters Empty ones are left out.
+   */
+  #target(name, route, parameters) {
+    const given = Object.entries({ ...parameters, sheet: this.isWorkbook ? this.sheet : '', encoding: this.isWorkbook ? '' : this.encoding });
+    return `${pathOf(name)}/${route}?` + given.flatMap(([key, value]) => value ? [`${key}=${encodeURIComponent(value)}`] : []).join('&');
+  }
+
+  /**
+   * Unlike fetch, XMLHttpRequest tells how much it has sent.
+   * @param {string} target
+   * @param {(sent: number) => void} onProgress
+   * @returns {Promise<BulkSummary>}
+   */
+  #send(target, onProgress) {
+    const request = this.#request = new XMLHttpRequest();
+    request.open('POST', root + target);
+    request.responseType = 'json';
+    for (const [name, value] of Object.entries({ ...credentials(), 'Content-Type': 'application/octet-stream' })) request.setRequestHeader(name, value);
+    request.upload.addEventListener('progress', ({ loaded }) => onProgress(loaded));
+    return new Promise((resolve, reject) => {
+      request.addEventListener('load', () => request.status === 200 && request.response ? resolve(request.response)
+        : reject(refusalOf(request.response ?? { detail: `a proxy responded with ${request.status}; it may limit the size or time of uploads` })));
+      request.addEventListener('error', () => reject(new Gone('the connection was lost, or the file has changed')));
+      request.addEventListener('abort', () => reject(new DOMException('cancelled', 'AbortError')));
+      request.send(this.file);
+    });
+  }
+}
