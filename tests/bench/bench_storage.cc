@@ -26,7 +26,7 @@ constexpr char kUsage[] = R"(usage: bench_storage [FLAGS]
   --dir DIR        a directory on the disk to measure (the data set cache)
   --quick          one round, 20,000 words and queries: a smoke test, not a measurement
 
-docs/reference/benchmarks.md and tests/bench/README.md, "Storage engine", explain the columns.
+docs/internals/performance.md and tests/bench/README.md, "Storage engine", explain the columns.
 )";
 
 constexpr uint64_t kSeed = 1;

@@ -27,7 +27,7 @@ constexpr char kUsage[] = R"(usage: bench_typos [FLAGS]
   --every N        use only every Nth misspelling (1)
   --dir DIR        where the store is created (the data set cache)
 
-docs/reference/benchmarks.md, "Typo correction", explains the rows. "NO" marks a missed target.
+docs/internals/performance.md, "Typo correction", explains the rows. "NO" marks a missed target.
 )";
 
 constexpr double kFirstWanted = 80, kAmongTenWanted = 92;  // per cent

@@ -23,7 +23,8 @@ from pathlib import Path
 from report_tables import BLOCKS, NOT_MEASURED, NotMeasured, ReportError, Row, table
 
 ROOT = Path(__file__).resolve().parents[2]
-PAGES = (ROOT / "docs/reference/benchmarks.md", ROOT / "README.md")
+PAGES = (ROOT / "docs/reference/benchmarks.md", ROOT / "docs/internals/performance.md",
+         ROOT / "README.md")
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "trifecta-bench"
 RUN_TIMEOUT_SECONDS = 600
 # The programs to which each of these flags is passed on.
@@ -236,7 +237,7 @@ def parse_arguments() -> argparse.Namespace:
     runs.add_argument("--render", action="store_true", help="measure nothing")
     purpose = parser.add_mutually_exclusive_group()
     purpose.add_argument("--update", action="store_true",
-                         help="write the tables to benchmarks.md and README.md after each run")
+                         help="write the tables to the manual and the README after each run")
     purpose.add_argument("--quick", action="store_true",
                          help="use tiny samples: a smoke test, not a measurement")
     return parser.parse_args()
