@@ -253,11 +253,14 @@ class Preview {
     Doubt(reader.problem().message());
     size_t count = 0, record_bytes = 0;
     bool is_last_rejected = false;
+    std::set<std::string> ids;
+    std::vector<std::string> repeated;
     for (; count < net::kSampledRecords && (more = reader.Next()).ok() && *more; ++count) {
       const net::ItemObject& entry = reader.record();
       const Status valid = reader.problem().ok() ? ValidateItem(entry.item) : reader.problem();
       valid.ok() ? Show(entry.item, entry.weight.value_or(0)) : Reject(reader.line(), valid);
       is_last_rejected = !valid.ok();
+      if (valid.ok() && !ids.insert(entry.item.id).second) repeated.push_back(entry.item.id);
       record_bytes += valid.ok() ? entry.item.field(kRecordField).size() : 0;
     }
     // The cut may be within a quoted cell.
@@ -265,6 +268,11 @@ class Preview {
       errors_.pop_back();
     if (!more.ok() && !is_cut_) Doubt(more.status().message());
     for (const std::string& note : reader.notes()) Note(note);
+    if (!repeated.empty()) {
+      Note(StrCat(repeated.size(), " of the first ", count,
+                  " rows would replace an earlier row with the same id, such as ",
+                  Shown(repeated[0]), "; to keep them, add a column to the id"));
+    }
     if (record_bytes > count * net::kCostlyRecordBytes)
       Note(
           R"(the records are large, which slows loads and clicks; list long members in "discard")");

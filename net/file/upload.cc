@@ -95,6 +95,10 @@ Status Upload::Open() {
     return InvalidArgument(
         "the file is an xls workbook, or has a password; save it as xlsx without one, or as CSV");
   }
+  for (const std::string_view magic : {"%PDF", "\x89PNG", "\xff\xd8\xff", "GIF8"}) {
+    if (begin->starts_with(magic))
+      return InvalidArgument("the file is a PDF or an image; send CSV, JSON or xlsx");
+  }
   if (begin->starts_with("\x1f\x8b"))
     return InvalidArgument("the file is gzip data; send it with 'Content-Encoding: gzip'");
   if (!options_.sheet.empty()) return InvalidArgument("the file is no xlsx workbook; omit sheet");

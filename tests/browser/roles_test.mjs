@@ -47,9 +47,10 @@ test('through any clicks, the node shows the columns that are said to be seen, a
 });
 
 test('each column has a sentence on its privacy', () => {
-  const fields = { id: 'sku', text: 'name', value: 'maker.town', search: ['brand'], discard: ['cost'] };
-  assert.deepEqual(['name', 'maker', 'brand', 'maker.mail', 'cost'].map(name => privacyOf(fields, name)),
-    ['Visitors see it', 'Visitors see part of it', 'Not shown, but visitors can guess it', 'Private', 'Not stored']);
+  const fields = { id: 'sku', text: 'name', value: 'maker.town', search: ['brand'], discard: ['cost'], order: ['-sales'] };
+  assert.deepEqual(['name', 'maker', 'brand', 'maker.mail', 'cost', 'sales'].map(name => privacyOf(fields, name)),
+    ['Visitors see it', 'Visitors see part of it', 'Not shown, but visitors can guess it', 'Private', 'Not stored',
+      'Not shown, but the order of results reveals it']);
 });
 
 test('exact tags, and the ids of stored items, cannot be changed', () => {

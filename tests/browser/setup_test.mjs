@@ -160,6 +160,14 @@ test('a dropped file is previewed, and a role that cannot change says why', asyn
   await browser.shows('.obstacle', ['Visitors always see titles, ids and other names.']);
 });
 
+test('hiding a searched column says which others go with it', async () => {
+  await open('', ADMIN);
+  await offer(saved('hide.csv', CATALOG));
+  await click(role('Search: designer'));
+  await click(role('Show: designer'));
+  await says('#import .columns', /no longer see brand either/);
+});
+
 test('rows are added to a collection, and the rejected ones are listed by line and cause', async () => {
   await open(await create('shop-add'));
   await offer(saved('more.csv', 'sku,name,brand\nT1,Head Torch,Acme\n,Nameless,Lux\nK1,Kettle,Lux\n'), 'add');
@@ -189,7 +197,7 @@ test('a replacement with other columns keeps hidden ones hidden, and waits for c
   await says('#import-status', /is unchanged, because 1 row cannot be stored/);
   assert.deepEqual(await textsOf('shop-replace'), ['Desk Lamp', 'Floor Lamp', 'Torch']);
   await click('#import-anyway');
-  await says('#import-status', /2 items stored, 1 row rejected/);
+  await says('#import-status', /2 items in place of 3, 1 row rejected/);
   assert.deepEqual(await textsOf('shop-replace'), ['Kettle', 'Toaster']);
   assert.deepEqual((await call('GET', 'shop-replace')).fields.hidden, ['cost']);
 });
@@ -263,7 +271,7 @@ test('cells, headers and file names stay text, also in the HTML for a site', asy
   sitePage = await browser.run("return document.getElementById('site-html').value");
   await searchOnSite('torch', 'Torch');
   assert.deepEqual(await browser.run("return [document.images.length, document.querySelector('trifecta-search').getAttribute('detail')]"),
-    [0, `{value.${markup}}`]);
+    [0, `{value.${markup}} \u00b7 {value.zone}`]);
 });
 
 test('a node without a secret says how to get one', async () => {

@@ -1,6 +1,6 @@
 // The columns of a file or of stored records with their roles, beside the results that visitors would get.
 import { make, number, report, several, write } from './dom.js';
-import { furtherUsesOf, obstacleTo, privacyOf, rolesOf, withRoleToggled } from './roles.js';
+import { furtherUsesOf, namesIn, obstacleTo, privacyOf, rolesOf, withRoleToggled } from './roles.js';
 /** @import { Column, Fields, Role } from './roles.js' */
 /** @import { Item } from './trifecta-search.d.ts' */
 
@@ -23,10 +23,20 @@ const EXAMPLE_CHARACTERS = 40, REJECTIONS_PREVIEWED = 3;
 /** @type {(text: string, length: number) => string} */
 const shortened = (text, length) => text.length > length ? [...text].slice(0, length).join('') + '\u2026' : text;
 
-/** @param {Item} item */
-function previewOfItem({ id, text, aliases = [], details, tags = [], location, weight, value }) {
-  const shown = value !== null && typeof value === 'object' && !Array.isArray(value) ? Object.entries(value) : [['value', value]];
-  const parts = [['id', id === text ? undefined : id], ['also', aliases.join(', ')], ['details', details],
+/**
+ * The node's messages name its parameters.
+ * @param {string} message
+ */
+export const inFormTerms = message => message.replace('the parameter sheet chooses from', 'under Sheet, you can enter')
+  .replace(/add encoding=(\S+)$/, 'enter $1 under Encoding');
+
+/**
+ * @param {Item} item
+ * @param {string} valueName The column of a value that is no object.
+ */
+function previewOfItem({ id, text, aliases = [], details, tags = [], location, weight, value }, valueName) {
+  const shown = value !== null && typeof value === 'object' && !Array.isArray(value) ? Object.entries(value) : [[valueName, value]];
+  const parts = [['id', id === text ? undefined : id], ['also named', aliases.join(', ')], ['also found by', details],
     ['place', location && `${location.lat}, ${location.lon}`], ['rank', weight ? number(weight) : ''], ...shown]
     .filter(([, part]) => part !== undefined && part !== '')
     .map(([name, part]) => `${name}: ${shortened(typeof part === 'string' ? part : JSON.stringify(part), 2 * EXAMPLE_CHARACTERS)}`);
@@ -80,10 +90,10 @@ export class FieldsEditor {
   showPreview(preview, instead = '') {
     const { items = [], notes = [], errors = [], rejected = 0, doubt = null } = preview instanceof Error ? {} : preview;
     this.#part('results').ariaBusy = 'false';
-    this.#part('results').replaceChildren(...instead ? [make('li', { class: 'hint' }, instead)] : items.map(previewOfItem));
+    this.#part('results').replaceChildren(...instead ? [make('li', { class: 'hint' }, instead)] : items.map(item => previewOfItem(item, namesIn(this.fields, 'value')[0] ?? 'value')));
     report(this.#part('doubt'), preview instanceof Error ? preview : doubt ? new Error(doubt) : '');
     const faults = errors.slice(0, REJECTIONS_PREVIEWED).map(({ line, detail }) => this.#freedom === 'stored' ? detail : `line ${line}: ${detail}`);
-    const sentences = [...notes, ...rejected ? [`${several(rejected, 'row')} among the first cannot be used: ${faults.join('; ')}`] : []];
+    const sentences = [...notes.map(inFormTerms), ...rejected ? [`${several(rejected, 'row')} among the first cannot be used: ${faults.join('; ')}`] : []];
     this.#part('notes').replaceChildren(...sentences.map(sentence => make('li', { class: 'sentence' }, sentence)));
   }
 
@@ -96,9 +106,8 @@ export class FieldsEditor {
       const box = make('input', { type: 'checkbox', 'aria-label': `${label}: ${name}` });
       box.addEventListener('click', event => {
         const obstacle = this.#obstacleTo(name, role);
-        if (!obstacle) return this.#change(withRoleToggled(this.fields, this.#columns, name, role));
-        event.preventDefault();
-        write(/** @type {Element} */ (box.closest('li')?.querySelector('.obstacle')), obstacle);
+        if (obstacle) event.preventDefault();
+        write(/** @type {Element} */ (box.closest('li')?.querySelector('.obstacle')), obstacle || this.#toggle(name, role));
       });
       return make('label', {}, box, label);
     });
@@ -119,6 +128,18 @@ export class FieldsEditor {
       : obstacleTo(this.fields, name, role, this.#freedom === 'stored');
   }
 
+  /**
+   * Returns a sentence on what else that changes.
+   * @param {string} name
+   * @param {Role} role
+   */
+  #toggle(name, role) {
+    const seen = this.#columns.map(column => column.name).filter(other => !other.startsWith(name) && rolesOf(this.fields, other).show);
+    this.#change(withRoleToggled(this.fields, this.#columns, name, role));
+    const lost = seen.filter(other => !rolesOf(this.fields, other).show);
+    return lost.length ? `Visitors no longer see ${lost.join(', ')} either, because searched columns are shown together. Choose Show there to bring one back.` : '';
+  }
+
   /** @param {Fields} fields */
   adopt(fields) {
     this.fields = fields;
@@ -131,7 +152,7 @@ export class FieldsEditor {
         box.ariaDisabled = String(Boolean(this.#obstacleTo(name, ROLE_LABELS[k][0])));
       });
       row.classList.toggle('seen', roles.show);
-      for (const [part, text] of [['privacy', privacyOf(fields, name)], ['uses', uses.length ? 'Also: ' + uses.join(', ') : ''], ['obstacle', '']])
+      for (const [part, text] of [['privacy', privacyOf(fields, name)], ['uses', uses.length ? 'Also: ' + uses.join(', ') : '']])
         write(/** @type {Element} */ (row.querySelector('.' + part)), text);
     });
   }
@@ -139,6 +160,7 @@ export class FieldsEditor {
   /** @param {Fields} fields */
   #change(fields) {
     this.adopt(fields);
+    for (const remark of this.#element.querySelectorAll('.obstacle')) write(remark, '');
     this.#part('results').ariaBusy = 'true';
     this.#onChange();
   }

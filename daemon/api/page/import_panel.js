@@ -1,7 +1,7 @@
 // Loads a file: the choice of the file and the collection, the preview, and the upload with its outcome.
-import { NAME, NAME_RULE, ask, codeOf, failure, pathOf } from './api.js';
+import { NAME, ask, codeOf, failure, pathOf } from './api.js';
 import { $, field, make, number, onSubmit, report, several, size, write } from './dom.js';
-import { FieldsEditor } from './fields_editor.js';
+import { FieldsEditor, inFormTerms } from './fields_editor.js';
 import { isSameName, namesIn } from './roles.js';
 import { Upload } from './upload.js';
 /** @import { Collection } from './api.js' */
@@ -9,7 +9,7 @@ import { Upload } from './upload.js';
 /** @import { BulkSummary, UploadMode } from './upload.js' */
 
 const TYPING_PAUSE_MS = 300;
-const UPLOAD_ACTIONS = { create: 'Load into a new collection', add: 'Add the rows', merge: 'Merge the rows', replace: 'Replace all items' };
+const UPLOAD_ACTIONS = { create: 'Load into a new collection', add: 'Add the rows', merge: 'Merge the rows' };
 
 /** @param {string} fileName */
 const collectionNameOf = fileName => fileName.replace(/\.\w+$/, '').normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase()
@@ -18,9 +18,10 @@ const collectionNameOf = fileName => fileName.replace(/\.\w+$/, '').normalize('N
 /**
  * @param {BulkSummary} summary
  * @param {UploadMode} mode
+ * @param {number} before The collection's items.
  */
-const countsOf = ({ added, existing, missing = 0, rejected }, mode) => [
-  mode !== 'merge' && `${several(added, 'item')} ${mode === 'replace' ? 'stored' : 'added'}`,
+const countsOf = ({ added, existing, missing = 0, rejected }, mode, before) => [
+  mode !== 'merge' && `${several(added, 'item')} ${mode === 'replace' ? 'in place of ' + number(before) : 'added'}`,
   mode === 'merge' ? `${several(existing, 'item')} changed`
     : existing && `${several(existing, 'row')} replaced ${mode === 'add' ? 'an item' : 'an earlier row'} with the same id`,
   missing && `${several(missing, 'row')} had an unknown id`, rejected && `${several(rejected, 'row')} rejected`].filter(Boolean).join(', ');
@@ -61,7 +62,7 @@ export class ImportPanel {
       chooser.value = '';  // so that the same file can be chosen again, once it is corrected
     });
     for (const type of /** @type {const} */ (['dragover', 'dragleave', 'drop'])) document.addEventListener(type, event => this.#drag(event));
-    for (const id of ['import-name', 'import-sheet', 'import-encoding']) $(id).addEventListener('input', () => this.#preview(true, TYPING_PAUSE_MS));
+    for (const id of ['import-name', 'import-sheet', 'import-encoding']) $(id).addEventListener('input', () => this.#preview(true, { delay: TYPING_PAUSE_MS }));
     $('import-modes').addEventListener('change', () => this.#preview(true));
     onSubmit('import-form', () => this.#confirm());
     $('import-stop').addEventListener('click', () => this.#sending?.abort());
@@ -137,23 +138,23 @@ export class ImportPanel {
 
   /**
    * @param {boolean} startsOver With the collection's roles or new guesses, and not with the editor's.
-   * @param {number} delay
+   * @param {{ delay?: number, keepsOutcome?: boolean }} options
    */
-  #preview(startsOver, delay = 0) {
+  #preview(startsOver, { delay = 0, keepsOutcome = false } = {}) {
     this.#previewing.abort();
     const { signal } = this.#previewing = new AbortController();
-    this.#showOutcome(startsOver ? 'Reading the file\u2026' : '');
+    if (!keepsOutcome) this.#showOutcome(startsOver ? 'Reading the file\u2026' : '');
     this.#verdict = new Promise(resolve => setTimeout(resolve, delay)).then(async () => {
       signal.throwIfAborted();
       const preview = await (startsOver ? this.#examine(signal) : this.#previewRoles(signal));
       this.#editor.showPreview(preview, this.#mode === 'merge' ? 'Each row changes these columns of the item with its id.' : '');
-      this.#showOutcome('');
+      if (!keepsOutcome) this.#showOutcome('');
       return !preview.doubt;
     }).catch(error => {
-      if (signal.aborted) return false;
+      if (signal.aborted || keepsOutcome) return false;
       if (startsOver) this.#editor.close();
       else this.#editor.showPreview(error);
-      this.#showOutcome(startsOver ? failure('cannot load the file', error) : '');
+      this.#showOutcome(startsOver ? new Error(inFormTerms(failure('cannot load the file', error).message)) : '');
       write($('import-command'), Object(error).command ?? '');
       return false;
     });
@@ -176,7 +177,7 @@ export class ImportPanel {
    */
   async #examine(signal) {
     const upload = /** @type {Upload} */ (this.#upload), name = field('import-name').value.trim().toLowerCase();
-    if (!NAME.test(name)) throw new Error(NAME_RULE);
+    if (!NAME.test(name)) throw new Error(`a collection's name has only a to z, digits and hyphens, as in ${collectionNameOf(name + '.csv')}`);
     const command = upload.commandInstead(name);
     if (command) throw Object.assign(new Error('a workbook may have at most 32 MiB here; save its sheet as CSV, or run this command'), { command });
     Object.assign(upload, { sheet: field('import-sheet').value.trim(), encoding: field('import-encoding').value.trim() });
@@ -197,10 +198,14 @@ export class ImportPanel {
    */
   async #examineByRoles(stored, signal) {
     const isMerge = this.#mode === 'merge', preview = await this.#ask(isMerge ? { text: stored.id, id: stored.id } : stored, true, signal);
-    const lacked = namesIn(stored, 'id').find(id => !preview.columns.some(({ name }) => isSameName(name, id)));
+    /** @param {string} member */
+    const lackedOf = member => namesIn(stored, member).find(path => !preview.columns.some(({ name }) => isSameName(name, path)));
+    const lacked = lackedOf('id'), misfit = preview.columns.length > 0 && (lacked ?? lackedOf('text'));
     this.#editor.open(stored, preview.columns, 'fixed');
     if (isMerge) return { ...preview, notes: [], rejected: 0, doubt: lacked ? `a merge needs the column ${lacked}, which has the ids` : null };
-    return { ...preview, doubt: preview.doubt && preview.doubt + '; choose Merge, Replace or another name' };
+    if (!misfit || (preview.items.length && !preview.doubt)) return preview;
+    return { ...preview, rejected: 0, doubt: `the file lacks the column ${misfit}, which ${this.#target.name} needs; ` +
+      `for a new collection, enter another name, or else choose ${lacked ? '' : 'Merge or '}Replace` };
   }
 
   /** @param {AbortSignal} signal */
@@ -215,7 +220,7 @@ export class ImportPanel {
     if (fields === guess.fields && !guess.doubt) return guess;
     // A doubtful guess is good enough once the user has seen it.
     const preview = await this.#previewRoles(signal);
-    return { ...preview, notes: [...guess.doubt ? [`check the title and the id: ${guess.doubt}`] : [], ...preview.notes] };
+    return { ...preview, notes: [...guess.doubt && !preview.doubt ? ['the title and the id are guesses; check them'] : [], ...preview.notes] };
   }
 
   /**
@@ -236,7 +241,8 @@ export class ImportPanel {
     const merge = /** @type {HTMLInputElement} */ ($('mode-merge'));
     merge.disabled = !target.fields?.id;
     if (merge.disabled && merge.checked) /** @type {HTMLInputElement} */ ($('mode-add')).checked = true;
-    write($('import-confirm'), UPLOAD_ACTIONS[this.#mode]);
+    const mode = this.#mode;
+    write($('import-confirm'), mode === 'replace' ? `Replace all ${several(target.count ?? 0, 'item')} of ${target.name}` : UPLOAD_ACTIONS[mode]);
   }
 
   async #confirm() {
@@ -266,11 +272,10 @@ export class ImportPanel {
       $('import-anyway').hidden = isEmpty;
       this.#replaceAnyway = () => this.#finish(summary, mode);
     } catch (error) {
-      const rest = mode === 'replace' ? 'the collection is unchanged' : 'some rows may be stored, and sending the file again is harmless';
+      const rest = mode === 'replace' ? 'the collection is unchanged' : 'rows that were sent may be stored; send the file again to complete them';
       const outcome = signal.aborted ? `Cancelled: ${rest}.` : new Error(`${failure('the upload failed', error).message}; ${rest}`);
-      this.#preview(true);  // the collection may exist by now, or have other columns
-      await this.#verdict;
       this.#showOutcome(outcome, Object(error));
+      this.#preview(true, { keepsOutcome: true });  // the collection may exist by now, or have other items
     } finally {
       this.#showSending(false);
     }
@@ -281,19 +286,18 @@ export class ImportPanel {
    * @param {UploadMode} mode
    */
   async #finish(summary, mode) {
-    const { name } = this.#target;
+    const { name, count = 0 } = this.#target;
     $('import-status').focus();
     $('import-stop').hidden = true;
     this.#showOutcome(summary.publish ? 'Switching to the new items\u2026' : '');
     try {
       await summary.publish?.();
     } catch (error) {
-      this.#preview(true);
-      await this.#verdict;
+      this.#preview(true, { keepsOutcome: true });
       return this.#showOutcome(new Error(`${failure('cannot switch to the new items', error).message}; ${name} has either all old items or all new ones, so replace them again`));
     }
     this.#forgetFile();
-    this.#showOutcome(`Loaded into ${name}: ${countsOf(summary, mode)}.`, summary);
+    this.#showOutcome(`Loaded into ${name}: ${countsOf(summary, mode, count)}.`, summary);
     this.#onLoaded(name);
   }
 

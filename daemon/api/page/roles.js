@@ -80,8 +80,8 @@ export function privacyOf(fields, name) {
   const { search, filter, rank } = rolesOf(fields, name), visibility = visibilityOf(fields, name);
   if (visibility !== 'none') return visibility === 'all' ? 'Visitors see it' : 'Visitors see part of it';
   if (search || filter) return 'Not shown, but visitors can guess it';
-  const isDropped = isReadBy(fields, name, 'discard') && !rank;
-  return isDropped ? 'Not stored' : 'Private';
+  if (rank) return 'Not shown, but the order of results reveals it';
+  return isReadBy(fields, name, 'discard') ? 'Not stored' : 'Private';
 }
 
 /**

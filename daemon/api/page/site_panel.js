@@ -4,22 +4,24 @@ import { $, field, onSubmit, report, write } from './dom.js';
 import { namesIn } from './roles.js';
 /** @import { Collection } from './api.js' */
 
+const DETAILS_SHOWN = 3;
+
 /** @param {string} text */
-const attributeText = text => text.replace(/[&"<>]/g, character => `&#${character.charCodeAt(0)};`);
+const attributeText = text => text.replace(/[&"<>\u00b7]/g, character => `&#${character.charCodeAt(0)};`);
 
 /**
- * The attributes that show an item's value: a picture, a link, and a text beside the title.
+ * The attributes that show an item's value: a picture, a link, and short texts beside the title.
  * @param {unknown} value
  */
 function templatesOf(value) {
   const members = value !== null && typeof value === 'object'
     ? Object.entries(value).filter(([name]) => !/[{}.]/.test(name)).map(([name, part]) => [`{value.${name}}`, part]) : [['{value}', value]];
   /** @param {RegExp} pattern */
-  const first = pattern => members.find(([, part]) => ['string', 'number'].includes(typeof part) && pattern.test(String(part)))?.[0];
+  const matching = pattern => members.filter(([, part]) => ['string', 'number'].includes(typeof part) && pattern.test(String(part))).map(([template]) => template);
   return {
-    image: first(/^https?:\/\/.*\.(jpe?g|png|webp|gif|avif|svg)\b/i),
-    href: first(/^https?:\/\/(?!.*\.(jpe?g|png|webp|gif|avif|svg)\b)/i),
-    detail: first(/^(?!https?:\/\/).{1,60}$/i),
+    image: matching(/^https?:\/\/.*\.(jpe?g|png|webp|gif|avif|svg)\b/i)[0],
+    href: matching(/^https?:\/\/(?!.*\.(jpe?g|png|webp|gif|avif|svg)\b)/i)[0],
+    detail: matching(/^(?!https?:\/\/).{0,60}$/i).slice(0, DETAILS_SHOWN).join(' \u00b7 ') || undefined,
   };
 }
 
@@ -31,6 +33,7 @@ export class SitePanel {
 
   constructor() {
     field('site-address').value = location.origin + root.slice(0, -1);
+    if (location.protocol === 'http:' && location.port) write($('site-port'), location.port);
     $('site-address').addEventListener('input', () => this.#showHtml());
     $('site-tag').addEventListener('input', () => this.#forgetKey());
     onSubmit('site-form', () => this.#makeKey());
@@ -67,6 +70,7 @@ export class SitePanel {
       if (!isCurrent()) return;
       this.#attributes = { key, label: 'Search', ...templatesOf(items[0]?.value), clicks: clicks ? '' : undefined };
       this.#showHtml();
+      if (tag && !items.length) report($('site-status'), new Error('no item has this tag; write it as column=value, with a column that has the role Filter'));
       $('site-copy').focus();
     } catch (error) {
       if (!isCurrent()) return;

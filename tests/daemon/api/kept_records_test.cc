@@ -95,6 +95,13 @@ TEST_CASE_METHOD(KeptApi, "a preview of a file's beginning finds no fault with i
   CHECK(Part(preview, "errors") + Part(preview, "notes") + Part(preview, "doubt") == "[][]null");
 }
 
+TEST_CASE_METHOD(KeptApi,
+                 "a preview counts the rows that the id would lose, and refuses a picture") {
+  CHECK(Part(Post("team-a/preview", "sku,name\n1,Drill\n2,Saw\n1,Bit\n"), "notes")
+            .starts_with(R"(["1 of the first 3 rows would replace an earlier row)"));
+  CHECK(Post("team-a/preview", "\x89PNG\r\n").body.find("an image") != std::string::npos);
+}
+
 TEST_CASE_METHOD(KeptApi, "a generation is filled by other fields, which change no setting") {
   const std::string fields = "&fields=" + net::PercentEncode(R"({"id":"no","text":"title"})");
   const std::string table = "no,title\n7,Saw\n", before = Get("team-a");
