@@ -144,7 +144,7 @@ bool NamesRecordNumber(std::string_view header) {
   for (size_t i = 0; i < words.size(); ++i) {
     for (const std::string_view ending : {"nummer", "nr"}) {  // as in Personalnummer
       if (words[i].size() <= ending.size() || !words[i].ends_with(ending)) continue;
-      words[i].resize(words[i].size() - ending.size());
+      words[i].erase(words[i].size() - ending.size());
       words.emplace_back(ending);
     }
   }
@@ -244,8 +244,9 @@ void AddPublicColumns(const RecordSample& sample, const KnownExport* source, Fie
     const size_t distinct = column.CountDistinct();
     const bool are_codes =
         kind->group == PublicKind::kCode && column.Mostly(column.figures + column.codes);
-    const size_t distinct_min = HasListedWord(column.name, kStatusWords) ? kStatusesMax + 1 : 2;
-    if (distinct < distinct_min || column.bytes > column.judged * kMeanBytesMax ||
+    const bool may_be_status = HasListedWord(column.name, kStatusWords) &&
+                               distinct <= kStatusesMax && distinct < column.filled;
+    if (distinct < 2 || may_be_status || column.bytes > column.judged * kMeanBytesMax ||
         !(HasPlainTexts(column) || (are_codes && !column.Mostly(column.links + column.emails))))
       continue;
     fields->members[kDetailsMember].push_back(column.field);

@@ -319,7 +319,8 @@ TEST_CASE("a first load searches public columns, and no others") {
         DumpedItem("Engel", "Engel", R"("details":"Klee Bild")"));
   CHECK(first("Nom du produit,Catégorie,País\nBrie,Fromage,FR\nCidre,Boisson,ES\n") ==
         DumpedItem("Brie", "Brie", R"("details":"Fromage FR")"));
-  CHECK(first("nombre,estado\r\r\nAda,activo\r\r\nBo,anulado\r\r\n") == DumpedItem("Ada", "Ada"));
+  CHECK(first("nombre,estado\r\r\nAda,activo\r\r\nBo,anulado\r\r\nCy,activo\r\r\n") ==
+        DumpedItem("Ada", "Ada"));
   CHECK(first("name,state\nA,OR\nB,WA\nC,CA\nD,NV\nE,UT\nF,ID\n") ==
         DumpedItem("A", "A", R"("details":"OR")"));
   CHECK(first("name,lat,lng\nLima,-12,-77\n") ==
