@@ -59,7 +59,7 @@ function failRequest(error) {
 
 /**
  * An error with the members of an error response.
- * @param {{ detail: string }} body
+ * @param {Record<'detail', string>} body
  */
 export const refusalOf = body => Object.assign(new Error(body.detail), body);
 

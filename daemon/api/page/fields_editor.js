@@ -5,7 +5,7 @@ import { furtherUsesOf, namesIn, obstacleTo, privacyOf, rolesOf, withRoleToggled
 /** @import { Item } from './trifecta-search.d.ts' */
 
 /**
- * @typedef {{ line: number, detail: string }} RejectedLine
+ * @typedef {Record<'line', number> & Record<'detail', string>} RejectedLine
  * @typedef {object} Preview The response of POST preview.
  * @property {Fields} fields
  * @property {Column[]} columns

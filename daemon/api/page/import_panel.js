@@ -138,7 +138,6 @@ export class ImportPanel {
 
   /**
    * @param {boolean} startsOver With the collection's roles or new guesses, and not with the editor's.
-   * @param {{ delay?: number, keepsOutcome?: boolean }} options
    */
   #preview(startsOver, { delay = 0, keepsOutcome = false } = {}) {
     this.#previewing.abort();

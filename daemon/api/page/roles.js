@@ -3,7 +3,9 @@
 /**
  * @typedef {Record<string, string | string[] | boolean | undefined>} Fields
  * @typedef {'text' | 'id' | 'search' | 'filter' | 'rank' | 'show'} Role
- * @typedef {{ name: string, filled: number, examples: string[] }} Column
+ * @typedef {object} Column
+ * @property {string} name
+ * @property {string[]} examples
  */
 
 // A preview guesses those that it is not given, and a collection keeps the last two.

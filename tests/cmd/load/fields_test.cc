@@ -273,7 +273,7 @@ TEST_CASE("before protocol 4, a load sends no fields, no details and at most 16 
     return test::Answer(200, R"({"protocol_version":3,"lines":1,"added":1})");
   });
   const std::string record = R"({"sku":"a","name":"A",)" + NumberedTags(17) + '}';
-  CHECK(RunAt(node, {"-C", "c", "load", "--items"}, {.input = record}).status == 0);
+  CHECK(RunAt(node, {"-C", "c", "load", "--items", "--no-wait"}, {.input = record}).status == 0);
   for (const test::CannedRequest& request : node.requests())
     CHECK_FALSE(Mentions(request.body, "fields"));
   CHECK(node.requests().back().body == R"({"id":"a","text":"A",)" + NumberedTags(16) + "}\n");

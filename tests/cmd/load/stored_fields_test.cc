@@ -196,7 +196,9 @@ TEST_CASE("before protocol 5, a load splits all strings, and refuses exact tags"
     return test::Answer(200, R"({"protocol_version":4,"lines":1,"added":1})");
   });
   const ToolOptions input{.input = R"({"id":1,"name":"a","team":"{red}"})"};
-  CHECK(RunAt(node, {"-C", "c", "load", "--items", "--tag-field=team"}, input).status == 0);
+  CHECK(
+      RunAt(node, {"-C", "c", "load", "--items", "--no-wait", "--tag-field=team"}, input).status ==
+      0);
   for (const test::CannedRequest& request : node.requests())
     CHECK_FALSE(Mentions(request.body, "split"));
   CHECK(Mentions(node.requests().back().body, "team=red"));
