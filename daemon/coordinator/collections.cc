@@ -12,7 +12,7 @@
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
-#include "storage/relevance/query_word.h"
+#include "storage/query/item_query.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -26,7 +26,8 @@ bool HasOnlySigns(std::string member) {
     for (size_t at = member.find(sign); at != std::string::npos; at = member.find(sign, at))
       member.replace(at, sign.size(), " ");
   }
-  return storage::WordsOf(member).empty();
+  return (*storage::ItemQuery::Parse(member, {}, storage::RelevanceOptions()))->relevance_terms() ==
+         0;
 }
 
 // A log that was restored or copied has lost its mark. Its owner may have edited some items.

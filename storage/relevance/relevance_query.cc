@@ -110,7 +110,7 @@ void RelevanceQuery::GroupReadings() {
   }
 }
 
-// The index knows only where accents may be, so a search reads those matches. A letter has too many.
+// The index knows only where accents may be, and a single letter has too many such matches.
 void RelevanceQuery::FindAccents(std::string_view text) {
   for (const QueryWord& term : terms()) {
     const size_t begin = term.typed.data() - text.data();
