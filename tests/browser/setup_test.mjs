@@ -63,7 +63,7 @@ function saved(name, contents) {
 }
 
 const says = (selector, pattern) => browser.becomes(
-  `(text => ${pattern}.test(text) || text)(document.querySelector('${selector}').innerText)`, true);
+  `(text => ${pattern}.test(text) || text)(document.querySelector('${selector}')?.innerText)`, true);
 const isShown = selector => browser.becomes(`Boolean(document.querySelector(${JSON.stringify(selector)})?.checkVisibility())`, true);
 const role = (label, editor = 'import') => `#${editor}-editor [aria-label='${label}']`;
 const results = (...titles) => browser.shows('.results[aria-busy=false] strong', titles);
