@@ -3,7 +3,7 @@ import { NAME, ask, codeOf, failure, pathOf } from './api.js';
 import { $, field, make, number, onSubmit, report, several, size, write } from './dom.js';
 import { FieldsEditor, inFormTerms } from './fields_editor.js';
 import { isSameName, namesIn } from './roles.js';
-import { Upload } from './upload.js';
+import { Upload, pause } from './upload.js';
 /** @import { Collection } from './api.js' */
 /** @import { Fields } from './roles.js' */
 /** @import { BulkSummary, UploadMode } from './upload.js' */
@@ -143,7 +143,7 @@ export class ImportPanel {
     this.#previewing.abort();
     const { signal } = this.#previewing = new AbortController();
     if (!keepsOutcome) this.#showOutcome(startsOver ? 'Reading the file\u2026' : '');
-    this.#verdict = new Promise(resolve => setTimeout(resolve, delay)).then(async () => {
+    this.#verdict = pause(delay).then(async () => {
       signal.throwIfAborted();
       const preview = await (startsOver ? this.#examine(signal) : this.#previewRoles(signal));
       this.#editor.showPreview(preview, this.#mode === 'merge' ? 'Each row changes these columns of the item with its id.' : '');

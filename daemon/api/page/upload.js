@@ -40,8 +40,6 @@ export async function checkFieldsUnchanged(seen) {
 export class Upload {
   sheet = '';
   encoding = '';
-  /** @type {XMLHttpRequest | null} */
-  #request = null;
 
   /**
    * @param {File} file
@@ -89,14 +87,13 @@ export class Upload {
    */
   async store(mode, collection, fields, onProgress, signal) {
     const path = pathOf(collection.name), setting = settingOf(fields, false);
-    signal.addEventListener('abort', () => this.#request?.abort());
     if (mode === 'create') await change('PUT', path, { type: 'items', ranking: 'relevance', fields: setting });
     else await checkFieldsUnchanged(collection);
     if (mode === 'add' && !collection.fields) await change('PATCH', path, { fields: setting });
     const { generation } = mode === 'replace' ? await post(path + '/generations') : {};
     signal.throwIfAborted();
     const summary = await this.#send(this.#target(collection.name, 'bulk',
-      { records: 'true', op: mode === 'merge' ? 'update' : '', generation, fields: generation && JSON.stringify(setting) }), onProgress);
+      { records: 'true', op: mode === 'merge' ? 'update' : '', generation, fields: generation && JSON.stringify(setting) }), onProgress, signal);
     for (const stored = performance.now(); !signal.aborted; await pause(INDEX_POLL_MS)) {
       const age = performance.now() - stored, { lag_ms = 0 } = await ask(path + '/indexing').catch(() => ({}));
       if (lag_ms <= age || age > INDEX_PATIENCE_MS) break;
@@ -134,10 +131,12 @@ export class Upload {
    * Unlike fetch, XMLHttpRequest tells how much it has sent.
    * @param {string} target
    * @param {(sent: number) => void} onProgress
+   * @param {AbortSignal} signal
    * @returns {Promise<BulkSummary>}
    */
-  #send(target, onProgress) {
-    const request = this.#request = new XMLHttpRequest();
+  #send(target, onProgress, signal) {
+    const request = new XMLHttpRequest();
+    signal.addEventListener('abort', () => request.abort());
     request.open('POST', root + target);
     request.responseType = 'json';
     for (const [name, value] of Object.entries({ ...credentials(), 'Content-Type': 'application/octet-stream' })) request.setRequestHeader(name, value);
