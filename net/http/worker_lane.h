@@ -147,7 +147,7 @@ class WorkerLane {
   size_t load_ TRIFECTA_GUARDED_BY(mutex_) = 0;
   // When Push or Full last said that there is no place; zero: somebody has made one since.
   std::chrono::steady_clock::time_point turned_away_ TRIFECTA_GUARDED_BY(mutex_){};
-  // When a thread found nothing under way; zero: a request has come since.
+  // When a thread found nothing in progress; zero: a request has come since.
   std::chrono::steady_clock::time_point idle_since_ TRIFECTA_GUARDED_BY(mutex_){};
   LookRecord looks_ TRIFECTA_GUARDED_BY(mutex_){look_};
   // A woken thread has not looked yet.

@@ -46,7 +46,6 @@ class EdgeRows {
   // Both outlive it.
   EdgeRows(const QueryEdges* edges, PartRows* rows);
 
-  PartRows& part_rows() { return rows_; }
   bool IsKnownEmpty(const Edge& edge) const { return is_empty_[edges_.IndexOf(edge)] != 0; }
   // No path from this term to the end is cheaper. It rises as edges turn out to be empty.
   unsigned LeastCostFrom(size_t term) const { return least_costs_[term]; }
