@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "daemon/replication/catalog_leases.h"
+#include "daemon/catalog/catalog_leases.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon {

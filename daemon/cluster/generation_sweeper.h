@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "daemon/replication/dead_generations.h"
+#include "daemon/catalog/dead_generations.h"
 #include "storage/base/logger.h"
 
 namespace trifecta::daemon {

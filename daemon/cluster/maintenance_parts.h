@@ -1,9 +1,9 @@
 // The dependencies shared by a member's background tasks.
 #pragma once
 
+#include "daemon/catalog/dead_generations.h"
 #include "daemon/coordinator/operation_runner.h"
 #include "daemon/coordinator/ring_gate.h"
-#include "daemon/replication/dead_generations.h"
 #include "daemon/replication/digest_table.h"
 #include "daemon/replication/promises.h"
 #include "storage/base/clock.h"

@@ -1,4 +1,4 @@
-// A coordinator's access to the catalog (daemon/replication/catalog.h): leased reads, and writes.
+// A coordinator's access to the catalog (daemon/catalog/catalog.h): leased reads, and writes.
 //
 // Names whose lease has expired are read in batches: while one read is in flight the next one
 // accumulates, so many rarely used collections cost one round trip per batch, not per request.
@@ -14,9 +14,9 @@
 #include <string>
 #include <vector>
 
+#include "daemon/catalog/catalog_leases.h"
 #include "daemon/coordinator/catalog_runtime.h"
 #include "daemon/coordinator/requests.h"
-#include "daemon/replication/catalog_leases.h"
 #include "storage/base/mutex.h"
 
 namespace trifecta::daemon {

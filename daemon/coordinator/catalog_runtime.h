@@ -4,7 +4,7 @@
 
 #include <functional>
 
-#include "daemon/replication/catalog.h"
+#include "daemon/catalog/catalog.h"
 #include "daemon/replication/catch_up.h"
 #include "storage/base/clock.h"
 

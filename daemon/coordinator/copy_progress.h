@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "daemon/replication/catalog.h"
+#include "daemon/catalog/catalog.h"
 
 namespace trifecta::daemon {
 

@@ -9,9 +9,9 @@
 #include <string_view>
 #include <vector>
 
+#include "daemon/catalog/catalog.h"
 #include "daemon/coordinator/hybrid_clock.h"
 #include "daemon/coordinator/requests.h"
-#include "daemon/replication/catalog.h"
 #include "daemon/replication/promises.h"
 
 namespace trifecta::daemon {

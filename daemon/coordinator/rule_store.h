@@ -1,4 +1,4 @@
-// Reads and writes the chunks of one list of rules (daemon/replication/rule_chunks.h). A revision
+// Reads and writes the chunks of one list of rules (daemon/catalog/rule_chunks.h). A revision
 // is read and compiled when it is first needed, and then cached.
 #pragma once
 
@@ -9,9 +9,9 @@
 #include <unordered_map>
 #include <vector>
 
+#include "daemon/catalog/rule_chunks.h"
 #include "daemon/coordinator/catalog_client.h"
 #include "daemon/coordinator/key_space.h"
-#include "daemon/replication/rule_chunks.h"
 
 namespace trifecta::daemon {
 

@@ -3,7 +3,7 @@
 #include <future>
 #include <thread>
 
-#include "daemon/replication/catalog_leases.h"
+#include "daemon/catalog/catalog_leases.h"
 #include "daemon/replication/write_operation.h"
 
 namespace trifecta::daemon {

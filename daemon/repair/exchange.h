@@ -17,9 +17,9 @@
 #include <string_view>
 #include <vector>
 
+#include "daemon/catalog/dead_generations.h"
 #include "daemon/repair/divergence.h"
 #include "daemon/repair/range_repair.h"
-#include "daemon/replication/dead_generations.h"
 #include "daemon/replication/digest_table.h"
 #include "daemon/replication/messages.h"
 #include "daemon/replication/operation.h"

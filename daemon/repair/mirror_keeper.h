@@ -10,9 +10,9 @@
 #include <utility>
 #include <vector>
 
+#include "daemon/catalog/dead_generations.h"
 #include "daemon/repair/range_repair.h"
 #include "daemon/replication/catch_up.h"
-#include "daemon/replication/dead_generations.h"
 
 namespace trifecta::replication {
 

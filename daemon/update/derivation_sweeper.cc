@@ -4,8 +4,8 @@
 #include <map>
 #include <utility>
 
+#include "daemon/catalog/dead_generations.h"
 #include "daemon/replication/ballot.h"
-#include "daemon/replication/dead_generations.h"
 #include "daemon/update/leader_links.h"
 #include "storage/base/origin.h"
 

@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "daemon/replication/catalog.h"
+#include "daemon/catalog/catalog.h"
 #include "daemon/update/update_messages.h"
 #include "storage/store.h"
 

@@ -9,7 +9,7 @@
 #include <optional>
 #include <vector>
 
-#include "daemon/replication/dead_generations.h"
+#include "daemon/catalog/dead_generations.h"
 #include "daemon/update/expiry_stats.h"
 #include "daemon/update/update_messages.h"
 #include "storage/base/clock.h"

@@ -6,7 +6,7 @@
 namespace trifecta::storage {
 namespace {
 
-// A record begins with its generation (EncodeRecord in daemon/replication/catalog.cc).
+// A record begins with its generation (EncodeRecord in daemon/catalog/catalog.cc).
 std::optional<Generation> GenerationOfRecord(const WordState& record) {
   return DecodeGeneration(record.value.bytes().substr(0, kGenerationBytes));
 }

@@ -5,12 +5,12 @@
 #include <string>
 #include <string_view>
 
+#include "daemon/catalog/catalog.h"
+#include "daemon/catalog/rule_chunks.h"
 #include "daemon/coordinator/publish_intent.h"
-#include "daemon/replication/catalog.h"
 #include "daemon/replication/messages.h"
 #include "daemon/replication/range_messages.h"
 #include "daemon/replication/round_messages.h"
-#include "daemon/replication/rule_chunks.h"
 #include "daemon/update/update_messages.h"
 
 using namespace trifecta::replication;  // NOLINT: the target is about nothing else

@@ -12,10 +12,10 @@
 #include <string>
 #include <vector>
 
+#include "daemon/catalog/dead_generations.h"
 #include "daemon/coordinator/hybrid_clock.h"
 #include "daemon/coordinator/search_router.h"
 #include "daemon/repair/hint_store.h"
-#include "daemon/replication/dead_generations.h"
 #include "daemon/replication/digest_table.h"
 #include "daemon/replication/lost_words.h"
 #include "daemon/replication/replica.h"

@@ -1,6 +1,6 @@
 // Anti-entropy with values, blocks, catalog records and dead generations.
+#include "daemon/catalog/dead_generations.h"
 #include "daemon/repair/exchange.h"
-#include "daemon/replication/dead_generations.h"
 #include "tests/daemon/replication/collection_fixture.h"
 
 namespace trifecta::replication {

@@ -1,10 +1,10 @@
-#include "daemon/replication/catalog.h"
+#include "daemon/catalog/catalog.h"
 
 #include <algorithm>
 #include <array>
 
-#include "daemon/replication/catalog_leases.h"
-#include "daemon/replication/dead_generations.h"
+#include "daemon/catalog/catalog_leases.h"
+#include "daemon/catalog/dead_generations.h"
 #include "tests/daemon/replication/collection_fixture.h"
 #include "tests/daemon/replication/write_fixture.h"
 

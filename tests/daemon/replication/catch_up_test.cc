@@ -1,8 +1,8 @@
 // Rounds, the staleness bound and mirrors. Each rule that keeps a local search right has a case.
 #include "daemon/replication/catch_up.h"
 
+#include "daemon/catalog/catalog_leases.h"
 #include "daemon/coordinator/local_read.h"
-#include "daemon/replication/catalog_leases.h"
 #include "daemon/replication/round_server.h"
 #include "tests/daemon/replication/routed_cluster.h"
 #include "tests/daemon/replication/uneven_cluster.h"

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/replication/catalog.h"
+#include "daemon/catalog/catalog.h"
 #include "daemon/replication/range_reader.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"

@@ -9,7 +9,7 @@
 #include <tuple>
 #include <utility>
 
-#include "daemon/replication/dead_generations.h"
+#include "daemon/catalog/dead_generations.h"
 #include "storage/base/item.h"
 #include "storage/base/text.h"
 #include "storage/match/query.h"

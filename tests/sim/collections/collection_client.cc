@@ -5,7 +5,7 @@
 #include <string_view>
 #include <utility>
 
-#include "daemon/replication/catalog_leases.h"
+#include "daemon/catalog/catalog_leases.h"
 #include "storage/base/item.h"
 #include "storage/base/text.h"
 #include "storage/query/item_matcher.h"

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "daemon/catalog/dead_generations.h"
 #include "daemon/coordinator/collections.h"
-#include "daemon/replication/dead_generations.h"
 #include "daemon/update/updater.h"
 #include "tests/sim/collections/collection_history.h"
 #include "tests/sim/collections/fibers.h"

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/replication/catalog.h"
+#include "daemon/catalog/catalog.h"
 #include "storage/query/rules.h"
 #include "storage/store.h"
 

@@ -14,7 +14,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "daemon/replication/catalog.h"
+#include "daemon/catalog/catalog.h"
 
 namespace trifecta::replication {
 

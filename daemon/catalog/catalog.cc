@@ -1,4 +1,4 @@
-#include "daemon/replication/catalog.h"
+#include "daemon/catalog/catalog.h"
 
 #include <algorithm>
 #include <charconv>

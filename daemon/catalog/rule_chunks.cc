@@ -1,4 +1,4 @@
-#include "daemon/replication/rule_chunks.h"
+#include "daemon/catalog/rule_chunks.h"
 
 #include <utility>
 

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/replication/catalog.h"
+#include "daemon/catalog/catalog.h"
 #include "storage/base/mutex.h"
 #include "storage/base/word_range.h"
 #include "storage/store.h"

@@ -1,4 +1,4 @@
-#include "daemon/replication/dead_generations.h"
+#include "daemon/catalog/dead_generations.h"
 
 #include <utility>
 

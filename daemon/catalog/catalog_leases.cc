@@ -1,4 +1,4 @@
-#include "daemon/replication/catalog_leases.h"
+#include "daemon/catalog/catalog_leases.h"
 
 #include <algorithm>
 #include <utility>
