@@ -1,7 +1,7 @@
 # The protocols: what coordinators, replicas and members say to each other, without sockets, threads
 # or clocks, so that tests and simulations run the same code as the daemon.
 file(GLOB replication_sources CONFIGURE_DEPENDS topology/*.cc replication/*.cc catalog/*.cc
-     repair/*.cc update/*.cc)
+     search/*.cc repair/*.cc update/*.cc)
 add_library(trifecta_replication STATIC ${replication_sources})
 trifecta_compile_by_folder(trifecta_replication)
 target_link_libraries(trifecta_replication PUBLIC trifecta_net trifecta_storage)

@@ -5,7 +5,7 @@
 #include <functional>
 
 #include "daemon/catalog/catalog.h"
-#include "daemon/replication/catch_up.h"
+#include "daemon/search/catch_up.h"
 #include "storage/base/clock.h"
 
 namespace trifecta::daemon {

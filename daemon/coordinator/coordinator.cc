@@ -7,12 +7,12 @@
 #include <utility>
 
 #include "daemon/coordinator/local_read.h"
-#include "daemon/replication/count_operation.h"
 #include "daemon/replication/lookup_operation.h"
-#include "daemon/replication/set_server.h"
 #include "daemon/replication/shards_operation.h"
 #include "daemon/replication/states_operation.h"
 #include "daemon/replication/write_operation.h"
+#include "daemon/search/count_operation.h"
+#include "daemon/search/fresh_search.h"
 #include "daemon/update/write_route.h"
 #include "net/ring/preference.h"
 #include "storage/base/expiry.h"

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "daemon/coordinator/requests.h"
-#include "daemon/replication/catch_up.h"
+#include "daemon/search/catch_up.h"
 #include "storage/base/expiry.h"
 
 namespace trifecta::daemon {

@@ -22,10 +22,10 @@
 #include "daemon/coordinator/requests.h"
 #include "daemon/coordinator/search_groups.h"
 #include "daemon/coordinator/search_route.h"
-#include "daemon/replication/catch_up.h"
-#include "daemon/replication/partition_cache.h"
-#include "daemon/replication/searcher_record.h"
-#include "daemon/replication/set_search.h"
+#include "daemon/search/catch_up.h"
+#include "daemon/search/partition_cache.h"
+#include "daemon/search/searcher_record.h"
+#include "daemon/search/set_search.h"
 
 namespace trifecta::daemon {
 

@@ -12,7 +12,7 @@
 
 #include "daemon/catalog/dead_generations.h"
 #include "daemon/repair/range_repair.h"
-#include "daemon/replication/catch_up.h"
+#include "daemon/search/catch_up.h"
 
 namespace trifecta::replication {
 

@@ -1,13 +1,11 @@
 #include "daemon/replication/set_server.h"
 
 #include <algorithm>
-#include <atomic>
 #include <memory>
 #include <string>
 #include <utility>
 #include <vector>
 
-#include "net/send_burst.h"
 #include "storage/base/key.h"
 #include "storage/base/limits.h"
 #include "storage/query/ranker.h"
@@ -56,68 +54,7 @@ storage::SearchPlan CountingShare(const net::Ring& ring, const SearchRequest& re
   return plan;
 }
 
-// Requests of one batch that have the same fences, and so wait together.
-struct WrappedSearches {
-  struct Wrapped {
-    std::string_view* request;
-    std::string_view search;
-    Moment since;
-  };
-
-  std::vector<PartitionFence> fences;
-  std::vector<Wrapped> searches{};
-};
-
-std::vector<WrappedSearches> FindWrapped(const CatchUp& catch_up,
-                                         std::span<std::string_view> requests) {
-  std::vector<WrappedSearches> groups;
-  for (std::string_view& request : requests) {
-    FreshSearchRequest fresh;
-    if (!IsFreshSearch(request) || !Decode(request, &fresh).ok()) continue;
-    if (groups.empty() || groups.back().fences != fresh.fences)
-      groups.push_back({std::move(fresh.fences)});
-    groups.back().searches.push_back({&request, fresh.search, catch_up.Since(fresh.staleness)});
-  }
-  return groups;
-}
-
 }  // namespace
-
-bool IsFreshSearch(std::string_view request) {
-  const Result<RequestKind> kind = KindOf(request);
-  return kind.ok() && *kind == RequestKind::kFreshSearch;
-}
-
-void UnwrapSearches(CatchUp* catch_up, const ViewPtr& view, std::span<std::string_view> requests,
-                    Millis until, std::function<void()> done) {
-  const auto left = std::make_shared<std::atomic<size_t>>(1);
-  const auto leave = [left, done = std::move(done)] {
-    if (--*left == 0) done();
-  };
-  const net::SendBurst burst;
-  for (WrappedSearches& group : FindWrapped(*catch_up, requests)) {
-    std::vector<uint32_t> partitions;
-    partitions.reserve(group.fences.size());
-    for (const auto& [partition, changed] : group.fences) {
-      if (partition < view->ring->partitions.size() &&
-          view->partition(partition).changed == changed)
-        partitions.push_back(partition);
-    }
-    if (partitions.size() < group.fences.size()) continue;
-    const Moment since =
-        std::ranges::max(group.searches, {}, &WrappedSearches::Wrapped::since).since;
-    auto unwrap = [=, searches = std::move(group.searches)](const Result<bool>&) {
-      const Moment fresh = catch_up->StandingOf(view, partitions).fresh;
-      for (const WrappedSearches::Wrapped& one : searches) {
-        if (fresh >= one.since) *one.request = one.search;
-      }
-      leave();
-    };
-    ++*left;
-    catch_up->Await(view, {std::move(partitions), since, until, std::move(unwrap)});
-  }
-  leave();
-}
 
 void ReserveFor(const storage::SearchPlan& plan, storage::Page* page) {
   // The store needs room for the longest possible word to decode each one.

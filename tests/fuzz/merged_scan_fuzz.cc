@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "daemon/replication/messages.h"
-#include "daemon/replication/search_operation.h"
+#include "daemon/search/search_operation.h"
 #include "tests/net/ring/ring_samples.h"
 #include "tests/support/search_options.h"
 

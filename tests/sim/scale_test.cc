@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "daemon/replication/search_operation.h"
+#include "daemon/search/search_operation.h"
 #include "daemon/topology/ring_shaper.h"
 #include "net/ring/claim.h"
 #include "net/ring/former_rings.h"

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "daemon/replication/messages.h"
-#include "daemon/replication/set_server.h"
+#include "daemon/search/fresh_search.h"
 #include "net/ring/preference.h"
 #include "tests/sim/collections/sim_collections.h"
 

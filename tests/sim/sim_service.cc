@@ -5,9 +5,9 @@
 #include <string_view>
 #include <utility>
 
-#include "daemon/replication/count_operation.h"
 #include "daemon/replication/lookup_operation.h"
 #include "daemon/replication/write_operation.h"
+#include "daemon/search/count_operation.h"
 #include "tests/support/mutations.h"
 #include "tests/support/search_options.h"
 

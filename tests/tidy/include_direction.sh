@@ -3,7 +3,7 @@
 # headers it may include beside its own. "storage" is what lies in storage/ itself, not below it.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
-protocols='daemon/topology daemon/replication daemon/catalog daemon/repair daemon/update'
+protocols='daemon/topology daemon/replication daemon/catalog daemon/search daemon/repair daemon/update'
 store='storage storage/base storage/match storage/query'
 table="
 storage/base:
@@ -33,8 +33,9 @@ net/membership: storage/base net net/ring
 daemon/topology: storage/base net net/ring net/membership
 daemon/replication: $store net net/record net/ring daemon/topology
 daemon/catalog: $store net net/record net/ring daemon/topology daemon/replication
+daemon/search: $store net net/ring daemon/topology daemon/replication
 daemon/update: $store net net/record daemon/topology daemon/replication daemon/catalog
-daemon/repair: $store storage/log net net/ring daemon/topology daemon/replication daemon/catalog
+daemon/repair: $store storage/log net net/ring daemon/topology daemon/replication daemon/catalog daemon/search
 daemon/upgrade: storage storage/base storage/log storage/tablet net net/ring
 daemon/config: storage/base net net/tls net/ring
 daemon/coordinator: $store storage/collect net net/ring net/peer $protocols

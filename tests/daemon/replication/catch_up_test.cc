@@ -1,5 +1,5 @@
 // Rounds, the staleness bound and mirrors. Each rule that keeps a local search right has a case.
-#include "daemon/replication/catch_up.h"
+#include "daemon/search/catch_up.h"
 
 #include "daemon/catalog/catalog_leases.h"
 #include "daemon/coordinator/local_read.h"

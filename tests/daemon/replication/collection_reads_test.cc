@@ -1,9 +1,9 @@
 // Reads and increments of values, and of one key space among others.
 #include <algorithm>
 
-#include "daemon/replication/count_operation.h"
-#include "daemon/replication/search_operation.h"
 #include "daemon/replication/states_operation.h"
+#include "daemon/search/count_operation.h"
+#include "daemon/search/search_operation.h"
 #include "net/ring/ring_change.h"
 #include "tests/daemon/replication/collection_fixture.h"
 #include "tests/daemon/replication/routed_cluster.h"

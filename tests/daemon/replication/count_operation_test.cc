@@ -1,4 +1,4 @@
-#include "daemon/replication/count_operation.h"
+#include "daemon/search/count_operation.h"
 
 #include <set>
 

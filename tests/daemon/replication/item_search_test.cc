@@ -3,7 +3,7 @@
 #include <map>
 #include <tuple>
 
-#include "daemon/replication/search_operation.h"
+#include "daemon/search/search_operation.h"
 #include "storage/base/item.h"
 #include "tests/daemon/replication/collection_fixture.h"
 #include "tests/daemon/replication/write_fixture.h"

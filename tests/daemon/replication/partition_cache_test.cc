@@ -1,10 +1,10 @@
-#include "daemon/replication/partition_cache.h"
+#include "daemon/search/partition_cache.h"
 
 #include <algorithm>
 #include <memory>
 #include <set>
 
-#include "daemon/replication/quorum_scan.h"
+#include "daemon/search/quorum_scan.h"
 #include "storage/base/random.h"
 #include "storage/match/query.h"
 #include "tests/support/catch.h"

@@ -1,10 +1,10 @@
 // Best-first searches over replicas that differ as much as acknowledged writes allow.
-#include "daemon/replication/ranked_scan.h"
+#include "daemon/search/ranked_scan.h"
 
 #include <algorithm>
 #include <map>
 
-#include "daemon/replication/search_operation.h"
+#include "daemon/search/search_operation.h"
 #include "net/ring/preference.h"
 #include "storage/base/text.h"
 #include "storage/match/query.h"

@@ -1,8 +1,8 @@
 // Reads of clusters whose replicas differ, against a model: whatever is stale and whoever fails, a
 // quorum reads the newest entries.
-#include "daemon/replication/count_operation.h"
 #include "daemon/replication/lookup_operation.h"
-#include "daemon/replication/search_operation.h"
+#include "daemon/search/count_operation.h"
+#include "daemon/search/search_operation.h"
 #include "tests/daemon/replication/uneven_cluster.h"
 #include "tests/net/ring/ring_samples.h"
 #include "tests/support/catch.h"

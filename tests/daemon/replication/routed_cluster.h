@@ -14,7 +14,7 @@
 
 #include "daemon/coordinator/search_router.h"
 #include "daemon/repair/mirror_keeper.h"
-#include "daemon/replication/set_server.h"
+#include "daemon/search/fresh_search.h"
 #include "tests/daemon/replication/collection_fixture.h"
 
 namespace trifecta::replication {

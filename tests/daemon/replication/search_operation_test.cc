@@ -1,4 +1,4 @@
-#include "daemon/replication/search_operation.h"
+#include "daemon/search/search_operation.h"
 
 #include <algorithm>
 #include <map>

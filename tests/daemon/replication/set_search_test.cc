@@ -1,9 +1,9 @@
-#include "daemon/replication/set_search.h"
+#include "daemon/search/set_search.h"
 
 #include <algorithm>
 #include <map>
 
-#include "daemon/replication/quorum_scan.h"
+#include "daemon/search/quorum_scan.h"
 #include "storage/base/item.h"
 #include "storage/query/ranker.h"
 #include "tests/daemon/replication/collection_fixture.h"

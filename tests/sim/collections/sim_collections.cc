@@ -7,10 +7,10 @@
 #include "daemon/cluster/generation_sweeper.h"
 #include "daemon/coordinator/local_read.h"
 #include "daemon/repair/mirror_keeper.h"
-#include "daemon/replication/count_operation.h"
 #include "daemon/replication/lookup_operation.h"
 #include "daemon/replication/states_operation.h"
 #include "daemon/replication/write_operation.h"
+#include "daemon/search/count_operation.h"
 #include "daemon/update/write_route.h"
 #include "tests/support/search_options.h"
 

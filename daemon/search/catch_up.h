@@ -16,11 +16,11 @@
 #include <tuple>
 #include <vector>
 
-#include "daemon/replication/holdings.h"
 #include "daemon/replication/lost_words.h"
 #include "daemon/replication/mirror_stats.h"
-#include "daemon/replication/round_trips.h"
 #include "daemon/replication/single_call.h"
+#include "daemon/search/holdings.h"
+#include "daemon/search/round_trips.h"
 #include "storage/base/clock.h"
 #include "storage/base/mutex.h"
 

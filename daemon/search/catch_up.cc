@@ -1,4 +1,4 @@
-#include "daemon/replication/catch_up.h"
+#include "daemon/search/catch_up.h"
 
 #include <algorithm>
 #include <array>

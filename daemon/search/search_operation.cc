@@ -1,11 +1,11 @@
-#include "daemon/replication/search_operation.h"
+#include "daemon/search/search_operation.h"
 
 #include <algorithm>
 #include <iterator>
 #include <map>
 #include <utility>
 
-#include "daemon/replication/ranked_scan.h"
+#include "daemon/search/ranked_scan.h"
 #include "storage/base/key.h"
 
 namespace trifecta::replication {

@@ -19,8 +19,8 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/replication/merged_scan.h"
 #include "daemon/replication/read_operation.h"
+#include "daemon/search/merged_scan.h"
 #include "storage/store.h"
 
 namespace trifecta::replication {

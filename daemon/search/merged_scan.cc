@@ -1,4 +1,4 @@
-#include "daemon/replication/merged_scan.h"
+#include "daemon/search/merged_scan.h"
 
 #include <algorithm>
 #include <utility>

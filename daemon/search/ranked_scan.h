@@ -33,8 +33,8 @@
 #include <utility>
 #include <vector>
 
-#include "daemon/replication/quorum_scan.h"
 #include "daemon/replication/read_context.h"
+#include "daemon/search/quorum_scan.h"
 #include "storage/query/ranker.h"
 
 namespace trifecta::replication {

@@ -1,4 +1,4 @@
-#include "daemon/replication/ranked_scan.h"
+#include "daemon/search/ranked_scan.h"
 
 #include "daemon/replication/peer_budget.h"
 

@@ -1,4 +1,4 @@
-#include "daemon/replication/quorum_scan.h"
+#include "daemon/search/quorum_scan.h"
 
 #include "storage/base/key.h"
 #include "storage/query/ranker.h"

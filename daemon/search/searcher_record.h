@@ -5,8 +5,8 @@
 #include <map>
 #include <vector>
 
-#include "daemon/replication/round_trips.h"
-#include "daemon/replication/set_cover.h"
+#include "daemon/search/round_trips.h"
+#include "daemon/search/set_cover.h"
 #include "storage/base/mutex.h"
 
 namespace trifecta::replication {

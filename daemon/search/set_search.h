@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "daemon/replication/operation.h"
-#include "daemon/replication/searcher_record.h"
-#include "daemon/replication/set_cover.h"
+#include "daemon/search/searcher_record.h"
+#include "daemon/search/set_cover.h"
 #include "storage/store.h"
 
 namespace trifecta::replication {

@@ -1,4 +1,4 @@
-#include "daemon/replication/holdings.h"
+#include "daemon/search/holdings.h"
 
 #include <algorithm>
 #include <string_view>

@@ -1,4 +1,4 @@
-#include "daemon/replication/set_search.h"
+#include "daemon/search/set_search.h"
 
 #include <algorithm>
 #include <string>

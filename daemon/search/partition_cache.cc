@@ -1,8 +1,8 @@
-#include "daemon/replication/partition_cache.h"
+#include "daemon/search/partition_cache.h"
 
 #include <algorithm>
 
-#include "daemon/replication/quorum_scan.h"
+#include "daemon/search/quorum_scan.h"
 #include "storage/base/key.h"
 
 namespace trifecta::replication {

@@ -16,9 +16,9 @@
 #include <vector>
 
 #include "daemon/replication/messages.h"
-#include "daemon/replication/quorum_scan.h"
 #include "daemon/replication/read_context.h"
 #include "daemon/replication/read_cover.h"
+#include "daemon/search/quorum_scan.h"
 
 namespace trifecta::replication {
 

@@ -1,4 +1,4 @@
-#include "daemon/replication/set_cover.h"
+#include "daemon/search/set_cover.h"
 
 #include <algorithm>
 #include <utility>
