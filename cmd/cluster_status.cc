@@ -47,7 +47,7 @@ std::string NodeTable(const ClusterDocument& cluster, size_t width) {
                                     {"ZONE", 7},
                                     {"STATE", TableColumn::kAlways},
                                     {"VERSION", 2},
-                                    {"WORDS", 9, true},
+                                    {"ENTRIES", 9, true},
                                     {"DATA", 6, true},
                                     {"OWNS", 5, true},
                                     {"REQ/S", 4, true},
@@ -69,7 +69,7 @@ std::string NodeTable(const ClusterDocument& cluster, size_t width) {
 std::string RingLine(const ClusterDocument& cluster) {
   return StrCat("replication ", cluster.replication_factor, ", read quorum ", cluster.read_quorum,
                 ", write quorum ", cluster.write_quorum, ", ring epoch ", cluster.ring_epoch, ", ",
-                cluster.words ? Thousands(*cluster.words) + " words" : "word count unavailable");
+                cluster.words ? Thousands(*cluster.words) + " entries" : "entry count unavailable");
 }
 
 }  // namespace

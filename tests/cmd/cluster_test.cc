@@ -46,13 +46,13 @@ TEST_CASE("cluster-status shows the nodes, and a verdict") {
   CHECK(result.status == 0);
   CHECK(result.output ==
         "cluster words (* the contacted node)\n"
-        "   NODE      ADDRESS        ZONE  STATE  VERSION       WORDS     DATA    OWNS  REQ/S  "
+        "   NODE      ADDRESS        ZONE  STATE  VERSION     ENTRIES     DATA    OWNS  REQ/S  "
         "SHARDS  HINTS  SEEN  CLOCK\n"
         "*  46a7c62a  10.0.0.1:8000  a     up     1.0.0    12,406,113  1.1 GiB  100.0%  1,234  "
         "   671      0     -      -\n"
         "OWNS: share of all data, by bytes; HINTS: writes held for nodes that are down; SEEN: time "
         "since the node's last message\n"
-        "replication 3, read quorum 1, write quorum 1, ring epoch 1, 12,406,113 words\n"
+        "replication 3, read quorum 1, write quorum 1, ring epoch 1, 12,406,113 entries\n"
         "tolerates no node failure\n"
         "note: 1 node for replication_factor 3\n"
         "healthy: every word can be read and written\n");
