@@ -97,6 +97,23 @@ TEST_CASE_METHOD(ToolShop, "a flag names one role, and the stored fields decide 
   CHECK(Mentions(Again("", table, {"--id-field=1", "--field=2"}).dump, "brand=Lux"));
 }
 
+TEST_CASE_METHOD(ToolShop, "a load warns that a sync undoes its flags, and says how to keep them") {
+  const std::string table = "sku,name,brand,sales\nD1,Drill,Acme,7\nL1,Lamp,Lux,2\n";
+  CHECK_FALSE(Again("", table, {}).Says("undoes this choice"));
+  const Loaded flagged = Again("", table, {"--weight-field=sales"});
+  INFO(flagged.said);
+  REQUIRE(flagged.Says("undoes this choice"));
+  CHECK(Mentions(flagged.dump, R"("weight":7)"));
+  CHECK_FALSE(Mentions(Again("", table, {"--sync"}).dump, R"("weight":7)"));
+
+  constexpr std::string_view kCommand = "trifecta collection set c1 fields '";
+  const size_t begin = flagged.said.find(kCommand) + kCommand.size();
+  node.Ok({"collection", "set", "c1", "fields",
+           flagged.said.substr(begin, flagged.said.find("'\n", begin) - begin)});
+  CHECK(Mentions(Again("", table, {"--sync"}).dump, R"("weight":7)"));
+  CHECK_FALSE(Again("", table, {"--weight-field=sales"}).Says("undoes this choice"));
+}
+
 TEST_CASE_METHOD(ToolShop, "a delete and an increment find items by the stored id") {
   const std::string counted = Again("", "name,sku,views\nDrill,D1,3\n", {"--increment"}).dump;
   CHECK(counted.starts_with(R"({"id":"D1","text":"Drill","weight":3,)"));
