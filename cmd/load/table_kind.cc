@@ -163,9 +163,12 @@ std::optional<ListKind> RecogniseTable(std::string_view lines, std::string_view 
   const std::string name = NameOfTable(plan, origin);
   if (choice.is_unfit)
     return RefuseUnfitInput(name, choice, Escaped("The columns are: " + plan.ListColumns()) + ".");
-  // The first sheet may be a cover.
-  if (origin.has_other_sheets && !plan.shape.has_header && fields.empty() && !choice.is_recalled) {
-    plan.problem = "it has no header; if the table is on another sheet, name it with --sheet";
+  // The first sheet may be a cover or a template.
+  const bool has_rows = std::ranges::any_of(plan.shape.columns, &net::ColumnSample::filled);
+  if (origin.has_other_sheets && !(plan.shape.has_header && has_rows) && fields.empty() &&
+      !choice.is_recalled) {
+    plan.problem = StrCat("it has no ", has_rows ? "header" : "rows",
+                          "; if the table is on another sheet, name it with --sheet");
     plan.is_guess = true;
   }
   if (chooses && fields.weight.empty() && plan.problem.starts_with("most weights") &&

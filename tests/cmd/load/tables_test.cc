@@ -413,6 +413,7 @@ TEST_CASE(
   const std::pair<std::string, std::string> workbooks[] = {
       {whole.substr(0, whole.size() / 2), "corrupt or truncated"},
       {whole, "if the table is on another sheet"},
+      {WorkbookOf(SheetRows({{"name", "count"}})), "it has no rows; if the table is on another"},
       {WorkbookOf(""), "not read: 'Old' (hidden)"},
       {WorkbookOf(row + "<row>"), "invalid XML"},
       {WorkbookOf(row + R"(<row r="1048577"/>)"), "more than 1,048,576 rows"},
