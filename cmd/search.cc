@@ -176,6 +176,10 @@ class Search {
   }
 
   bool Print(const net::SearchPage& page) {
+    if (page.staleness_ms && !begun_) {
+      out_.Note(StrCat("note: the node is cut off from the cluster, and its results are ",
+                       Seconds(static_cast<double>(*page.staleness_ms) / 1000), " old"));
+    }
     Begin();
     of_items_ = page.items.has_value();
     for (size_t i = 0; i < page.words.size(); ++i) {

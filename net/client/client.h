@@ -166,6 +166,7 @@ struct SearchPage {
   std::string facets{};
   uint64_t total = 0;
   bool exhaustive = true;
+  std::optional<uint64_t> staleness_ms{};  // if a search node has answered while it is cut off
 };
 
 enum class BulkOp { kAdd, kDelete, kUpdate, kIncrement, kIncrementExisting };

@@ -307,6 +307,7 @@ Result<SearchPage> Client::Search(const SearchRequest& request) {
   if (!json.ok()) return InvalidResponse(json.status());
   SearchPage page;
   page.words = Strings((*json)["results"]);
+  page.staleness_ms = ParseDecimal<uint64_t>(reply->Header("trifecta-staleness"));
   for (const JsonValue& weight : (*json)["weights"].array()) {
     page.weights.push_back(weight.number());
   }

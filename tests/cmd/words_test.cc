@@ -169,6 +169,16 @@ TEST_CASE("get prints the words that are there, and says no when none is") {
         "{\"word\":\"nosuch\",\"found\":false}]}\n");
 }
 
+TEST_CASE("search says how old the results of a search node that is cut off are") {
+  CannedServer server([](const CannedRequest&) {
+    return Answer(200, R"({"results":["trial"],"next":null})", "Trifecta-Staleness: 150000\r\n");
+  });
+  const ToolResult result = RunAt(server, {"search", "tria"});
+  CHECK(result.status == 0);
+  CHECK(result.output == "trial\n");
+  CHECK(result.error.find("its results are 2 min 30 s old") != std::string::npos);
+}
+
 TEST_CASE("search prints a word a line, with -0 a NUL, and says no when there is none") {
   CannedServer server(Always(200, R"({"results":["trial","triathlon"],"next":null})"));
   ToolResult result = RunAt(server, {"search", "tria"});
