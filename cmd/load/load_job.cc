@@ -192,7 +192,8 @@ class LoadJob final : RecordParser::Sink {
     return true;
   }
 
-  // The items are stored whatever comes of this, and an earlier release lacks the route.
+  // The items are stored whatever comes of this, and an earlier release lacks the route. Each
+  // report asks every node, so the pauses grow with the wait.
   void AwaitIndex() {
     constexpr std::chrono::milliseconds kPause{50}, kPatience{60'000};
     const auto stored_at = steady_clock::now();
@@ -200,7 +201,7 @@ class LoadJob final : RecordParser::Sink {
       const Result<std::string> report = context_.client().Indexing(context_.settings().collection);
       if (!report.ok() ||
           ParseDecimal<int64_t>(net::JsonMember(*report, "lag_ms")).value_or(0) <= age.count() ||
-          !context_.Pause(kPause))
+          !context_.Pause(std::max(kPause, age / 10)))
         return;
       age = std::chrono::floor<std::chrono::milliseconds>(steady_clock::now() - stored_at);
     }

@@ -94,9 +94,10 @@ export class Upload {
     signal.throwIfAborted();
     const summary = await this.#send(this.#target(collection.name, 'bulk',
       { records: 'true', op: mode === 'merge' ? 'update' : '', generation, fields: generation && JSON.stringify(setting) }), onProgress, signal);
-    for (const stored = performance.now(); !signal.aborted; await pause(INDEX_POLL_MS)) {
+    for (const stored = performance.now(); !signal.aborted;) {
       const age = performance.now() - stored, { lag_ms = 0 } = await ask(path + '/indexing').catch(() => ({}));
       if (lag_ms <= age || age > INDEX_PATIENCE_MS) break;
+      await pause(Math.max(INDEX_POLL_MS, age / 10));
     }
     if (!generation) return summary;
     signal.throwIfAborted();
