@@ -395,15 +395,9 @@ class Bulk {
     if (totals.blocked > 0) json.Key("blocked").Number(totals.blocked);
     WriteRejectedLines(rejected_, errors_, &json);
     if (!reader_.ignored_columns().empty()) {
-      json.Key("ignored_columns").BeginArray();
-      for (const std::string& name : reader_.ignored_columns()) json.String(name);
-      json.EndArray();
+      json.Key("ignored_columns").Strings(reader_.ignored_columns());
     }
-    if (!cut_short && !reader_.notes().empty()) {
-      json.Key("notes").BeginArray();
-      for (const std::string& note : reader_.notes()) json.String(note);
-      json.EndArray();
-    }
+    if (!cut_short && !reader_.notes().empty()) json.Key("notes").Strings(reader_.notes());
     if (!cut_short && is_new_ && has_items_ && writer_.settings())
       json.Key("ranking").String(RankingSettingOf(writer_.scope()));
     if (cut_short) json.Key("durable_through_line").Number(totals.through_line);

@@ -107,9 +107,7 @@ class Preview {
       WriteColumn(sample_->columns()[i], &json);
     json.EndArray().Key("items").Raw(StrCat('[', StrJoin(items_, ","), ']'));
     WriteRejectedLines(rejected_, errors_, &json);
-    json.Key("notes").BeginArray();
-    for (const std::string& note : notes_) json.String(note);
-    json.EndArray().Key("doubt");
+    json.Key("notes").Strings(notes_).Key("doubt");
     return (doubt_.empty() ? json.Raw("null") : json.String(doubt_)).EndObject().Take();
   }
 
