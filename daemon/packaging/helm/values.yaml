@@ -1,7 +1,7 @@
-# docs/operate/kubernetes.md explains these values and the procedures that change them.
+# docs/operate/kubernetes.md has the procedures that change these values.
 
 # The number of nodes that store replicas. Lowering it with `helm upgrade` decommissions the surplus
-# nodes first.
+# nodes first. The replication factor is `config.replication_factor`.
 replicas: 3
 
 # The number of search nodes. Their Service has the suffix `-search`.
@@ -29,6 +29,7 @@ image:
   pullSecrets: []
 
 # Settings of trifectad.toml(5), such as `log_format: json` or `allow_origins: [https://shop.example]`.
+# The chart sets addresses, paths, `role` and `drain_wait` itself.
 config: {}
 
 auth:
@@ -64,7 +65,9 @@ service:
 
 # How long a stopping node keeps serving, so that Services can stop sending it requests.
 drainWaitSeconds: 5
-# How long a restarted node must be ready before a rolling update stops the next one.
+# How long a restarted node must be ready before a rolling update stops the next one. Kubernetes
+# before 1.34 ignores this field here, so the chart instead delays each pod's readiness, and its
+# traffic, by about that long.
 minReadySeconds: 10
 
 scaleDown:
@@ -76,6 +79,7 @@ scaleDown:
 
 podDisruptionBudget:
   enabled: true
+  # How many pods may be down because of evictions.
   maxUnavailable: 1
 
 # ScheduleAnyway makes the spread a preference, and DoNotSchedule a requirement.
@@ -83,7 +87,7 @@ spread:
   zones: ScheduleAnyway
   hosts: ScheduleAnyway
 
-# Requires the Prometheus Operator.
+# Requires the Prometheus Operator. The job name fits the alerts in daemon/packaging/alerts.yml.
 serviceMonitor:
   enabled: false
   interval: 15s
