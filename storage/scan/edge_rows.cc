@@ -104,7 +104,7 @@ Rows EdgeRows::FilterCertain(const Edge& edge, const Rows& rows) {
 
 // Until checks of records have cost as much as the union of the postings would.
 bool EdgeRows::PrefersRecords(Found* found, const Rows& rows) {
-  constexpr uint64_t kPostingsPerRecord = 64, kRowsMax = 32;
+  constexpr uint64_t kPostingsPerRecord = 64, kRowsMax = 128;
   constexpr uint64_t kPostingsPerUncachedRecord = 1'024;  // the cache holds few such unions
   if (found->rows[kAll] || rows.is_dense() || rows.size() > kRowsMax) return false;
   uint64_t postings = 0;

@@ -30,11 +30,15 @@ PathSearch::PathSearch(const QueryEdges* graph, RowArena* arena, Finds finds)
 
 void PathSearch::Add(const Root& root, const Rows& rows) {
   constexpr uint64_t kRarePostingsMax = 2'048, kCommonPostingsMin = 8'192;
+  constexpr uint64_t kLongQueryTerms = 5, kRareShare = 8;
   Start& start = roots_.emplace_back(Start{root, rows});
   uint64_t postings = 0;  // the last term is mostly judged by the records of few rows
   for (size_t term = 0; term + 1 < graph_.terms(); ++term)
     postings += root.part->edges.PostingsOfTerm(term);
-  if (postings >= kCommonPostingsMin && !rows.empty()) Sift(&start, kRarePostingsMax);
+  // A short query is mostly being typed, so the cache has its unions.
+  const bool is_long = graph_.terms() >= kLongQueryTerms && graph_.missing_max() == 0;
+  if (postings >= kCommonPostingsMin && !rows.empty())
+    Sift(&start, std::max(kRarePostingsMax, is_long ? postings / kRareShare : 0));
   if (!start.rows.empty())
     AddState({.at = graph_.Start(),
               .root = static_cast<uint32_t>(roots_.size() - 1),
