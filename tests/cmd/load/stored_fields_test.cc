@@ -98,20 +98,20 @@ TEST_CASE_METHOD(ToolShop, "a flag names one role, and the stored fields decide 
 }
 
 TEST_CASE_METHOD(ToolShop, "a load warns that a sync undoes its flags, and says how to keep them") {
-  const std::string table = "sku,name,brand,sales\nD1,Drill,Acme,7\nL1,Lamp,Lux,2\n";
+  const std::string table = "sku,name,brand,german\nD1,Drill,Acme,Bohrer\nL1,Lamp,Lux,Lampe\n";
   CHECK_FALSE(Again("", table, {}).Says("undoes this choice"));
-  const Loaded flagged = Again("", table, {"--weight-field=sales"});
+  const Loaded flagged = Again("", table, {"--alias-field=german"});
   INFO(flagged.said);
   REQUIRE(flagged.Says("undoes this choice"));
-  CHECK(Mentions(flagged.dump, R"("weight":7)"));
-  CHECK_FALSE(Mentions(Again("", table, {"--sync"}).dump, R"("weight":7)"));
+  CHECK(Mentions(flagged.dump, "Bohrer"));
+  CHECK_FALSE(Mentions(Again("", table, {"--sync"}).dump, "Bohrer"));
 
   constexpr std::string_view kCommand = "trifecta collection set c1 fields '";
   const size_t begin = flagged.said.find(kCommand) + kCommand.size();
   node.Ok({"collection", "set", "c1", "fields",
            flagged.said.substr(begin, flagged.said.find("'\n", begin) - begin)});
-  CHECK(Mentions(Again("", table, {"--sync"}).dump, R"("weight":7)"));
-  CHECK_FALSE(Again("", table, {"--weight-field=sales"}).Says("undoes this choice"));
+  CHECK(Mentions(Again("", table, {"--sync"}).dump, "Bohrer"));
+  CHECK_FALSE(Again("", table, {"--alias-field=german"}).Says("undoes this choice"));
 }
 
 TEST_CASE_METHOD(ToolShop, "a delete and an increment find items by the stored id") {
