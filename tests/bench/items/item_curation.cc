@@ -1,10 +1,12 @@
 // What a query log and pins cost a node.
 #include <algorithm>
 #include <memory>
+#include <set>
 
 #include "net/rule_list.h"
 #include "storage/base/random.h"
 #include "storage/query/pins.h"
+#include "storage/relevance/text_parts.h"
 #include "tests/bench/common/collection_calls.h"
 #include "tests/bench/common/die.h"
 #include "tests/bench/items/item_client.h"
@@ -43,7 +45,17 @@ std::vector<std::string> PinQueries(const TypedCatalog& catalog, std::vector<std
   Send(node, {"PUT", ItemsRoute() + "/pins", net::kPinList.Json(groups)});
   const auto pins = *storage::Pins::Compile(groups);
   const size_t all = texts.size();
-  std::erase_if(texts, [&](const std::string& text) { return pins->For(text).ids.empty(); });
+  storage::TextParts parts;
+  const auto identity_of = [&parts](std::string_view text) {
+    parts.Assign({&text, 1});
+    return std::string(parts.identity());
+  };
+  std::set<std::string> names;
+  for (const auto& item : catalog.items) names.insert(identity_of(item.text));
+  std::erase_if(texts, [&](const std::string& text) {
+    const storage::Pins::Found pin = pins->For(text);
+    return pin.ids.empty() || (pin.is_beginning && names.contains(identity_of(text)));
+  });
   std::printf("%zu pins apply to %zu of %zu keystrokes\n", groups.size(), texts.size(), all);
   return texts;
 }
