@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "storage/scan/least_costs.h"
+
 namespace trifecta::storage {
 namespace {
 
@@ -10,6 +12,11 @@ namespace {
 constexpr uint32_t kNarrowedBlocksMax = 256;
 // So many cost about as much as looking up all edges.
 constexpr size_t kLazyStatesMax = 40;
+constexpr size_t kLongQueryTerms = 5;
+// Regrouping costs about as much as reading the rows so often; less once Sift has looked up the
+// edges.
+constexpr size_t kReadsPerTerm = 16, kSiftedReadsPerTerm = 4;
+constexpr uint32_t kUngroupedBlocksMax = 64;
 
 }  // namespace
 
@@ -30,8 +37,8 @@ PathSearch::PathSearch(const QueryEdges* graph, RowArena* arena, Finds finds)
 
 void PathSearch::Add(const Root& root, const Rows& rows) {
   constexpr uint64_t kRarePostingsMax = 2'048, kCommonPostingsMin = 8'192;
-  constexpr uint64_t kLongQueryTerms = 5, kRareShare = 8;
-  Start& start = roots_.emplace_back(Start{root, rows});
+  constexpr uint64_t kRareShare = 8;
+  Start start{root, added_roots_++, rows};
   uint64_t postings = 0;  // the last term is mostly judged by the records of few rows
   for (size_t term = 0; term + 1 < graph_.terms(); ++term)
     postings += root.part->edges.PostingsOfTerm(term);
@@ -39,16 +46,21 @@ void PathSearch::Add(const Root& root, const Rows& rows) {
   const bool is_long = graph_.terms() >= kLongQueryTerms && graph_.missing_max() == 0;
   if (postings >= kCommonPostingsMin && !rows.empty())
     Sift(&start, std::max(kRarePostingsMax, is_long ? postings / kRareShare : 0));
-  if (!start.rows.empty())
-    AddState({.at = graph_.Start(),
-              .root = static_cast<uint32_t>(roots_.size() - 1),
-              .rows = start.rows});
+  AddStart(start);
+}
+
+void PathSearch::AddStart(const Start& start) {
+  if (start.rows.empty()) return;
+  const auto root = static_cast<uint32_t>(roots_.size());
+  roots_.push_back(start);
+  AddState({.at = graph_.Start(), .root = root, .rows = start.rows});
 }
 
 void PathSearch::AddState(const State& state) {
   const int index = static_cast<int>(states_.size());
   Start& root = roots_[state.root];
-  if (state.at.missing > 0 && ++root.states == kLazyStatesMax) Sift(&root, UINT64_MAX);
+  if (state.at.missing > 0 && !root.is_group && ++root.states == kLazyStatesMax)
+    Sift(&root, UINT64_MAX);
   states_.emplace_back(state).other = std::exchange(last_states_[state.at.term], index);
   for (const Edge& edge : graph_.EdgesFrom(state.at.term)) {
     if (edge.opens_group) Push({&edge, index});
@@ -56,7 +68,9 @@ void PathSearch::AddState(const State& state) {
 }
 
 unsigned PathSearch::LeastCostOf(const State& state, const Edge& edge) const {
-  return state.at.cost + edge.cost + roots_[state.root].part->edges.LeastCostFrom(edge.end);
+  const Start& root = roots_[state.root];
+  return std::max(root.least_cost,
+                  state.at.cost + edge.cost + root.part->edges.LeastCostFrom(edge.end));
 }
 
 void PathSearch::Push(Attempt attempt) {
@@ -113,6 +127,21 @@ void PathSearch::Sift(Start* root, uint64_t postings_max) {
   root->rows = lacking.back();
 }
 
+void PathSearch::Regroup(uint32_t root) {
+  Start group = roots_[root];
+  roots_[root].rows = {};
+  const auto first = static_cast<uint32_t>(groups_.size());
+  for (std::vector<RowBlock>& rows :
+       RowsByLeastCost(graph_, &group.part->edges, group.rows, &arena_))
+    groups_.push_back(std::move(rows));
+  group.is_group = true;
+  group.states = 0;
+  for (group.least_cost = 0; first + group.least_cost < groups_.size(); ++group.least_cost) {
+    group.rows = Rows(groups_[first + group.least_cost]);
+    AddStart(group);
+  }
+}
+
 Rows PathSearch::Narrow(Rows rows, int cheaper) {
   for (; cheaper != kNone; cheaper = steps_[cheaper].cheaper)
     rows = arena_.AndNot(rows, steps_[cheaper].rows);
@@ -126,14 +155,24 @@ std::span<const PathSearch::Path> PathSearch::Advance() {
   Attempt attempt = attempts_[queue_.Pop().index];
   const Edge& edge = *attempt.edge;
   State& state = states_[attempt.state];
-  EdgeRows& edges = roots_[state.root].part->edges;
+  Start& root = roots_[state.root];
+  EdgeRows& edges = root.part->edges;
+  if (root.rows.empty()) return {};
+  const size_t reads = root.states >= kLazyStatesMax ? kSiftedReadsPerTerm : kReadsPerTerm;
+  if (!root.is_group && graph_.terms() >= kLongQueryTerms &&
+      root.rows.size() > kUngroupedBlocksMax &&
+      root.read_blocks > reads * graph_.terms() * root.rows.size()) {
+    Regroup(state.root);
+    return {};
+  }
   if (edges.IsKnownEmpty(edge) || LeastCostOf(state, edge) > attempt.least_cost) {
     Push(attempt);
     return {};
   }
   const Progress next = state.at.After(edge);
   Rows rows = Unite(&state);
-  if (roots_[state.root].states >= kLazyStatesMax) rows = arena_.And(rows, roots_[state.root].rows);
+  if (root.states >= kLazyStatesMax) rows = arena_.And(rows, root.rows);
+  root.read_blocks += rows.is_full() ? 0 : rows.size();
   bool is_narrowed = false, is_exact = true;
   const auto narrow = [&] {
     if (is_narrowed || rows.size() > kNarrowedBlocksMax) return;
@@ -217,6 +256,7 @@ void PathSearch::Finish(Path path, bool is_traced) {
     }
   }
   if (path.rows.empty()) return;
+  path.root = roots_[path.root].index;
   path.first_edge = static_cast<uint32_t>(path_edges_.size());
   path.edges = is_traced ? static_cast<uint32_t>(trail_.size()) : 0;
   if (is_traced) path_edges_.insert(path_edges_.end(), trail_.rbegin(), trail_.rend());

@@ -7,6 +7,7 @@
 //
 // The order of the terms may be a poor one: the first ones may be common, and a long query that may
 // lack terms has very many paths. Then the rarest terms first choose the rows that take part.
+// If many remain, they start again in groups of equal least cost, of which few are ever needed.
 #pragma once
 
 #include <cstddef>
@@ -98,10 +99,15 @@ class PathSearch {
   };
 
   struct Start : Root {
-    Rows rows;          // that may match
-    size_t states = 0;  // with a missing term
+    uint32_t index;           // as in Path
+    Rows rows;                // that may match
+    unsigned least_cost = 0;  // of their paths
+    size_t states = 0;        // with a missing term
+    size_t read_blocks = 0;
+    bool is_group = false;  // see Regroup
   };
 
+  void AddStart(const Start& start);
   void AddState(const State& state);
   // Queues the first edge of the group, from this one on, that may have rows.
   void Push(Attempt attempt);
@@ -109,6 +115,8 @@ class PathSearch {
   Rows Unite(State* state);
   // Keeps the rows that lack no more than they may of the terms with up to so many postings.
   void Sift(Start* root, uint64_t postings_max);
+  // Gives up the states of a root, and starts again with a root for each least cost of its rows.
+  void Regroup(uint32_t root);
   // Without the rows of that step and of those that are cheaper still.
   Rows Narrow(Rows rows, int cheaper);
   void Arrive(const Progress& at, uint32_t root, int step);
@@ -120,6 +128,8 @@ class PathSearch {
   RowArena& arena_;
   const Finds finds_;
   std::vector<Start> roots_;
+  uint32_t added_roots_ = 0;
+  std::vector<std::vector<RowBlock>> groups_;  // the rows of those roots
   BoundQueue queue_;
   std::vector<State> states_;
   std::vector<int> last_states_;  // by term

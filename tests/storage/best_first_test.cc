@@ -243,6 +243,36 @@ TEST_CASE("A long query of common words takes work in proportion to its terms") 
   CHECK(work_for(16) < 4 * work_for(8));
 }
 
+// So many rows remain of these queries that the search regroups them.
+TEST_CASE("Rows that are grouped by their least cost keep valid bounds") {
+  const std::vector<std::string> words = {"the", "the", "them", "cat",  "car",  "dog", "dot",
+                                          "hen", "and", "fox",  "foxy", "owls", "pig", "thecat"};
+  test::Twister random(Catch::rngSeed());
+  std::vector<std::string> titles(6'000);
+  for (std::string& title : titles) {
+    for (size_t i = 2 + test::Below(&random, 6); i > 0; --i)
+      StrAppend(&title, words[test::Below(&random, words.size())], ' ');
+  }
+  const std::string typed =
+      GENERATE("the cat the dog the hen the fox the owl the pig", "the the the the the the zq",
+               "and the dgo and the fxo and a car");
+  const RelevanceOptions options{.strength_min = static_cast<Strength>(test::Below(&random, 3))};
+  ScannedTexts texts(titles);
+  const auto bounds = texts.Bounds(typed, options);
+  const RelevanceQuery query(typed, options);
+  RelevanceMatcher matcher(&query, 2);
+  size_t matches = 0;
+  for (uint32_t rank = 0; rank < titles.size(); ++rank) {
+    const Value body = EncodeItem({"id", titles[rank]});
+    const SortKey key = matcher.KeyOf({"id", body.bytes()}, {});
+    if (!key.matches()) continue;
+    ++matches;
+    if (!bounds.contains(rank) || ComesFirst(key, bounds.at(rank).Apply({}, query.decay())))
+      FAIL("'" << typed << "' for '" << titles[rank] << "'");
+  }
+  CHECK((matches > 0 || typed.ends_with("zq")));
+}
+
 TEST_CASE("Cached and continued lookups give the same bounds with less work") {
   const std::vector<std::string> titles = RandomTitles(2'000);
   ScannedTexts cached(titles), uncached(titles);
