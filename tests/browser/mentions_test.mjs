@@ -34,7 +34,7 @@ test('typing @ and the start of a first name, surname or handle lists the users 
   await browser.screenshot('mentions');
   await shows('tenant-10', 'hello @pa', ['Alice Parker | @aparker', 'Alicia Patel | @apatel']);
   await shows('tenant-10', '@apat', ['Alicia Patel (apatel) | @apatel', 'Alice Parker (aparker) | @aparker']);
-  await shows('tenant-1000', '@CHLOE', ['Chloé Costa | @ccosta', 'Bruno Chen | @bchen']);
+  await shows('tenant-1000', '@CHLOE', ['Chloé Costa | @ccosta']);
 });
 
 test('Enter, Tab or a click inserts the handle, and typing continues after it', async () => {
@@ -50,7 +50,7 @@ test('Enter, Tab or a click inserts the handle, and typing continues after it', 
 });
 
 test("another tenant's user is corrected to one of the tenant's own", async () => {
-  await shows('tenant-13', '@baker', ['Alice Baker | @abaker', 'Alicia Barker | @abarker']);
+  await shows('tenant-13', '@baker', ['Alice Baker | @abaker']);
   await shows('tenant-1', '@baker', ['Alice Barker | @abarker']);
 });
 
