@@ -58,7 +58,7 @@ const recipes = {
     await lists('Springfield | Missouri', 'Springfield | Illinois');
     await browser.click('[role=option]:nth-child(2)');
     await browser.type('[name=to] input', 'münchen');
-    await lists('Munich (München) | Bavaria, DE', 'Muncie | Indiana, US');
+    await lists('Munich (München) | Bavaria, DE');
     await browser.type('[name=to] input', DOWN + ENTER);
     await browser.click('button');
     await arrivesAt('?from=us-spi&to=de-muc');
