@@ -48,6 +48,24 @@ struct ScannedTexts {
   Deadline deadline{&work};
 };
 
+// Holds the bound of each title that matches against its key. Returns how many do.
+size_t CheckBounds(ScannedTexts* texts, const std::vector<std::string>& titles,
+                   const std::string& typed, const RelevanceOptions& options) {
+  const auto bounds = texts->Bounds(typed, options);
+  const RelevanceQuery query(typed, options);
+  RelevanceMatcher matcher(&query, 2);
+  size_t matches = 0;
+  for (uint32_t rank = 0; rank < titles.size(); ++rank) {
+    const Value body = EncodeItem({"id", titles[rank]});
+    const SortKey key = matcher.KeyOf({"id", body.bytes()}, {});
+    if (!key.matches()) continue;
+    ++matches;
+    if (!bounds.contains(rank) || ComesFirst(key, bounds.at(rank).Apply({}, query.decay())))
+      FAIL_CHECK("'" << typed << "' for '" << titles[rank] << "' in " << options.language.code);
+  }
+  return matches;
+}
+
 std::vector<std::string> RandomTitles(size_t count) {
   test::Twister random(1);
   std::vector<std::string> titles(count);
@@ -91,17 +109,7 @@ TEST_CASE("In every script and spelling, no item has a better grade than its bou
     const RelevanceOptions options{
         .language = kLanguageRows[test::Below(&random, kLanguageRows.size())],
         .strength_min = static_cast<Strength>(test::Below(&random, 3))};
-    const auto bounds = texts.Bounds(typed, options);
-    const RelevanceQuery query(typed, options);
-    RelevanceMatcher matcher(&query, 2);
-    for (uint32_t rank = 0; rank < titles.size(); ++rank) {
-      const Value body = EncodeItem({"id", titles[rank]});
-      const SortKey key = matcher.KeyOf({"id", body.bytes()}, {});
-      if (!key.matches()) continue;
-      ++compared;
-      if (!bounds.contains(rank) || ComesFirst(key, bounds.at(rank).Apply({}, query.decay())))
-        FAIL_CHECK("'" << typed << "' for '" << titles[rank] << "' in " << options.language.code);
-    }
+    compared += CheckBounds(&texts, titles, typed, options);
   }
   CHECK(compared >= (is_pasted ? titles.size() / 4 : titles.size()));
 }
@@ -258,18 +266,7 @@ TEST_CASE("Rows that are grouped by their least cost keep valid bounds") {
                "and the dgo and the fxo and a car");
   const RelevanceOptions options{.strength_min = static_cast<Strength>(test::Below(&random, 3))};
   ScannedTexts texts(titles);
-  const auto bounds = texts.Bounds(typed, options);
-  const RelevanceQuery query(typed, options);
-  RelevanceMatcher matcher(&query, 2);
-  size_t matches = 0;
-  for (uint32_t rank = 0; rank < titles.size(); ++rank) {
-    const Value body = EncodeItem({"id", titles[rank]});
-    const SortKey key = matcher.KeyOf({"id", body.bytes()}, {});
-    if (!key.matches()) continue;
-    ++matches;
-    if (!bounds.contains(rank) || ComesFirst(key, bounds.at(rank).Apply({}, query.decay())))
-      FAIL("'" << typed << "' for '" << titles[rank] << "'");
-  }
+  const size_t matches = CheckBounds(&texts, titles, typed, options);
   CHECK((matches > 0 || typed.ends_with("zq")));
 }
 
