@@ -1,4 +1,4 @@
-// Divides a node's memory and CPUs among its parts. docs/reference/limits.md tabulates the result.
+// Divides a node's memory and CPUs among its parts. docs/internals/memory.md tabulates the result.
 #pragma once
 
 #include <cstddef>
