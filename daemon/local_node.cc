@@ -34,6 +34,7 @@ Result<std::unique_ptr<LocalNode>> LocalNode::Open(const Config& config,
   options.tablet_bytes = config.budget.tablet_bytes;
   options.log_segment_bytes = config.budget.log_segment_bytes;
   options.cache_bytes = config.budget.cache_bytes;
+  options.row_cache_bytes_max = config.budget.row_cache_bytes_max;
   options.merge_threads = config.budget.merge_threads;
   options.close_threads = config.budget.close_threads;
   options.tolerate_damage = *copies || config.role == net::Role::kSearch;

@@ -20,11 +20,13 @@ namespace trifecta::storage {
 
 class ReadPath {
  public:
-  // Both must outlive it.
-  ReadPath(const Layers* layers, StoreHealth* health, Searcher::Upkeep upkeep, size_t cache_bytes)
+  // `layers` and `health` must outlive it.
+  ReadPath(const Layers* layers, StoreHealth* health, Searcher::Upkeep upkeep,
+           const StoreOptions& options)
       : layers_(layers),
         health_(health),
-        searcher_(layers->cache(), cache_bytes, std::move(upkeep)) {}
+        searcher_(layers->cache(), options.cache_bytes, options.row_cache_bytes_max,
+                  std::move(upkeep)) {}
 
   Result<Lookup> Get(std::string_view word) const;
   Status Search(const SearchPlan& plan, Page* page) const;

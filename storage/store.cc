@@ -35,7 +35,7 @@ class StoreOnDisk : public Store {
         reads_(&layers_, &health_,
                {[this](const View& view, uint64_t steps) { checkpointer_->Suggest(view, steps); },
                 [this] { index_->Maintain(); }},
-               options_.cache_bytes) {}
+               options_) {}
 
   // Once, before all other calls.
   Status Recover();

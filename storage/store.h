@@ -80,6 +80,8 @@ struct StoreOptions {
   unsigned close_threads = 1;
   // Bounds the cached pages with values, and apart from them the cached rows of terms.
   uint64_t cache_bytes = 40u << 20;
+  // For a large index the cached rows may take more, up to this.
+  uint64_t row_cache_bytes_max = 256u << 20;
   // False: checkpoints run only when Checkpoint() is called (tests).
   bool background = true;
   // Open goes on where base files are damaged or missing: for a node whose other replicas can

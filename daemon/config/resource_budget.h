@@ -19,7 +19,7 @@ struct ResourceBudget {
   unsigned max_connections, max_streams, workers;
 
   // As in storage::StoreOptions.
-  uint64_t tablet_bytes, log_segment_bytes, cache_bytes;
+  uint64_t tablet_bytes, log_segment_bytes, cache_bytes, row_cache_bytes_max;
   unsigned merge_threads, close_threads;
 
   size_t batch_words;              // of a bulk load

@@ -62,6 +62,12 @@ struct SegmentSet {
   // Makes a list of ranges unindexed.
   void Invalidate(std::span<const WordRange> ranges);
   bool Covers(const WordRange& range) const;
+  // Including the dead ones.
+  uint64_t rows() const {
+    uint64_t rows = 0;
+    for (const LiveSegment& segment : segments) rows += segment->rows();
+    return rows;
+  }
 
   std::vector<LiveSegment> segments;  // the most live rows first
   std::vector<WordRange> unindexed;

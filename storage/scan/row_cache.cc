@@ -13,6 +13,13 @@ size_t CachedRows::bytes() const {
          near.branches.capacity();
 }
 
+void RowCache::Fit(uint64_t index_rows) {
+  constexpr uint64_t kBytesPerRow = 64;
+  const size_t bytes = std::clamp<uint64_t>(kBytesPerRow * index_rows, bytes_min_, bytes_max_);
+  // Every search calls this, and a store would take the cache line from the other cores.
+  if (shard_bytes_ != bytes / kShards) shard_bytes_ = bytes / kShards;
+}
+
 CachedRowsPtr RowCache::Find(std::string_view key) {
   const uint64_t hash = HashBytes(key);
   Shard& shard = shards_[hash % kShards];

@@ -2,7 +2,9 @@
 // Segments never change, so no write invalidates an entry.
 #pragma once
 
+#include <algorithm>
 #include <array>
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <list>
@@ -33,8 +35,12 @@ using CachedRowsPtr = std::shared_ptr<const CachedRows>;
 // Evicts the least recently used. Thread-safe.
 class RowCache {
  public:
-  explicit RowCache(size_t bytes) : shard_bytes_(bytes / kShards) {}
+  // It has `bytes` until Fit gives it more, up to `bytes_max`.
+  explicit RowCache(size_t bytes, size_t bytes_max = 0)
+      : bytes_min_(bytes), bytes_max_(std::max(bytes, bytes_max)), shard_bytes_(bytes / kShards) {}
 
+  // Sizes it for an index of so many rows, with which the sets grow. Keep evicts any excess.
+  void Fit(uint64_t index_rows);
   CachedRowsPtr Find(std::string_view key);
   // Replaces any other entry of the key. A larger one than entry_bytes_max() is not kept.
   void Keep(std::string_view key, CachedRowsPtr rows);
@@ -57,7 +63,8 @@ class RowCache {
     size_t bytes TRIFECTA_GUARDED_BY(mutex) = 0;
   };
 
-  const size_t shard_bytes_;
+  const size_t bytes_min_, bytes_max_;
+  std::atomic<size_t> shard_bytes_;
   std::array<Shard, kShards> shards_;
 };
 

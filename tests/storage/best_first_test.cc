@@ -285,21 +285,41 @@ TEST_CASE("Cached and continued lookups give the same bounds with less work") {
   CHECK(cached.work.spent() < uncached.work.spent());
 }
 
-TEST_CASE("The cache of rows stays within its bytes, and keeps what is in use") {
-  constexpr size_t kBytes = 200'000, kKeys = 2'000;
-  RowCache cache(kBytes);
-  const auto of_size = [](size_t bytes) {
-    return std::make_shared<CachedRows>(CachedRows{.memory_bytes = bytes});
-  };
+CachedRowsPtr RowsOfSize(size_t bytes) {
+  return std::make_shared<CachedRows>(CachedRows{.memory_bytes = bytes});
+}
+
+// Offers it far more than it can hold, while one entry stays in use. Returns the bytes it holds.
+size_t Overfill(RowCache* cache) {
+  constexpr size_t kKeys = 2'000, kEntryBytes = 1'000;
   for (size_t i = 0; i < kKeys; ++i) {
-    cache.Keep(StrCat(i), of_size(1'000));
-    REQUIRE(cache.Find("0") != nullptr);
+    cache->Keep(StrCat(i), RowsOfSize(kEntryBytes));
+    REQUIRE(cache->Find("0") != nullptr);
   }
   size_t held = 0;
-  for (size_t i = 0; i < kKeys; ++i) held += cache.Find(StrCat(i)) == nullptr ? 0 : 1'000;
+  for (size_t i = 0; i < kKeys; ++i) held += cache->Find(StrCat(i)) == nullptr ? 0 : kEntryBytes;
+  return held;
+}
+
+TEST_CASE("The cache of rows stays within its bytes, and keeps what is in use") {
+  constexpr size_t kBytes = 200'000;
+  RowCache cache(kBytes);
+  const size_t held = Overfill(&cache);
   CHECK((held > kBytes / 2 && held <= kBytes));
-  cache.Keep("large", of_size(cache.entry_bytes_max()));
+  cache.Keep("large", RowsOfSize(cache.entry_bytes_max()));
   CHECK(cache.Find("large") == nullptr);
+}
+
+TEST_CASE("The cache of rows grows with the index up to its limit, and shrinks with it") {
+  RowCache cache(100'000, 800'000);
+  const std::pair<uint64_t, size_t> bytes_by_rows[] = {
+      {0, 100'000}, {5'000, 320'000}, {1'000'000, 800'000}, {1'000, 100'000}};
+  for (const auto& [rows, bytes] : bytes_by_rows) {
+    cache.Fit(rows);
+    const size_t held = Overfill(&cache);
+    CAPTURE(rows, held);
+    CHECK((held > bytes / 2 && held <= bytes));
+  }
 }
 
 }  // namespace

@@ -104,7 +104,7 @@ class ItemModel {
                                  : 1'000'000),
         options_(test::SmallStore(files, dir_.path())) {
     options_.tablet_bytes = tablet_bytes;
-    if (seed % 4 == 3) options_.cache_bytes = 100'000;
+    if (seed % 4 == 3) options_.cache_bytes = options_.row_cache_bytes_max = 100'000;
     options_.log_segment_bytes = ids < 100 ? 8 << 10 : 1 << 20;
     Restart();
   }

@@ -31,6 +31,7 @@ TEST_CASE("with ample memory and no CPU limit every bound has its full size") {
   CHECK(budget.tablet_bytes == storage::StoreOptions().tablet_bytes);
   CHECK(budget.log_segment_bytes == storage::StoreOptions().log_segment_bytes);
   CHECK(budget.cache_bytes == storage::StoreOptions().cache_bytes);
+  CHECK(budget.row_cache_bytes_max == storage::StoreOptions().row_cache_bytes_max);
   CHECK(budget.batch_words == net::kBulkBatchWords);
   CHECK(budget.peer_queue_bytes == net::PeerTransportOptions().waiting_bytes);
   CHECK(budget.peer_held_bytes == net::PeerTransportOptions().held_bytes);
@@ -44,6 +45,11 @@ TEST_CASE("a small container lowers the defaults, and the printed configuration 
         "max_streams 8, workers 16");
   CHECK(PrintConfig(effective).find("workers = 16  # default for 256MiB of memory and 1 CPU\n") !=
         std::string::npos);
+}
+
+TEST_CASE("in a small container the cache of terms does not grow with the index") {
+  const ResourceBudget budget = BudgetFor({kSmallContainer, 1}, 64);
+  CHECK(budget.row_cache_bytes_max == budget.cache_bytes);
 }
 
 TEST_CASE("threads follow the CPU limit, not the machine") {
