@@ -26,7 +26,7 @@ net::Millis Purger::Step() {
   lock.Unlock();
   if (ring == nullptr) {
     DropTombstones();
-  } else if (NowMillis() >= retry_at_ && parts_.store->Stats().lost_ranges.empty() &&
+  } else if (Now() >= retry_at_ && parts_.store->Stats().lost_ranges.empty() &&
              DropPartitions(*ring)) {
     lock.Lock();
     if (pending_ == ring) pending_ = nullptr;
@@ -40,7 +40,7 @@ net::Millis Purger::Step() {
 bool Purger::DropPartitions(const net::Ring& ring) {
   // An attempt reads the whole store, so attempts take about a tenth of the time at most.
   constexpr net::Millis kRetryPauseMin = 10'000, kRetryIdleFactor = 10;
-  const net::Millis began = NowMillis();
+  const net::Millis began = Now();
   replication::ViewPtr view = parts_.gate->view();
   // Includes partitions that are moving between other nodes: no later purge would cover them.
   const auto is_gone = [&view](const net::Ring& by, uint32_t partition) {
@@ -63,7 +63,7 @@ bool Purger::DropPartitions(const net::Ring& ring) {
         StrCat("cannot drop the words that moved to other nodes: ", purged.message()));
   }
   if (purged.code() != StatusCode::kDiskFull) return true;
-  const net::Millis now = NowMillis();
+  const net::Millis now = Now();
   retry_at_ = now + std::max(kRetryPauseMin, kRetryIdleFactor * (now - began));
   return false;
 }

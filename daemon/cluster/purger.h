@@ -27,6 +27,7 @@ class Purger {
   // Returns false if the purge must be repeated.
   bool DropPartitions(const net::Ring& ring);
   void DropTombstones();
+  net::Millis Now() const { return parts_.clock->BootMilliseconds(); }
 
   const MaintenanceParts parts_;
   DigestBuilder* const digests_;
