@@ -100,8 +100,9 @@ void LoadFields::Describe(std::string_view item) const {
         Escaped(net::ItemJson({shown, veil.hides_weights() ? std::nullopt : first->weight})));
   if (veil.hides_any() || !fields.search.empty()) fields.members[kDetailsMember].clear();
   std::vector<std::string> labels;
-  for (const std::string& name : fields.Names()) {
-    std::string label = StrCat('\'', Escaped(name), '\'');
+  for (const std::string& name : fields.Columns()) {
+    std::string label =
+        ParseDecimal<size_t>(name) ? StrCat("column ", name) : StrCat('\'', Escaped(name), '\'');
     if (!net::AnyCovers(fields.hidden, name) && std::ranges::count(labels, label) == 0)
       labels.push_back(std::move(label));
   }

@@ -571,7 +571,8 @@ class LoadJob final : RecordParser::Sink {
           options_.op == net::BulkOp::kAdd && !options_.deletes_unlisted())
         out_.Note("note: items that were already present are overwritten");
       if (faults_ > 0)
-        out_.Note(StrCat("note: ", Thousands(faults_), " invalid optional cells were left out"));
+        out_.Note(StrCat("note: ", Thousands(faults_), " invalid optional ",
+                         faults_ == 1 ? "cell was" : "cells were", " left out"));
       out_.Note(SummaryText(totals_, options_));
     }
     const Status written = rejects_.Finish();

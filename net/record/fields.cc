@@ -50,14 +50,20 @@ void Fields::AdoptPolicyOf(const Fields& stored) {
   rederives = stored.rederives;
 }
 
-std::vector<std::string> Fields::Names() const {
+std::vector<std::string> Fields::Columns() const {
   std::vector<std::string> names = {word, weight == kNoWeightField ? "" : weight, id};
   names.insert(names.end(), joined.begin(), joined.end());
   names.insert(names.end(), id_parts.begin(), id_parts.end());
   for (const ItemMember& member : kItemMembers) {
     for (const std::string& field : members[member]) names.emplace_back(FieldPath(member, field));
   }
-  std::erase_if(names, [](const auto& name) { return name.empty() || ParseDecimal<size_t>(name); });
+  std::erase(names, "");
+  return names;
+}
+
+std::vector<std::string> Fields::Names() const {
+  std::vector<std::string> names = Columns();
+  std::erase_if(names, [](const auto& name) { return ParseDecimal<size_t>(name).has_value(); });
   return names;
 }
 

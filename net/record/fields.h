@@ -86,6 +86,8 @@ struct Fields {
   void AdoptPolicyOf(const Fields& stored);
   // Those that are not numbers.
   std::vector<std::string> Names() const;
+  // The same with the numbers of columns.
+  std::vector<std::string> Columns() const;
   // Adds the id and the members that have usual names. `names` is in the order of the input.
   Fields WithUsualItemParts(std::span<const std::string> names) const;
 };

@@ -221,7 +221,9 @@ bool NamesCatalogColumns(std::span<const std::string> cells) {
            });
   };
   const auto is_known = [](std::string_view cell) {
-    return KindOfHeader(cell) != nullptr || HasListedWord(cell, kPersonalWords);
+    const HeaderWords words = WordsOfHeader(cell);
+    return KindOfHeader(cell) != nullptr || HasListedWord(cell, kPersonalWords) ||
+           (!words.empty() && words.back() == "code");
   };
   return std::ranges::any_of(cells, is_title) || std::ranges::count_if(cells, is_known) > 1;
 }

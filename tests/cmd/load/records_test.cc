@@ -305,6 +305,22 @@ TEST_CASE("the command that a first load prints makes a column searchable, and s
   CHECK_FALSE(Mentions(found, "Nordic"));
 }
 
+TEST_CASE("a first load of a table without a header lists the visible columns by number") {
+  CatalogLoader loader;
+  const auto loaded =
+      loader.Items("AAL,Aalborg,x\nAAR,Aarhus,y\n", {"--id-field", "1", "--field", "2"});
+  CHECK(loaded.Says("visitors can see only column 2, column 1\n"));
+}
+
+TEST_CASE("a first row that names several codes is a header") {
+  CatalogLoader loader;
+  const auto loaded =
+      loader.Items("Airport Code,Airport,Country Code\nAAL,Aalborg,DK\nAAR,Aarhus,DK\n",
+                   {"--id-field", "1", "--field", "2"});
+  CHECK(Mentions(loaded.dump, "Aalborg"));
+  CHECK_FALSE(Mentions(loaded.dump, R"("text":"Airport")"));
+}
+
 TEST_CASE("a first load searches public columns, and no others") {
   CatalogLoader loader;
   const auto first = [&loader](const std::string& table) {
