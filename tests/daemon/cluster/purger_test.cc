@@ -14,6 +14,7 @@ TEST_CASE("A purge that meets a full disk is repeated after a pause, until it su
   net::Ring ring;
   ring.epoch = 1;
   ring.partitions = {{.owners = {1}, .targets = {}}, {.owners = {2}, .targets = {}, .begin = "m"}};
+  ring.SetOrder();
   replication::ClusterView view;
   view.self = 1;
   view.ring = std::make_shared<const net::Ring>(ring);
