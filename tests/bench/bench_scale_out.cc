@@ -225,7 +225,7 @@ class ScaleOut {
     const double near = Median(latencies("adds, search node near"));
     const auto compare = [&](std::string_view state) {
       std::vector<double> added = latencies(StrCat("adds, search node ", state));
-      for (double& milliseconds : added) milliseconds -= near;
+      for (double& milliseconds : added) milliseconds = std::max(0.0, milliseconds - near);
       AddRoundTrips(StrCat("Added to a write by a search node that is ", state), added, 0.25);
     };
     nodes.SetRoundTrip(shape.replicas, kRoundTrip);
