@@ -101,6 +101,17 @@ def cut_off_member(oldest: Programs, new: Programs) -> None:
         print(f"no write was lost beside a member that still ran {oldest.name}")
 
 
+def wait_for_quorum(*nodes: Node) -> None:
+    """A node can be ready before its only live peer is, or before it has heard of its restart."""
+    def sees_all(node: Node) -> bool:
+        up = {member["address"] for member in node.view()["nodes"] if member["state"] == "up"}
+        return all(other.address in up for other in nodes)
+
+    for node in nodes:
+        node.wait_until_ready()
+    wait_until(lambda: all(map(sees_all, nodes)), "the live nodes see each other")
+
+
 def unswitched_cluster(oldest: Programs, previous: Programs, new: Programs) -> None:
     """A dead member keeps the others at protocol 3, under which they are upgraded and go back."""
     with temporary_cluster(3) as cluster:
@@ -114,6 +125,7 @@ def unswitched_cluster(oldest: Programs, previous: Programs, new: Programs) -> N
             node.stop()
         first.start(previous)
         second.start(new)
+        wait_for_quorum(first, second)
         updates.require_served(first, second)
         spellings = Spellings(first)
 
@@ -121,6 +133,7 @@ def unswitched_cluster(oldest: Programs, previous: Programs, new: Programs) -> N
             other = first if node is second else second
             with contextlib.closing(Workload([functools.partial(counters.attempt, other)])):
                 node.restart(programs)
+            wait_for_quorum(first, second)
             updates.require_served(first, second)
             for coordinator in (first, second):
                 counters.round(coordinator)
