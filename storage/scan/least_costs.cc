@@ -1,14 +1,10 @@
 #include "storage/scan/least_costs.h"
 
 #include <algorithm>
-#include <cstddef>
-#include <cstdint>
 #include <utility>
 
 namespace trifecta::storage {
 namespace {
-
-constexpr size_t kCostedRowsPerStep = 8;
 
 // The edges that cover the term, cheapest first. One of several terms costs only its first.
 std::vector<std::pair<unsigned, const Edge*>> CostsOfTerm(const QueryEdges& graph, size_t term) {
@@ -23,48 +19,105 @@ std::vector<std::pair<unsigned, const Edge*>> CostsOfTerm(const QueryEdges& grap
 
 }  // namespace
 
-std::vector<std::vector<RowBlock>> RowsByLeastCost(const QueryEdges& graph, EdgeRows* edges,
-                                                   const Rows& rows, RowArena* arena) {
-  const size_t ranks = size_t{64} * rows.end_index();
-  arena->Hold(ranks * sizeof(uint16_t));
-  if (!arena->Spend(ranks / 64)) return {};
-  std::vector<uint16_t> savings(ranks);  // compared with lacking every term
-  Rows complete = rows, significant;
-  for (size_t term = 0; term < graph.terms(); ++term) {
-    Rows costed;
-    for (const auto& [cost, edge] : CostsOfTerm(graph, term)) {
+void LeastCosts::Block::AddCost(uint64_t rows, unsigned cost) {
+  uint64_t carry = 0;
+#pragma GCC unroll 8
+  for (size_t i = 0; i < digits.size(); ++i) {
+    const uint64_t added = (cost >> i & 1) != 0 ? rows : 0, sum = digits[i] ^ added;
+    carry = (std::exchange(digits[i], sum ^ carry) & added) | (sum & carry);
+  }
+  if (carry == 0) return;
+  for (uint64_t& too_costly : lacking) too_costly |= carry;
+}
+
+void LeastCosts::Block::EndTerm() {
+  const uint64_t missing = ~std::exchange(matching, 0);
+#pragma GCC unroll 8
+  for (size_t i = lacking.size(); --i > 0;) lacking[i] |= lacking[i - 1] & missing;
+  lacking[0] |= missing;
+  AddCost(missing, kMissingCost);
+}
+
+void LeastCosts::Block::FindCheapest() {
+  cheapest = left;
+  least = left == 0 ? 1 : 0;
+#pragma GCC unroll 8
+  for (size_t i = digits.size(); i-- > 0;) {
+    const uint64_t lower = cheapest & ~digits[i];
+    least = 2 * least + (lower == 0 ? 1 : 0);
+    cheapest = lower == 0 ? cheapest : lower;
+  }
+}
+
+LeastCosts::LeastCosts(const QueryEdges& graph, EdgeRows* edges, const Rows& rows, RowArena* arena)
+    : arena_(*arena), end_index_(rows.end_index()), cost_max_(graph.cost_max()), blocks_(1) {
+  constexpr uint32_t kFewRows = 8;
+  std::vector<std::pair<uint64_t, size_t>> terms;
+  for (size_t term = 0; term < graph.terms(); ++term)
+    terms.emplace_back(edges->PostingsOfTerm(term), term);
+  std::ranges::sort(terms);  // the rarest leave the fewest rows
+  arena_.Hold(end_index_ * sizeof(uint32_t) + rows.size() * sizeof(Block));
+  std::vector<uint32_t> places(end_index_);  // the first block stands for those without a match
+  blocks_.reserve(rows.size() + 1);
+  const auto block_of = [&](uint32_t index) -> Block& {
+    if (places[index] == 0) {
+      places[index] = static_cast<uint32_t>(blocks_.size());
+      blocks_.emplace_back(blocks_[0]).index = index;
+    }
+    return blocks_[places[index]];
+  };
+  const size_t missing_max = graph.missing_max();
+  Rows left = rows;
+  size_t done = 0;
+  for (; done < terms.size() && (left.size() > kFewRows || left.count() > kFewRows); ++done) {
+    if (!arena_.Spend(1 + blocks_.size() / 2)) break;
+    for (const auto& [cost, edge] : CostsOfTerm(graph, terms[done].second)) {
       if (edges->IsKnownEmpty(*edge)) continue;
       bool is_exact = true;
-      const Rows matching = edges->Filter(*edge, rows, &is_exact);
-      if (edge->is_significant) significant = arena->Or(significant, matching);
-      size_t visited = 0;
-      arena->AndNot(matching, costed).Visit([&, saving = kMissingCost - cost](uint32_t rank) {
-        savings[rank] += saving;
-        ++visited;
+      const Rows matching = edges->Filter(*edge, left, &is_exact);
+      arena_.Spend(matching.size() / 2);
+      matching.VisitBlocks([&, cost = cost, is_significant = edge->is_significant](RowBlock own) {
+        if (own.bits == 0) return;
+        Block& block = block_of(own.index);
+        const uint64_t fresh = own.bits & ~block.matching;
+        if (cost > 0 && fresh != 0) block.AddCost(fresh, cost);
+        block.matching |= own.bits;
+        block.significant |= is_significant ? own.bits : 0;
       });
-      arena->Spend(visited / kCostedRowsPerStep);
-      costed = arena->Or(costed, matching);
     }
-    complete = arena->And(complete, costed);
+    for (Block& block : blocks_) block.EndTerm();
+    if (done < missing_max) continue;
+    left = arena_.Transform(left, [&](RowBlock own) {
+      return own.bits & ~blocks_[places[own.index]].lacking[missing_max];
+    });
   }
-
-  // An item that lacks a term needs a significant one.
-  const Rows results = arena->Or(complete, significant);
-  std::vector<std::vector<RowBlock>> by_cost(graph.cost_max() + 1);
-  size_t blocks = 0;
-  results.Visit([&](uint32_t rank) {
-    const size_t cost = graph.terms() * kMissingCost - savings[rank];
-    if (cost >= by_cost.size()) return;
-    std::vector<RowBlock>& own = by_cost[cost];
-    if (own.empty() || own.back().index != rank / 64) {
-      own.push_back({rank / 64, 0});
-      ++blocks;
-    }
-    own.back().bits |= uint64_t{1} << rank % 64;
+  left.VisitBlocks([&](RowBlock own) {
+    if (own.bits == 0) return;
+    Block& block = block_of(own.index);
+    // An item that lacks a term needs a significant one.
+    const uint64_t results = ~block.lacking[0] | block.significant;
+    block.left = done < terms.size() ? own.bits : own.bits & results;
+    block.FindCheapest();
   });
-  arena->Hold(blocks * sizeof(RowBlock));
-  arena->Spend(blocks / 2 + results.size());
-  return by_cost;
+  std::erase_if(blocks_, [](const Block& block) { return block.left == 0; });
+}
+
+LeastCosts::Group LeastCosts::Take(size_t wanted) {
+  const RowArena::Union rows = arena_.BeginUnion(end_index_);
+  unsigned first = cost_max_ + 1;
+  for (size_t count = 0; count < wanted && !blocks_.empty();) {
+    const unsigned least = std::ranges::min_element(blocks_, {}, &Block::least)->least;
+    if (least > cost_max_ || !arena_.Spend(1 + blocks_.size() / 4)) break;
+    first = std::min(first, least);
+    for (Block& block : blocks_) {
+      if (block.least != least) continue;
+      rows.Add({block.index, block.cheapest});
+      count += std::popcount(block.cheapest);
+      block.left ^= block.cheapest;
+      block.FindCheapest();
+    }
+  }
+  return {rows.Take(), first};
 }
 
 }  // namespace trifecta::storage

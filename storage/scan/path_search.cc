@@ -3,20 +3,13 @@
 #include <algorithm>
 #include <utility>
 
-#include "storage/scan/least_costs.h"
-
 namespace trifecta::storage {
 namespace {
 
-// A larger set is not copied only to lose a few rows. Keeping those is harmless.
+// A larger set is not copied only to lose a few rows. Keeping those is harmless, except in a
+// group, whose costly paths would all have rows.
 constexpr uint32_t kNarrowedBlocksMax = 256;
-// So many cost about as much as looking up all edges.
-constexpr size_t kLazyStatesMax = 40;
 constexpr size_t kLongQueryTerms = 5;
-// Regrouping costs about as much as reading the rows so often; less once Sift has looked up the
-// edges.
-constexpr size_t kReadsPerTerm = 16, kSiftedReadsPerTerm = 4;
-constexpr uint32_t kUngroupedBlocksMax = 64;
 
 }  // namespace
 
@@ -58,9 +51,7 @@ void PathSearch::AddStart(const Start& start) {
 
 void PathSearch::AddState(const State& state) {
   const int index = static_cast<int>(states_.size());
-  Start& root = roots_[state.root];
-  if (state.at.missing > 0 && !root.is_group && ++root.states == kLazyStatesMax)
-    Sift(&root, UINT64_MAX);
+  if (state.at.missing > 0) ++roots_[state.root].states;
   states_.emplace_back(state).other = std::exchange(last_states_[state.at.term], index);
   for (const Edge& edge : graph_.EdgesFrom(state.at.term)) {
     if (edge.opens_group) Push({&edge, index});
@@ -127,19 +118,36 @@ void PathSearch::Sift(Start* root, uint64_t postings_max) {
   root->rows = lacking.back();
 }
 
+bool PathSearch::NeedsGroups(const Start& root, unsigned cost) const {
+  // So many cost about as much as looking up all edges.
+  constexpr size_t kLazyStatesMax = 40;
+  // Most searches soon end by themselves, but few that have come to this cost.
+  constexpr unsigned kHighCost = kMissingCost + kCostUnit;
+  constexpr size_t kReadsPerTerm = 32, kReadsPerTermAtHighCost = 4;
+  constexpr uint32_t kFewBlocks = 64;
+  if (root.group_rows > 0) return false;
+  const size_t reads = cost < kHighCost ? kReadsPerTerm : kReadsPerTermAtHighCost;
+  return root.states >= kLazyStatesMax ||
+         (graph_.terms() >= kLongQueryTerms && root.rows.size() > kFewBlocks &&
+          root.read_blocks > reads * graph_.terms() * root.rows.size());
+}
+
 void PathSearch::Regroup(uint32_t root) {
-  Start group = roots_[root];
-  roots_[root].rows = {};
-  const auto first = static_cast<uint32_t>(groups_.size());
-  for (std::vector<RowBlock>& rows :
-       RowsByLeastCost(graph_, &group.part->edges, group.rows, &arena_))
-    groups_.push_back(std::move(rows));
-  group.is_group = true;
-  group.states = 0;
-  for (group.least_cost = 0; first + group.least_cost < groups_.size(); ++group.least_cost) {
-    group.rows = Rows(groups_[first + group.least_cost]);
-    AddStart(group);
-  }
+  Start& start = roots_[root];
+  start.costlier = std::make_shared<LeastCosts>(graph_, &start.part->edges,
+                                                std::exchange(start.rows, {}), &arena_);
+  AddGroup(root);
+}
+
+void PathSearch::AddGroup(uint32_t root) {
+  constexpr size_t kFirstRows = 64, kGrowth = 4;
+  Start next = roots_[root];
+  roots_[root].costlier = nullptr;
+  next.group_rows = std::max(kFirstRows, kGrowth * next.group_rows);
+  const LeastCosts::Group group = next.costlier->Take(next.group_rows);
+  next.rows = group.rows;
+  next.least_cost = group.cost;
+  AddStart(next);
 }
 
 Rows PathSearch::Narrow(Rows rows, int cheaper) {
@@ -153,15 +161,15 @@ std::span<const PathSearch::Path> PathSearch::Advance() {
   paths_.clear();
   arena_.Spend(kAttemptSteps);
   Attempt attempt = attempts_[queue_.Pop().index];
+  // No attempt of the next group is better than the first one of this group.
+  if (roots_[states_[attempt.state].root].costlier != nullptr)
+    AddGroup(states_[attempt.state].root);
   const Edge& edge = *attempt.edge;
   State& state = states_[attempt.state];
   Start& root = roots_[state.root];
   EdgeRows& edges = root.part->edges;
   if (root.rows.empty()) return {};
-  const size_t reads = root.states >= kLazyStatesMax ? kSiftedReadsPerTerm : kReadsPerTerm;
-  if (!root.is_group && graph_.terms() >= kLongQueryTerms &&
-      root.rows.size() > kUngroupedBlocksMax &&
-      root.read_blocks > reads * graph_.terms() * root.rows.size()) {
+  if (NeedsGroups(root, attempt.least_cost)) {
     Regroup(state.root);
     return {};
   }
@@ -171,11 +179,10 @@ std::span<const PathSearch::Path> PathSearch::Advance() {
   }
   const Progress next = state.at.After(edge);
   Rows rows = Unite(&state);
-  if (root.states >= kLazyStatesMax) rows = arena_.And(rows, root.rows);
   root.read_blocks += rows.is_full() ? 0 : rows.size();
   bool is_narrowed = false, is_exact = true;
   const auto narrow = [&] {
-    if (is_narrowed || rows.size() > kNarrowedBlocksMax) return;
+    if (is_narrowed || (rows.size() > kNarrowedBlocksMax && root.group_rows == 0)) return;
     rows = Narrow(rows, attempt.cheaper);
     is_narrowed = true;
   };

@@ -7,17 +7,18 @@
 //
 // The order of the terms may be a poor one: the first ones may be common, and a long query that may
 // lack terms has very many paths. Then the rarest terms first choose the rows that take part.
-// If many remain, they start again in groups of equal least cost, of which few are ever needed.
+// If the paths still multiply, the rows start again in growing groups, the cheapest first.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <span>
 #include <vector>
 
 #include "storage/scan/bound_queue.h"
 #include "storage/scan/clause_rows.h"
-#include "storage/scan/edge_rows.h"
+#include "storage/scan/least_costs.h"
 
 namespace trifecta::storage {
 
@@ -104,7 +105,8 @@ class PathSearch {
     unsigned least_cost = 0;  // of their paths
     size_t states = 0;        // with a missing term
     size_t read_blocks = 0;
-    bool is_group = false;  // see Regroup
+    size_t group_rows = 0;                   // that AddGroup asked for; 0 if it is no group
+    std::shared_ptr<LeastCosts> costlier{};  // the rest, until the next group has it
   };
 
   void AddStart(const Start& start);
@@ -115,8 +117,12 @@ class PathSearch {
   Rows Unite(State* state);
   // Keeps the rows that lack no more than they may of the terms with up to so many postings.
   void Sift(Start* root, uint64_t postings_max);
-  // Gives up the states of a root, and starts again with a root for each least cost of its rows.
+  // Whether its paths have taken much work, by the time that they have this cost.
+  bool NeedsGroups(const Start& root, unsigned cost) const;
+  // Gives up the states of a root, and starts again with its cheapest rows.
   void Regroup(uint32_t root);
+  // Adds the group that follows this root.
+  void AddGroup(uint32_t root);
   // Without the rows of that step and of those that are cheaper still.
   Rows Narrow(Rows rows, int cheaper);
   void Arrive(const Progress& at, uint32_t root, int step);
@@ -129,7 +135,6 @@ class PathSearch {
   const Finds finds_;
   std::vector<Start> roots_;
   uint32_t added_roots_ = 0;
-  std::vector<std::vector<RowBlock>> groups_;  // the rows of those roots
   BoundQueue queue_;
   std::vector<State> states_;
   std::vector<int> last_states_;  // by term
