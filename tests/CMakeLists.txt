@@ -69,8 +69,8 @@ if(TRIFECTA_TESTS)
   trifecta_add_tests(sim "sim;sim/collections" trifecta_replication ${test_timeout_seconds})
   # What simulated nodes run of the daemon, besides replication.
   foreach(part coordinator/block_list coordinator/catalog_client coordinator/collections
-               coordinator/collection_scopes coordinator/copy_progress coordinator/rule_store
-               coordinator/hybrid_clock cluster/generation_sweeper)
+               coordinator/collection_scopes coordinator/collection_seals coordinator/copy_progress
+               coordinator/rule_store coordinator/hybrid_clock cluster/generation_sweeper)
     target_sources(sim_tests PRIVATE ${CMAKE_SOURCE_DIR}/daemon/${part}.cc)
   endforeach()
   foreach(layer replication sim)

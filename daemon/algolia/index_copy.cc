@@ -69,10 +69,13 @@ class IndexCopy {
         destination_(destination),
         reader_(std::in_place, call, source) {}
 
-  // Returns once the destination has the source's items. If it `trusts` an earlier attempt, it does
-  // only what that has left. A published one counts only for a move, whose source goes with it.
-  Status Run(bool trusts, bool is_move) {
-    TRIFECTA_RETURN_IF_ERROR(SettingsFor(call_.Preview(destination_)).status());
+  // Fails if the destination cannot take the source's settings.
+  Status Check() const { return SettingsFor(call_.Preview(destination_)).status(); }
+
+  // Returns once a generation of the destination has the source's items. If it `trusts` an earlier
+  // attempt, it does only what that has left. A published one counts only for a sealed source.
+  Status Run(bool trusts) {
+    TRIFECTA_RETURN_IF_ERROR(Check());
     const Result<CatalogRecord> record = call_.Establish(destination_);
     const Result<net::SettingValues> settings = SettingsFor(record);
     const auto last = settings.ok()
@@ -82,7 +85,7 @@ class IndexCopy {
     const bool is_same =
         trusts && last->source == source_.name && last->source_generation == source_.generation;
     const bool is_published =
-        is_move && last->generation == record->generation && settings->empty();
+        source_.record.is_sealed() && last->generation == record->generation && settings->empty();
     const bool is_pending = last->generation > record->generation && last->settings == *settings &&
                             last->basis == record->mapping().revision;
     Result<bool> resumes = is_same && (is_published || is_pending);
@@ -93,10 +96,12 @@ class IndexCopy {
     } else {
       TRIFECTA_RETURN_IF_ERROR(Begin(*record, *settings, last->generation));
     }
-    // Deriving items again changes their versions, just as writes do.
-    const Result<bool> is_deriving = call_.HasStaleItems(source_);
-    TRIFECTA_RETURN_IF_ERROR(is_deriving.ok() ? Fill(*record) : is_deriving.status());
-    if (is_move && !*is_deriving) TRIFECTA_RETURN_IF_ERROR(CheckSourceIsCopied());
+    return Fill(*record);
+  }
+
+  // After Run. Does nothing if an earlier attempt has published.
+  Status Publish() {
+    if (progress_.generation == 0) return Status::Ok();
     return call_.collections().Publish(
         destination_.collection, progress_.generation,
         progress_.may_expire ? std::nullopt : std::optional(progress_.items), call_.Part(),
@@ -168,14 +173,6 @@ class IndexCopy {
     return Save(progress_);
   }
 
-  // A write that the copy has missed would be dropped with the source.
-  Status CheckSourceIsCopied() const {
-    const Result<bool> is_same = SourceReader(call_, source_).Matches(progress_, UINT64_MAX);
-    if (!is_same.ok() || *is_same) return is_same.status();
-    return {StatusCode::kConflict,
-            "the source was written to during the move; stop its writers, and retry"};
-  }
-
   const IndexCall& call_;
   const Scope& source_;
   const Index& destination_;
@@ -207,14 +204,42 @@ Result<std::optional<Scope>> FindSource(const IndexCall& call) {
   return call.FindWritable(call.index);
 }
 
+Status Replace(const IndexCall& call, const Scope& source, const Index& destination, bool trusts) {
+  IndexCopy copy(call, source, destination);
+  TRIFECTA_RETURN_IF_ERROR(copy.Run(trusts));
+  TRIFECTA_RETURN_IF_ERROR(copy.Publish());
+  return CopySynonyms(call, source, destination);
+}
+
+// The source takes no writes until this has finished, so it goes on if the client leaves.
+Status MoveSealed(IndexCall call, Generation origin, const Index& destination, bool trusts) {
+  call.options.client = nullptr;
+  call.collections().AwaitLeases();
+  const Result<std::optional<Scope>> source = FindSource(call);
+  if (!source.ok()) return source.status();
+  if (!*source || (*source)->record.origin != origin) return CheckWasMoved(call, destination);
+  TRIFECTA_RETURN_IF_ERROR(Replace(call, **source, destination, trusts));
+  return call.collections().Retire((*source)->name, origin, call.Part());
+}
+
+// It copies before it seals, so that a failure seldom leaves the source sealed.
+Status Move(const IndexCall& call, const Scope& source, const Index& destination, bool trusts) {
+  if (!source.record.is_sealed()) {
+    // Deriving items again changes their versions, just as writes do, and would void that copy.
+    const Result<bool> is_deriving = call.HasStaleItems(source);
+    if (!is_deriving.ok()) return is_deriving.status();
+    IndexCopy copy(call, source, destination);
+    TRIFECTA_RETURN_IF_ERROR(*is_deriving ? copy.Check() : copy.Run(std::exchange(trusts, true)));
+    TRIFECTA_RETURN_IF_ERROR(call.collections().Seal(source.name, source.record, call.Part()));
+  }
+  return MoveSealed(call, source.record.origin, destination, trusts);
+}
+
 Status CopyAll(const IndexCall& call, const Index& destination, bool is_move, bool trusts) {
   const Result<std::optional<Scope>> source = FindSource(call);
   if (!source.ok()) return source.status();
   if (!*source) return is_move ? CheckWasMoved(call, destination) : NoSource(call);
-  TRIFECTA_RETURN_IF_ERROR(IndexCopy(call, **source, destination).Run(trusts, is_move));
-  TRIFECTA_RETURN_IF_ERROR(CopySynonyms(call, **source, destination));
-  return is_move ? call.collections().Retire((*source)->name, (*source)->generation, call.Part())
-                 : Status::Ok();
+  return (is_move ? Move : Replace)(call, **source, destination, trusts);
 }
 
 Status CopyScope(const IndexCall& call, const Index& destination,
@@ -262,8 +287,8 @@ Result<std::string> CopyOrMove(IndexCall& call) {
       call.collections().CheckProtocol(net::kMappingProtocol, "copies of indexes"));
   Status status = scope->empty() ? CopyAll(call, *destination, is_move, true)
                                  : CopyScope(call, *destination, *scope);
-  // Stale: another attempt has got further. A conflict: the source has changed during this attempt,
-  // or has lost items that an earlier one stored after its last note.
+  // Stale: another attempt has got further. A conflict: the source has lost items that an earlier
+  // one stored after its last note.
   for (int retries = 2; retries > 0 && scope->empty(); --retries) {
     const bool is_stale = status.code() == StatusCode::kStaleGeneration;
     if (is_stale || status.code() == StatusCode::kConflict)

@@ -33,6 +33,7 @@ Status BulkWriter::Begin() {
   Result<Scope> scope =
       coordinator_->collections().ResolveAndWait(collection_, Access::kInspect, QuorumOptions());
   if (scope.ok() && scope->exists) {
+    TRIFECTA_RETURN_IF_ERROR(Collections::CheckUnsealed(scope->name, scope->record));
     collection_.type = scope->settings.type;
     scope_ = std::move(*scope);
     is_resolved_ = true;
@@ -160,7 +161,8 @@ void BulkWriter::Store(uint64_t skipped, uint64_t last_line) {
   if (options_.client != nullptr) options_.client->ResolveDoubt();
   const CallOptions options = options_.ForPart(batch_time_);
   if (std::ranges::none_of(storing_.all(), replication::ChangesBlock, &Mutation::kind)) {
-    return coordinator_->Write(storing_.all(), options, report);
+    return coordinator_->Write(storing_.all(), options,
+                               coordinator_->collections().UnlessSealed(scope_, options, report));
   }
   std::vector<MutationResult> written;
   const Status status = coordinator_->collections().WriteWithBlocks(

@@ -117,11 +117,13 @@ void RunSingleWrite(const ApiContext& context, const net::Request& request, Sing
   response.later = [&context, write](const net::ResponseCallback& respond) {
     auto store = [&context, write, respond](const Result<Scope>& scope) {
       if (!scope.ok()) return respond(RespondTo(context, *write, scope.status(), {}));
-      context.coordinator->Write(
-          CompileSingleWrite(write.get(), *scope), write->options,
-          [&context, write, respond](const Status& status, std::span<const MutationResult> done) {
-            respond(RespondTo(context, *write, status, done));
-          });
+      auto report = [&context, write, respond](const Status& status,
+                                               std::span<const MutationResult> done) {
+        respond(RespondTo(context, *write, status, done));
+      };
+      context.coordinator->Write(CompileSingleWrite(write.get(), *scope), write->options,
+                                 context.coordinator->collections().UnlessSealed(
+                                     *scope, write->options, std::move(report)));
     };
     if (write->collection.name.empty()) return store(Scope());
     ResolveForWrite(&context.coordinator->collections(), write, std::move(store));

@@ -19,7 +19,7 @@ constexpr Version kRecordVersion{1, 0};
 constexpr size_t kHalfLifeDigits = 8;
 constexpr char kOriginMark = '+';  // sorts before the digits of a half-life
 
-constexpr char kIsLogLetter = 'g';                             // DO NOT CHANGE: it is stored
+constexpr char kIsLogLetter = 'g', kSealLetter = 'z';          // DO NOT CHANGE: they are stored
 constexpr size_t kOptionHeadBytes = 2 * kGenerationBytes + 2;  // what precedes the text
 static_assert(kOptionHeadBytes + net::kSettingBytesMax <= kEntryValueBytesMax);
 static_assert(std::ranges::all_of(kOptionSettings, &net::Setting::can_change));
@@ -231,7 +231,8 @@ void AppendCatalogKeys(std::string_view name, bool with_options, std::vector<std
     keys->push_back(StrCat(kOptionsPrefix, name, '/', setting.letter));
   for (const net::RuleList& list : net::kRuleLists)
     keys->push_back(StrCat(kOptionsPrefix, name, '/', list.letter));
-  keys->push_back(StrCat(kOptionsPrefix, name, '/', kIsLogLetter));
+  for (const char letter : {kIsLogLetter, kSealLetter})
+    keys->push_back(StrCat(kOptionsPrefix, name, '/', letter));
 }
 
 Result<CatalogRecord> DecodeRecord(std::span<const Lookup> states) {

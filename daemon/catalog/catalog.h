@@ -47,10 +47,10 @@ struct CollectionSettings {
 CollectionSettings FixedSettings(const net::SettingValues& values);
 
 // The options are the other rows of net::kSettings, in their order, then net::kRuleLists, and last
-// the mark of a query log, which only a drop removes.
+// two marks that only a drop removes: that of a query log, and the seal of a move's source.
 inline constexpr auto kOptionSettings = std::span(net::kSettings).subspan<2>();
-enum class Option : uint8_t { kIsLog = kOptionSettings.size() + net::kRuleLists.size() };
-inline constexpr size_t kOptionCount = static_cast<size_t>(Option::kIsLog) + 1;
+enum class Option : uint8_t { kIsLog = kOptionSettings.size() + net::kRuleLists.size(), kSeal };
+inline constexpr size_t kOptionCount = static_cast<size_t>(Option::kSeal) + 1;
 constexpr Option OptionOf(const net::Setting& setting) {
   return static_cast<Option>(&setting - kOptionSettings.data());
 }
@@ -86,6 +86,11 @@ struct CatalogRecord {
 
   bool has_items() const { return exists && settings.type == CollectionType::kItems; }
   bool is_log() const { return Get(Option::kIsLog).value != 0; }
+  bool is_sealed() const { return Get(Option::kSeal).value != 0; }
+  // Whether the collection that had this origin was sealed, even if it has been dropped since.
+  bool WasSealed(Generation its_origin) const {
+    return stored(Option::kSeal).value != 0 && stored(Option::kSeal).origin >= its_origin;
+  }
   const OptionState& stored(Option option) const { return options[static_cast<size_t>(option)]; }
   // Whether the collection exists, with a type that has this setting.
   bool Takes(const net::Setting& setting) const {

@@ -90,6 +90,13 @@ std::optional<LeasedRecord> CatalogClient::LastKnown(const std::string& name) co
   return leased;
 }
 
+std::optional<LeasedRecord> CatalogClient::Leased(const std::string& name) const {
+  const MutexLock lock(&mutex_);
+  std::optional<LeasedRecord> leased = leases_.Find(name);
+  if (leased && runtime_->LeaseNow() >= leased->until) leased.reset();
+  return leased;
+}
+
 Millis CatalogClient::RenewLeases() {
   constexpr Millis kPeriod = replication::kCatalogLease / 4;
   constexpr size_t kRenewalsMax = 1'000;

@@ -39,6 +39,8 @@ class CatalogClient {
 
   // The record that this node saw last, however long ago.
   std::optional<LeasedRecord> LastKnown(const std::string& name) const;
+  // The record, if its lease lasts. It reads nothing.
+  std::optional<LeasedRecord> Leased(const std::string& name) const;
   // Begins to renew the leases that are in use, unless rounds extend them. Returns when to call it
   // again.
   replication::Millis RenewLeases();

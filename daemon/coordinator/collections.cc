@@ -194,6 +194,7 @@ Result<CatalogRecord> Collections::Change(const std::string& name, const net::Se
   }
   TRIFECTA_RETURN_IF_ERROR(catalog_.Write({name, *record}, options));
   if (record->mapping().revision != revision) ++mapping_changes_;
+  TRIFECTA_RETURN_IF_ERROR(ConfirmUnsealed(name, *record, options));
   return record;
 }
 
@@ -229,7 +230,7 @@ Status Collections::ReplaceRules(const std::string& name, const net::RuleList& l
   TRIFECTA_RETURN_IF_ERROR(rules_[list.index].Write(name, revision, chunks, options));
   TRIFECTA_RETURN_IF_ERROR(catalog_.Write({name, *record}, options));
   rules_[list.index].DeleteBefore(name, revision, options);
-  return Status::Ok();
+  return ConfirmUnsealed(name, *record, options);
 }
 
 Result<RulesPtr> Collections::ReadRules(const std::string& name, const net::RuleList& list,
@@ -306,10 +307,9 @@ Result<bool> Collections::Drop(const std::string& name, const CallOptions& optio
   return record->exists;
 }
 
-Status Collections::Retire(const std::string& name, Generation generation,
-                           const CallOptions& options) {
+Status Collections::Retire(const std::string& name, Generation origin, const CallOptions& options) {
   const Result<CatalogRecord> record = ReadRecord(name, options);
-  if (!record.ok() || record->generation != generation) return record.status();
+  if (!record.ok() || record->origin != origin) return record.status();
   return DropRecord(name, *record, true, options);
 }
 
@@ -440,9 +440,10 @@ Status Collections::Publish(const std::string& name, Generation generation,
                             std::optional<uint64_t> expected, const CallOptions& options,
                             const CopyProgress* copy) {
   TRIFECTA_RETURN_IF_ERROR(CheckProtocol(net::kUpdateProtocol, "publishes"));
-  Result<CatalogRecord> record = ReadRecord(name, options);
+  const Result<CatalogRecord> record = ReadRecord(name, options);
   if (!record.ok()) return record.status();
   if (record->generation > generation) return StaleGeneration(name);
+  TRIFECTA_RETURN_IF_ERROR(CheckUnsealed(name, *record));
   Result<PublishIntent> intent = ReadIntent(name, options);
   if (!intent.ok()) return intent.status().WithNothingDone();
   if (intent->generation != generation) {
@@ -455,9 +456,11 @@ Status Collections::Publish(const std::string& name, Generation generation,
     intent = PublishIntent{generation, std::max(runtime_->WallMilliseconds(),
                                                 Version{view->ring->horizon}.milliseconds() + 1)};
   }
-  record = CompletePublish(name, *intent, options, copy);
-  if (record.ok()) return record->generation == generation ? Status::Ok() : StaleGeneration(name);
-  return record.status().nothing_done() ? AfterPartStored(record.status()) : record.status();
+  const Result<CatalogRecord> latest = CompletePublish(name, *intent, options, copy);
+  if (!latest.ok())
+    return latest.status().nothing_done() ? AfterPartStored(latest.status()) : latest.status();
+  if (latest->generation != generation) return StaleGeneration(name);
+  return ConfirmUnsealed(name, *record, options);
 }
 
 Status Collections::WriteWithBlocks(const CollectionRef& collection, Scope scope,
@@ -475,7 +478,8 @@ Status Collections::WriteWithBlocks(const CollectionRef& collection, Scope scope
   while (true) {
     const Result<PublishIntent> intent = ReadIntent(scope.name, quorum);
     if (!intent.ok()) return AfterPartStored(intent.status());
-    if (intent->generation <= scope.generation) return Status::Ok();
+    if (intent->generation <= scope.generation)
+      return ConfirmUnsealed(scope.name, scope.record, quorum);
     const Result<CatalogRecord> record = CompletePublish(scope.name, *intent, quorum);
     if (!record.ok()) return AfterPartStored(record.status());
     if (!record->exists || record->settings != scope.settings) return Status::Ok();  // dropped

@@ -112,6 +112,12 @@ class Collections {
   // Only then may the change be acknowledged.
   void AfterLeases(std::function<void()> done);
 
+  // kConflict if the collection is sealed.
+  static Status CheckUnsealed(std::string_view name, const CatalogRecord& record);
+  // Returns the callback for a write in `scope`. It passes the outcome to `done`, but as a failure
+  // if the collection has been sealed meanwhile.
+  OnWritten UnlessSealed(const Scope& scope, const CallOptions& options, OnWritten done);
+
   // See CatalogClient::RenewLeases.
   replication::Millis RenewLeases() { return catalog_.RenewLeases(); }
 
@@ -165,9 +171,13 @@ class Collections {
                                                      const CallOptions& options);
   // Returns whether it existed. See AfterLeases.
   Result<bool> Drop(const std::string& name, const CallOptions& options);
-  // For a name that may never be used again: drops it if it still has `generation`, and frees the
-  // room of its settings.
-  Status Retire(const std::string& name, Generation generation, const CallOptions& options);
+  // Makes the collection of `record` refuse writes until it is dropped.
+  Status Seal(const std::string& name, CatalogRecord record, const CallOptions& options);
+  // Like AfterLeases. After a seal, a quorum then has every write that is ever acknowledged.
+  void AwaitLeases();
+  // For a name that may never be used again: drops it if it still has `origin`, and frees the room
+  // of its settings.
+  Status Retire(const std::string& name, Generation origin, const CallOptions& options);
   // A generation for a hidden replacement. Nothing is stored.
   Result<Generation> NewGeneration(const std::string& name, const CallOptions& options);
   // Carries the blocks over and switches to `generation`. kConflict: it does not have `expected`
@@ -216,6 +226,9 @@ class Collections {
   // kConflict if the new `fields` would derive stored items again, and take their ids elsewhere.
   Status CheckIdsStay(const std::string& name, const CatalogRecord& record, std::string_view fields,
                       const CallOptions& options);
+  // The same as UnlessSealed, for a change that has been stored since `record` was read.
+  Status ConfirmUnsealed(const std::string& name, const CatalogRecord& record,
+                         const CallOptions& options);
   Status CheckCanStore(const net::Setting& setting, std::string_view text) const;
   Result<CatalogRecord> ReadForChange(const std::string& name, bool needs_items,
                                       const CallOptions& options);

@@ -1,4 +1,5 @@
-// The coordinator of a move is killed at each of its steps, while another node is searched.
+// Moves whose coordinator is killed at each step, or whose source is written through other nodes.
+#include <atomic>
 #include <future>
 #include <string>
 #include <vector>
@@ -81,6 +82,52 @@ TEST_CASE(
     old_name = step;
     shop.cluster.Start(0);
     REQUIRE(shop.cluster.AwaitReady(0));
+  }
+}
+
+TEST_CASE("a move loses no acknowledged write to its source", "[quick]") {
+  NightlyMove shop;
+  shop.Fill("tmp", "first");
+  std::atomic<bool> has_moved = false;
+  std::atomic<size_t> refused = 0;
+  const auto write_through = [&](size_t node) {
+    CollectionClient client(&shop.cluster, node);
+    std::vector<std::string> acknowledged;
+    for (size_t i = 0; !has_moved; ++i) {
+      const std::string id = StrCat(i, "-", node);
+      const CollectionResponse response = client.Send(
+          node, node == 1 ? CollectionRequest{"PUT", "/1/indexes/tmp/" + id, R"({"name":"late"})"}
+                          : CollectionRequest{"POST", "tmp/items",
+                                              StrCat(R"({"id":")", id, R"(","text":"late"})")});
+      if (response.ok()) acknowledged.push_back(id);
+      refused += response.status == 409 ? 1 : 0;
+    }
+    return acknowledged;
+  };
+  std::future<std::vector<std::string>> writers[] = {
+      std::async(std::launch::async, write_through, 1),
+      std::async(std::launch::async, write_through, 2)};
+  CollectionResponse moved;
+  Await([&] {
+    moved = shop.client.Send(
+        0, {"POST", "/1/indexes/tmp/operation", R"({"operation":"move","destination":"shop"})"});
+    return !moved.failed();
+  });
+  has_moved = true;
+  for (const auto& writer : writers) writer.wait();
+  INFO(moved.description);
+  REQUIRE(moved.ok());
+  CHECK(refused > 0);
+  // A write after the drop has created the source again.
+  const std::string stored =
+      shop.client.Read(0, "shop/export").body + shop.client.Read(0, "tmp/export").body;
+  for (auto& writer : writers) {
+    std::vector<std::string> ids = writer.get();
+    CHECK_FALSE(ids.empty());
+    std::erase_if(ids, [&](const std::string& id) {
+      return stored.find(StrCat(R"("id":")", id, '"')) != std::string::npos;
+    });
+    CHECK(StrJoin(ids, " ").empty());
   }
 }
 

@@ -33,8 +33,9 @@ Result<std::string> ClickedId(std::string_view body) {
   return *text;
 }
 
-void AddClick(const ApiContext& context, const std::shared_ptr<MutationBatch>& batch,
-              uint64_t click, const CallOptions& options, const net::ResponseCallback& respond) {
+void AddClick(const ApiContext& context, const Scope& scope,
+              const std::shared_ptr<MutationBatch>& batch, uint64_t click,
+              const CallOptions& options, const net::ResponseCallback& respond) {
   auto done = [&context, batch, click, respond](const Status& status,
                                                 std::span<const MutationResult> written) {
     if (!status.ok()) {
@@ -49,7 +50,9 @@ void AddClick(const ApiContext& context, const std::shared_ptr<MutationBatch>& b
     counted.status = 204;
     respond(std::move(counted));
   };
-  context.coordinator->Write(batch->all(), options, std::move(done));
+  context.coordinator->Write(
+      batch->all(), options,
+      context.coordinator->collections().UnlessSealed(scope, options, std::move(done)));
 }
 
 void Click(const ApiContext& context, const net::Request& request, net::Response& response) {
@@ -88,8 +91,9 @@ void Click(const ApiContext& context, const net::Request& request, net::Response
   if (!context.visitors->AdmitClick(click, &response)) return;
   const auto batch = std::make_shared<MutationBatch>();
   CompileWrite(*id, {}, {MutationKind::kIncrementExisting}, *scope, context.clock, batch.get());
-  response.later = [&context, batch, click, options](const net::ResponseCallback& respond) {
-    AddClick(context, batch, click, options, respond);
+  response.later = [&context, scope = *scope, batch, click,
+                    options](const net::ResponseCallback& respond) {
+    AddClick(context, scope, batch, click, options, respond);
   };
 }
 

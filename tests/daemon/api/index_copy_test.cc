@@ -9,6 +9,21 @@
 namespace trifecta::test {
 namespace {
 
+struct SourceChange {
+  const char *method, *path, *body;
+};
+constexpr SourceChange kSourceChanges[] = {
+    {"PUT", "/1/indexes/tmp/0999", R"({"name":"late"})"},
+    {"DELETE", "/1/indexes/tmp/1007", ""},
+    {"POST", "/1/indexes/tmp/1007/partial", R"({"name":"late"})"},
+    {"PUT", "/1/indexes/tmp/settings", R"({"userData":"late"})"},
+    {"POST", "/1/indexes/tmp/synonyms/batch",
+     R"([{"objectID":"s","type":"synonym","synonyms":["new","late"]}])"},
+    {"POST", "/1/indexes/tmp/clear", ""},
+    {"POST", "/api/v1/collections/tmp/items", R"({"id":"0999","text":"late"})"},
+    {"PUT", "/api/v1/collections/tmp/items/1007", R"({"blocked":true})"},
+    {"DELETE", "/api/v1/collections/tmp/items/1007", ""}};
+
 struct MoveApi : IndexApi {
   MoveApi() {
     context.batch_words = 10;
@@ -37,6 +52,18 @@ struct MoveApi : IndexApi {
     store.FailWrites({});
     return writes;
   }
+  bool IsSealed() { return replication::StoredRecord(store, "tmp")->is_sealed(); }
+  void MoveUntilSealed() {
+    store.BeforeWrite([&] {
+      if (IsSealed()) store.FailWrites({StatusCode::kUnavailable, "killed"});
+    });
+    REQUIRE(Operate("move").status == 503);
+    store.BeforeWrite(nullptr);
+    store.FailWrites({});
+  }
+  net::Response Change(const SourceChange& change) {
+    return Call(change.method, change.path, change.body, AsBearer("full"));
+  }
   void CheckMoved(uint64_t count = 40) {
     CHECK(Hits("new") == count);
     CHECK(Hits("old") == 0);
@@ -53,14 +80,14 @@ TEST_CASE_METHOD(MoveApi,
                  "a move that fails at any write leaves both indexes whole, and a retry finishes") {
   Must("POST", "tmp/synonyms/batch",
        R"([{"objectID":"s","type":"synonym","synonyms":["new","neu"]}])");
-  const int step = GENERATE(range(1, 20));
+  const int step = GENERATE(range(1, 24));
   MoveUntil(step);
   CAPTURE(step, status);
   const bool is_published = Hits("new") > 0;
   CHECK(Hits(is_published ? "new" : "old") == (is_published ? 40 : 3));
   CHECK((Fields().find("hidden") != std::string::npos) == is_published);
   if (!is_published) CHECK(Hits("new", "tmp") == 40);
-  if (step == 19) CHECK(status == 200);  // so the steps cover all writes
+  if (step == 23) CHECK(status == 200);  // so the steps cover all writes
   CHECK(Operate("move").status == 200);
   CheckMoved();
   CHECK(Hits("neu") == 40);
@@ -76,7 +103,7 @@ TEST_CASE_METHOD(MoveApi, "retries of a move that each get only a little time ad
 
 TEST_CASE_METHOD(MoveApi, "a move takes what its source has got since an attempt that failed") {
   MoveUntil(GENERATE(range(1, 14)));
-  if (!Exists("tmp")) return;
+  if (!Exists("tmp") || IsSealed()) return;
   const std::string_view id = GENERATE("1007", "1015", "1039");
   Must("DELETE", StrCat("tmp/", id));
   CHECK(Operate("move").status == 200);
@@ -101,6 +128,54 @@ TEST_CASE_METHOD(MoveApi, "a move takes a record that its source gets behind the
   CHECK(Operate("move").status == 200);
   store.BeforeWrite(nullptr);
   CHECK(Send("GET", "Team-A/0999").status == 200);
+}
+
+TEST_CASE_METHOD(MoveApi, "a sealed source refuses every change, until a retry has moved it") {
+  MoveUntilSealed();
+  for (const SourceChange& change : kSourceChanges) {
+    CAPTURE(change.method, change.path);
+    const net::Response response = Change(change);
+    CHECK(response.status == 409);
+    CHECK_THAT(response.body, Catch::Contains("repeat it or drop the collection"));
+  }
+  CHECK(Hits("new", "tmp") == 40);
+  CHECK(Operate("move").status == 200);
+  CheckMoved();
+  SaveNumbered(1, "next", "tmp");
+}
+
+TEST_CASE_METHOD(MoveApi, "a drop ends the seal of a move that has failed") {
+  MoveUntilSealed();
+  Must("DELETE", "tmp");
+  SaveNumbered(5, "next", "tmp");
+  CHECK(Operate("move").status == 200);
+  CHECK(Hits("") == 5);
+}
+
+TEST_CASE_METHOD(MoveApi, "a change of the source that a move overtakes is not acknowledged") {
+  const SourceChange change = kSourceChanges[GENERATE(range(size_t{0}, std::size(kSourceChanges)))];
+  CAPTURE(change.method, change.path);
+  const auto record = replication::StoredRecord(store, "tmp");
+  std::atomic<int> writes = 0;
+  store.BeforeWrite([&] {
+    if (++writes == 1)
+      static_cast<void>(context.coordinator->collections().Seal("tmp", *record, {}));
+  });
+  const net::Response response = Change(change);
+  store.BeforeWrite(nullptr);
+  CHECK(response.status == 503);
+  CHECK_THAT(response.body, Catch::Contains("was being moved during this write"));
+}
+
+TEST_CASE_METHOD(MoveApi, "a move finishes if its client leaves after the seal") {
+  FakeClient client;
+  client_link = &client;
+  store.BeforeWrite([&] { client.has_gone = IsSealed(); });
+  CHECK(Operate("move").status == 200);
+  client_link = nullptr;
+  store.BeforeWrite(nullptr);
+  CHECK(client.has_gone);
+  CheckMoved();
 }
 
 TEST_CASE_METHOD(MoveApi, "a repeated move changes nothing, unless its source was filled again") {

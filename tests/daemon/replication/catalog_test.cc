@@ -66,6 +66,20 @@ TEST_CASE("Every option is stored under its letter, and one that is out of range
   }
 }
 
+TEST_CASE("A seal has its documented bytes, and is remembered after the drop that ends it") {
+  NamedRecord shop{"shop", {3, true, {CollectionType::kItems}, 2}};
+  shop.record.Set(Option::kSeal, 1, 0, 0);
+  std::vector<std::string> keys;
+  const std::vector<Entry> entries = EncodeRecords({&shop, 1}, &keys);
+  CHECK(entries.at(1).word == "\002!shop/z");
+  CHECK(entries[1].value.bytes() == "---------1------0---01");
+  CHECK(shop.record.is_sealed());
+  shop.record.origin = 4;
+  CHECK_FALSE(shop.record.is_sealed());
+  CHECK(shop.record.WasSealed(2));
+  CHECK_FALSE(shop.record.WasSealed(4));
+}
+
 TEST_CASE("Catalog records are decoded as encoded, and their entries merge to the greater record") {
   std::vector<CatalogRecord> records;
   for (const Generation generation :
