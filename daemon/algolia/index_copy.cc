@@ -20,7 +20,9 @@ namespace {
 // Reads the items of the source in the order of their ids, and sums up those that it has passed.
 class SourceReader {
  public:
-  SourceReader(const IndexCall& call, Scope scope) : call_(call), scope_(std::move(scope)) {}
+  // Both outlive it.
+  SourceReader(const IndexCall& call, const Scope& scope)
+      : call_(call), scope_(scope), pager_(call.context.coordinator, scope) {}
 
   // Visits up to `limit` further items. Their values are read only if they `are_copied`.
   Status Read(uint64_t limit, bool are_copied, const auto& visit) {
@@ -41,23 +43,36 @@ class SourceReader {
     return Status::Ok();
   }
 
-  // Whether the first `limit` items are those that `copy` has stored.
-  Result<bool> Matches(const CopyProgress& copy, uint64_t limit) {
-    TRIFECTA_RETURN_IF_ERROR(Read(limit, false, [](const Entry&) { return Status::Ok(); }));
-    return items_ == copy.items && checksum_ == copy.checksum;
+  // Passes so many items, and sums up the whole source as well. It comes before any other call.
+  Status Start(uint64_t items) {
+    const auto pass = [](const Entry&) { return Status::Ok(); };
+    TRIFECTA_RETURN_IF_ERROR(Read(items, false, pass));
+    SourceReader rest = *this;
+    TRIFECTA_RETURN_IF_ERROR(rest.Read(UINT64_MAX, false, pass));
+    whole_checksum_ = rest.checksum_;
+    return Status::Ok();
+  }
+
+  // Whether the source is as it was when `copy` began, and when that read the items it has stored.
+  // Other attempts may have stored later ones too, so a change anywhere counts.
+  Result<bool> Resume(const CopyProgress& copy) {
+    TRIFECTA_RETURN_IF_ERROR(Start(copy.items));
+    CopyProgress now = copy;
+    NoteIn(&now);
+    return now == copy;
   }
 
   void NoteIn(CopyProgress* copy) const {
     copy->items = items_;
-    copy->checksum = checksum_;
+    copy->checksum = Crc32c(StrCat(whole_checksum_), checksum_);
   }
 
  private:
   const IndexCall& call_;
   Scope scope_;
-  EntryPager pager_{call_.context.coordinator, scope_};
+  EntryPager pager_;
   uint64_t items_ = 0;
-  uint32_t checksum_ = 0;
+  uint32_t checksum_ = 0, whole_checksum_ = 0;
 };
 
 // One attempt at a whole copy.
@@ -89,7 +104,7 @@ class IndexCopy {
     const bool is_pending = last->generation > record->generation && last->settings == *settings &&
                             last->basis == record->mapping().revision;
     Result<bool> resumes = is_same && (is_published || is_pending);
-    if (*resumes) resumes = reader_->Matches(*last, last->items + (is_published ? 1 : 0));
+    if (*resumes) resumes = reader_->Resume(*last);
     if (!resumes.ok() || (*resumes && is_published)) return resumes.status();
     if (*resumes) {
       progress_ = *last;
@@ -119,7 +134,7 @@ class IndexCopy {
   Status Begin(const CatalogRecord& record, const net::SettingValues& settings, Generation last) {
     const auto fresh = call_.collections().NewGeneration(destination_.collection, call_.Part());
     if (!fresh.ok()) return fresh.status();
-    reader_.emplace(call_, source_);
+    TRIFECTA_RETURN_IF_ERROR(reader_.emplace(call_, source_).Start(0));
     const Generation generation = std::max(*fresh, last + 1);
     progress_ = {.generation = generation,
                  .source_generation = source_.generation,
@@ -127,6 +142,7 @@ class IndexCopy {
                  .revision = generation,
                  .source = source_.name,
                  .settings = settings};
+    reader_->NoteIn(&progress_);
     for (const auto& option : record.options)
       progress_.revision = std::max(progress_.revision, option.revision + 1);
     return Save(progress_);
@@ -235,11 +251,20 @@ Status Move(const IndexCall& call, const Scope& source, const Index& destination
   return MoveSealed(call, source.record.origin, destination, trusts);
 }
 
-Status CopyAll(const IndexCall& call, const Index& destination, bool is_move, bool trusts) {
-  const Result<std::optional<Scope>> source = FindSource(call);
-  if (!source.ok()) return source.status();
-  if (!*source) return is_move ? CheckWasMoved(call, destination) : NoSource(call);
-  return (is_move ? Move : Replace)(call, **source, destination, trusts);
+Status CopyAll(const IndexCall& call, const Index& destination, bool is_move) {
+  std::optional<Generation> origin;  // a source that was dropped and filled again is another one
+  bool trusts = true;
+  for (int retries = 2;; --retries) {
+    const Result<std::optional<Scope>> source = FindSource(call);
+    if (!source.ok()) return source.status();
+    if (!*source || (origin && *origin != (*source)->record.origin))
+      return is_move ? CheckWasMoved(call, destination) : NoSource(call);
+    origin = (*source)->record.origin;
+    Status status = (is_move ? Move : Replace)(call, **source, destination, trusts);
+    // Stale: another attempt has got further. A conflict: the generation has too many or few items.
+    trusts = status.code() == StatusCode::kStaleGeneration;
+    if (retries == 0 || (!trusts && status.code() != StatusCode::kConflict)) return status;
+  }
 }
 
 Status CopyScope(const IndexCall& call, const Index& destination,
@@ -285,16 +310,8 @@ Result<std::string> CopyOrMove(IndexCall& call) {
   if (is_move && !scope->empty()) return InvalidArgument("scope: it applies only to a copy");
   TRIFECTA_RETURN_IF_ERROR(
       call.collections().CheckProtocol(net::kMappingProtocol, "copies of indexes"));
-  Status status = scope->empty() ? CopyAll(call, *destination, is_move, true)
-                                 : CopyScope(call, *destination, *scope);
-  // Stale: another attempt has got further. A conflict: the source has lost items that an earlier
-  // one stored after its last note.
-  for (int retries = 2; retries > 0 && scope->empty(); --retries) {
-    const bool is_stale = status.code() == StatusCode::kStaleGeneration;
-    if (is_stale || status.code() == StatusCode::kConflict)
-      status = CopyAll(call, *destination, is_move, is_stale);
-  }
-  TRIFECTA_RETURN_IF_ERROR(status);
+  TRIFECTA_RETURN_IF_ERROR(scope->empty() ? CopyAll(call, *destination, is_move)
+                                          : CopyScope(call, *destination, *scope));
   call.awaits_leases = true;
   return call.Task();
 }

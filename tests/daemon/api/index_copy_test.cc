@@ -111,6 +111,16 @@ TEST_CASE_METHOD(MoveApi, "a move takes what its source has got since an attempt
   CHECK(Send("GET", StrCat("Team-A/", id)).status == 404);
 }
 
+// The count of items that may expire is not checked.
+TEST_CASE_METHOD(MoveApi, "a move leaves out a deleted record that a failed attempt has stored") {
+  Admin("POST", "tmp/items", R"({"id":"0999","text":"offer","ttl":3600})");
+  MoveUntil(GENERATE(range(3, 10)));
+  const std::string_view id = GENERATE("1007", "1015", "1025", "1035");
+  Must("DELETE", StrCat("tmp/", id));
+  CHECK(Operate("move").status == 200);
+  CHECK(Send("GET", StrCat("Team-A/", id)).status == 404);
+}
+
 TEST_CASE_METHOD(MoveApi, "a move takes a record that its source gets behind the copy's back") {
   storage::Page page;
   REQUIRE(
