@@ -67,11 +67,15 @@ def cut_off_member(oldest: Programs, new: Programs) -> None:
         absent.send_signal(signal.SIGSTOP)
         for node in others:
             node.start(new)
-        # Without a switch to wait for, a node is ready while it presumes the paused member alive.
-        # If that one leads, the first update fails and has another node take over.
-        for node in () if is_fenced else others:
+        # A node can be ready while it presumes the paused member alive: a switch shows only that
+        # the driver has given up. If that member leads, one update fails and another takes over.
+        for node in others:
             node.wait_until_ready()
-            counters.attempt(node)
+            require(node.protocol() >= UPDATE_PROTOCOL, f"{node.name} is ready before the switch")
+            if not is_fenced:
+                counters.attempt(node)
+            with contextlib.suppress(RequestFailed):
+                updates.round(node)
         updates.require_served(*others)
         counters.round(others[0])
 
