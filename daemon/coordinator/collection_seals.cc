@@ -6,18 +6,15 @@
 #include "storage/base/text.h"
 
 namespace trifecta::daemon {
-namespace {
 
-// `latest` was read, or is still leased, after a write to the collection of that origin.
-Status OutcomeOfWrite(std::string_view name, Generation origin, const CatalogRecord& latest) {
+Status Collections::OutcomeOfWrite(std::string_view name, Generation origin,
+                                   const CatalogRecord& latest) {
   if (!latest.WasSealed(origin)) return Status::Ok();
   return {
       StatusCode::kUnavailable,
       StrCat("collection '", name, "' was being moved during this write, which the destination ",
              "may lack; stop the source's writers before a move")};
 }
-
-}  // namespace
 
 Status Collections::CheckUnsealed(std::string_view name, const CatalogRecord& record) {
   if (!record.is_sealed()) return Status::Ok();
@@ -51,6 +48,8 @@ OnWritten Collections::UnlessSealed(const Scope& scope, const CallOptions& optio
 Status Collections::ConfirmUnsealed(const std::string& name, const CatalogRecord& record,
                                     const CallOptions& options) {
   if (!record.has_items()) return Status::Ok();
+  if (const std::optional<LeasedRecord> leased = catalog_.Leased(name))
+    return OutcomeOfWrite(name, record.origin, leased->record);
   const Result<CatalogRecord> latest = catalog_.Read(name, options);
   return latest.ok() ? OutcomeOfWrite(name, record.origin, *latest)
                      : AfterPartStored(latest.status());

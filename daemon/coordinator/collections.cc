@@ -460,26 +460,24 @@ Status Collections::Publish(const std::string& name, Generation generation,
   if (!latest.ok())
     return latest.status().nothing_done() ? AfterPartStored(latest.status()) : latest.status();
   if (latest->generation != generation) return StaleGeneration(name);
-  return ConfirmUnsealed(name, *record, options);
+  return OutcomeOfWrite(name, record->origin, *latest);
 }
 
 Status Collections::WriteWithBlocks(const CollectionRef& collection, Scope scope,
                                     Mutations mutations, const CallOptions& options,
                                     std::vector<MutationResult>* written) {
   TRIFECTA_RETURN_IF_ERROR(BlockList(coordinator_, scope.lead, options).Write(mutations, written));
-  if (scope.name.empty() || options.consistency == Consistency::kOne) {
-    return Status::Ok();
-  }
   CallOptions quorum = options;
   quorum.consistency = Consistency::kQuorum;
   const auto write = [&](std::span<const Entry> flags) {
     return runtime_->WriteEntries(flags, options.DeadlineMillis());
   };
   while (true) {
+    TRIFECTA_RETURN_IF_ERROR(ConfirmUnsealed(scope.name, scope.record, options));
+    if (scope.name.empty() || options.consistency == Consistency::kOne) return Status::Ok();
     const Result<PublishIntent> intent = ReadIntent(scope.name, quorum);
     if (!intent.ok()) return AfterPartStored(intent.status());
-    if (intent->generation <= scope.generation)
-      return ConfirmUnsealed(scope.name, scope.record, quorum);
+    if (intent->generation <= scope.generation) return Status::Ok();
     const Result<CatalogRecord> record = CompletePublish(scope.name, *intent, quorum);
     if (!record.ok()) return AfterPartStored(record.status());
     if (!record->exists || record->settings != scope.settings) return Status::Ok();  // dropped

@@ -226,6 +226,9 @@ class Collections {
   // kConflict if the new `fields` would derive stored items again, and take their ids elsewhere.
   Status CheckIdsStay(const std::string& name, const CatalogRecord& record, std::string_view fields,
                       const CallOptions& options);
+  // `latest` was read, or is still leased, after a write to the collection of that origin.
+  static Status OutcomeOfWrite(std::string_view name, Generation origin,
+                               const CatalogRecord& latest);
   // The same as UnlessSealed, for a change that has been stored since `record` was read.
   Status ConfirmUnsealed(const std::string& name, const CatalogRecord& record,
                          const CallOptions& options);

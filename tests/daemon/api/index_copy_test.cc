@@ -22,6 +22,9 @@ constexpr SourceChange kSourceChanges[] = {
     {"POST", "/1/indexes/tmp/clear", ""},
     {"POST", "/api/v1/collections/tmp/items", R"({"id":"0999","text":"late"})"},
     {"PUT", "/api/v1/collections/tmp/items/1007", R"({"blocked":true})"},
+    {"PUT", "/api/v1/collections/tmp/items/1007?consistency=one", R"({"blocked":true})"},
+    {"POST", "/api/v1/collections/tmp/bulk?consistency=one",
+     R"([{"id":"0999","text":"late"},{"id":"1007","text":"new","blocked":true}])"},
     {"DELETE", "/api/v1/collections/tmp/items/1007", ""}};
 
 struct MoveApi : IndexApi {
@@ -62,7 +65,8 @@ struct MoveApi : IndexApi {
     store.FailWrites({});
   }
   net::Response Change(const SourceChange& change) {
-    return Call(change.method, change.path, change.body, AsBearer("full"));
+    return Call(change.method, change.path, change.body,
+                {{"authorization", "Bearer full"}, {"content-type", "application/json"}});
   }
   void CheckMoved(uint64_t count = 40) {
     CHECK(Hits("new") == count);
