@@ -160,10 +160,8 @@ void BulkWriter::Store(uint64_t skipped, uint64_t last_line) {
   // A client that ends its output behind a long body must not count as gone.
   if (options_.client != nullptr) options_.client->ResolveDoubt();
   const CallOptions options = options_.ForPart(batch_time_);
-  if (std::ranges::none_of(storing_.all(), replication::ChangesBlock, &Mutation::kind)) {
-    return coordinator_->Write(storing_.all(), options,
-                               coordinator_->collections().UnlessSealed(scope_, options, report));
-  }
+  if (std::ranges::none_of(storing_.all(), replication::ChangesBlock, &Mutation::kind))
+    return coordinator_->WriteIn(scope_, storing_.all(), options, report);
   std::vector<MutationResult> written;
   const Status status = coordinator_->collections().WriteWithBlocks(
       collection_, scope_, storing_.all(), options, &written);

@@ -121,9 +121,8 @@ void RunSingleWrite(const ApiContext& context, const net::Request& request, Sing
                                                std::span<const MutationResult> done) {
         respond(RespondTo(context, *write, status, done));
       };
-      context.coordinator->Write(CompileSingleWrite(write.get(), *scope), write->options,
-                                 context.coordinator->collections().UnlessSealed(
-                                     *scope, write->options, std::move(report)));
+      context.coordinator->WriteIn(*scope, CompileSingleWrite(write.get(), *scope), write->options,
+                                   std::move(report));
     };
     if (write->collection.name.empty()) return store(Scope());
     ResolveForWrite(&context.coordinator->collections(), write, std::move(store));

@@ -48,6 +48,11 @@ class Coordinator final : public KeySpace {
   // kUnavailable, kTimeout and kIoError a part may be stored and may appear later, so an increment
   // or insert must not be repeated unless Status::nothing_done() is set.
   void Write(Mutations mutations, const CallOptions& options, OnWritten done);
+  // The same for a user's write to a collection. See Collections::UnlessSealed.
+  void WriteIn(const Scope& scope, Mutations mutations, const CallOptions& options,
+               OnWritten done) {
+    Write(mutations, options, collections().UnlessSealed(scope, options, std::move(done)));
+  }
 
   // Whether a mutation of this key may follow `last` in a batch that stops at a rejection.
   bool MayFollow(const Mutation& last, std::string_view key) const;

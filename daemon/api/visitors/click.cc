@@ -50,9 +50,7 @@ void AddClick(const ApiContext& context, const Scope& scope,
     counted.status = 204;
     respond(std::move(counted));
   };
-  context.coordinator->Write(
-      batch->all(), options,
-      context.coordinator->collections().UnlessSealed(scope, options, std::move(done)));
+  context.coordinator->WriteIn(scope, batch->all(), options, std::move(done));
 }
 
 void Click(const ApiContext& context, const net::Request& request, net::Response& response) {
