@@ -211,13 +211,17 @@ Status CheckWasMoved(const IndexCall& call, const Index& destination) {
   return NoSource(call);
 }
 
-// A retry must not go by its lease on a source that another node has dropped.
-Result<std::optional<Scope>> FindSource(const IndexCall& call) {
+// A retry must not go by its lease on a source that another node has dropped. One that was dropped
+// and filled again is another source: it lacks the `origin` that an earlier step has seen.
+Result<std::optional<Scope>> FindSource(const IndexCall& call,
+                                        std::optional<Generation> origin = std::nullopt) {
   const Result<CatalogRecord> record =
       call.collections().ReadRecord(call.index.collection, call.Part());
   if (!record.ok()) return record.status();
   if (!record->exists) return std::optional<Scope>();
-  return call.FindWritable(call.index);
+  Result<std::optional<Scope>> source = call.FindWritable(call.index);
+  if (source.ok() && *source && origin && *origin != (*source)->record.origin) source->reset();
+  return source;
 }
 
 Status Replace(const IndexCall& call, const Scope& source, const Index& destination, bool trusts) {
@@ -231,9 +235,9 @@ Status Replace(const IndexCall& call, const Scope& source, const Index& destinat
 Status MoveSealed(IndexCall call, Generation origin, const Index& destination, bool trusts) {
   call.options.client = nullptr;
   call.collections().AwaitLeases();
-  const Result<std::optional<Scope>> source = FindSource(call);
+  const Result<std::optional<Scope>> source = FindSource(call, origin);
   if (!source.ok()) return source.status();
-  if (!*source || (*source)->record.origin != origin) return CheckWasMoved(call, destination);
+  if (!*source) return CheckWasMoved(call, destination);
   TRIFECTA_RETURN_IF_ERROR(Replace(call, **source, destination, trusts));
   return call.collections().Retire((*source)->name, origin, call.Part());
 }
@@ -252,13 +256,12 @@ Status Move(const IndexCall& call, const Scope& source, const Index& destination
 }
 
 Status CopyAll(const IndexCall& call, const Index& destination, bool is_move) {
-  std::optional<Generation> origin;  // a source that was dropped and filled again is another one
+  std::optional<Generation> origin;
   bool trusts = true;
   for (int retries = 2;; --retries) {
-    const Result<std::optional<Scope>> source = FindSource(call);
+    const Result<std::optional<Scope>> source = FindSource(call, origin);
     if (!source.ok()) return source.status();
-    if (!*source || (origin && *origin != (*source)->record.origin))
-      return is_move ? CheckWasMoved(call, destination) : NoSource(call);
+    if (!*source) return is_move ? CheckWasMoved(call, destination) : NoSource(call);
     origin = (*source)->record.origin;
     Status status = (is_move ? Move : Replace)(call, **source, destination, trusts);
     // Stale: another attempt has got further. A conflict: the generation has too many or few items.

@@ -181,6 +181,22 @@ TEST_CASE_METHOD(MoveApi, "a change of the source that a move overtakes is not a
   CHECK_THAT(response.body, Catch::Contains("was being moved during this write"));
 }
 
+TEST_CASE_METHOD(MoveApi,
+                 "a move leaves alone a source that is dropped and filled during its copy") {
+  const int step = GENERATE(range(1, 8));
+  std::atomic<int> writes = 0;
+  store.BeforeWrite([&] {
+    if (++writes != step) return;
+    Send("DELETE", "tmp");
+    Send("PUT", "tmp/1", R"({"name":"next"})");
+  });
+  CHECK(Operate("move").status == 404);
+  store.BeforeWrite(nullptr);
+  CHECK(Hits("old") == 3);
+  CHECK(Hits("next", "tmp") == 1);
+  CHECK_FALSE(IsSealed());
+}
+
 TEST_CASE_METHOD(MoveApi, "a move finishes if its client leaves after the seal") {
   FakeClient client;
   client_link = &client;
