@@ -10,19 +10,21 @@ import itertools
 import json
 import random
 import socket
+import statistics
 import subprocess
 import sys
 import tempfile
 import threading
 import time
 from pathlib import Path
-from typing import Iterable, Iterator
+from typing import Iterable, Iterator, Sequence
 
 from guarded_node import Json, Node, anonymous_mib, cpu_seconds
 
 SEARCHABLE = {"searchableAttributes": ["name", "description"]}
 VARIANTS = 5
 SEARCHES = 3_000
+ROUNDS = 5
 
 
 def read_records(count: int) -> list[Json]:
@@ -137,23 +139,32 @@ def distinct_and_plain_ms(programs: Path, records: list[Json]) -> list[float]:
     return spent
 
 
-def report(name: str, first: float, second: float) -> None:
-    print(f"{name:58} {first:8.2f} {second:8.2f}  ratio {first / second:.2f}", flush=True)
+def report(name: str, *rounds: Sequence[float]) -> None:
+    """Prints the medians of two figures and of their ratio, and the ratio of each round."""
+    ratios = [first / second for first, second in rounds]
+    medians = " ".join(f"{statistics.median(side):8.2f}" for side in zip(*rounds))
+    each = f" ({' '.join(f'{ratio:.2f}' for ratio in ratios)})" if len(rounds) > 1 else ""
+    print(f"{name:58} {medians}  ratio {statistics.median(ratios):.2f}{each}", flush=True)
 
 
 def main() -> None:
     if len(sys.argv) not in (3, 4):
         sys.exit(__doc__)
     programs, records = Path(sys.argv[1]), read_records(int((sys.argv[3:] or ["100000"])[0]))
-    load, move, peak = load_and_move(programs, records)
-    report("Load CPU, s, of Trifecta and Meilisearch", load,
-           meilisearch_seconds(sys.argv[2], records))
-    report("CPU of a move and of a load, s", move, load)
+    loads, moves, peaks = [], [], []
+    for _ in range(ROUNDS):
+        load, move, peak = load_and_move(programs, records)
+        loads.append((load, meilisearch_seconds(sys.argv[2], records)))
+        moves.append((move, load))
+        peaks.append(peak)
+    report("Load CPU, s, of Trifecta and Meilisearch", *loads)
+    report("CPU of a move and of a load, s", *moves)
     report("Search CPU, ms, with and without distinct",
-           *distinct_and_plain_ms(programs, records[:len(records) // VARIANTS]))
-    load, move, larger_peak = load_and_move(programs, copies(records, 10))
-    report("CPU of a move and of a load, s, of ten times the records", move, load)
-    report("Memory of a move, MiB, of ten times and once the records", larger_peak, peak)
+           distinct_and_plain_ms(programs, records[:len(records) // VARIANTS]))
+    load, move, peak = load_and_move(programs, copies(records, 10))
+    report("CPU of a move and of a load, s, of ten times the records", (move, load))
+    report("Memory of a move, MiB, of ten times and once the records",
+           (peak, statistics.median(peaks)))
 
 
 if __name__ == "__main__":
