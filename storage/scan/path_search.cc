@@ -118,18 +118,17 @@ void PathSearch::Sift(Start* root, uint64_t postings_max) {
   root->rows = lacking.back();
 }
 
-bool PathSearch::NeedsGroups(const Start& root, unsigned cost) const {
+bool PathSearch::NeedsGroups(const Start& root) const {
   // So many cost about as much as looking up all edges.
   constexpr size_t kLazyStatesMax = 40;
-  // Most searches soon end by themselves, but few that have come to this cost.
-  constexpr unsigned kHighCost = kMissingCost + kCostUnit;
-  constexpr size_t kReadsPerTerm = 32, kReadsPerTermAtHighCost = 4;
+  // Fewer reads would regroup searches that soon end by themselves. More would delay those that
+  // repeat a common word.
+  constexpr size_t kReadsPerTerm = 8;
   constexpr uint32_t kFewBlocks = 64;
   if (root.group_rows > 0) return false;
-  const size_t reads = cost < kHighCost ? kReadsPerTerm : kReadsPerTermAtHighCost;
   return root.states >= kLazyStatesMax ||
          (graph_.terms() >= kLongQueryTerms && root.rows.size() > kFewBlocks &&
-          root.read_blocks > reads * graph_.terms() * root.rows.size());
+          root.read_blocks > kReadsPerTerm * graph_.terms() * root.rows.size());
 }
 
 void PathSearch::Regroup(uint32_t root) {
@@ -169,7 +168,7 @@ std::span<const PathSearch::Path> PathSearch::Advance() {
   Start& root = roots_[state.root];
   EdgeRows& edges = root.part->edges;
   if (root.rows.empty()) return {};
-  if (NeedsGroups(root, attempt.least_cost)) {
+  if (NeedsGroups(root)) {
     Regroup(state.root);
     return {};
   }

@@ -117,8 +117,8 @@ class PathSearch {
   Rows Unite(State* state);
   // Keeps the rows that lack no more than they may of the terms with up to so many postings.
   void Sift(Start* root, uint64_t postings_max);
-  // Whether its paths have taken much work, by the time that they have this cost.
-  bool NeedsGroups(const Start& root, unsigned cost) const;
+  // Whether its paths have taken about as much work as Regroup would.
+  bool NeedsGroups(const Start& root) const;
   // Gives up the states of a root, and starts again with its cheapest rows.
   void Regroup(uint32_t root);
   // Adds the group that follows this root.
