@@ -32,12 +32,19 @@ enter() {
 
 in_chroot() { unshare --mount --pid --fork --kill-child "$self" --enter "$@"; }
 
-# Runs in the chroot: installs the package with apt, adds and finds a word as the service's user,
-# and purges the package.
+# Runs in the chroot: installs the package with apt, uses it, and purges it.
 try_package() {
-  local data=/tmp/trifecta-package daemon
   export DEBIAN_FRONTEND=noninteractive
-  apt-get -qq -y --no-install-recommends --reinstall install ./build/release/package/*.deb >/dev/null
+  apt-get -qq -y --no-install-recommends --reinstall install iproute2 \
+    ./build/release/package/*.deb >/dev/null
+  unshare --net "$self" --use-package  # the default port of this machine may have a real node
+  apt-get -qq -y purge trifecta >/dev/null
+  echo "the package was installed, served a word and was purged"
+}
+
+# Adds and finds a word, on a node that runs as the service's user.
+use_package() {
+  local data=/tmp/trifecta-package daemon
   rm -rf "$data"
   install -d -m 700 -o trifecta -g trifecta "$data"
   ip link set lo up
@@ -49,8 +56,6 @@ try_package() {
   kill "$daemon"
   wait "$daemon"
   rm -rf "$data"
-  apt-get -qq -y purge trifecta >/dev/null
-  echo "the package was installed, served a word and was purged"
 }
 
 run_part() {
@@ -68,6 +73,7 @@ run_part() {
 case ${1:-all} in
   --enter) enter "${@:2}"; exit ;;
   --try-package) try_package; exit ;;
+  --use-package) use_package; exit ;;
   all | demo | test | package | exec) ;;
   *) die "unknown part '$1'; use demo, test [LAYER], package or exec COMMAND" ;;
 esac
