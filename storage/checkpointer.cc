@@ -89,7 +89,11 @@ void Checkpointer::MeasureRoom() {
   if (!options_.background || options_.reserved_bytes == 0) return;
   const Result<uint64_t> free = options_.file_system->FreeBytes(options_.folder);
   const Epoch::Guard guard(layers_->epoch());
-  const uint64_t reserve = ReserveFor(layers_->view().tablets);
+  const View& view = layers_->view();
+  // The memtables may have been filled while there was more room, and the log stays until they
+  // are written.
+  const uint64_t reserve = ReserveFor(view.tablets) + view.active.bytes() +
+                           (view.frozen != nullptr ? view.frozen->bytes() : 0);
   log_->SetReserve(reserve);
   if (!free.ok()) return;
   mergeable_bytes_ = std::max(*free, options_.reserved_bytes) / kShareOfMemtable;
