@@ -81,6 +81,17 @@ uint64_t Checkpointer::ReserveFor(const TabletMap& tablets) const {
   return std::max(options_.reserved_bytes, tablets.RoomForMerges());
 }
 
+uint64_t Checkpointer::UpdateReserve() {
+  if (options_.reserved_bytes == 0) return 0;
+  const Epoch::Guard guard(layers_->epoch());
+  const View& view = layers_->view();
+  // The memtables may have been filled while there was more room, and the log stays until they
+  // are written.
+  const uint64_t reserve = ReserveFor(view.tablets) + view.memtable_bytes();
+  log_->SetReserve(reserve);
+  return reserve;
+}
+
 void Checkpointer::MeasureRoom() {
   // Two memtables and their log get half of the free space, and the tablet that is rewritten the
   // other half.
@@ -88,13 +99,7 @@ void Checkpointer::MeasureRoom() {
   layers_->epoch()->Reclaim();  // a replaced file takes up room until nobody has it open
   if (!options_.background || options_.reserved_bytes == 0) return;
   const Result<uint64_t> free = options_.file_system->FreeBytes(options_.folder);
-  const Epoch::Guard guard(layers_->epoch());
-  const View& view = layers_->view();
-  // The memtables may have been filled while there was more room, and the log stays until they
-  // are written.
-  const uint64_t reserve = ReserveFor(view.tablets) + view.active.bytes() +
-                           (view.frozen != nullptr ? view.frozen->bytes() : 0);
-  log_->SetReserve(reserve);
+  const uint64_t reserve = UpdateReserve();
   if (!free.ok()) return;
   mergeable_bytes_ = std::max(*free, options_.reserved_bytes) / kShareOfMemtable;
   is_short_of_room_ = *free < reserve;

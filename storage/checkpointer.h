@@ -65,8 +65,10 @@ class Checkpointer {
   // time.
   Status WaitForRoom(bool deletes);
 
-  // Measures the free space. Sets the log's reserve, and limits the memtables to what a checkpoint
-  // has room for. Any thread.
+  // Tells the log how much room to leave for checkpoints, and returns that. Any thread.
+  uint64_t UpdateReserve();
+  // Does that too, measures the free space, and limits the memtables to what a checkpoint has room
+  // for. Any thread.
   void MeasureRoom();
   // Whether that last found less than the reserve.
   bool is_short_of_room() const { return is_short_of_room_.load(std::memory_order_relaxed); }

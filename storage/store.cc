@@ -225,11 +225,8 @@ StoreStats StoreOnDisk::Stats() const {
     Epoch::Guard guard(layers_.epoch());
     const View& now = layers_.view();
     stats.memtable_entries = now.active.entries();
-    stats.memtable_bytes = now.active.bytes();
-    if (now.frozen != nullptr) {
-      stats.memtable_entries += now.frozen->entries();
-      stats.memtable_bytes += now.frozen->bytes();
-    }
+    if (now.frozen != nullptr) stats.memtable_entries += now.frozen->entries();
+    stats.memtable_bytes = now.memtable_bytes();
     index_->Describe(now, &stats.index);
     stats.tablets = now.tablets.size();
     stats.base_bytes = now.tablets.bytes();

@@ -37,6 +37,10 @@ struct View {
   // they change the count of live words now.
   bool counts_hold = true;
 
+  uint64_t memtable_bytes() const {
+    return active.bytes() + (frozen != nullptr ? frozen->bytes() : 0);
+  }
+
   // What the newest memtable that has the word holds of it; null: none has it. `hash` is HashBytes
   // of the word.
   const MemtableRecord* FindRecord(std::string_view word, uint64_t hash) const {

@@ -1,4 +1,5 @@
 // A full disk takes deletions for longer than anything else, and keeps room for merges.
+#include <atomic>
 #include <chrono>
 #include <optional>
 #include <string>
@@ -134,10 +135,26 @@ TEST_CASE("The room that is left to merges grows with tablets that hold values",
   CHECK(store->Checkpoint().ok());
 }
 
+// Holds the first other thread that asks for the free space, as overloaded cores may.
+struct StarvingFileSystem : FaultFileSystem {
+  Result<uint64_t> FreeBytes(const std::string& folder) override {
+    if (std::this_thread::get_id() != owner && !has_asked.test_and_set()) {
+      has_asked.notify_all();
+      starves.wait(true);
+    }
+    return FaultFileSystem::FreeBytes(folder);
+  }
+
+  const std::thread::id owner = std::this_thread::get_id();
+  std::atomic_flag has_asked;
+  std::atomic<bool> starves = false;
+};
+
 TEST_CASE("Writes stop while a checkpoint still has room, however large a memtable may be",
           "[threads]") {
   const TempDir dir;
-  FaultFileSystem files;
+  StarvingFileSystem files;
+  files.starves = GENERATE(false, true);  // the thread that prepares log segments
   StoreOptions options = SmallStore(&files, dir.path());
   options.background = true;
   options.memtable_bytes = 64 << 20;
@@ -146,11 +163,14 @@ TEST_CASE("Writes stop while a checkpoint still has room, however large a memtab
   options.reserved_bytes = 2 << 20;
   files.SetFreeBytes(10 << 20);
   const auto store = MustOpen(options);
+  files.has_asked.wait(false);
   Status status;
   for (uint64_t i = 0; status.ok(); ++i) {
     const Value value = test::IncompressibleValue(i, 7'000);
     status = WriteAll(store.get(), {{Word(i), WordState::Added({1, 1}, kNoWeight, value)}});
   }
+  files.starves = false;
+  files.starves.notify_all();
   CHECK(status.code() == StatusCode::kDiskFull);
   CHECK(store->Checkpoint().ok());
 }
