@@ -262,12 +262,15 @@ Result<TabletMerger::Survey> TabletMerger::SurveyTablet(const Tablet& tablet, co
   Version version;
   TabletCursor cursor(&tablet);
   for (cursor.Seek(""); cursor.valid(); cursor.Next()) {
-    if (!keep({cursor.word(), cursor.entry().StateWithoutValue()})) {
+    const Entry entry(cursor.word(), cursor.entry().StateWithoutValue());
+    if (!keep(entry)) {
       ++survey.refused;
       continue;
     }
-    const Entry entry(cursor.word(), cursor.entry().state());
-    survey.bytes += EstimateEntry(before, std::exchange(version, entry.version), entry);
+    // As the writer will count it, which copies a compressed value.
+    survey.bytes += storage::EstimateEntry(entry.word.size() - SharedLength(before, entry.word),
+                                           entry, cursor.entry().stored_value().bytes.size(),
+                                           std::exchange(version, entry.version));
     before = cursor.word();
   }
   if (!cursor.status().ok()) return cursor.status();
