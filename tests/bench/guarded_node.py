@@ -111,18 +111,22 @@ class Node:
                    if (task / "comm").read_text().startswith("http")) / 1e6
 
     def seconds_until_stored(self, work: Callable[[], object]) -> float:
-        """CPU time of the node and of other children, until it is idle and has restarted."""
+        """CPU time of the node and of other children, until it is idle after a restart."""
         def total() -> float:
             return cpu_seconds(self.process.pid) + sum(os.times()[2:4])
 
+        def await_idle() -> None:
+            quiet = 0
+            while quiet < 4:
+                last = total()
+                time.sleep(1)
+                quiet = quiet + 1 if total() - last < 0.025 else 0
+
         before = total()
         work()
-        quiet = 0
-        while quiet < 4:
-            last = total()
-            time.sleep(1)
-            quiet = quiet + 1 if total() - last < 0.025 else 0
+        await_idle()
         self.restart()
+        await_idle()  # a shutdown leaves the merge of its last index segment to the next start
         return total() - before
 
     def peak_mib(self) -> int:
