@@ -55,7 +55,7 @@ RUNS = {
     "repeats": Run("items --parts repeats"),
     "context": Run("items --parts context"),
     "log": Run("items --parts log"),
-    "items": Run("items --parts http --sets cities,packages"),
+    "items": Run("items --parts load,http --sets cities,packages"),
     "words": Run("search-box --workloads box,few,add,hot,load,put "
                  "--phrases {phrases 1000000}", "--seconds 0.5 --loads 1"),
     "typos": Run("typos", quick="--every 50"),

@@ -1,5 +1,7 @@
 // Items over HTTP, in Trifecta and Meilisearch: load, size and search rate.
+#include <algorithm>
 #include <memory>
+#include <vector>
 
 #include "tests/bench/common/tool_load.h"
 #include "tests/bench/engines/meilisearch.h"
@@ -12,6 +14,11 @@ namespace {
 constexpr double kMiB = 1 << 20;
 
 using Clusters = std::vector<std::unique_ptr<LoadedCluster>>;
+
+Footprint MedianByCpu(std::vector<Footprint> loads) {
+  std::ranges::sort(loads, {}, &Footprint::cpu_us);
+  return loads.empty() ? Footprint() : loads[loads.size() / 2];
+}
 
 // `meilisearch` may be null.
 void MeasureRates(const ItemSet& set, const Clusters& clusters, const Meilisearch* meilisearch,
@@ -68,20 +75,26 @@ void MeasureItemServers(const ItemSet& set, ItemRun* run) {
   if (!run->Has("load") && !run->Has("http")) return;
 
   std::unique_ptr<Meilisearch> meilisearch;
-  Footprint theirs;
-  if (run->Has("meilisearch")) {
-    run->Progress(set.name + ": loading Meilisearch");
-    meilisearch = std::make_unique<Meilisearch>(run->meilisearch, run->work.Fresh("meilisearch"));
-    theirs = LoadItems(set.items, *meilisearch);
-  }
-  run->Progress(set.name + ": loading Trifecta");
   Clusters clusters;
-  std::vector<Footprint> ours;
-  for (const size_t nodes : run->nodes) {
-    const ClusterOptions options{run->daemon, nodes, StrCat("items-", nodes)};
-    clusters.push_back(std::make_unique<LoadedCluster>(options, run->work));
-    ours.push_back(LoadItems(set.items, clusters.back().get()));
+  std::vector<Footprint> their_loads;
+  std::vector<std::vector<Footprint>> our_loads(run->nodes.size());
+  // The servers of the last round are searched.
+  for (size_t round = 0; round < (run->Has("load") ? run->rounds : 1); ++round) {
+    meilisearch.reset();
+    clusters.clear();
+    if (run->Has("meilisearch")) {
+      run->Progress(set.name + ": loading Meilisearch");
+      meilisearch = std::make_unique<Meilisearch>(run->meilisearch, run->work.Fresh("meilisearch"));
+      their_loads.push_back(LoadItems(set.items, *meilisearch));
+    }
+    run->Progress(set.name + ": loading Trifecta");
+    for (size_t i = 0; i < run->nodes.size(); ++i) {
+      const ClusterOptions options{run->daemon, run->nodes[i], StrCat("items-", run->nodes[i])};
+      clusters.push_back(std::make_unique<LoadedCluster>(options, run->work));
+      our_loads[i].push_back(LoadItems(set.items, clusters.back().get()));
+    }
   }
+  const Footprint theirs = MedianByCpu(their_loads);
 
   if (run->Has("http")) MeasureRates(set, clusters, meilisearch.get(), run);
 
@@ -93,13 +106,14 @@ void MeasureItemServers(const ItemSet& set, ItemRun* run) {
   };
   for (size_t i = 0; i < clusters.size(); ++i) {
     const size_t nodes = run->nodes[i];
-    add(nodes == 1 ? "Trifecta" : StrCat("Trifecta, each of ", nodes, " nodes"), ours[i],
+    const Footprint ours = MedianByCpu(our_loads[i]);
+    add(nodes == 1 ? "Trifecta" : StrCat("Trifecta, each of ", nodes, " nodes"), ours,
         clusters[i]->MemoryBytes());
     if (nodes != 1 || meilisearch == nullptr) continue;
     run->targets.AtMost(set.name + ": load time / Meilisearch",
-                        ours[i].load_seconds / theirs.load_seconds, 0.2, 3);
-    run->targets.AtMost(set.name + ": disk / Meilisearch", ours[i].disk_bytes / theirs.disk_bytes,
-                        0.2, 3);
+                        ours.load_seconds / theirs.load_seconds, 0.2, 3);
+    run->targets.AtMost(set.name + ": disk / Meilisearch", ours.disk_bytes / theirs.disk_bytes, 0.2,
+                        3);
   }
   if (meilisearch == nullptr) return;
   add(meilisearch->title(), theirs, static_cast<double>(AnonymousBytes(meilisearch->pid())));
