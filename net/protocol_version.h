@@ -19,7 +19,7 @@ using ProtocolVersion = uint8_t;  // from 1 on
 
 // That of this program. The first change after a release that nodes of that release could not read
 // raises it.
-inline constexpr ProtocolVersion kProtocolVersion = 5;
+inline constexpr ProtocolVersion kProtocolVersion = 6;
 // The first version with named collections, values, blocks, conditional inserts and base files of
 // format 4.
 inline constexpr ProtocolVersion kCollectionsProtocol = 2;
@@ -52,6 +52,9 @@ inline constexpr ProtocolVersion kMappingProtocol = 5;
 inline constexpr ProtocolVersion kFailoverProtocol = 5;
 // The first version in which a replica may postpone reads, and the sender sends them again.
 inline constexpr ProtocolVersion kPostponingProtocol = 5;
+// The first version with conditional changes of settings, the provenance of items, and generations
+// that can be abandoned.
+inline constexpr ProtocolVersion kPolicyProtocol = 6;
 
 // Whether a node whose version is `node` can read a ring of version `ring` and serve under it.
 constexpr bool Speaks(ProtocolVersion node, ProtocolVersion ring) { return ring <= node; }
