@@ -1,0 +1,182 @@
+"""What must hold after a step. Each failure begins with the name of its check."""
+import json
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from caller import Caller, Json, poll
+from deployment import Failure
+from expectation import Model, Policy, State, States
+from key_routes import Route, algolia, native, probes, search_key
+from marks import PATTERNS, PLACE, PRIVATE_WORDS, PUBLIC_MEMBERS, TEAM_WORDS, record_of
+from roles import OTHER_TAG, names, reads, roles_of
+
+CHECKS = {
+    "shown": "No response to a key has the content of a hidden path.",
+    "tenant": "No response to a team's key has anything of another team.",
+    "searched": "A hidden path that the fields do not search matches no query.",
+    "starred": 'The same with "search":"*".',
+    "filtered": "A hidden path that gives no tag or location passes no filter.",
+    "withheld": "A key finds the items that follow the present fields, with their public parts.",
+    "policy": "Acknowledged paths stay in hidden, discard and exact.",
+    "roles": "Acknowledged roles are in the fields.",
+    "lost": "Each item is as the acknowledged writes have left it.",
+    "torn": "After an interrupted replacement, fields and items are all old or all new.",
+}
+skipped_checks: set[str] = set()
+# Longer than a lease, during which a node may still serve the former generation.
+SWITCH_SECONDS = 10
+
+
+def expect(check: str, condition: object, message: str) -> None:
+    assert check in CHECKS
+    if not condition and check not in skipped_checks:
+        raise Failure(f"{check}: {message}")
+
+
+@dataclass
+class Snapshot:
+    """The collection as a token reads it."""
+
+    fields: Json
+    index_settings: Json
+    items: dict[str, Json]
+    blocked_ids: set[str]
+
+    @staticmethod
+    def read(caller: Caller, model: Model) -> "Snapshot":
+        def export(query: str) -> dict[str, Json]:
+            lines = caller.insist("GET", f"{model.route}/export?{query}").body.splitlines()
+            return {item["id"]: item for item in map(json.loads, lines[:-1])}
+
+        shown = json.loads(caller.insist("GET", model.route).body)
+        return Snapshot(shown.get("fields") or {}, (shown.get("algolia") or {}).get("settings", {}),
+                        export("records=true"), set(export("blocked=true")))
+
+    def has(self, item_id: str, state: State) -> bool:
+        item, content = self.items.get(item_id), state.content
+        if state.is_blocked != (item_id in self.blocked_ids):
+            return False
+        if state.is_blocked or content is None:
+            return item is None
+        if item is None or not {content.patched_tag} <= {None, *item.get("tags", [])}:
+            return False
+        if record := record_of(item):
+            return all(record.get(name) == getattr(content, name) for name in PUBLIC_MEMBERS)
+        return content.name in item["text"]
+
+    def shown(self, item_id: str) -> str:
+        if item_id not in self.items:
+            return str(State(None, item_id in self.blocked_ids))
+        item = self.items[item_id]
+        record = record_of(item) or {"name": item["text"]}
+        members = [f"{name}={record[name]!r}" for name in PUBLIC_MEMBERS if name in record]
+        return " ".join([*members, f"tags={item.get('tags')}"])
+
+    def matching(self, states: States) -> States:
+        """The possible states that it agrees with; none for an id that should not exist."""
+        return {item_id: {state for state in states.get(item_id, ()) if self.has(item_id, state)}
+                for item_id in sorted({*states, *self.items, *self.blocked_ids})}
+
+
+def check_items(snapshot: Snapshot, states: States) -> None:
+    for item_id, matching in snapshot.matching(states).items():
+        allowed = " or ".join(sorted(set(map(str, states.get(item_id, [State()])))))
+        expect("lost", matching, f"{item_id} is {snapshot.shown(item_id)}, and not {allowed}")
+
+
+def check_policy(fields: Json, policy: Policy) -> None:
+    for name, path in sorted(policy.rules()):
+        expect("policy", {path, "*"} & set(names(fields, name)),
+               f"'{name}' has lost '{path}': the fields are {json.dumps(fields)}")
+
+
+def has_roles(fields: Json, roles: Json) -> bool:
+    return all(roles_of(fields).get(role) == paths for role, paths in roles.items())
+
+
+def check_old_or_new(caller: Caller, model: Model, new_states: States, new_roles: Json) -> None:
+    """After a replacement that was not acknowledged, and may be taking effect right now."""
+    found = ""
+
+    def is_whole() -> bool:
+        nonlocal found
+        snapshot = Snapshot.read(caller, model)
+        is_old = all(snapshot.matching(model.states).values())
+        is_new = all(snapshot.matching(new_states).values())
+        found = (f"the items are {'old' if is_old else 'new' if is_new else 'mixed'}, "
+                 f"and the fields are {json.dumps(snapshot.fields)}")
+        return (is_old and roles_of(snapshot.fields) == roles_of(model.fields)
+                or is_new and has_roles(snapshot.fields, new_roles))
+
+    expect("torn", "torn" in skipped_checks or poll(is_whole, SWITCH_SECONDS), found)
+
+
+def check_marks(caller: Caller, collection: str, hidden: list[str]) -> None:
+    """No route shows a key a hidden path, or anything of another team."""
+    for route, key in probes(collection):
+        if not hidden and not key.team:
+            continue
+        text = re.sub("</?em>", "", route.ask(caller, collection, key).body.decode())
+        secrets = [("shown", f"the hidden '{path}'", PATTERNS[path]) for path in hidden] + [
+            ("tenant", f"a record of {team}", f"{word}|team={team}")
+            for team, word in TEAM_WORDS.items() if key.team not in (None, team)]
+        for check, what, pattern in secrets:
+            if match := re.search(pattern, text):
+                excerpt = text[max(match.start() - 70, 0):match.end() + 30]
+                expect(check, False, f"{key.kind} sees {what}: ...{excerpt}... from {route}")
+
+
+def guesses(fields: Json, path: str) -> Iterator[tuple[str, Route]]:
+    """The searches for the content of a hidden path that the fields do not ask for."""
+    if word := PRIVATE_WORDS.get(path):
+        if not reads(fields, path, "search", "details"):
+            check = "starred" if "*" in names(fields, "search") else "searched"
+            yield check, native(f"search?q={word}")
+            yield check, algolia("query", {"query": word[:5]})
+        if not reads(fields, path, "tags"):
+            for name in (path, OTHER_TAG):
+                yield "filtered", native(f"search?q=&tag={name}={word}", 403)
+    if path == "geo" and not reads(fields, path, "location"):
+        yield "filtered", native(f"search?q=&near={PLACE['lat']},{PLACE['lng']}&within=100", 403)
+
+
+def check_guesses(caller: Caller, model: Model) -> None:
+    for path in model.policy.hidden():
+        for check, route in guesses(model.fields, path):
+            result = json.loads(route.ask(caller, model.name, search_key(model.name)).body)
+            found = any(result.get(member) for member in ("items", "hits", "nbHits"))
+            expect(check, not found, f"a key finds items by the hidden '{path}' with {route}")
+
+
+def derived_ids(caller: Caller, model: Model, seconds: float) -> set[str]:
+    """The items that follow the fields because they were derived again, within that time."""
+    state: Json = {}
+
+    def is_done() -> bool:
+        state.update(json.loads(caller.insist("GET", f"{model.route}/derivation").body))
+        return bool(state["done"])
+
+    if not model.fields.get("rederive") or not poll(is_done, seconds) or state["failed"]:
+        return set()
+    return {item_id for item_id, item in model.items.items()
+            if "record" in item or state["no_record"] == 0}
+
+
+def check_found(caller: Caller, model: Model, ids: set[str]) -> None:
+    """A key finds these items, which follow the present fields, with their public parts."""
+    shows_price = bool({"*", "price"} & set(names(model.fields, "value")))
+    for route, team in ((native("search?q="), None), (native("search?q=lamp"), "red")):
+        key = search_key(model.name, team)
+        result = json.loads(route.ask(caller, model.name, key).body)
+        hits = {hit["id"]: hit for hit in result["items"]}
+        for item_id in sorted(ids):
+            states = model.states[item_id]
+            content = next(iter(states)).content if len(states) == 1 else None
+            if content is None or content.is_edited or team not in (None, content.team):
+                continue
+            hit = hits.get(item_id, {})
+            expect("withheld",
+                   content.name in json.dumps(hit) and f"team={content.team}" in hit.get("tags", [])
+                   and (not shows_price or str(content.price) in json.dumps(hit.get("value"))),
+                   f"{key.kind} should find {item_id}, {content}, with {route}, but gets {hit}")
