@@ -1,6 +1,7 @@
 """Upgrades clusters while an absent member has a release that is too old to run beside the new one.
 
-The others use protocol 3 until it is upgraded, and no acknowledged increment may be lost.
+The others use its protocol, or at least 3, until it is upgraded. No acknowledged increment may be
+lost.
 """
 import contextlib
 import functools
@@ -9,7 +10,7 @@ import signal
 
 from cluster import (UPDATE_PROTOCOL, Cluster, Node, Programs, RequestFailed, main, require,
                      temporary_cluster, wait_until)
-from mixed_relevance import Spellings, require_protocol_4_refused
+from mixed_relevance import Spellings, require_later_features_refused
 from rolling_upgrade import HttpClient, Workload
 from updates import Updates
 
@@ -117,13 +118,14 @@ def wait_for_quorum(*nodes: Node) -> None:
 
 
 def unswitched_cluster(oldest: Programs, previous: Programs, new: Programs) -> None:
-    """A dead member keeps the others at protocol 3, under which they are upgraded and go back."""
+    """A dead member holds back the protocol, under which the others are upgraded and go back."""
     with temporary_cluster(3) as cluster:
         first, second, absent = cluster.nodes
         counters, updates = Counters(), Updates()
         cluster.start(oldest)
         cluster.wait_until_healthy()
         counters.round(first)
+        protocol = max(first.protocol(), UPDATE_PROTOCOL)
         absent.kill()
         for node in (first, second):
             node.stop()
@@ -143,11 +145,12 @@ def unswitched_cluster(oldest: Programs, previous: Programs, new: Programs) -> N
                 counters.round(coordinator)
                 counters.check(coordinator)
                 spellings.check(coordinator, ("one", "quorum"))
-                require_protocol_4_refused(coordinator)
-            require(node.protocol() == UPDATE_PROTOCOL, f"{node.name} has another protocol")
+                require_later_features_refused(coordinator)
+            require(node.protocol() == protocol, f"{node.name} has another protocol")
         absent.start(new)
         finish(cluster, new, counters, updates)
-        print(f"no write was lost while {previous.name} and the new programs used protocol 3")
+        print(f"no write was lost while {previous.name} and the new programs used "
+              f"protocol {protocol}")
 
 
 def absent_member(oldest: Programs, previous: Programs, new: Programs) -> None:

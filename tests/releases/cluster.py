@@ -1,5 +1,6 @@
 """Loopback clusters whose nodes can run the programs of different releases."""
 import contextlib
+import email.utils
 import http.client
 import json
 import os
@@ -20,12 +21,17 @@ POLL_SECONDS = 0.05
 # The lowest protocol version under which the new programs serve updates.
 UPDATE_PROTOCOL = 3
 # That of the last release, which alone may run beside the new programs.
-LAST_PROTOCOL = 4
+LAST_PROTOCOL = 5
 ENVIRONMENT = {
     "PATH": os.environ.get("PATH", ""),
     "LC_ALL": "C.UTF-8",
     "TRIFECTA_CONFIG": os.devnull,
 }
+# Such as +365d: the programs get that wall clock, through libfaketime.
+if CLOCK_OFFSET := os.environ.get("TRIFECTA_CLOCK_OFFSET"):
+    ENVIRONMENT |= {
+        "LD_PRELOAD": str(next(Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1"))),
+        "FAKETIME": CLOCK_OFFSET, "FAKETIME_DONT_FAKE_MONOTONIC": "1", "FAKETIME_DISABLE_SHM": "1"}
 # What a request raises when the node is down or closes the connection.
 CONNECTION_ERRORS = (OSError, http.client.HTTPException)
 
@@ -122,6 +128,11 @@ class Endpoint:
         if response.status >= 300:
             raise RequestFailed(f"{method} {target}: {response.status} {response.body}")
         return response.body
+
+    def now(self) -> float:
+        """The node's wall clock, in whole seconds since 1970."""
+        date = self.request("GET", "/live").headers["Date"]
+        return email.utils.parsedate_to_datetime(date).timestamp()
 
     def command(self, programs: Programs, *arguments: str, stdin: str = "") -> Completed:
         return run([programs.cli, "--node", self.address, *arguments], stdin)

@@ -58,16 +58,14 @@ def all_pages(node: Node, query: str, consistency: str, limit: int) -> list[str]
         parameters["after"] = page["next"]
 
 
-def require_protocol_5_refused(node: Node) -> None:
-    """Under protocol 4, no node may store what release 0.4.0 cannot read."""
+def require_later_features_refused(node: Node) -> None:
+    """Under protocol 3 or 4, no node may store what the release of that protocol cannot read."""
     for body in ('{"fields":{"text":"name","tags":["team"],"exact":["team"]}}',
                  '{"fields":{"text":"name","tags":["team"],"split":["team"]}}',
                  '{"tag_strings":"whole"}', '{"tolerance":"normal"}'):
         expect(503, node, "PATCH", PATH, body)
-
-
-def require_protocol_4_refused(node: Node) -> None:
-    """Under protocol 3, no node may store what release 0.3.0 cannot read."""
+    if node.protocol() >= 4:
+        return
     for method, path, body in (("PATCH", PATH, '{"language":"de"}'),
                                ("PATCH", f"{PATH}/items/0", '{"location":{"lat":1,"lon":2}}'),
                                ("PATCH", PATH, '{"query_log":"searches"}'),

@@ -15,6 +15,8 @@ from new_features import COLLECTIONS, JSON
 
 # The relative error of a faded weight: several minutes of a half-life of one year.
 FADE_TOLERANCE = 1e-5
+# From this protocol on, the cluster lifts the seal of an abandoned move by itself.
+LIFTING_PROTOCOL = 6
 
 
 def parse_lines(text: str) -> list[Any]:
@@ -48,24 +50,41 @@ def require_match(actual: Any, recorded: Any, fade: float | None, where: str) ->
         require(json.dumps(actual) == json.dumps(recorded), f"{where} is {actual}, not {recorded}")
 
 
-class Recording:
-    """A directory NAME.expected. `restored`: the data has just been restored from its backup."""
+def write_to_sealed(node: Endpoint, exchange: Any) -> None:
+    """The source of an interrupted move refuses the record, unless its seal has been lifted."""
+    target = exchange["target"]
+    response = node.request("POST", target, json.dumps(exchange["request"]), JSON)
+    if response.status != exchange["status"]:
+        protocol = json.loads(node.send("GET", "/api/v1/cluster"))["protocol_version"]
+        require(response.status < 300 and protocol >= LIFTING_PROTOCOL,
+                f"{target} returned {response.status} under protocol {protocol}: {response.body}")
+        record = f"{target}/{json.loads(response.body)['objectID']}"
+        node.send("GET", record)
+        node.send("DELETE", record)  # the repeated move must give the recorded result
 
-    def __init__(self, directory: Path, restored: bool = False) -> None:
+
+class Recording:
+    """A directory NAME.expected. `restored_at`: when the data was restored from its backup."""
+
+    def __init__(self, directory: Path, restored_at: float | None = None) -> None:
         self._directory = directory
-        self._restored = restored
+        self._restored = restored_at is not None
         self._state = json.loads(self._read("state.json"))
-        self._taken_at: float = time.time() if restored else self._state["taken_at"]
+        self._taken_at: float = restored_at or self._state["taken_at"]
 
     def check(self, node: Endpoint, programs: Programs) -> None:
-        for collection in self._state["collections"]:
-            for suffix in (".ndjson", ".blocked.ndjson"):
-                where = f"{node.address}: {collection}{suffix}"
-                entries, now = self._dump(node, programs, collection, "blocked" in suffix)
-                recorded = unexpired(parse_lines(self._read(collection + suffix)), now)
-                require_match(entries, recorded, self._fade(collection), where)
-                require(list(map(set, entries)) == list(map(set, recorded)),
-                        f"{where}: an entry has gained a member")
+        self._settle(node)
+        dumps = [(collection, kind) for collection in self._state["collections"]
+                 for kind in ("", "blocked")]
+        dumps += [(collection, "records") for collection in self._state.get("records", [])]
+        for collection, kind in dumps:
+            name = ".".join(filter(None, (collection, kind, "ndjson")))
+            entries, now = self._dump(node, programs, collection, kind)
+            recorded = unexpired(parse_lines(self._read(name)), now)
+            require_match(entries, recorded, self._fade(node, collection),
+                          f"{node.address}: {name}")
+            require(list(map(set, entries)) == list(map(set, recorded)),
+                    f"{node.address}: {name}: an entry has gained a member")
 
         for exchange in parse_lines(self._read("responses.jsonl")):
             # A backup holds only what is published.
@@ -77,8 +96,12 @@ class Recording:
         """The stored settings must act as they did. Changes the data, so `check` comes first."""
         if "query_log" not in self._state:  # recorded from 0.4.0 on
             return
+        sealed = [f"/1/indexes/{name}" for name in self._state.get("sealed", [])]
         for exchange in parse_lines(self._read("writes.jsonl")):
-            self._replay(node, exchange)
+            if exchange["target"].lower() in sealed:
+                write_to_sealed(node, exchange)
+            else:
+                self._replay(node, exchange)
 
         before, _ = self._dump(node, programs, "sheet")
         output_of(node.command(programs, "-C", "sheet", "load", "--sync",
@@ -110,18 +133,27 @@ class Recording:
         node.send("POST", f"{path}/click?key={recorded['key']}", json.dumps(item))
         require(weight() == before + 1, f"a click did not add 1 to {item}")
 
+    def _settle(self, node: Endpoint) -> None:
+        # A node that has been stopped for over ten days would delete no expired entry for a day.
+        wait_until(lambda: not json.loads(node.send("POST", "/api/v1/cluster/resume-expiry", "{}",
+                                                    JSON))["notes"], "expiry runs on all nodes")
+        for collection in self._state.get("deriving", {}):
+            target = f"{COLLECTIONS}/{collection}/derivation"
+            wait_until(lambda: bool(json.loads(node.send("GET", target))["done"]),
+                       f"the items of {collection} are derived")
+
     def _dump(self, node: Endpoint, programs: Programs, collection: str,
-              blocked: bool = False) -> tuple[list[Any], float]:
+              kind: str = "") -> tuple[list[Any], float]:
         """The entries, once those that have expired are gone, and the time at which that held."""
         selector = [] if collection == "_default" else ["-C", collection]
-        flags = ["--blocked"] if blocked else []
+        flags = [f"--{kind}"] if kind else []
         entries: list[Any] = []
         now = 0.0
 
         def is_swept() -> bool:
             nonlocal entries, now
             dump = node.command(programs, *selector, "dump", "--ndjson", *flags)
-            entries, now = parse_lines(output_of(dump)), time.time()
+            entries, now = parse_lines(output_of(dump)), node.now()
             return unexpired(entries, now) == entries
 
         wait_until(is_swept, f"the expired entries of {collection} are gone")
@@ -136,8 +168,10 @@ class Recording:
         where = f"{node.address}{target}"
         require(response.status == exchange["status"],
                 f"{where} returned {response.status}: {response.body}")
+        require("without" not in exchange or exchange["without"] not in response.body,
+                f"{where} shows a hidden member: {response.body}")
         collection = target.removeprefix(f"{COLLECTIONS}/").partition("/")[0]
-        require_match(json.loads(response.body), exchange["body"], self._fade(collection),
+        require_match(json.loads(response.body), exchange["body"], self._fade(node, collection),
                       f"{where}: body")
 
     def _read(self, name: str) -> str:
@@ -146,9 +180,9 @@ class Recording:
             return path.read_text(encoding="utf-8")
         return output_of(run(["zstd", "-dc", f"{path}.zst"]))
 
-    def _fade(self, collection: str) -> float | None:
+    def _fade(self, node: Endpoint, collection: str) -> float | None:
         half_life = self._state["half_life_seconds"].get(collection)
-        return float(0.5 ** ((time.time() - self._taken_at) / half_life)) if half_life else None
+        return float(0.5 ** ((node.now() - self._taken_at) / half_life)) if half_life else None
 
 
 def main() -> None:
@@ -159,7 +193,8 @@ def main() -> None:
     parser.add_argument("--restored", action="store_true")
     parser.add_argument("--token", help="check the search key instead, on a node with this token")
     arguments = parser.parse_args()
-    recording, node = Recording(arguments.recording, arguments.restored), Endpoint(arguments.port)
+    node = Endpoint(arguments.port)
+    recording = Recording(arguments.recording, node.now() if arguments.restored else None)
     try:
         if arguments.token:
             recording.check_search_key(node, arguments.token)

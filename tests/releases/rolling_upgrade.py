@@ -21,7 +21,7 @@ from urllib.parse import urlencode
 
 from cluster import (Cluster, Failure, Node, Programs, RequestFailed, main, output_of, require,
                      require_same_lines, run, temporary_cluster, wait_until)
-from mixed_relevance import Spellings, require_protocol_5_refused
+from mixed_relevance import Spellings
 from new_features import (COLLECTIONS, DEFAULT_WORDS, require_features_kept,
                           require_old_release_refuses, use_features)
 from updates import Updates
@@ -434,8 +434,6 @@ def restart_each_node(cluster: Cluster, old: Programs, new: Programs, balancer: 
                        f"the replica on {node.name} has every acknowledged update")
         if node is not third:
             check_not_switched()
-            if programs is new:
-                require_protocol_5_refused(node)
         require_features_kept(cluster)
         workload.run_phase(f"{node.name} runs {programs.name}")
 

@@ -1,4 +1,5 @@
 // The real programs on the data directories of other releases.
+#include <algorithm>
 #include <array>
 #include <chrono>
 #include <cstdio>
@@ -26,7 +27,9 @@ using Nodes = std::vector<std::unique_ptr<DaemonProcess>>;
 // Indexed by how much higher the program's protocol version is than today's.
 constexpr std::array kDaemons = {"trifectad", "trifectad_1_later", "trifectad_2_later"};
 
-constexpr std::array kReleases = {"7ed675a", "bcc00388", "8568f730", "5264c647", "48b6db1e"};
+// Indexed by their protocol version.
+constexpr std::array kReleases = {"7ed675a",  "bcc00388", "8568f730",
+                                  "5264c647", "48b6db1e", "15d66d4f"};
 
 bool IsRecorded(const std::string& release) {
   return release != "7ed675a" && release != "bcc00388";
@@ -121,6 +124,8 @@ void ExpectRecording(const DaemonProcess& node, const std::string& recording,
                      recording,
                      DaemonProgram("trifecta"),
                      std::to_string(node.port())};
+  // The script follows the node's clock, and Python's sleeps fail under libfaketime.
+  options.environment = {{"LD_PRELOAD", ""}};
   if (!flag.empty()) options.command.push_back(flag);
   const ProcessResult compared = Run(options, std::chrono::minutes(4));
   INFO(compared.error);
@@ -156,24 +161,24 @@ TEST_CASE("three nodes of each release, one stale, upgrade to this release and t
   ExpectUpgrade(GENERATE(from_range(kReleases)), "cluster3-hints", 3);
 }
 
-TEST_CASE(
-    "a stale search node of 48b6db1e and its replica upgrade to this release and later ones") {
-  ExpectUpgrade("48b6db1e", "single-mirror", 2);
+TEST_CASE("a stale search node of each release and its replica upgrade to this and later ones") {
+  ExpectUpgrade(GENERATE("48b6db1e", "15d66d4f"), "single-mirror", 2);
 }
 
 TEST_CASE("two nodes of three of each release serve updates once they are ready") {
   UpgradedCopies copies;
   for (const char* release : kReleases) copies.emplace_back(release, "cluster3-hints", 0U);
   StartUpTo(2, &copies);
+  unsigned stored_protocol = 0;
   for (const UpgradedCopy& copy : copies) {
     CAPTURE(copy.fixture.recording());
     // The absent node holds back every switch but the one that allows updates.
-    const bool is_0_4_0 = Has(copy.fixture.recording(), "release-48b6db1e");
+    const unsigned protocol = std::max<unsigned>(stored_protocol++, net::kUpdateProtocol);
     unsigned weight = 0;
     for (const auto& node : copy.nodes) {
       REQUIRE(GetUntil(*node, "/api/v1/cluster", "\"can_write\":true"));
       REQUIRE(GetUntil(*node, "/ready", R"("status":"ready")"));
-      CHECK(Has(Get(*node, "/api/v1/cluster"), UsesProtocol(is_0_4_0 ? 4 : net::kUpdateProtocol)));
+      CHECK(Has(Get(*node, "/api/v1/cluster"), UsesProtocol(protocol)));
       CHECK(RunCli({"--node", node->address(), "increment", "counted", "1"}).output ==
             StrCat("counted\t", ++weight, "\n"));
     }
@@ -182,7 +187,7 @@ TEST_CASE("two nodes of three of each release serve updates once they are ready"
 
 TEST_CASE("the deltas of each release are read in place under its memory limit") {
   const auto [release, deltas] =
-      GENERATE(table<std::string, int>({{"5264c647", 4}, {"48b6db1e", 6}}));
+      GENERATE(table<std::string, int>({{"5264c647", 4}, {"48b6db1e", 6}, {"15d66d4f", 4}}));
   const ReleaseFixture fixture(release, "single-clean");
   DaemonProcess node({.data_dir = fixture.directory(), .flags = {"--memory-limit", "128MiB"}});
   ExpectRecording(node, fixture.recording());
@@ -193,7 +198,8 @@ TEST_CASE("a search key of each release keeps its scope, and can click") {
   // The secret is the SHA-256 of the text that search-key.json names.
   const auto [release, secret] = GENERATE(table<std::string, std::string>(
       {{"5264c647", "a597e57d2bc42808b75aae181d706ff737dd15031c67902a80419131631b4f74"},
-       {"48b6db1e", "3cdf3e895d6b0e3e3a572435508d7ba8e247fd46fa659699a4f80db64acc9a9e"}}));
+       {"48b6db1e", "3cdf3e895d6b0e3e3a572435508d7ba8e247fd46fa659699a4f80db64acc9a9e"},
+       {"15d66d4f", "827fbbbf675a4a1090ddcdb7f2899c26d23a87a22ca113495893d311eb499550"}}));
   const ReleaseFixture fixture(release, "single-clean");
   const TempDir secrets;
   const std::string token(32, 't');
@@ -248,7 +254,7 @@ TEST_CASE("a replica of 7ed675a with a corrupt base file is rebuilt from the oth
 }
 
 TEST_CASE("a backup of each release restores to its exact contents") {
-  const std::string release = GENERATE("bcc00388", "8568f730", "5264c647", "48b6db1e");
+  const std::string release = GENERATE("bcc00388", "8568f730", "5264c647", "48b6db1e", "15d66d4f");
   DaemonProcess node;
   const std::string golden =
       StrCat(TRIFECTA_SOURCE "/tests/golden/release-", release, "/single-clean");
