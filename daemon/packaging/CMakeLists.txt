@@ -2,9 +2,13 @@
 find_program(GZIP gzip REQUIRED)
 install(FILES trifecta.conf DESTINATION lib/sysusers.d)
 install(FILES alerts.yml dashboard.json DESTINATION share/trifecta)  # for Prometheus and Grafana
-# With the prefix /usr, as in the package, the configuration goes to /etc; with another one
-# everything stays below it. DESTDIR moves the whole. Debian 12 packages keep units in /lib, where
-# later releases forbid files.
+# The configuration file is no conffile, because dpkg would stop an upgrade to ask about an edited
+# one. postinst copies the short template once, and the commented file is only an example.
+install(FILES debian/trifectad.toml DESTINATION share/trifecta)
+install(FILES trifectad.toml DESTINATION share/doc/trifecta/examples)
+# With the prefix /usr, as in the package, the configuration's directory is in /etc; with another
+# one everything stays below it. DESTDIR moves the whole. Debian 12 packages keep units in /lib,
+# where later releases forbid files.
 cmake_host_system_information(RESULT codename QUERY DISTRIB_VERSION_CODENAME)
 if(codename STREQUAL "bookworm")
   set(unit_root "\${root}")
@@ -16,8 +20,7 @@ install(CODE "
   if(root STREQUAL /usr)
     set(root \"\")
   endif()
-  file(INSTALL FILES \"${CMAKE_CURRENT_SOURCE_DIR}/trifectad.toml\"
-       DESTINATION \"\${root}/etc/trifecta\")
+  file(INSTALL TYPE DIRECTORY FILES \"\" DESTINATION \"\${root}/etc/trifecta\")
   file(INSTALL FILES \"${CMAKE_CURRENT_SOURCE_DIR}/trifectad.service\"
        DESTINATION \"${unit_root}/lib/systemd/system\")")
 install(FILES debian/copyright DESTINATION share/doc/trifecta)
@@ -65,7 +68,7 @@ such as products or places, match by any of their terms and can be filtered
 by tags.
 
 This package contains the server, trifectad, and the CLI, trifecta.")
-foreach(script conffiles templates config postinst prerm postrm)
+foreach(script templates config postinst prerm postrm)
   list(APPEND CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA ${CMAKE_CURRENT_SOURCE_DIR}/debian/${script})
 endforeach()
 include(CPack)

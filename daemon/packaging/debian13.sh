@@ -37,6 +37,7 @@ try_package() {
   export DEBIAN_FRONTEND=noninteractive
   apt-get -qq -y --no-install-recommends --reinstall install iproute2 \
     ./build/release/package/*.deb >/dev/null
+  [[ -f /etc/trifecta/trifectad.toml ]] || die "the installed package has no configuration file"
   unshare --net "$self" --use-package  # the default port of this machine may have a real node
   apt-get -qq -y purge trifecta >/dev/null
   echo "the package was installed, served a word and was purged"
