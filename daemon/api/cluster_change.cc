@@ -327,10 +327,8 @@ void ResumeExpiry(const ApiContext& context, const Request& request, Response& r
   const ClusterSnapshot cluster = SnapshotOf(context, request);
   for (const NodeSnapshot& node : cluster.nodes) {
     if (node.status && node.status->clocks && node.status->clocks->expiry_hold == 0) continue;
-    json.String(StrCat("node ", node.member.address,
-                       node.status && !node.status->clocks
-                           ? " runs an older release; restart it to resume its expiry"
-                           : " did not confirm; repeat this when it is up"));
+    json.String(
+        StrCat("node ", node.member.address, " did not confirm; repeat this when it is up"));
   }
   response = ObjectResponse(200, &json.EndArray());
 }

@@ -72,7 +72,6 @@ void PeerService::Answer(const net::NodeId& from, std::span<const PeerCall> call
   deadlines.reserve(calls.size());
   const auto began = std::chrono::steady_clock::now();
   size_t update_bytes = 0;
-  bool may_postpone = false;
   // Looked at before each item: those before it may have taken its time, or all the room that the
   // answer has. 1,024 scans fit into 16 KB, and their pages take gigabytes.
   const auto admits = [&](size_t index, size_t reply_bytes) {
@@ -80,8 +79,7 @@ void PeerService::Answer(const net::NodeId& from, std::span<const PeerCall> call
     const auto now = std::chrono::steady_clock::now();
     if (now >= calls[places[index]].deadline) {
       answer = {true, "the deadline passed before the request was processed"};
-    } else if (may_postpone && reply_bytes > 0 &&
-               (reply_bytes >= kTurnBytes || now - began >= kTurnTime) &&
+    } else if (reply_bytes > 0 && (reply_bytes >= kTurnBytes || now - began >= kTurnTime) &&
                !MayStore(requests[index])) {
       answer = {true, {}};
     } else if (update_bytes + reply_bytes >= net::kPeerAnswerBytesMax) {
@@ -126,7 +124,6 @@ void PeerService::Answer(const net::NodeId& from, std::span<const PeerCall> call
   {
     const RingGate::Guard guard = gate_->Enter();
     epoch = guard.view()->ring->epoch;
-    may_postpone = guard.view()->ring->protocol >= net::kPostponingProtocol;
     replica_(*guard.view(), requests, &replies, admits, deadlines);
   }
 

@@ -63,8 +63,7 @@ bool RankedScan::OnReply(uint32_t call, const Result<std::string_view>& reply, M
       running_ = status_.ok();
       if (!running_) return true;
       Told& told = told_[source];
-      // Under a ring below protocol 4, release 0.4.0 marks even a full page as the end.
-      told.end = words.end && words.page.size() < told.asked_for;
+      told.end = words.end;
       if (!words.page.empty()) {
         const size_t last = words.page.size() - 1;
         told.last = storage::Cursor::At(PlaceOf(words.page.word(last), words.page.state(last)));
@@ -202,7 +201,6 @@ void RankedScan::AskForMore(Millis now, Actions* actions) {
                                     : EntriesToAsk(sink_->wanted(), rounds_);
   ScanRequest request{{}, spec_.plan.After(asked_after_, limit), BudgetForPeer(spec_.plan)};
   for (const size_t source : cover_.Choose()) {
-    told_[source].asked_for = limit;
     request.fences = cover_.FencesOf(source);
     context_->Ask(&cover_, source, Encode(request), now, actions);
   }

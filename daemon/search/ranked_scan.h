@@ -54,7 +54,6 @@ class RankedScan : public QuorumScan {
     storage::Page page;    // that are not among the candidates yet
     bool end = false;      // all of them
     storage::Cursor last;  // else up to this one
-    size_t asked_for = 0;
   };
   struct Naming {
     size_t source;

@@ -216,8 +216,7 @@ UpdateReply Updater::Forward(const ClusterView& view, NodeNumber leader, UpdateR
   const Millis began = runtime_.now(), void_at = began + attempts->lifetime;
   if (view.ring->protocol >= net::kClusterTimeProtocol)
     request.valid_until = links_.ClockAt(leader, void_at);
-  const bool is_guarded =
-      view.ring->protocol >= net::kFailoverProtocol && attempts->refusals < kOvertakingsMax;
+  const bool is_guarded = request.valid_until && attempts->refusals < kOvertakingsMax;
   request.lifetime = is_guarded ? attempts->lifetime : 0;
   // After `began`, so that no pause fits between the two.
   if (const Status waited = CheckClientsWait(request.updates); !waited.ok())

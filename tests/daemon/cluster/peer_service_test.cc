@@ -19,7 +19,7 @@ const auto kNoHurry = steady_clock::now() + std::chrono::hours(1);
 // A service whose replica answers each request with as many bytes as it is told.
 class ServiceWithReplica {
  public:
-  explicit ServiceWithReplica(size_t reply_bytes, net::ProtocolVersion protocol = 4)
+  explicit ServiceWithReplica(size_t reply_bytes)
       : service_({}, nullptr, &gate_, nullptr,
                  [this, reply_bytes](const replication::ClusterView&,
                                      std::span<const std::string_view> requests,
@@ -39,9 +39,7 @@ class ServiceWithReplica {
                    }
                  }) {
     replication::ClusterView view;
-    net::Ring ring;
-    ring.protocol = protocol;
-    view.ring = std::make_shared<const net::Ring>(ring);
+    view.ring = std::make_shared<const net::Ring>();
     gate_.Install(std::make_shared<const replication::ClusterView>(view));
   }
 
@@ -68,8 +66,9 @@ class ServiceWithReplica {
 TEST_CASE("A small request whose answers would take gigabytes is answered only as far as fits") {
   constexpr size_t kReplyBytes = 4 << 20;
   ServiceWithReplica node(kReplyBytes);
+  const std::string write = replication::Encode(replication::WriteRequest());  // never postponed
   const auto answers = node.Answer(
-      std::vector<PeerCall>(net::kPeerItemsMax, {net::ItemKind::kReplica, "scan", kNoHurry}));
+      std::vector<PeerCall>(net::kPeerItemsMax, {net::ItemKind::kReplica, write, kNoHurry}));
   CHECK(node.served() == net::kPeerAnswerBytesMax / kReplyBytes);
   CHECK(answers.front().bytes.size() == kReplyBytes);
   CHECK(answers.back().refused);
@@ -77,7 +76,7 @@ TEST_CASE("A small request whose answers would take gigabytes is answered only a
 }
 
 TEST_CASE("After 1 MiB of replies, a request's reads are postponed, and its writes are served") {
-  ServiceWithReplica node(1 << 20, net::kPostponingProtocol);
+  ServiceWithReplica node(1 << 20);
   const std::string write = replication::Encode(replication::WriteRequest());
   const auto answers = node.Answer({{net::ItemKind::kReplica, "scan", kNoHurry},
                                     {net::ItemKind::kReplica, "scan", kNoHurry},

@@ -140,31 +140,6 @@ TEST_CASE("Best first, pages that follow each other are the words, each once") {
   CHECK(all == words.Expected(BestOf("t", 100)));
 }
 
-TEST_CASE("Best first, a full page is not the end, even if a replica of 0.4.0 says so") {
-  class StoreOfShortPages : public FakeStore {
-    Status Search(const storage::SearchPlan& plan, storage::Page* page) const override {
-      return FakeStore::Search(plan.After(plan.after, plan.limit - 1), page);
-    }
-  };
-  MiniCluster cluster({.store = [](NodeNumber) { return std::make_unique<StoreOfShortPages>(); }});
-  for (const NodeNumber node : {1, 2, 3}) {
-    for (const char* word : {"a", "b", "c"}) cluster.Put(node, word, {10, 1});
-    cluster.Put(node, node == 1 ? "a" : "b", {20, 1}, true);
-  }
-  SearchOperation search(BestOf("", 1), false, Consistency::kQuorum, cluster.now() + 1'000);
-  cluster.Start(&search);
-  while (!cluster.flights().empty()) {
-    // The replica gives as many words as were asked for, and takes that for less than its limit.
-    std::string& bytes = cluster.flight(0).call.request;
-    if (replication::ScanRequest scan; Decode(bytes, &scan).ok()) {
-      ++scan.plan.limit;
-      bytes = Encode(scan);
-    }
-    cluster.Deliver(0);
-  }
-  CHECK(Weighed(search.page()) == std::vector<std::string>{"c 0"});
-}
-
 TEST_CASE("Best first, equal replicas are asked once") {
   MiniCluster cluster;
   for (uint64_t i = 0; i < 100; ++i) {
