@@ -75,6 +75,12 @@ class Backup {
     }
     const auto cluster = ParseCluster(*document);
     if (!cluster.ok()) return FailAnswer(cluster.status());
+    if (cluster->protocol_version > net::kProtocolVersion) {
+      (void)client.Outdated(StrCat("the cluster has protocol ", cluster->protocol_version,
+                                   ", and a backup would lack what is newer than protocol ",
+                                   unsigned{net::kProtocolVersion}));
+      return FailRead(0);
+    }
     client.LearnNodes();
     head_.cluster = cluster->name;
     words_in_all_ = is_whole ? cluster->words.value_or(0) : 0;

@@ -41,14 +41,18 @@ class Dump {
 
  private:
   Status Print(const net::ExportedEntry& word) {
+    // The members of a later release pass through, so that the dump stays whole.
+    const bool is_later = !word.unknown_member.empty();
     bool printed;
     if (word.item) {
       has_items_ = true;
-      const std::string item = net::ItemJson({*word.item, word.weight, {}, word.blocked});
+      const std::string item = is_later
+                                   ? std::string(word.line)
+                                   : net::ItemJson({*word.item, word.weight, {}, word.blocked});
       printed = out_.json() ? out_.Data((count_ > 0 ? "," : DumpJsonBegin(true)) + item)
                             : out_.Json(item + terminator_);
     } else if (ndjson_) {
-      printed = out_.Json(net::WordJson(word) + "\n");
+      printed = out_.Json((is_later ? std::string(word.line) : net::WordJson(word)) + "\n");
     } else if (out_.json()) {
       std::string text(count_ > 0 ? "," : DumpJsonBegin(false));
       if (weights_)

@@ -23,7 +23,7 @@ Status UnknownEntryMember(std::string_view name, bool is_item) {
 }
 
 Status ReadEntry(std::string_view text, bool is_item, ItemObject* record) {
-  const auto members = is_item ? std::span<const std::string_view>(kNamesOfItem) : kNamesOfWord;
+  const auto members = NamesOfEntry(is_item);
   const auto read = [&](dom::element root) -> Status {
     if (!root.is_object()) {
       return InvalidArgument(
@@ -93,6 +93,10 @@ Status CheckGivenRecord(Item* item) {
 }
 
 }  // namespace
+
+std::span<const std::string_view> NamesOfEntry(bool is_item) {
+  return is_item ? std::span<const std::string_view>(kNamesOfItem) : kNamesOfWord;
+}
 
 Result<ItemObject> ParseWordRecord(std::string_view text, std::string_view known) {
   ItemObject record{{std::string(known), {}}};

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -24,6 +25,9 @@ constexpr auto ItemNamesAnd(std::string_view first, std::string_view second) {
                     names.end() - 5);
   return names;
 }
+
+// The members that the object of an item, or of a word, may have.
+std::span<const std::string_view> NamesOfEntry(bool is_item);
 
 struct EntryMember {
   std::string_view name;

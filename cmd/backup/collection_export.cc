@@ -4,6 +4,7 @@
 #include <map>
 
 #include "cmd/backup/backup_format.h"
+#include "storage/base/text.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -30,14 +31,26 @@ Status ExportCollection(net::Client* client, const std::string& name,
   const auto pass = [&](const net::ExportedEntry& entry) {
     return entry.item ? sink(EntryOfItem(entry, format)) : sink(entry);
   };
+  const auto read = [&](const net::ExportSink& take, bool blocked) {
+    std::string unknown;
+    const Status status = client->ExportAll(
+        "", true,
+        [&](const net::ExportedEntry& entry) {
+          unknown = entry.unknown_member;
+          return unknown.empty() ? take(entry) : Status(StatusCode::kCancelled, "");
+        },
+        blocked);
+    if (unknown.empty()) return status;
+    return client->Outdated(StrCat("a backup would lack the member ", unknown, " of its entries"));
+  };
   client->Use({.collection = name, .raw_weights = raw_weights, .records = true});
-  TRIFECTA_RETURN_IF_ERROR(client->ExportAll("", true, keep, true));
+  TRIFECTA_RETURN_IF_ERROR(read(keep, true));
   client->Use({.collection = name,
                .generation = client->exported_generation(),
                .raw_weights = raw_weights,
                .records = client->scope().records});
-  TRIFECTA_RETURN_IF_ERROR(client->ExportAll("", true, pass));
-  const Status again = client->ExportAll("", true, keep, true);
+  TRIFECTA_RETURN_IF_ERROR(read(pass, false));
+  const Status again = read(keep, true);
   if (!again.ok() && !IsCollectionGone(client->problem())) return again;
   for (const auto& [word, block] : blocks) TRIFECTA_RETURN_IF_ERROR(sink(block));
   return Status::Ok();

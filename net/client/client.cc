@@ -242,13 +242,21 @@ HttpCall Client::WithJson(HttpCall call, std::string_view body) {
   return call;
 }
 
-Status Client::InvalidResponse(const Status& cause) {
+Status Client::NotUnderstood(std::string detail) {
   problem_ = {};
   problem_.http_status = 200;
   problem_.code = "not_understood";
   problem_.node = node();
-  problem_.detail = StrCat("invalid response from the node (", cause.message(), ")");
+  problem_.detail = std::move(detail);
   return {StatusCode::kInternal, problem_.detail};
+}
+
+Status Client::InvalidResponse(const Status& cause) {
+  return NotUnderstood(StrCat("invalid response from the node (", cause.message(), ")"));
+}
+
+Status Client::Outdated(std::string_view what) {
+  return NotUnderstood(StrCat(what, "; upgrade the CLI to the release that the node runs"));
 }
 
 Result<JsonValue> Client::CallForJson(HttpCall call, const Attempts& attempts) {

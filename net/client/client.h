@@ -121,6 +121,8 @@ struct WordLookup {
 struct ExportedEntry : WordObject {
   std::optional<Item> item{};  // a block that remembers nothing has only the id
   std::string_view line{};     // as the node sent it
+  // The quoted name of a member of a later release, which only `line` has. Empty: there is none.
+  std::string unknown_member{};
 };
 using ExportSink = std::function<Status(const ExportedEntry& entry)>;
 
@@ -288,6 +290,9 @@ class Client {
   Result<std::string> CreateKey(std::string_view name, const std::vector<std::string>& tags,
                                 uint64_t ttl);
 
+  // Records as the problem that the node has what only a later CLI can handle.
+  Status Outdated(std::string_view what);
+
   // The documents as the node sent them, JSON of one line.
   Result<std::string> Cluster();
   Result<std::string> Nodes();
@@ -349,6 +354,7 @@ class Client {
   HttpCall MakeEntryCall(std::string_view method, std::string_view word) const;
   Result<bool> WasCreated(const Result<HttpReply>& reply, bool if_absent);
   // Records a successful response that cannot be understood as the problem.
+  Status NotUnderstood(std::string detail);
   Status InvalidResponse(const Status& cause);
   Status CheckContextIsObeyed(bool is_distinct);
   // Whether the node predates Scope::records, which is then turned off: its cluster keeps none.

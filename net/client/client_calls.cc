@@ -4,6 +4,7 @@
 #include "net/client/client.h"
 #include "net/entry_json.h"
 #include "net/json_source.h"
+#include "net/known_members.h"
 #include "net/url.h"
 #include "storage/base/text.h"
 
@@ -83,8 +84,8 @@ Result<std::vector<FoundItem>> ParseFoundItems(std::string_view array) {
   return items;
 }
 
-Result<ExportedEntry> ParseExportedEntry(std::string_view line) {
-  if (!line.starts_with(R"({"id":)")) {
+Result<ExportedEntry> ParseEntryStrictly(std::string_view line, bool is_item) {
+  if (!is_item) {
     Result<WordObject> word = ParseWordObject(line);
     if (!word.ok()) return word.status();
     return ExportedEntry{std::move(*word)};
@@ -93,6 +94,21 @@ Result<ExportedEntry> ParseExportedEntry(std::string_view line) {
   if (!object.ok()) return object.status();
   WordObject key{object->item.id, object->weight, {}, "", object->blocked};
   return ExportedEntry{std::move(key), std::move(object->item)};
+}
+
+// Skips the members that a later release has added.
+Result<ExportedEntry> ParseEntryOfNode(std::string_view text, bool is_item) {
+  Result<ExportedEntry> entry = ParseEntryStrictly(text, is_item);
+  if (entry.ok()) return entry;
+  std::optional<KnownMembers> known = WithoutUnknownMembers(text, is_item);
+  if (!known) return entry;
+  entry = ParseEntryStrictly(known->json, is_item);
+  if (entry.ok()) entry->unknown_member = std::move(known->first_unknown);
+  return entry;
+}
+
+Result<ExportedEntry> ParseExportedEntry(std::string_view line) {
+  return ParseEntryOfNode(line, line.starts_with(R"({"id":)"));
 }
 
 // Reads only the key, if that needs no parser.
@@ -237,9 +253,9 @@ Result<WordLookup> Client::Get(std::string_view word, bool exact) {
   }
   if (!reply.ok()) return reply.status();
   if (options_.scope.items) {
-    const Result<ItemObject> found = ParseItemObject(reply->body);
+    const Result<ExportedEntry> found = ParseEntryOfNode(reply->body, true);
     if (!found.ok()) return InvalidResponse(found.status());
-    return WordLookup{true, false, found->weight.value_or(0), found->item.value, found->item};
+    return WordLookup{true, false, found->weight.value_or(0), found->item->value, *found->item};
   }
   const std::string_view value = JsonMember(reply->body, "value");
   const auto json = ParseJson(WithNullFor(reply->body, value));

@@ -79,8 +79,9 @@ Result<RuleGroups> Client::Rules(std::string_view name, const RuleList& list) {
       CallForJson(MakeCall("GET", StrCat(CollectionPath(name), '/', list.name), {}), {});
   if (!json.ok()) return json.status();
   Result<RuleGroups> groups = list.Parse(*json);
-  if (!groups.ok()) return InvalidResponse(groups.status());
-  return groups;
+  if (groups.ok()) return groups;
+  // A caller may write the list back, so it cannot skip what it does not know.
+  return Outdated(StrCat("its ", list.name, " have a form that this CLI does not know"));
 }
 
 Status Client::ReplaceRules(std::string_view name, const RuleList& list, const RuleGroups& groups) {

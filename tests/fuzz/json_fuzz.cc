@@ -5,6 +5,7 @@
 
 #include "net/entry_json.h"
 #include "net/json_source.h"
+#include "net/known_members.h"
 
 using trifecta::net::AppendJsonString;
 using trifecta::net::JsonValue;
@@ -36,6 +37,11 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
 
   const auto word = trifecta::net::ParseWordObject(text);
   if (word.ok() && json.ok() && (*json)["word"].string() != word->word) std::abort();
+
+  for (const bool is_item : {false, true}) {
+    const auto known = trifecta::net::WithoutUnknownMembers(text, is_item);
+    if (known && trifecta::net::WithoutUnknownMembers(known->json, is_item)) std::abort();
+  }
 
   (void)trifecta::net::JsonMember(text, "value");
   const auto minified = trifecta::net::ParseValue(text);
