@@ -10,6 +10,7 @@
 #include "daemon/cluster/former_folder.h"
 #include "daemon/cluster/own_status.h"
 #include "daemon/cluster/write_slots.h"
+#include "daemon/config/sandbox.h"
 #include "daemon/data_folder.h"
 #include "daemon/reload.h"
 #include "daemon/self_check.h"
@@ -167,8 +168,9 @@ bool Daemon::Open(ExitStatus* status) {
   Result<std::unique_ptr<LocalNode>> node = opening.get();
   if (!node.ok()) {
     const bool full = node.status().code() == StatusCode::kDiskFull;
-    const std::string advice = full ? StrCat("; ", FullDisk(config_.data_dir)) : "";
-    log_->Error(node.status().message() + advice);
+    const std::string advice =
+        full ? FullDisk(config_.data_dir) : AdviceOnReadOnly(config_.data_dir);
+    log_->Error(StrCat(node.status().message(), advice.empty() ? "" : "; ", advice));
     server_->Stop(milliseconds(0));
     *status = ExitStatusForFolder(node.status());
     return false;
@@ -526,8 +528,11 @@ bool Daemon::failed() {
 
 std::string Daemon::Summary() const {
   const storage::StoreStats stats = node_->Stats();
-  return StrCat("ready on ", bound_.ToString(), ": ", stats.words, " words in ", config_.data_dir,
-                stats.disk_full ? "; the disk is full" : "");
+  const Result<StoredEntries> counted = CountStoredEntries(*node_->store());
+  const auto [words, items] = counted.ok() ? *counted : StoredEntries{stats.words, 0};
+  return StrCat("ready on ", bound_.ToString(), ": ", words, words == 1 ? " word" : " words",
+                items == 0 ? "" : StrCat(" and ", items, items == 1 ? " item" : " items"), " in ",
+                config_.data_dir, stats.disk_full ? "; the disk is full" : "");
 }
 
 }  // namespace trifecta::daemon

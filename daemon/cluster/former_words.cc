@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "daemon/cluster/former_folder.h"
+#include "daemon/cluster/own_status.h"
 #include "daemon/repair/entry_write.h"
 #include "daemon/replication/range_reader.h"
 #include "daemon/replication/states_operation.h"
@@ -54,7 +55,8 @@ Status FormerWords::GiveAll() {
   options.background = false;  // it is only read
   Result<std::unique_ptr<storage::Store>> store = storage::Store::Open(options);
   if (!store.ok()) return explain(store.status());
-  const uint64_t words = (*store)->Stats().words;
+  const Result<StoredEntries> stored = CountStoredEntries(**store);
+  if (!stored.ok()) return explain(stored.status());
   // The same at each start: what the cluster's clients have done since then counts.
   const uint64_t time = FormerTime(parts_.data_dir);
   if (time == 0) {
@@ -75,8 +77,8 @@ Status FormerWords::GiveAll() {
   }
   store->reset();
   TRIFECTA_RETURN_IF_ERROR(RemoveFormer(parts_.data_dir));
-  parts_.logger->Info(StrCat("merge complete: the cluster has the ", words,
-                             " words that this node had before it joined; ", added,
+  parts_.logger->Info(StrCat("merge complete: the cluster has the ", stored->words + stored->items,
+                             " entries that this node had before it joined; ", added,
                              " of them were new to the cluster"));
   return Status::Ok();
 }

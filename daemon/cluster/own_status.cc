@@ -4,6 +4,7 @@
 
 #include "daemon/replication/range_reader.h"
 #include "storage/base/file_system.h"
+#include "storage/base/item.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon {
@@ -37,12 +38,12 @@ NodeHealth HealthOf(const storage::StoreStats& stats, const std::string& data_di
   return {};
 }
 
-Result<uint64_t> CountStoredWords(const storage::Store& store) {
+Result<StoredEntries> CountStoredEntries(const storage::Store& store) {
   constexpr int kGenerationsMax = 1'000;
-  uint64_t words = 0;
-  const auto add = [&](const WordRange& range) {
+  StoredEntries stored;
+  const auto add = [&](const WordRange& range, uint64_t* sum) {
     const Result<uint64_t> count = store.CountWithin(range);
-    if (count.ok()) words += *count;
+    if (count.ok()) *sum += *count;
     return count.status();
   };
   WordRange rest = RangeOfPrefix(kCollectionsLead);
@@ -53,12 +54,14 @@ Result<uint64_t> CountStoredWords(const storage::Store& store) {
     const auto key = page.empty() ? std::nullopt : ParseCollectionKey(page.word(0));
     if (!key) break;
     const std::string lead = LeadOfWords(key->name, key->generation);  // sorts after its index
-    TRIFECTA_RETURN_IF_ERROR(add(RangeOfPrefix(lead)));
+    TRIFECTA_RETURN_IF_ERROR(store.Search({.prefix = lead, .limit = 1, .values = true}, &page));
+    const bool has_items = !page.empty() && IsItem(page.word(0), page.state(0).value.bytes());
+    TRIFECTA_RETURN_IF_ERROR(add(RangeOfPrefix(lead), has_items ? &stored.items : &stored.words));
     rest.low = RangeOfPrefix(lead).end;
   }
-  TRIFECTA_RETURN_IF_ERROR(add(rest));
-  TRIFECTA_RETURN_IF_ERROR(add(RangeOfSearch("")));
-  return words;
+  TRIFECTA_RETURN_IF_ERROR(add(rest, &stored.words));
+  TRIFECTA_RETURN_IF_ERROR(add(RangeOfSearch(""), &stored.words));
+  return stored;
 }
 
 replication::StatusReply OwnStatus(const storage::StoreStats& stats, const std::string& data_dir,

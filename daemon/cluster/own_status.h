@@ -28,9 +28,13 @@ std::string FullDisk(const std::string& data_dir);
 // What that means for a node that serves, too.
 std::string ServesWithFullDisk(const std::string& data_dir);
 
+struct StoredEntries {
+  uint64_t words = 0, items = 0;
+};
 // The live words and items in the store, without the catalog, synonyms and block indexes. To bound
 // the time, only the first 1,000 generations of named collections are searched for an index.
-Result<uint64_t> CountStoredWords(const storage::Store& store);
+// The entries of the others count as words.
+Result<StoredEntries> CountStoredEntries(const storage::Store& store);
 
 // The status of a node that runs since `started`. What the store does not know (partitions,
 // hints, streams, ring) is left zero for the caller.

@@ -154,8 +154,8 @@ replication::StatusReply RingMember::OwnReply() const {
   const std::optional<replication::MirrorStats> mirrors = Mirrors();
   if (mirrors) {
     stats.words = 0;
-  } else if (const auto words = CountStoredWords(*cluster_.store); words.ok()) {
-    stats.words = *words;
+  } else if (const auto stored = CountStoredEntries(*cluster_.store); stored.ok()) {
+    stats.words = stored->words + stored->items;
   }
   stats.disk_full |= node_.protocol->disk_full();
   replication::StatusReply status =

@@ -1,5 +1,6 @@
 #include "daemon/config/options.h"
 
+#include <pwd.h>
 #include <unistd.h>
 
 #include <CLI/CLI.hpp>
@@ -7,6 +8,7 @@
 #include <map>
 
 #include "daemon/config/config_file.h"
+#include "daemon/config/sandbox.h"
 #include "daemon/config/scoped_tokens.h"
 #include "daemon/config/tls_files.h"
 #include "daemon/config/token_file.h"
@@ -222,16 +224,38 @@ void CheckTlsFiles(Effective* effective) {
   for (const std::string& warning : tls->warnings) effective->warnings.push_back(warning);
 }
 
+constexpr const char* kServiceUser = "trifecta";
+constexpr std::string_view kFileKeys[] = {"token_file",      "read_token_file", "scoped_token_file",
+                                          "peer_token_file", "search_key_file", "revoked_key_file",
+                                          "tls_cert_file",   "tls_key_file",    "tls_ca_file"};
+
 // Root may read every file; the service runs as a user of its own, and would not start.
 void CheckServiceAccess(Effective* effective) {
   if (geteuid() != 0) return;
-  for (const std::string_view key :
-       {"token_file", "read_token_file", "scoped_token_file", "peer_token_file", "search_key_file",
-        "revoked_key_file", "tls_cert_file", "tls_key_file", "tls_ca_file"}) {
+  for (const std::string_view key : kFileKeys) {
     const std::string warning =
-        WarningAboutReader(FindKey(key)->show(effective->config), "trifecta");
+        WarningAboutReader(FindKey(key)->show(effective->config), kServiceUser);
     if (!warning.empty()) effective->warnings.push_back(StrCat(key, ": ", warning));
   }
+}
+
+// Whether systemd has started this process as the service's user.
+bool IsService(const Environment& environment) {
+  if (!environment.contains("INVOCATION_ID")) return false;
+  const passwd* const user = getpwnam(kServiceUser);
+  return user != nullptr && user->pw_uid == geteuid();
+}
+
+// The service itself sees whether a drop-in has made a file readable.
+void CheckSandbox(bool is_service, Effective* effective) {
+  const auto check = [&](std::string_view key) {
+    const std::string path = FindKey(key)->show(effective->config);
+    if (is_service && key != "data_dir" && access(path.c_str(), R_OK) == 0) return;
+    const std::string warning = WarningAboutSandbox(path);
+    if (!warning.empty()) effective->warnings.push_back(StrCat(key, ": ", warning));
+  };
+  check("data_dir");
+  for (const std::string_view key : kFileKeys) check(key);
 }
 
 // "  --listen HOST:PORT      where to serve HTTP", the second column at a fixed place.
@@ -293,6 +317,11 @@ Effective LoadConfig(const CommandLine& command_line, const Environment& environ
     CheckTlsFiles(&effective);
     CheckServiceAccess(&effective);
   }
+  const bool is_service = IsService(environment);
+  const bool checks_service = depth == CheckDepth::kWithFiles &&
+                              choice.path == kDefaultConfigFile &&
+                              access(choice.path.c_str(), F_OK) == 0;
+  if (is_service || checks_service) CheckSandbox(is_service, &effective);
   SortByLine(choice.path, &effective.errors);
   return effective;
 }

@@ -418,6 +418,60 @@ TEST_CASE("SIGHUP takes over what may change and says what may not") {
   CHECK(daemon.Stop().status == 0);
 }
 
+TEST_CASE("the ready line counts words and items, but not the catalog or the index of blocks") {
+  const TempDir folder;
+  {
+    DaemonProcess first({.data_dir = folder.path(), .flags = {}});
+    net::HttpClient client({.host = "127.0.0.1", .port = first.port()}, {});
+    for (const auto& [route, body] : {std::pair("words", R"({"word":"one"})"),
+                                      {"words", R"({"word":"gone","blocked":true})"},
+                                      {"collections/links/words", R"({"word":"two","value":2})"},
+                                      {"collections/shop/items", R"({"text":"Drill"})"},
+                                      {"collections/shop/items", R"({"text":"Lamp"})"},
+                                      {"collections/shop/items", R"({"id":"A","blocked":true})"}}) {
+      net::HttpCall call;
+      call.method = "POST";
+      call.target = std::string("/api/v1/") + route;
+      call.body = body;
+      call.timeout = kPatience;
+      const auto reply = client.Send(call);
+      REQUIRE((reply.ok() && reply->status == 200));
+    }
+    REQUIRE(first.Stop().status == 0);
+  }
+  DaemonProcess again({.data_dir = folder.path(), .flags = {}});
+  CHECK(again.process().Error().find(": 2 words and 2 items in ") != std::string::npos);
+}
+
+TEST_CASE("a read-only data directory is refused with the drop-in that the systemd unit needs") {
+  const TempDir folder;
+  // In a mount namespace of its own.
+  const auto run_on_read_only = [&](const std::vector<std::string>& command) {
+    ProcessOptions options;
+    options.command = {"/usr/bin/env",
+                       "unshare",
+                       "--map-root-user",
+                       "--mount",
+                       "sh",
+                       "-c",
+                       R"(mount -t tmpfs -o ro,mode=755 none "$0" && exec "$@")",
+                       folder.path()};
+    options.command.insert(options.command.end(), command.begin(), command.end());
+    return Run(options);
+  };
+  if (run_on_read_only({"true"}).status != 0) {
+    WARN("skipped: this user may not create mount namespaces");
+    return;
+  }
+  for (const std::string& path : {folder.path(), folder.File("words")}) {
+    const ProcessResult result = run_on_read_only(
+        {DaemonProgram(), "--config", "/dev/null", "--listen", "127.0.0.1:0", "--data-dir", path});
+    INFO(result.error);
+    CHECK(result.status == 73);
+    CHECK(result.error.find("add ReadWritePaths=" + path + " under") != std::string::npos);
+  }
+}
+
 TEST_CASE("a manager hears of each step, and of the watchdog") {
   const TempDir folder;
   NotifySocket manager(folder.File("notify"));
