@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from caller import Caller, Json, poll
 from deployment import Failure
 from expectation import Model, Policy, State, States
-from key_routes import Route, algolia, native, probes, search_key
+from key_routes import Route, algolia, native, probes, search_key, secured_key
 from marks import PATTERNS, PLACE, PRIVATE_WORDS, PUBLIC_MEMBERS, TEAM_WORDS, record_of
 from roles import OTHER_TAG, names, reads, roles_of
 
@@ -166,17 +166,20 @@ def derived_ids(caller: Caller, model: Model, seconds: float) -> set[str]:
 def check_found(caller: Caller, model: Model, ids: set[str]) -> None:
     """A key finds these items, which follow the present fields, with their public parts."""
     shows_price = bool({"*", "price"} & set(names(model.fields, "value")))
-    for route, team in ((native("search?q="), None), (native("search?q=lamp"), "red")):
-        key = search_key(model.name, team)
+    for route, key in ((native("search?q="), search_key(model.name)),
+                       (native("search?q=lamp"), search_key(model.name, "red")),
+                       (algolia("query", {"query": "lamp"}), secured_key(model.name, "blue"))):
         result = json.loads(route.ask(caller, model.name, key).body)
-        hits = {hit["id"]: hit for hit in result["items"]}
+        hits = {hit.get("id") or hit["objectID"]: json.dumps(hit | {"weight": None})
+                for hit in result.get("items", result.get("hits"))}
         for item_id in sorted(ids):
             states = model.states[item_id]
             content = next(iter(states)).content if len(states) == 1 else None
-            if content is None or content.is_edited or team not in (None, content.team):
+            if content is None or content.is_edited or key.team not in (None, content.team):
                 continue
-            hit = hits.get(item_id, {})
-            expect("withheld",
-                   content.name in json.dumps(hit) and f"team={content.team}" in hit.get("tags", [])
-                   and (not shows_price or str(content.price) in json.dumps(hit.get("value"))),
-                   f"{key.kind} should find {item_id}, {content}, with {route}, but gets {hit}")
+            parts = [content.name]
+            if not key.is_secured:  # Algolia's hits lack some tags, and values that are no objects
+                parts += [f"team={content.team}"] + [f" {content.price}"] * shows_price
+            hit = hits.get(item_id, "nothing")
+            expect("withheld", all(part in hit for part in parts),
+                   f"{key.kind} should find {item_id} with {parts}, but gets {hit} from {route}")

@@ -41,7 +41,7 @@ class Load(Operation):
         self.records = model.new_records(random, least=3)
         self.file = model.new_file("ndjson")
         self.flags = self.choose_flags(random)
-        self.keeps_roles = not {"--search-all", "--items"} & set(self.flags)
+        self.keeps_roles = "--search-all" not in self.flags
         self.description = " ".join(self.flags)
 
     def choose_flags(self, random: Random) -> list[str]:

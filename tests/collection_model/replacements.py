@@ -25,6 +25,10 @@ class LoadReplace(Load):
     moments = ("/bulk", "^PATCH", "/publish", "/publish")
     is_replacement = True
 
+    def __init__(self, model: Model, random: Random) -> None:
+        super().__init__(model, random)
+        self.keeps_roles = False  # it may publish the fields that have derived its items
+
     def choose_flags(self, random: Random) -> list[str]:
         flags = ["--replace", *super().choose_flags(random)]
         if self.model.is_index or random.random() < 0.4:
