@@ -48,10 +48,6 @@ inline constexpr ProtocolVersion kContextProtocol = 4;
 inline constexpr ProtocolVersion kCurationProtocol = 4;
 // The first version whose `fields` may have the members that release 0.4.0 refuses.
 inline constexpr ProtocolVersion kMappingProtocol = 5;
-// The first version whose forwarded updates say when they were sent.
-inline constexpr ProtocolVersion kFailoverProtocol = 5;
-// The first version in which a replica may postpone reads, and the sender sends them again.
-inline constexpr ProtocolVersion kPostponingProtocol = 5;
 // The first version with conditional changes of settings, the provenance of items, and generations
 // that can be abandoned.
 inline constexpr ProtocolVersion kPolicyProtocol = 6;
