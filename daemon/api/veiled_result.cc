@@ -44,7 +44,7 @@ void DrawVeil(const net::Veil& veil, SearchResult* result) {
   for (size_t i = 0; i < page.size(); ++i) {
     const std::string_view body = page.state(i).value.bytes();
     if (result->hides_weights) HideWeight(i, &page);
-    if (!veil.hides_any() && !body.starts_with(kTaggedBodyMark)) continue;
+    if (body.empty() || (!veil.hides_any() && !body.starts_with(kTaggedBodyMark))) continue;
     const ItemView item(TextOf(page.word(i)), body);
     const std::optional<Item> shown = veil.Cover(item);
     if (!shown) continue;

@@ -25,10 +25,11 @@ bool Veil::HidesTag(std::string_view tag) const {
   bool is_mapped = false, hides_unmapped = AnyCovers(fields_->hidden, name);
   for (const std::string& field : fields_->tags()) {
     const std::string_view given = NameOfTag(field);
+    if (!given.empty() && !IsSameName(given, name) && InNfc(std::string(given)) != name) continue;
     const bool is_hidden = AnyOverlaps(fields_->hidden, FieldPath(kTagsMember, field));
     // A field of whole tags may give any name that no other field gives.
     hides_unmapped |= given.empty() && is_hidden;
-    if (given.empty() || (!IsSameName(given, name) && InNfc(std::string(given)) != name)) continue;
+    if (given.empty()) continue;
     if (is_hidden) return true;
     is_mapped = true;
   }
