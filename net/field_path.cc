@@ -1,66 +1,183 @@
 #include "net/field_path.h"
 
 #include <algorithm>
+#include <cassert>
 #include <clocale>
 #include <cstdint>
 #include <cwctype>
+#include <vector>
 
 #include "net/http_text.h"
+#include "net/json.h"
 #include "net/json_source.h"
-#include "storage/base/text.h"
 
 namespace trifecta::net {
 namespace {
 
-// An array that lies deeper is omitted whole, which bounds the work.
-constexpr int kPathArraysMax = 32;
+wchar_t LowerTwoByteLetter(uint8_t first, uint8_t second) {
+  static const auto locale = newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
+  const wint_t letter = (first & 0x1fU) << 6 | (second & 0x3fU);
+  return static_cast<wchar_t>(locale == nullptr ? letter : towlower_l(letter, locale));
+}
 
-void AppendWithoutPaths(std::string_view json, std::span<const std::string> paths,
-                        std::string_view at, int arrays, std::string* to) {
-  const bool is_array = json.starts_with('[');
-  if ((!is_array && !json.starts_with('{')) || (!at.empty() && !AnyOverlaps(paths, at)))
-    return StrAppend(to, json);
-  const size_t begin = to->append(json.substr(0, 1)).size();
-  if (is_array && arrays < kPathArraysMax) {
-    for (const std::string_view part : JsonParts(json)) {
-      if (to->size() > begin) to->push_back(',');
-      AppendWithoutPaths(WithoutJsonSpace(part), paths, at, arrays + 1, to);
+// The alphabets that have letter case take one or two bytes per letter in UTF-8.
+inline wchar_t TakeLowerLetter(std::string_view* text) {
+  const auto first = static_cast<uint8_t>(LowerCase(text->front()));
+  text->remove_prefix(1);
+  if (first >> 5 != 0b110 || text->empty()) return first;
+  const auto second = static_cast<uint8_t>(text->front());
+  text->remove_prefix(1);
+  return LowerTwoByteLetter(first, second);
+}
+
+// Removes the letters with which both begin.
+void SkipSameLetters(std::string_view* a, std::string_view* b) {
+  for (std::string_view x = *a, y = *b; !x.empty() && !y.empty(); *a = x, *b = y) {
+    if (TakeLowerLetter(&x) != TakeLowerLetter(&y)) return;
+  }
+}
+
+// Paths by their letters, each with a final dot. A name is looked up in one pass over its own
+// letters, however many paths there are.
+class PathTrie {
+ public:
+  // Stands for an object of the record. It is the node at which the names of its members begin, or
+  // says that the paths cover all of them, or none.
+  using Place = uint32_t;
+  static constexpr Place kCovered = UINT32_MAX, kUntouched = 0;
+
+  explicit PathTrie(std::span<const std::string> paths) : paths_(paths.begin(), paths.end()) {
+    for (const std::string& path : paths) {
+      Place place = kRoot;
+      for (const wchar_t letter : path == kEveryPath ? L"" : LowerLetters(path) + L'.') {
+        if (ChildOf(place, letter) == kUntouched) {
+          nodes_.push_back({letter, kUntouched, nodes_[place].child});
+          nodes_[place].child = static_cast<Place>(nodes_.size() - 1);
+        }
+        place = ChildOf(place, letter);
+      }
+      nodes_[place].ends_path = true;
     }
   }
-  for (const MemberText& member : MembersOf(json)) {
-    const std::string path = StrCat(at, at.empty() ? "" : ".", member.name);
-    if (AnyCovers(paths, path)) continue;
-    StrAppend(to, to->size() > begin ? "," : "", member.quoted_name, ':');
-    AppendWithoutPaths(member.value, paths, path.empty() ? "." : path, arrays, to);
+
+  bool IsOf(std::span<const std::string> paths) const { return std::ranges::equal(paths_, paths); }
+  Place root() const { return nodes_[kRoot].ends_path ? kCovered : kRoot; }
+  // The place of a member's value. The name may have dots.
+  Place Below(Place place, std::string_view name) const {
+    for (bool is_done = false; !is_done && place != kCovered && place != kUntouched;) {
+      is_done = name.empty();
+      place = ChildOf(place, is_done ? L'.' : TakeLowerLetter(&name));
+      if (nodes_[place].ends_path) return kCovered;
+    }
+    return place;
   }
-  to->push_back(is_array ? ']' : '}');
-}
+
+ private:
+  static constexpr Place kRoot = 1;
+  struct Node {
+    wchar_t letter = 0;
+    Place child = kUntouched, sibling = kUntouched;
+    bool ends_path = false;
+  };
+
+  Place ChildOf(Place place, wchar_t letter) const {
+    assert(place != kUntouched && place < nodes_.size());
+    place = nodes_[place].child;
+    while (place != kUntouched && nodes_[place].letter != letter) place = nodes_[place].sibling;
+    return place;
+  }
+
+  std::vector<std::string> paths_;
+  std::vector<Node> nodes_ = std::vector<Node>(kRoot + 1);
+};
+
+// Copies JSON in one pass, without the members that paths cover.
+class PathFilter {
+ public:
+  // `paths` and `json` must outlive this object.
+  PathFilter(const PathTrie* paths, std::string_view json)
+      : paths_(*paths), rest_(json), copy_(json.size(), '\0'), end_(copy_.data()) {}
+
+  std::string Run(PathTrie::Place place) && {
+    CopyValue(place, 0);
+    copy_.resize(end_ - copy_.data());
+    return std::move(copy_);
+  }
+
+ private:
+  // An array that lies deeper is omitted whole, which bounds the recursion.
+  static constexpr int kArraysMax = 32;
+
+  static bool IsSpace(char byte) { return static_cast<uint8_t>(byte) <= ' '; }
+  // Takes so many bytes, and the white space after them.
+  std::string_view Take(size_t bytes) {
+    std::string_view taken = rest_.substr(0, bytes);
+    rest_.remove_prefix(taken.size());
+    while (!taken.empty() && IsSpace(taken.back())) taken.remove_suffix(1);
+    while (!rest_.empty() && IsSpace(rest_.front())) rest_.remove_prefix(1);
+    return taken;
+  }
+  void Put(std::string_view bytes) {
+    assert(end_ + bytes.size() <= copy_.data() + copy_.size());
+    end_ = std::ranges::copy(bytes, end_).out;
+  }
+
+  void CopyValue(PathTrie::Place place, int arrays) {
+    const bool is_array = rest_.starts_with('[');
+    if (place == PathTrie::kUntouched || !(is_array || rest_.starts_with('{')))
+      return Put(Take(EndOfPart(rest_)));
+    if (is_array && arrays == kArraysMax) return Put(Take(EndOfPart(rest_)).size() > 1 ? "[]" : "");
+    Put(Take(1));
+    for (const char* const begin = end_; !rest_.starts_with(']') && !rest_.starts_with('}');) {
+      is_array ? CopyValue(place, arrays + 1) : CopyMember(place, arrays);
+      if (!rest_.starts_with(',')) break;
+      Take(1);
+      if (end_ > begin && end_[-1] != ',') *end_++ = ',';
+    }
+    if (end_[-1] == ',') --end_;
+    Put(Take(1));
+  }
+
+  void CopyMember(PathTrie::Place place, int arrays) {
+    size_t end = 1;
+    bool has_escapes = false;
+    for (; end < rest_.size() && rest_[end] != '"'; ++end) {
+      if (rest_[end] != '\\') continue;
+      has_escapes = true;
+      ++end;
+    }
+    const std::string_view quoted = Take(end + 1), colon = Take(1);
+    if (colon.empty()) return;
+    place = has_escapes ? paths_.Below(place, Unescaped(quoted))
+                        : paths_.Below(place, quoted.substr(1, quoted.size() - 2));
+    if (place == PathTrie::kCovered) return void(Take(EndOfPart(rest_)));
+    Put(quoted);
+    *end_++ = ':';
+    CopyValue(place, arrays);
+  }
+
+  static std::string Unescaped(std::string_view quoted) {
+    const Result<JsonValue> name = ParseJson(quoted);
+    return std::string(name.ok() ? name->string() : quoted.substr(1, quoted.size() - 2));
+  }
+
+  const PathTrie& paths_;
+  std::string_view rest_;
+  std::string copy_;  // each of its bytes stands for one that has been taken
+  char* end_;
+};
 
 }  // namespace
 
-// The alphabets that have letter case take one or two bytes per letter in UTF-8.
 std::wstring LowerLetters(std::string_view text) {
-  static const auto locale = newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
   std::wstring letters;
-  for (size_t i = 0; i < text.size(); ++i) {
-    wint_t letter = static_cast<uint8_t>(LowerCase(text[i]));
-    if (letter >> 5 == 0b110 && i + 1 < text.size()) {
-      letter = (letter & 0x1fU) << 6 | (static_cast<uint8_t>(text[++i]) & 0x3fU);
-      if (locale != nullptr) letter = towlower_l(letter, locale);
-    }
-    letters.push_back(static_cast<wchar_t>(letter));
-  }
+  while (!text.empty()) letters.push_back(TakeLowerLetter(&text));
   return letters;
 }
 
 bool IsSameName(std::string_view a, std::string_view b) {
-  const auto is_ascii = [](char c) { return static_cast<uint8_t>(c) < 0x80; };
-  if (a.empty() || b.empty()) return a == b;
-  if (is_ascii(a[0]) && is_ascii(b[0]) && LowerCase(a[0]) != LowerCase(b[0])) return false;
-  if (std::ranges::all_of(a, is_ascii) && std::ranges::all_of(b, is_ascii)) {
-    return std::ranges::equal(a, b, [](char x, char y) { return LowerCase(x) == LowerCase(y); });
-  }
-  return LowerLetters(a) == LowerLetters(b);
+  SkipSameLetters(&a, &b);
+  return a.empty() && b.empty();
 }
 
 std::string_view FindName(std::span<const std::string> names, std::string_view name) {
@@ -70,11 +187,9 @@ std::string_view FindName(std::span<const std::string> names, std::string_view n
 }
 
 bool PathCovers(std::string_view outer, std::string_view inner) {
-  if (outer == kEveryPath || IsSameName(outer, inner)) return true;
-  for (size_t dot = inner.find('.'); dot < inner.size(); dot = inner.find('.', dot + 1)) {
-    if (IsSameName(outer, inner.substr(0, dot))) return true;
-  }
-  return false;
+  if (outer == kEveryPath) return true;
+  SkipSameLetters(&outer, &inner);
+  return outer.empty() && (inner.empty() || inner.front() == '.');
 }
 
 bool AnyCovers(std::span<const std::string> outers, std::string_view inner) {
@@ -88,9 +203,10 @@ bool AnyOverlaps(std::span<const std::string> paths, std::string_view path) {
 
 std::string WithoutPaths(std::string_view json, std::span<const std::string> paths,
                          std::string_view at) {
-  std::string rest;
-  AppendWithoutPaths(WithoutJsonSpace(json), paths, at, 0, &rest);
-  return rest;
+  thread_local PathTrie trie(paths);  // the same paths apply to item after item
+  if (!trie.IsOf(paths)) trie = PathTrie(paths);
+  return PathFilter(&trie, WithoutJsonSpace(json))
+      .Run(at.empty() ? trie.root() : trie.Below(trie.root(), at));
 }
 
 }  // namespace trifecta::net
