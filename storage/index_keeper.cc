@@ -117,9 +117,9 @@ void IndexKeeper::Purge(const WordRange& range, View* next) {
   bool is_readable = true;
   set.KillWithin({&range, 1}, [&](std::string_view key) {
     if (indexed != nullptr && indexed->Find(key) != nullptr) return true;
-    const Result<bool> is_live = tablets.empty() ? false : tablets.For(key).IsLive(key);
-    if (!is_live.ok()) is_readable = false;
-    return is_live.ok() && *is_live;
+    Lookup found;
+    if (!tablets.empty() && !tablets.For(key).Find(key, &found).ok()) is_readable = false;
+    return found.live();
   });
   if (!is_readable) set.Invalidate({&range, 1});
   next->index = Settled(std::move(set));

@@ -29,16 +29,6 @@ Status Tablet::Find(std::string_view key, Lookup* found) const {
   return found->known ? Status::Ok() : file->Find(key, found);
 }
 
-Result<bool> Tablet::IsLive(std::string_view key) const {
-  Lookup newer;
-  TRIFECTA_RETURN_IF_ERROR(FindAbove(0, key, FetchFilters(key), &newer));
-  if (newer.known) return newer.live();
-  BaseCursor cursor(file.get());
-  cursor.Find(key);
-  TRIFECTA_RETURN_IF_ERROR(cursor.status());
-  return cursor.valid() && !cursor.tombstone();
-}
-
 Status Tablet::FindAbove(size_t floor, std::string_view key, FilterKey bits, Lookup* found) const {
   for (size_t i = deltas.size(); i-- > floor && !found->known;) {
     if (deltas[i]->MayHold(bits) && record.deltas[i].range.Contains(key)) {

@@ -37,8 +37,6 @@ struct Tablet {
   uint64_t DeltaEntries() const;
 
   Status Find(std::string_view key, Lookup* found) const;
-  // Does not decompress a value of the base file.
-  Result<bool> IsLive(std::string_view key) const;
   // Prefetches what FindAbove reads first, and returns its `bits`.
   FilterKey FetchFilters(std::string_view key) const {
     if (deltas.empty()) return {};

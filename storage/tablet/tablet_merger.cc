@@ -16,9 +16,10 @@ double CountedBytesOf(const Tablet& tablet) {
 }
 
 // What an entry takes after one with this word and version.
-double EstimateEntry(std::string_view word, const Version& version, const Entry& entry) {
+double EstimateEntry(std::string_view word, const Version& version, const Entry& entry,
+                     size_t value_bytes) {
   return storage::EstimateEntry(entry.word.size() - SharedLength(word, entry.word), entry,
-                                entry.value.size(), version);
+                                value_bytes, version);
 }
 
 // What a new entry will take in the file, about: what those of the tablet take, else what a sample
@@ -32,8 +33,9 @@ double NewEntryBytes(const Tablet* tablet, std::span<const MemtableRecord* const
   for (size_t i = 0; i < records.size(); i += records.size() / kSample + 1, ++count) {
     const MemtableRecord* const before = i == 0 ? nullptr : records[i - 1];
     const Entry entry(records[i]->word(), records[i]->state());
-    bytes += before == nullptr ? EstimateEntry("", {}, entry)
-                               : EstimateEntry(before->word(), {before->time, before->node}, entry);
+    bytes += before == nullptr ? EstimateEntry("", {}, entry, entry.value.size())
+                               : EstimateEntry(before->word(), {before->time, before->node}, entry,
+                                               entry.value.size());
   }
   return bytes / count;
 }
@@ -268,9 +270,8 @@ Result<TabletMerger::Survey> TabletMerger::SurveyTablet(const Tablet& tablet, co
       continue;
     }
     // As the writer will count it, which copies a compressed value.
-    survey.bytes += storage::EstimateEntry(entry.word.size() - SharedLength(before, entry.word),
-                                           entry, cursor.entry().stored_value().bytes.size(),
-                                           std::exchange(version, entry.version));
+    survey.bytes += EstimateEntry(before, std::exchange(version, entry.version), entry,
+                                  cursor.entry().stored_value().bytes.size());
     before = cursor.word();
   }
   if (!cursor.status().ok()) return cursor.status();
