@@ -81,15 +81,13 @@ uint64_t Checkpointer::ReserveFor(const TabletMap& tablets) const {
   return std::max(options_.reserved_bytes, tablets.RoomForMerges());
 }
 
-uint64_t Checkpointer::UpdateReserve() {
+uint64_t Checkpointer::Reserve() const {
   if (options_.reserved_bytes == 0) return 0;
   const Epoch::Guard guard(layers_->epoch());
   const View& view = layers_->view();
   // The memtables may have been filled while there was more room, and the log stays until they
   // are written.
-  const uint64_t reserve = ReserveFor(view.tablets) + view.memtable_bytes();
-  log_->SetReserve(reserve);
-  return reserve;
+  return ReserveFor(view.tablets) + view.memtable_bytes();
 }
 
 void Checkpointer::MeasureRoom() {
@@ -99,10 +97,9 @@ void Checkpointer::MeasureRoom() {
   layers_->epoch()->Reclaim();  // a replaced file takes up room until nobody has it open
   if (!options_.background || options_.reserved_bytes == 0) return;
   const Result<uint64_t> free = options_.file_system->FreeBytes(options_.folder);
-  const uint64_t reserve = UpdateReserve();
   if (!free.ok()) return;
   mergeable_bytes_ = std::max(*free, options_.reserved_bytes) / kShareOfMemtable;
-  is_short_of_room_ = *free < reserve;
+  is_short_of_room_ = *free < Reserve();
 }
 
 MemtableBudget Checkpointer::BudgetForRoom() const {

@@ -65,10 +65,10 @@ class Checkpointer {
   // time.
   Status WaitForRoom(bool deletes);
 
-  // Tells the log how much room to leave for checkpoints, and returns that. Any thread.
-  uint64_t UpdateReserve();
-  // Does that too, measures the free space, and limits the memtables to what a checkpoint has room
-  // for. Any thread.
+  // The room that the log must leave for checkpoints. Any thread.
+  uint64_t Reserve() const;
+  // Measures the free space, and limits the memtables to what a checkpoint has room for. Any
+  // thread.
   void MeasureRoom();
   // Whether that last found less than the reserve.
   bool is_short_of_room() const { return is_short_of_room_.load(std::memory_order_relaxed); }

@@ -165,7 +165,7 @@ Status StoreOnDisk::Replay() {
   };
   Result<std::unique_ptr<Log>> log =
       Log::Open({options_.file_system, options_.logger, options_.folder, options_.log_segment_bytes,
-                 options_.background ? options_.reserved_bytes : 0},
+                 [this] { return options_.background ? checkpointer_->Reserve() : 0; }},
                 files_->covered(), [&](uint64_t sequence, std::span<const Entry> entries) {
                   return note(replay.Add(entries, sequence));
                 });

@@ -130,8 +130,6 @@ Status WritePath::Commit(Queue::Group group) {
   for (const StoreWrite* write : group) groups.push_back(write->entries);
   const bool additions = !std::ranges::all_of(groups, OnlyDeletions);
   for (StoreWrite* write : group) write->beside_additions = additions;
-  // If the background thread is late, Append makes the next segment itself.
-  if (prepare_ != nullptr && !log_->prepared()) checkpointer_->UpdateReserve();
   // Another process may write to the folder once the lock is gone.
   Status status = folder_lock_->Check();
   if (status.ok()) status = log_->Append(groups, &group.front()->sequence);

@@ -91,7 +91,7 @@ Status Log::Append(std::span<const std::span<const Entry>> groups, uint64_t* seq
     if (!active_ || active_->room() < bytes) {
       lock.Unlock();
       const bool deletes = std::ranges::all_of(groups, OnlyDeletions);
-      if (Status status = Roll(bytes, deletes ? 0 : reserve_.load()); !status.ok()) {
+      if (Status status = Roll(bytes, deletes ? 0 : options_.reserve()); !status.ok()) {
         return NothingHappened(status.code()) ? status : Die(status);
       }
       lock.Lock();
@@ -190,7 +190,7 @@ Status Log::PrepareSegment() {
     const MutexLock lock(&mutex_);
     if (!failure_.ok() || prepared_) return failure_;
   }
-  return Make(options_.segment_bytes, reserve_.load());
+  return Make(options_.segment_bytes, options_.reserve());
 }
 
 bool Log::prepared() const {
@@ -235,12 +235,10 @@ Status Log::CheckFree(uint64_t bytes) const {
           StrCat(options_.folder, ": the disk is full; only ", *free, " bytes are free")};
 }
 
-void Log::SetReserve(uint64_t bytes) { reserve_.store(std::max(bytes, options_.reserved_bytes)); }
-
 Status Log::CheckReserve() {
-  if (CheckFree(reserve_.load()).ok()) return Status::Ok();
+  if (CheckFree(options_.reserve()).ok()) return Status::Ok();
   (void)RemoveSpares();  // what is left is removed at the next start
-  return CheckFree(reserve_.load());
+  return CheckFree(options_.reserve());
 }
 
 std::optional<std::string> Log::TakeSpare() {

@@ -39,7 +39,8 @@ struct LogOptions {
   // The size of a segment; one that is made for a larger frame is larger.
   uint64_t segment_bytes = 16u << 20;
   // A new segment leaves so many bytes of the disk free, unless a frame of deletions needs it.
-  uint64_t reserved_bytes = 0;
+  // Append, PrepareSegment and CheckReserve call it, and it must not call the log.
+  std::function<uint64_t()> reserve = [] { return uint64_t{0}; };
   // The salt of new segments; a segment that is used again adds its number. 0: a random salt for
   // each. Only tests that compare bytes set it.
   uint64_t salt = 0;
@@ -86,11 +87,9 @@ class Log {
   // Whether a segment is ready.
   bool prepared() const;
 
-  // kDiskFull when the disk has less than `reserved_bytes` free, though the segments that were kept
+  // kDiskFull when the disk has less than the reserve free, though the segments that were kept
   // to be used again are removed then. Files of others may take that room at any time.
   Status CheckReserve();
-  // Keeps at least `bytes` free from now on, or `reserved_bytes` if that is more.
-  void SetReserve(uint64_t bytes);
 
   // Frees space for a purge on a full disk: removes the segments that were kept to be used again,
   // and cuts the unused end off the others. An eighth of a segment stays in each, for deletions.
@@ -134,7 +133,6 @@ class Log {
   FrameEncoder encoder_;                 // Append's thread only
   std::atomic<uint64_t> last_sequence_;  // changes under mutex_
   std::atomic<uint64_t> syncs_{0}, sync_microseconds_{0}, written_bytes_{0};
-  std::atomic<uint64_t> reserve_{options_.reserved_bytes};
 
   // The locks, in the order in which they are taken.
   //
