@@ -67,7 +67,8 @@ Result<TagCounts> ItemCount::Run() {
                                                                  : ScanWithRelevance());
   if (has_records_ && is_exhaustive_) {
     TRIFECTA_RETURN_IF_ERROR(
-        layers_.VisitTails(&deadline_, [this](const MemtableRecord* record) { Judge(record); }));
+        layers_.VisitTails(query_.parsed->text(), &deadline_,
+                           [this](const MemtableRecord* record) { Judge(record); }));
   }
   TagCounts counts = tally_.Take();
   if (!deadline_.Spend(0)) return Deadline::Exceeded();

@@ -1,6 +1,7 @@
 #include "storage/collect/item_results.h"
 
 #include <algorithm>
+#include <cassert>
 #include <utility>
 
 #include "storage/base/hash.h"
@@ -56,6 +57,7 @@ bool ItemResults::IsSuperseded(const Candidate& row) {
 
 void ItemResults::Offer(const Candidate& row) {
   if (query_.parsed->clauses().Excludes(row.bound.key)) return;
+  deadline_.Spend(top_.size() / 4 + query_.parsed->clauses().list().size());
   Hit hit = HitOf(row);
   hit.grading = row.bound.ToGrading();
   const std::string_view key = KeyOf(row.bound.key);
@@ -79,7 +81,10 @@ Status ItemResults::Verify(std::span<const Candidate> candidates) {
     }
     const WordState& state = (*states)[next];
     if (!IsItemBody(state.value.bytes())) row.source->part.segment->MarkCorrupt();
-    Match(unread_.word(next++), state.weight, state.value.bytes(), {.state = state});
+    [[maybe_unused]] const SortKey key =
+        Match(unread_.word(next++), state.weight, state.value.bytes(), {.state = state});
+    // A bound that is too low would lose results without a sign.
+    assert(!ComesFirst(key, row.bound) || row.source->part.segment->corrupt());
   }
   return deadline_.Spend(0) ? Status::Ok() : Deadline::Exceeded();
 }
@@ -92,19 +97,20 @@ void ItemResults::Judge(const MemtableRecord* record) {
     Match(record->word(), record->weight(), record->value(), {.record = record});
 }
 
-void ItemResults::Match(std::string_view key, uint64_t weight, std::string_view body, Hit hit) {
-  if (!deadline_.SpendOnItem(body)) return;
+SortKey ItemResults::Match(std::string_view key, uint64_t weight, std::string_view body, Hit hit) {
+  if (!deadline_.SpendOnItem(body)) return {SortKey::kNoMatch};
   SortKey rank = matcher_.KeyOf(key, weight, body);
   rank.key.remove_prefix(lead_.size());
-  if (!deadline_.Spend(matcher_.TakeSteps())) return;
-  if (!query_.Admits(rank) || !top_.WouldEnter(rank) || !after_.Precedes(rank)) return;
-  if (hit.record == nullptr && !deadline_.Hold(top_.size() * body.size())) return;
+  if (!deadline_.Spend(matcher_.TakeSteps() + top_.size() / 4)) return {SortKey::kNoMatch};
+  if (!query_.Admits(rank) || !top_.WouldEnter(rank) || !after_.Precedes(rank)) return rank;
+  if (hit.record == nullptr && !deadline_.Hold(top_.size() * body.size())) return rank;
   constexpr size_t kUsualMarks = 128;
   marks_.reserve(kUsualMarks);
   hit.first_mark = marks_.size();
   hit.grading = matcher_.Describe(rank, &marks_);
   hit.marks = marks_.size() - hit.first_mark;
   top_.Offer(rank, HashBytes(key), std::move(hit));
+  return rank;
 }
 
 Status ItemResults::Fetch(Page* page) {
@@ -112,7 +118,7 @@ Status ItemResults::Fetch(Page* page) {
   for (size_t i = 0, bytes = 0; i < top_.size();) {
     TRIFECTA_RETURN_IF_ERROR(Fetch(i, std::min(i + kFetchedAtOnce, top_.size()), page));
     for (; i < page->size(); ++i) bytes += page->state(i).value.size();
-    if (!deadline_.Hold(bytes)) break;
+    if (!deadline_.Hold(bytes) || !deadline_.Spend(0)) break;
   }
   return deadline_.Spend(0) ? Status::Ok() : Deadline::Exceeded();
 }
@@ -132,6 +138,7 @@ Status ItemResults::Fetch(size_t begin, size_t end, Page* page) {
       page->Add({key, hit.record == nullptr ? hit.state : hit.record->state()});
     } else {
       if (!IsItemBody(next->value.bytes())) hit.segment->MarkCorrupt();
+      deadline_.SpendOnItem(next->value.bytes());
       page->Add({key, *next++});
     }
     page->SetGrading(page->size() - 1, hit.grading,

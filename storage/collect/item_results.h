@@ -69,7 +69,8 @@ class ItemResults {
   // Valid until the next call.
   std::string_view KeyOf(std::string_view id);
   bool IsNewest(const Hit& hit, std::string_view key, uint64_t hash);
-  void Match(std::string_view key, uint64_t weight, std::string_view body, Hit hit);
+  // Returns the item's sort key, which does not match if the deadline has passed.
+  SortKey Match(std::string_view key, uint64_t weight, std::string_view body, Hit hit);
   Status Fetch(size_t begin, size_t end, Page* page);
 
   const View& view_;

@@ -75,6 +75,8 @@ SortKey ItemMatcher::KeyOf(std::string_view key, uint64_t weight, std::string_vi
   SortKey row{SortKey::kNoMatch, weight, TextLengthOf(id, value), key};
   if (!IsItemBody(value)) return row;
   const ItemView item(id, value);
+  for (const Clause& clause : query_->clauses().list())
+    steps_ += clause.strings.size() * (1 + item.tags().size() / 3);
   if (relevance_) {
     const std::optional<Lift> lift = query_->clauses().Judge(item);
     if (!lift) return row;

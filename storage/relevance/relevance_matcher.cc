@@ -71,6 +71,7 @@ std::optional<RelevanceMatcher::Price> RelevanceMatcher::FindSteps(Tolerance tol
   };
   places_.clear();
   steps_.clear();
+  work_ += query_.groups().size();
   by_group_.assign(query_.groups().size(), std::nullopt);
   cheapest_.assign(terms + 1, {{cost_max + 1}});
   cheapest_[0].price = {};
@@ -83,7 +84,7 @@ std::optional<RelevanceMatcher::Price> RelevanceMatcher::FindSteps(Tolerance tol
       continue;
     std::optional<Step>& found = by_group_[group.original];
     if (!found) found = StepOf(readings, tolerance, before.is_retyped);
-    work_ += 1 + found->places;
+    work_ += 3 + found->places;
     if (found->places == 0 && end > first + 1) continue;
     Step step = *found;
     step.cost = step.price.cost;
@@ -95,6 +96,7 @@ std::optional<RelevanceMatcher::Price> RelevanceMatcher::FindSteps(Tolerance tol
     if (step.price < cheapest_[end].price) cheapest_[end] = step;
   }
   if (!is_allowed(cheapest_[terms].price)) return std::nullopt;
+  work_ += 3 * terms;  // for all that goes through the steps
   steps_.reserve(terms);
   for (size_t end = terms; end > 0; end = cheapest_[end].first) steps_.push_back(cheapest_[end]);
   std::ranges::reverse(steps_);
@@ -147,12 +149,12 @@ unsigned RelevanceMatcher::FindPlaces(const Reading& reading) {
     if (std::ssize(places_) > first) return reading.cost;
   }
   size_t strict = 0;
-  work_ += parts.size() / 4;
+  work_ += 2 + parts.size() / 4;
   for (size_t i = 0; i < parts.size(); ++i) {
     const TextPart& part = parts[i];
     if (!reading.initials.empty() && text_.letters()[part.begin] != words[0].letters[0]) continue;
     if (reading.typos && !part_letters_[i].MayHave(reading.letters, reading.typo_count())) continue;
-    ++work_;
+    work_ += reading.kind == Reading::kSpelling ? 5 : 2;
     const auto place = reading.typos ? MatchTypos(reading, words[0], text_, part, &work_)
                        : reading.kind == Reading::kSpelling
                            ? MatchSpelling(reading, words[0], text_, part)
@@ -298,6 +300,7 @@ Factors RelevanceMatcher::PhraseFactors() {
     if (step.in_details || IsInPieces(step)) return 0;
     if (step.places == 0) continue;
     best = 0;
+    work_ += 1 + step.places;
     next_phrases_.assign(parts.size(), 0);
     for (const Place& place : PlacesOf(step)) {
       Factors factors = phrases_[place.part - parts.data()] & (place.whole ? ~0U : ~exact);
@@ -350,6 +353,7 @@ void RelevanceMatcher::Describe(Grading* grading, std::vector<MatchMark>* marks)
   mark_of_part_.assign(text_.parts().size() + (has_read_details_ ? details_.parts().size() : 0),
                        SIZE_MAX);
   for (const Step& step : steps_) {
+    work_ += 1 + 2 * step.places;
     grading->is_partial |= IsInPieces(step);
     grading->is_phrase &= step.places > 0 || query_.IsOptional(step.first);
     if (step.places == 0 && !query_.IsOptional(step.first))

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <bit>
+#include <cassert>
 #include <utility>
 
 #include "storage/index/cells.h"
@@ -54,6 +55,7 @@ BestFirst::BestFirst(const TermQuery& query, std::span<const IndexSource> source
 }
 
 std::vector<Candidate>& BestFirst::Next(const SortKey& last, size_t wanted) {
+  assert(!Bound(last).IsWorseThan(Bound(last_)));  // what was dropped stays out of the page
   last_ = last;
   next_.clear();
   while (next_.size() < wanted && arena_.Spend(kQueueSteps)) {
@@ -67,8 +69,10 @@ std::vector<Candidate>& BestFirst::Next(const SortKey& last, size_t wanted) {
     if (best == &limit) break;
     if (!row_queue_.empty() && best == &row_queue_.best()) {
       const Candidate& row = graded_[row_queue_.Pop().index];
-      if (ComesFirst(row.bound, last) && yielded_.Insert(HashOf(row.source, row.rank)))
-        next_.push_back(row);
+      if (!ComesFirst(row.bound, last) || !yielded_.Insert(HashOf(row.source, row.rank))) continue;
+      assert(IsInOrder(row.bound));
+      yielded_bound_.emplace(row.bound);
+      next_.push_back(row);
     } else if (!set_queue_.empty() && best == &set_queue_.best()) {
       Refine(sets_[set_queue_.Pop().index]);
     } else {
@@ -76,6 +80,19 @@ std::vector<Candidate>& BestFirst::Next(const SortKey& last, size_t wanted) {
     }
   }
   return next_;
+}
+
+bool BestFirst::IsInOrder(const SortKey& bound) const {
+  if (!yielded_bound_ || !yielded_bound_->IsWorseThan(Bound(bound)) || paths_.has_groups())
+    return true;
+  // Corrupt rows have no order.
+  return std::ranges::any_of(parts_, [](const Part& own) {
+    const SegmentPart& part = own.sources[0].part;
+    for (uint32_t rank = 1; rank < part.rows; ++rank) {
+      if (ComesFirst(part.Row(rank), part.Row(rank - 1))) return true;
+    }
+    return part.segment->corrupt();
+  });
 }
 
 uint64_t BestFirst::HashOf(const IndexSource* source, uint32_t rank) const {
@@ -184,6 +201,7 @@ std::optional<Rows> BestFirst::WithFactor(const PathSearch::Path& path, const Ro
   }
   std::optional<Rows> kept;
   const std::span<const Edge* const> edges = paths_.EdgesOf(path);
+  arena_.Spend(edges.size());
   for (const Edge* const& edge : edges) {
     const auto require = [&](bool applies, EdgeRows::Role role) {
       if (applies && (!kept || !kept->empty()))
@@ -222,8 +240,12 @@ void BestFirst::GradeFront(Set set) {
       if (clauses_.center().is_set()) source.part.PrefetchPosition(rank);
     });
   }
-  arena_.Spend(count * (WordRecord::kSteps + 3 * set.path.edges));
+  assert(count <= ranks.size());
+  arena_.Spend(count * (WordRecord::kSteps + kQueueSteps + 2 * clauses_.boosts().size()));
+  if (row_queue_.empty()) graded_.clear();
+  const size_t room = graded_.capacity();
   for (const uint32_t rank : std::span(ranks).first(count)) {
+    assert(rank < source.part.rows);
     if (source.IsDead(rank) || IsClicked(set, rank)) continue;
     const std::optional<Lift> lift = clauses_.list().empty() ? Lift() : clauses.LiftOf(rank);
     if (!lift) continue;
@@ -237,7 +259,7 @@ void BestFirst::GradeFront(Set set) {
     row_queue_.Push(Bound(row, rank), graded_.size());
     graded_.push_back({row, &source, rank});
   }
-  arena_.Hold(count * (sizeof(Bound) + sizeof(Candidate)));
+  arena_.Hold((graded_.capacity() - room) * (sizeof(Bound) + sizeof(Candidate)));
   set.batch = std::min(2 * set.batch, kBatchMax);
   Push(set);
 }
@@ -272,6 +294,7 @@ std::optional<Factors> BestFirst::FactorsOf(const Set& set, const WordRecord& re
     if ((phrases.of_names & record.name_ends()) == 0) factors &= ~kAnyExact;
   }
   if ((factors & kAnyExact) != 0) test_by_list(kMayBeQuery);
+  assert((factors & ~set.path.at.factors) == 0);  // no row beats its set
   return factors;
 }
 

@@ -88,6 +88,8 @@ class BestFirst {
   SortKey KeyOf(const SortKey& row, const Set& set, Factors factors, const Lift& lift) const {
     return BoundOf(query_, row, set.path.at.cost, factors, clauses_.lifts() ? &lift : nullptr);
   }
+  // Whether a candidate with this bound may follow the earlier ones.
+  bool IsInOrder(const SortKey& bound) const;
   uint64_t HashOf(const IndexSource* source, uint32_t rank) const;
 
   const RelevanceQuery& query_;
@@ -101,6 +103,7 @@ class BestFirst {
   std::vector<Candidate> graded_, next_;
   SeenHashes yielded_;  // several paths may lead to one row
   SortKey last_;
+  std::optional<Bound> yielded_bound_;  // of the latest candidate
 };
 
 }  // namespace trifecta::storage

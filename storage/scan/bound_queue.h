@@ -2,6 +2,7 @@
 #pragma once
 
 #include <algorithm>
+#include <cassert>
 #include <cstdint>
 #include <vector>
 
@@ -34,13 +35,17 @@ class BoundQueue {
   }
 
   bool empty() const { return heap_.empty(); }
-  const Bound& best() const { return heap_.front(); }
+  const Bound& best() const {
+    assert(!empty());
+    return heap_.front();
+  }
   void Push(Bound bound, size_t index) {
     bound.index = static_cast<uint32_t>(index);
     heap_.push_back(bound);
     std::push_heap(heap_.begin(), heap_.end(), kIsWorse);
   }
   Bound Pop() {
+    assert(!empty());
     std::pop_heap(heap_.begin(), heap_.end(), kIsWorse);
     const Bound best = heap_.back();
     heap_.pop_back();

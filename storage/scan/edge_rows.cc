@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <cassert>
 #include <string>
 #include <utility>
 
@@ -13,6 +14,7 @@ namespace {
 
 // Sets of up to so many blocks are made exact by their records.
 constexpr uint32_t kCheckedBlocksMax = 64;
+constexpr size_t kFormSteps = 5;  // to find one in a record
 
 }  // namespace
 
@@ -34,7 +36,7 @@ EdgeRows::EdgeRows(const QueryEdges* edges, PartRows* rows)
 }
 
 EdgeRows::Found& EdgeRows::LookUpFirst(const Edge& edge) {
-  constexpr size_t kLookupSteps = 10;
+  constexpr size_t kLookupSteps = 30;
   Found& found = *(found_[edges_.IndexOf(edge)] = std::make_unique<Found>());
   edges_.VisitReadings(edge, [&](const Reading& reading, bool is_loose) {
     if (!arena_.Spend(kLookupSteps)) return;
@@ -54,7 +56,8 @@ void EdgeRows::NoteEmpty(const Edge& edge) {
     for (const Edge& one : edges_.EdgesFrom(term)) {
       if (!IsKnownEmpty(one)) least = std::min(least, one.cost + least_costs_[one.end]);
     }
-    arena_.Spend(2);
+    arena_.Spend(2 + edges_.EdgesFrom(term).size() / 4);
+    assert(least >= least_costs_[term]);
     if (std::exchange(least_costs_[term], least) == least && term == edge.first) return;
   }
 }
@@ -120,7 +123,7 @@ Rows EdgeRows::Check(std::span<const Form> forms, const Rows& rows, bool* has_em
   const SegmentPart& part = rows_.part();
   rows.Visit([&part](uint32_t rank) { part.Prefetch(rank); });
   return arena_.Filter(rows, [&](uint32_t rank) {
-    if (!arena_.Spend(WordRecord::kSteps + 2 * forms.size())) return false;
+    if (!arena_.Spend(WordRecord::kSteps + kFormSteps * forms.size())) return false;
     std::string_view words;
     part.Row(rank, &words);
     const WordRecord record(words);
@@ -174,15 +177,20 @@ Rows EdgeRows::FindRows(Found* found, Role role) {
 
 Rows EdgeRows::RowsOfPhrase(const Form& form, bool* is_exact) {
   constexpr uint32_t kFewBlocks = 4;
+  const std::span<const QueryWord> words = query_.WordsIn(*form.reading);
+  const bool is_name = form.reading->kind == Reading::kName;
+  // So many parts begin with the letters of the first word.
+  size_t places = form.places_min;
+  if (is_name && !words[0].unspaced)
+    places = std::min<size_t>(std::ranges::count(words, words[0].letters, &QueryWord::letters),
+                              kPlacesMax);
   const auto of_repeats = [&] {
-    const std::string token =
-        RepeatToken(form.places_min, query_.WordsIn(*form.reading)[0].letters);
+    const std::string token = RepeatToken(places, words[0].letters);
     return rows_.OfTokens(kRepeatTokenMark, {&token, 1});
   };
   if (form.is_certain) return of_repeats();
-  const bool is_name = form.reading->kind == Reading::kName;
-  std::string key{static_cast<char>(form.places_min), static_cast<char>(is_name)};
-  if (form.places_min > 1) PutBytes(&key, query_.WordsIn(*form.reading)[0].letters);
+  std::string key{static_cast<char>(places), static_cast<char>(is_name)};
+  if (places > 1) PutBytes(&key, words[0].letters);
   for (size_t i = 0; i <= form.pieces; ++i)
     PutBytes(&key, PartRows::BytesOf(finder_.WordsOf(form, i)));
   const CachedRows* known = rows_.Recall(PartRows::Kind::kPhrase, key);
@@ -198,7 +206,7 @@ Rows EdgeRows::RowsOfPhrase(const Form& form, bool* is_exact) {
         rarest = i;
     }
     Rows rows = of_piece(rarest);
-    if (form.places_min > 1) rows = arena_.And(rows, of_repeats());
+    if (places > 1) rows = arena_.And(rows, of_repeats());
     // Without a record, only the postings can refuse a row.
     bool has_empty_records = false, is_checked = false;
     for (size_t i = 0; i <= form.pieces && !rows.empty(); ++i) {
@@ -276,13 +284,16 @@ void EdgeRows::Match(const Form& form, const WordRecord& record, Phrases before,
 
 EdgeMatch EdgeRows::Match(const Edge& edge, const WordRecord& record, uint32_t rank,
                           const Phrases& before) {
+  assert(!record.empty() && edge.has_words());
   if (edge.kind == Edge::kDetails) {
     return {true, RowsOf(edge, kWhole).Contains(rank), true,
             edge.has_accents && RowsOf(edge, kAccented).Contains(rank)};
   }
   const bool is_partial = edge.kind == Edge::kPartial;
   EdgeMatch match{is_partial, false, is_partial, is_partial};
-  for (const Form& form : LookUp(edge).forms) Match(form, record, before, &match);
+  const std::vector<Form>& forms = LookUp(edge).forms;
+  arena_.Spend(kFormSteps * forms.size());
+  for (const Form& form : forms) Match(form, record, before, &match);
   return match;
 }
 

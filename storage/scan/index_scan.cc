@@ -1,6 +1,7 @@
 #include "storage/scan/index_scan.h"
 
 #include <algorithm>
+#include <cassert>
 #include <string>
 
 #include "storage/match/deadline.h"
@@ -70,6 +71,7 @@ bool IndexScan::Open(const SegmentPart& part, const Feature* only) {
 }
 
 std::span<const IndexScan::Match> IndexScan::NextBatch() {
+  assert(may_match_ && next_ < part_.rows);
   const uint32_t end = batches_.NextEnd(next_, candidates());
   if (required_.empty()) {
     for (std::vector<uint32_t>* const ranks = candidates_.Refill(); next_ < end; ++next_)
@@ -80,6 +82,7 @@ std::span<const IndexScan::Match> IndexScan::NextBatch() {
   for (size_t i = 1; i < required_.size(); ++i) required_[i].Filter(&candidates_, &lanes_);
   cover_.Filter(&candidates_);
   if (candidates_.empty()) return {};
+  assert(candidates_.ranks().back() < part_.rows);
   matches_.resize(candidates_.ranks().size());
   for (size_t lane = 0; lane < matches_.size(); ++lane)
     matches_[lane] = {candidates_.ranks()[lane], errors_min_};

@@ -56,14 +56,15 @@ class ItemLayers {
   std::span<const IndexSource> indexes() const { return indexes_; }
 
   // Calls `judge(record)` for the records that the indexes lack. A search does that last, so that
-  // it finds whatever superseded an item while it ran.
-  Status VisitTails(Deadline* deadline, const auto& judge) const {
+  // it finds whatever superseded an item while it ran. `typed` is the text of its query.
+  Status VisitTails(std::string_view typed, Deadline* deadline, const auto& judge) const {
+    constexpr size_t kOrdinaryQueryBytesMax = 100;
     const auto visit = [&](const MemtableRecord* record) {
       if (record->word().starts_with(lead_)) judge(record);
       return deadline->Spend(1);
     };
     // A load makes the tails long, whatever the query, and must not get ordinary ones refused.
-    deadline->set_free(true);
+    deadline->set_free(typed.size() <= kOrdinaryQueryBytesMax);
     for (const RecentItems* items : Memtables()) {
       // A memtable that got its first item during the search is all tail.
       const auto read = std::ranges::find(snapshots_, items, &ReadSnapshot::first);

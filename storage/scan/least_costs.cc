@@ -1,6 +1,7 @@
 #include "storage/scan/least_costs.h"
 
 #include <algorithm>
+#include <cassert>
 #include <utility>
 
 namespace trifecta::storage {
@@ -9,10 +10,9 @@ namespace {
 // The edges that cover the term, cheapest first. One of several terms costs only its first.
 std::vector<std::pair<unsigned, const Edge*>> CostsOfTerm(const QueryEdges& graph, size_t term) {
   std::vector<std::pair<unsigned, const Edge*>> costs;
-  for (const Edge& edge : graph.edges()) {
-    if (edge.first <= term && term < edge.end && edge.kind != Edge::kMissing)
-      costs.emplace_back(edge.first == term ? edge.cost : 0, &edge);
-  }
+  graph.VisitEdgesOver(term, [&](const Edge& edge) {
+    costs.emplace_back(edge.first == term ? edge.cost : 0, &edge);
+  });
   std::ranges::sort(costs);
   return costs;
 }
@@ -52,6 +52,7 @@ void LeastCosts::Block::FindCheapest() {
 LeastCosts::LeastCosts(const QueryEdges& graph, EdgeRows* edges, const Rows& rows, RowArena* arena)
     : arena_(*arena), end_index_(rows.end_index()), cost_max_(graph.cost_max()), blocks_(1) {
   constexpr uint32_t kFewRows = 8;
+  constexpr size_t kTermSteps = 30;
   std::vector<std::pair<uint64_t, size_t>> terms;
   for (size_t term = 0; term < graph.terms(); ++term)
     terms.emplace_back(edges->PostingsOfTerm(term), term);
@@ -70,12 +71,12 @@ LeastCosts::LeastCosts(const QueryEdges& graph, EdgeRows* edges, const Rows& row
   Rows left = rows;
   size_t done = 0;
   for (; done < terms.size() && (left.size() > kFewRows || left.count() > kFewRows); ++done) {
-    if (!arena_.Spend(1 + blocks_.size() / 2)) break;
+    if (!arena_.Spend(kTermSteps + blocks_.size()) || arena_.is_crowded()) break;
     for (const auto& [cost, edge] : CostsOfTerm(graph, terms[done].second)) {
       if (edges->IsKnownEmpty(*edge)) continue;
       bool is_exact = true;
       const Rows matching = edges->Filter(*edge, left, &is_exact);
-      arena_.Spend(matching.size() / 2);
+      arena_.Spend(matching.size());
       matching.VisitBlocks([&, cost = cost, is_significant = edge->is_significant](RowBlock own) {
         if (own.bits == 0) return;
         Block& block = block_of(own.index);
@@ -108,6 +109,8 @@ LeastCosts::Group LeastCosts::Take(size_t wanted) {
   for (size_t count = 0; count < wanted && !blocks_.empty();) {
     const unsigned least = std::ranges::min_element(blocks_, {}, &Block::least)->least;
     if (least > cost_max_ || !arena_.Spend(1 + blocks_.size() / 4)) break;
+    assert(least >= taken_cost_);
+    taken_cost_ = least;
     first = std::min(first, least);
     for (Block& block : blocks_) {
       if (block.least != least) continue;

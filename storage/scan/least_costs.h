@@ -47,6 +47,7 @@ class LeastCosts {
   RowArena& arena_;
   const uint32_t end_index_;
   const unsigned cost_max_;
+  unsigned taken_cost_ = 0;  // no row that is left is cheaper
   std::vector<Block> blocks_;
 };
 

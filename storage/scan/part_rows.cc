@@ -1,6 +1,7 @@
 #include "storage/scan/part_rows.h"
 
 #include <algorithm>
+#include <cassert>
 #include <cstring>
 #include <utility>
 
@@ -138,6 +139,7 @@ const CachedRows& PartRows::Keep(Kind kind, std::string_view key, CachedRows row
     });
     set = Rows(bitmap, part_.rows);
   }
+  assert(next == rows.memory.get() + room);
   arena_.Hold(rows.memory_bytes);
   used_.push_back(std::make_shared<CachedRows>(std::move(rows)));
   // A search that was stopped may have left rows out.

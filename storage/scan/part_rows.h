@@ -20,11 +20,9 @@ class PartRows {
 
   // All outlive it. What a term finds depends on whether the query `simplifies_han`.
   PartRows(const SegmentPart* part, bool simplifies_han, RowCache* cache, RowArena* arena)
-      : part_(*part),
-        simplifies_han_(simplifies_han),
-        cache_(*cache),
-        arena_(*arena),
-        trie_(part) {}
+      : part_(*part), simplifies_han_(simplifies_han), cache_(*cache), arena_(*arena), trie_(part) {
+    arena->Allow(part->rows);
+  }
 
   const SegmentPart& part() const { return part_; }
   RowArena& arena() { return arena_; }

@@ -1,6 +1,7 @@
 #include "storage/scan/path_search.h"
 
 #include <algorithm>
+#include <cassert>
 #include <utility>
 
 namespace trifecta::storage {
@@ -10,6 +11,7 @@ namespace {
 // group, whose costly paths would all have rows.
 constexpr uint32_t kNarrowedBlocksMax = 256;
 constexpr size_t kLongQueryTerms = 5;
+constexpr size_t kAttemptSteps = 30, kQueuedSteps = 10;
 
 }  // namespace
 
@@ -36,9 +38,11 @@ void PathSearch::Add(const Root& root, const Rows& rows) {
   for (size_t term = 0; term + 1 < graph_.terms(); ++term)
     postings += root.part->edges.PostingsOfTerm(term);
   // A short query is mostly being typed, so the cache has its unions.
-  const bool is_long = graph_.terms() >= kLongQueryTerms && graph_.missing_max() == 0;
-  if (postings >= kCommonPostingsMin && !rows.empty())
-    Sift(&start, std::max(kRarePostingsMax, is_long ? postings / kRareShare : 0));
+  const bool is_long = graph_.terms() >= kLongQueryTerms, needs_all = graph_.missing_max() == 0;
+  if (postings >= kCommonPostingsMin && !rows.empty()) {
+    if (is_long && !needs_all) SiftBySignificance(&start, kRarePostingsMax);
+    Sift(&start, std::max(kRarePostingsMax, is_long && needs_all ? postings / kRareShare : 0));
+  }
   AddStart(start);
 }
 
@@ -79,6 +83,8 @@ void PathSearch::Push(Attempt attempt) {
       BoundOf(graph_.query(), root.best, attempt.least_cost, state.at.factors, root.lift);
   queue_.Push(Bound(key, state.at.term), attempts_.size());
   attempts_.push_back(attempt);
+  arena_.Spend(kQueuedSteps);
+  arena_.Hold(sizeof(Bound) + sizeof attempt + sizeof(Step) + sizeof(State));
 }
 
 Rows PathSearch::Unite(State* state) {
@@ -102,20 +108,56 @@ void PathSearch::Sift(Start* root, uint64_t postings_max) {
   std::ranges::sort(terms);
   for (size_t i = 0; i < terms.size(); ++i) {
     if (lacking.back().size() <= kFewRows && lacking.back().count() <= kFewRows) break;
+    if (arena_.is_crowded()) break;
     Rows matching;
-    for (const Edge& edge : graph_.edges()) {
-      if (edge.first > terms[i].second || edge.end <= terms[i].second ||
-          edge.kind == Edge::kMissing || edges.IsKnownEmpty(edge))
-        continue;
-      bool is_exact = true;
-      matching = arena_.Or(matching, edges.Filter(edge, lacking.back(), &is_exact));
-    }
+    graph_.VisitEdgesOver(terms[i].second, [&](const Edge& edge) {
+      AddMatching(*root, edge, lacking.back(), &matching);
+    });
     for (size_t most = std::min(i + 1, lacking.size()); most-- > 0;) {
       lacking[most] = arena_.And(lacking[most], matching);
       if (most > 0) lacking[most] = arena_.Or(lacking[most], lacking[most - 1]);
     }
   }
   root->rows = lacking.back();
+}
+
+// An item either has a significant term, or lacks it and then needs another one.
+void PathSearch::SiftBySignificance(Start* root, uint64_t postings_max) {
+  const RelevanceQuery& query = graph_.query();
+  uint64_t postings = 0;
+  bool is_needed = false;
+  for (size_t term = 0; term < graph_.terms(); ++term) {
+    if (!query.IsSignificant(term, term + 1)) continue;
+    postings += root->part->edges.PostingsOfTerm(term);
+    is_needed |= !query.IsOptional(term);
+  }
+  if (!is_needed || postings > postings_max) return;
+  Rows matching;
+  for (const Edge& edge : graph_.edges()) {
+    if (arena_.is_crowded()) return;
+    if (edge.is_significant) AddMatching(*root, edge, root->rows, &matching);
+  }
+  root->rows = matching;
+}
+
+void PathSearch::AddMatching(const Start& root, const Edge& edge, const Rows& rows,
+                             Rows* matching) {
+  if (root.part->edges.IsKnownEmpty(edge) || !arena_.Spend(kQueuedSteps)) return;
+  bool is_exact = true;
+  *matching = arena_.Or(*matching, root.part->edges.Filter(edge, rows, &is_exact));
+}
+
+bool PathSearch::IsFutile(const Start& root) const {
+  constexpr size_t kItemSteps = 200, kTermSteps = 10;
+  const size_t steps = (kAttemptSteps + 2 * kQueuedSteps) * root.attempts + root.read_blocks;
+  return arena_.is_crowded() ||
+         (root.group_rows > 0 &&
+          steps > root.row_count * (kItemSteps + kTermSteps * graph_.terms()));
+}
+
+void PathSearch::GiveUp(Start* root, const Progress& best) {
+  const Rows rows = std::exchange(root->rows, {});
+  if (finds_ == Finds::kPossible) paths_.push_back({root->index, rows, best, 0, 0});
 }
 
 bool PathSearch::NeedsGroups(const Start& root) const {
@@ -125,13 +167,17 @@ bool PathSearch::NeedsGroups(const Start& root) const {
   // repeat a common word.
   constexpr size_t kReadsPerTerm = 8;
   constexpr uint32_t kFewBlocks = 64;
+  // Only a query that repeats its terms takes more.
+  constexpr size_t kLazyAttemptsMax = 1'024, kAttemptsPerTerm = 8;
   if (root.group_rows > 0) return false;
   return root.states >= kLazyStatesMax ||
+         root.attempts > kLazyAttemptsMax + kAttemptsPerTerm * graph_.terms() ||
          (graph_.terms() >= kLongQueryTerms && root.rows.size() > kFewBlocks &&
           root.read_blocks > kReadsPerTerm * graph_.terms() * root.rows.size());
 }
 
 void PathSearch::Regroup(uint32_t root) {
+  has_groups_ = true;
   Start& start = roots_[root];
   start.costlier = std::make_shared<LeastCosts>(graph_, &start.part->edges,
                                                 std::exchange(start.rows, {}), &arena_);
@@ -145,6 +191,8 @@ void PathSearch::AddGroup(uint32_t root) {
   next.group_rows = std::max(kFirstRows, kGrowth * next.group_rows);
   const LeastCosts::Group group = next.costlier->Take(next.group_rows);
   next.rows = group.rows;
+  next.row_count = group.rows.count();
+  next.read_blocks = next.attempts = 0;
   next.least_cost = group.cost;
   AddStart(next);
 }
@@ -156,7 +204,7 @@ Rows PathSearch::Narrow(Rows rows, int cheaper) {
 }
 
 std::span<const PathSearch::Path> PathSearch::Advance() {
-  constexpr size_t kAttemptSteps = 15;
+  assert(!queue_.empty());
   paths_.clear();
   arena_.Spend(kAttemptSteps);
   Attempt attempt = attempts_[queue_.Pop().index];
@@ -168,6 +216,11 @@ std::span<const PathSearch::Path> PathSearch::Advance() {
   Start& root = roots_[state.root];
   EdgeRows& edges = root.part->edges;
   if (root.rows.empty()) return {};
+  ++root.attempts;
+  if (IsFutile(root)) {
+    GiveUp(&root, {.factors = state.at.factors, .cost = static_cast<uint16_t>(attempt.least_cost)});
+    return paths_;
+  }
   if (NeedsGroups(root)) {
     Regroup(state.root);
     return {};
@@ -177,6 +230,7 @@ std::span<const PathSearch::Path> PathSearch::Advance() {
     return {};
   }
   const Progress next = state.at.After(edge);
+  assert(next.cost <= attempt.least_cost && attempt.least_cost <= graph_.cost_max());
   Rows rows = Unite(&state);
   root.read_blocks += rows.is_full() ? 0 : rows.size();
   bool is_narrowed = false, is_exact = true;
@@ -219,9 +273,10 @@ void PathSearch::Arrive(const Progress& at, uint32_t root, int step) {
     if (state.at != at || state.root != root) continue;
     if (!state.rows.empty()) break;
     steps_[step].other = std::exchange(state.last_step, step);
+    arena_.Spend(compared);
     return;
   }
-  arena_.Spend(compared / 4);
+  arena_.Spend(compared);
   AddState({at, root, step});
 }
 
@@ -248,6 +303,7 @@ void PathSearch::TraceBack(int step, Path path) {
 }
 
 void PathSearch::Finish(Path path, bool is_traced) {
+  assert(path.at.term == graph_.terms() && path.at.cost <= graph_.cost_max());
   if (!graph_.IsStrongEnough(path.at)) {
     if (finds_ == Finds::kCertain) return;
     // Without a significant match, the strength is that of any other.
@@ -266,6 +322,7 @@ void PathSearch::Finish(Path path, bool is_traced) {
   path.first_edge = static_cast<uint32_t>(path_edges_.size());
   path.edges = is_traced ? static_cast<uint32_t>(trail_.size()) : 0;
   if (is_traced) path_edges_.insert(path_edges_.end(), trail_.rbegin(), trail_.rend());
+  arena_.Hold(path.edges * sizeof(Edge*));
   paths_.push_back(path);
 }
 

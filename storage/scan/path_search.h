@@ -7,7 +7,9 @@
 //
 // The order of the terms may be a poor one: the first ones may be common, and a long query that may
 // lack terms has very many paths. Then the rarest terms first choose the rows that take part.
-// If the paths still multiply, the rows start again in growing groups, the cheapest first.
+// If the paths still multiply, the rows start again in growing groups, the cheapest first. If even
+// those of a group take more work than matching its items would, or too much memory, its rows end
+// as one path without edges.
 #pragma once
 
 #include <cstddef>
@@ -66,6 +68,8 @@ class PathSearch {
   bool empty() const { return queue_.empty(); }
   // Of the paths that are still to be found.
   const Bound& best() const { return queue_.best(); }
+  // Whether rows have started again. Only then can a path be better than an earlier `best()`.
+  bool has_groups() const { return has_groups_; }
   // Makes the best attempt. The paths that it completes are valid until the next call.
   std::span<const Path> Advance();
   // Those that have words, in the order of terms; none if there were too many paths to tell apart.
@@ -104,7 +108,8 @@ class PathSearch {
     Rows rows;                // that may match
     unsigned least_cost = 0;  // of their paths
     size_t states = 0;        // with a missing term
-    size_t read_blocks = 0;
+    size_t read_blocks = 0, attempts = 0;
+    size_t row_count = 0;                    // of a group
     size_t group_rows = 0;                   // that AddGroup asked for; 0 if it is no group
     std::shared_ptr<LeastCosts> costlier{};  // the rest, until the next group has it
   };
@@ -117,6 +122,14 @@ class PathSearch {
   Rows Unite(State* state);
   // Keeps the rows that lack no more than they may of the terms with up to so many postings.
   void Sift(Start* root, uint64_t postings_max);
+  // Keeps the rows with a significant edge, if each result has one and the terms of those are rare.
+  void SiftBySignificance(Start* root, uint64_t postings_max);
+  // Adds to `matching` those of `rows` that may have the edge.
+  void AddMatching(const Start& root, const Edge& edge, const Rows& rows, Rows* matching);
+  // Whether its paths have taken about as much work as matching its items would.
+  bool IsFutile(const Start& root) const;
+  // Ends all paths of a root. None that is left is better than `best`.
+  void GiveUp(Start* root, const Progress& best);
   // Whether its paths have taken about as much work as Regroup would.
   bool NeedsGroups(const Start& root) const;
   // Gives up the states of a root, and starts again with its cheapest rows.
@@ -143,6 +156,7 @@ class PathSearch {
   std::vector<Path> paths_;
   std::vector<const Edge*> trail_, path_edges_;
   size_t forks_ = 0;
+  bool has_groups_ = false;
 };
 
 }  // namespace trifecta::storage

@@ -9,6 +9,7 @@
 namespace trifecta::storage {
 
 Progress Progress::After(const Edge& edge) const {
+  assert(edge.first == term);
   return {factors & ~edge.lost,
           edge.end,
           static_cast<uint16_t>(cost + edge.cost),
@@ -83,7 +84,10 @@ void QueryEdges::AddGroup(const ReadingGroup& group) {
                   : end == first + 1 && cost_max_ >= kMissingCost && query_.missing_max() > 0) {
     add(is_optional ? Edge::kOptional : Edge::kMissing, most).lost |= query_.FactorFor(first, end);
   }
-  if (edges_.size() > from) edges_[from].opens_group = edges_.back().closes_group = true;
+  if (edges_.size() == from) return;
+  assert(std::ranges::is_sorted(std::span(edges_).subspan(from), {}, &Edge::cost));
+  edges_[from].opens_group = edges_.back().closes_group = true;
+  longest_ = std::max(longest_, end - first);
 }
 
 Progress QueryEdges::Start() const {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <algorithm>
+#include <cassert>
 #include <cstddef>
 #include <cstdint>
 #include <span>
@@ -65,7 +66,17 @@ class QueryEdges {
   std::span<const Edge> EdgesFrom(size_t term) const {
     return {edges_.data() + first_edges_[term], edges_.data() + first_edges_[term + 1]};
   }
-  size_t IndexOf(const Edge& edge) const { return &edge - edges_.data(); }
+  // Calls `visit(edge)` for the edges by which an item may have the term.
+  void VisitEdgesOver(size_t term, const auto& visit) const {
+    const Edge* edge = edges_.data() + first_edges_[term - std::min(term, longest_ - 1)];
+    for (; edge != edges_.data() + first_edges_[term + 1]; ++edge) {
+      if (edge->end > term && edge->kind != Edge::kMissing) visit(*edge);
+    }
+  }
+  size_t IndexOf(const Edge& edge) const {
+    assert(&edge >= edges_.data() && &edge < edges_.data() + edges_.size());
+    return &edge - edges_.data();
+  }
 
   // Calls `visit(reading, is_loose)` for the readings whose places the edge's matches have.
   void VisitReadings(const Edge& edge, const auto& visit) const {
@@ -99,6 +110,7 @@ class QueryEdges {
   const unsigned cost_max_;
   std::vector<Edge> edges_;
   std::vector<uint32_t> first_edges_;  // by term, and two more
+  size_t longest_ = 1;                 // the most terms of an edge
 };
 
 }  // namespace trifecta::storage

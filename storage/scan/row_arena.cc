@@ -1,11 +1,19 @@
 #include "storage/scan/row_arena.h"
 
+#include <span>
 #include <utility>
 
 namespace trifecta::storage {
 namespace {
 
-constexpr size_t kChunkBlocks = 16'384, kBlocksPerStep = 5;
+constexpr size_t kChunkBlocks = 16'384;
+
+[[maybe_unused]] bool AreAscendingBlocks(std::span<const RowBlock> blocks) {
+  for (size_t i = 0; i < blocks.size(); ++i) {
+    if (blocks[i].bits == 0 || (i > 0 && blocks[i - 1].index >= blocks[i].index)) return false;
+  }
+  return true;
+}
 
 }  // namespace
 
@@ -31,18 +39,21 @@ RowBlock* RowArena::Room(size_t blocks) {
   if (free_ + blocks <= free_end_) return free_;
   const size_t size = std::max(kChunkBlocks, 2 * blocks);
   Hold(size * sizeof(RowBlock));
+  deadline_.Spend(size);  // its pages are new, and in no cache of the CPU
   free_ = chunks_.emplace_back(std::make_unique_for_overwrite<RowBlock[]>(size)).get();
   free_end_ = free_ + size;
   return free_;
 }
 
 Rows RowArena::Keep(RowBlock* begin, RowBlock* end, size_t read) {
-  if (!deadline_.Spend(2 + read / kBlocksPerStep)) return {};
+  assert(begin == free_ && end <= free_end_ && AreAscendingBlocks({begin, end}));
+  if (!SpendOnBlocks(read)) return {};
   free_ = end;
   return Rows({begin, end});
 }
 
 uint64_t* RowArena::Scratch(uint32_t blocks) {
+  assert(!is_in_union_);
   if (memory_->bits.size() < blocks) {
     memory_->touched.resize(blocks / 64 + 1);
     memory_->bits.resize(blocks);
@@ -55,7 +66,7 @@ Rows RowArena::Combine(const Rows& a, const Rows& b, const auto& combine) {
   if (b.is_dense())
     return Transform(a, [&, b](RowBlock own) { return combine(own.bits, b.BitsOf(own.index)); });
   if (b.size() > kBlocksPerSeek * a.size() || b.size() < 4) {
-    deadline_.Spend(a.size());
+    deadline_.Spend(size_t{a.size()} * std::bit_width(b.size()) / 4);
     return Transform(a, [&](RowBlock own) { return combine(own.bits, b.BitsOf(own.index)); });
   }
   // Unlike a merge, this has no branch to mispredict.

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <cassert>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -23,6 +24,7 @@ class RowArena {
   class Union {
    public:
     void Add(RowBlock block) const {
+      assert(block.index < blocks_);
       bits_[block.index] |= block.bits;
       touched_[block.index / 64] |= uint64_t{block.bits != 0} << block.index % 64;
     }
@@ -52,6 +54,10 @@ class RowArena {
   void Hold(size_t bytes) {
     if ((held_bytes_ += bytes) > kUnheldBytes) deadline_.Hold(held_bytes_);
   }
+  // Raises the memory that the search may use by a few hundred sets of so many rows.
+  void Allow(uint32_t rows) { allowed_bytes_ += kAllowedBytesPerRow * rows; }
+  // Whether the search has used that up. It must then do without work that only tightens bounds.
+  bool is_crowded() const { return held_bytes_ > allowed_bytes_; }
 
   Rows And(Rows a, Rows b);
   Rows AndNot(Rows a, Rows b);
@@ -59,16 +65,21 @@ class RowArena {
   // Of rows in so many blocks.
   Union BeginUnion(uint32_t blocks) { return {this, blocks}; }
 
-  // The rows that `change(block)` returns the bits of, for each block in turn.
+  // The rows that `change(block)` returns the bits of, for each block in turn. It must not use the
+  // arena's sets. The result may share the memory of `rows`.
   Rows Transform(const Rows& rows, const auto& change) {
     RowBlock* const begin = Room(rows.size() + 1);
     RowBlock* end = begin;
+    uint64_t changes = 0;
     rows.VisitBlocks([&](RowBlock block) {
       const uint64_t bits = change(block);
+      changes |= bits ^ block.bits;
       *end = {block.index, bits};
       end += bits != 0 ? 1 : 0;
     });
-    return Keep(begin, end, rows.size());
+    assert(begin == free_);
+    if (changes != 0 || rows.is_dense()) return Keep(begin, end, rows.size());
+    return SpendOnBlocks(rows.size()) ? rows : Rows();
   }
   // The rows whose ranks `keep` accepts. It must not use the arena's sets.
   Rows Filter(const Rows& rows, const auto& keep) {
@@ -82,8 +93,9 @@ class RowArena {
   }
 
  private:
-  static constexpr size_t kUnheldBytes = 128 << 10;
+  static constexpr size_t kUnheldBytes = 128 << 10, kAllowedBytesPerRow = 64, kBlocksPerStep = 2;
 
+  bool SpendOnBlocks(size_t blocks) { return deadline_.Spend(2 + blocks / kBlocksPerStep); }
   // `combine(bits of a, bits of b)` for each block of `a`.
   Rows Combine(const Rows& a, const Rows& b, const auto& combine);
   // For so many blocks, until the next call.
@@ -98,7 +110,7 @@ class RowArena {
   Deadline& deadline_;
   std::unique_ptr<Memory> memory_;
   std::vector<std::unique_ptr<RowBlock[]>> chunks_;  // beyond that of `memory_`
-  size_t held_bytes_ = 0;
+  size_t held_bytes_ = 0, allowed_bytes_ = 16 << 20;
   RowBlock *free_, *free_end_;
   bool is_in_union_ = false;
 };

@@ -42,6 +42,13 @@ struct ScannedTexts {
     return bounds;
   }
 
+  // The deadline passes its steps on only now and then.
+  uint64_t Steps() {
+    constexpr size_t kFlushedSteps = 1'000'000;
+    deadline.Spend(kFlushedSteps);
+    return work.spent() - kFlushedSteps;
+  }
+
   SegmentPtr segment;
   std::unique_ptr<RowCache> cache = std::make_unique<RowCache>(8 << 20);
   WorkBudget work{WorkBudget::kUnlimited};
@@ -268,6 +275,84 @@ TEST_CASE("Rows that are grouped by their least cost keep valid bounds") {
   ScannedTexts texts(titles);
   const size_t matches = CheckBounds(&texts, titles, typed, options);
   CHECK((matches > 0 || typed.ends_with("zq")));
+}
+
+TEST_CASE("Function words before an unknown term take no work that grows with the index") {
+  const auto work_for = [](size_t count) {
+    std::vector<std::string> titles(count, "the cat and the hat");
+    for (size_t i = 0; i < count; i += 3) titles[i] = "the tie";
+    titles[count / 2] = "the thethe";
+    ScannedTexts texts(titles);
+    const auto bounds = texts.Bounds("the the the the the the the the zq");
+    CHECK((bounds.size() == 1 && bounds.contains(count / 2)));
+    return texts.Steps();
+  };
+  CHECK(work_for(20'000) < work_for(2'000) * 3 / 2);
+}
+
+TEST_CASE("A name that repeats its first word is found beside an unknown term") {
+  const std::vector<std::string> titles = {"Duran Duran", "Duran", "Bora Bora Bora Bora Bora",
+                                           "Constantinople Constantinople"};
+  ScannedTexts texts(titles);
+  for (const char* typed :
+       {"duran duran zq", "bora bora bora bora bora zq", "zq constantinople constantinople"})
+    CHECK(CheckBounds(&texts, titles, typed, {}) > 0);
+}
+
+std::vector<std::string> NumberedTitles(size_t count) {
+  const std::vector<std::string> words = {"1", "1", "11", "111", "12", "1.1", "01", "a", "book"};
+  test::Twister random(1);
+  std::vector<std::string> titles(count);
+  for (std::string& title : titles) {
+    for (size_t i = 1 + test::Below(&random, 5); i > 0; --i)
+      StrAppend(&title, words[test::Below(&random, words.size())], ' ');
+  }
+  return titles;
+}
+
+TEST_CASE("The paths of a repeated term take no more work than matching every item") {
+  const std::vector<std::string> titles = NumberedTitles(200);
+  const std::string typed = StrJoin(std::vector<std::string>(GENERATE(16, 500), "1"), " ");
+  ScannedTexts texts(titles);
+  CHECK(CheckBounds(&texts, titles, typed, {}) > titles.size() / 2);
+  const RelevanceQuery query(typed, {});
+  RelevanceMatcher matcher(&query, 2);
+  for (const std::string& title : titles)
+    matcher.KeyOf({"id", EncodeItem({"id", title}).bytes()}, {});
+  CHECK(texts.Steps() < 2 * matcher.TakeWork());
+}
+
+TEST_CASE("A search that has used up its memory leaves its rows to the matcher") {
+  const ScannedTexts texts({"new york", "york", "bonn"});
+  const SegmentPart part = texts.segment->Part(0);
+  const RelevanceQuery query("new york", {});
+  const QueryEdges graph(&query, 2, kCostMax);
+  const Clauses clauses;
+  const auto rows_of = [&](PathSearch::Finds finds, size_t used_bytes) {
+    Deadline deadline;
+    RowArena arena(&deadline);
+    SearchedPart searched(&part, &graph, &clauses, texts.cache.get(), &arena);
+    arena.Hold(used_bytes);
+    PathSearch search(&graph, &arena, finds);
+    Rows found;
+    for (search.Add({&searched}, searched.rows.All()); !search.empty();) {
+      for (const PathSearch::Path& path : search.Advance()) found = arena.Or(found, path.rows);
+    }
+    return found.count();
+  };
+  CHECK(rows_of(PathSearch::Finds::kPossible, 0) == 2);
+  CHECK(rows_of(PathSearch::Finds::kPossible, size_t{1} << 30) == 3);
+  CHECK(rows_of(PathSearch::Finds::kCertain, size_t{1} << 30) == 0);
+}
+
+TEST_CASE("A set that an operation leaves unchanged takes no more memory") {
+  Deadline deadline;
+  RowArena arena(&deadline);
+  const Rows all(nullptr, 100'000), even = arena.Filter(all, [](uint32_t n) { return n % 2 == 0; });
+  Rows rows = arena.Filter(all, [](uint32_t n) { return n % 128 == 0; });
+  for (int repeat = 0; repeat < 2'000; ++repeat) rows = arena.And(rows, even);
+  CHECK(rows.count() == 782);
+  CHECK_FALSE(arena.is_crowded());
 }
 
 TEST_CASE("Cached and continued lookups give the same bounds with less work") {

@@ -44,7 +44,9 @@ struct OverlaidSegment {
     const SearchPlan plan{.prefix = ItemLead(), .query = TermQuery{query}, .deadline = deadline};
     const Epoch::Guard guard(&epoch);
     Page page;
-    REQUIRE(ItemSearch(view, plan, 1, &cache).Fill(&page).ok());
+    const Status status = ItemSearch(view, plan, 1, &cache).Fill(&page);
+    if (status.code() == StatusCode::kTimeout) return "stopped";
+    REQUIRE(status.ok());
     return page.empty() ? "" : std::string(TextOf(page.word(0)));
   }
 
@@ -81,6 +83,13 @@ TEST_CASE_METHOD(OverlaidSegment, "Items that a load has left unindexed use up n
   for (const auto& [key, state] : NumberedItems(2'000, 2)) memtable.Apply({key, state}, Lookup());
   deadline.budget = std::make_shared<WorkBudget>(10'000);
   CHECK(Best("item", GENERATE(false, true)) == "1999");
+}
+
+TEST_CASE_METHOD(OverlaidSegment, "A long query pays for the items that are not indexed yet") {
+  for (const auto& [key, state] : NumberedItems(2'000, 2)) memtable.Apply({key, state}, Lookup());
+  deadline.budget = std::make_shared<WorkBudget>(100'000);
+  CHECK(Best(StrJoin(std::vector<std::string>(25, "item"), " "), GENERATE(false, true)) ==
+        "stopped");
 }
 
 TEST_CASE("A click indexes no text") {
