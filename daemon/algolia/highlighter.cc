@@ -52,6 +52,7 @@ Highlighter::Highlighter(const Query& query, const storage::TermQuery& terms, Re
       matcher_(terms.parsed.get(), terms.typos.allowed) {}
 
 void Highlighter::Append(std::string_view text, size_t words, std::string* json) {
+  if (is_refused_) return void(json->append("{}"));
   const Pieces pieces = matcher_.Mark(text);
   const bool is_snippet = words != Attributes::kWhole;
   const std::string_view shown = is_snippet ? SnippetOf(text, pieces, words) : text;
@@ -62,10 +63,8 @@ void Highlighter::Append(std::string_view text, size_t words, std::string* json)
   const size_t tags = std::ranges::count_if(pieces, is_shown) / 2;
   const size_t steps =
       kStringSteps + kTagSteps * tags + (is_snippet ? kPieceSteps * pieces.size() : 0);
-  if (!meter_.Spend(steps + matcher_.TakeSteps(), json->size() + tags * tag_bytes_)) {
-    json->append("{}");
-    return;
-  }
+  is_refused_ = !meter_.Spend(steps + matcher_.TakeSteps(), json->size() + tags * tag_bytes_);
+  if (is_refused_) return void(json->append("{}"));
   marked_.clear();
   if (shown.begin() != text.begin()) marked_.append(query_.ellipsis);
   AppendMarked(pieces, shown);

@@ -31,6 +31,8 @@ class Highlighter {
   void Append(std::string_view text, size_t words, std::string* json);
   // Only the value of a highlight. Valid until the next call.
   std::string_view Mark(std::string_view text);
+  // The work of BeginEntry and Mark that Append has not charged, in the steps of Deadline.
+  size_t TakeSteps() { return matcher_.TakeSteps(); }
 
  private:
   using Pieces = std::span<const std::string_view>;  // of a text; every second one matched
@@ -45,6 +47,7 @@ class Highlighter {
   const bool is_html_;
   const size_t tag_bytes_;  // of both tags, in JSON
   storage::ItemMatcher matcher_;
+  bool is_refused_ = false;  // the rest of the hit is then not matched
   std::string marked_;
   std::vector<std::string_view> words_;
 };

@@ -19,7 +19,22 @@ std::string OpenGeoloc(const Location& location) {
                 FormatDegrees(location.lon));
 }
 
+std::vector<std::string> SearchedPathsOf(const net::Fields* fields) {
+  if (fields == nullptr) return {};
+  std::vector<std::string> paths = fields->search;
+  if (!fields->word.empty()) paths.push_back(fields->word);
+  for (const std::vector<std::string>* more :
+       {&fields->joined, &fields->members[kAliasesMember], &fields->members[kDetailsMember]})
+    paths.insert(paths.end(), more->begin(), more->end());
+  return paths;
+}
+
 }  // namespace
+
+bool NarrowsHighlights(const Query& query) {
+  return (query.retrieved.has_paths() || query.retrieved.empty()) &&
+         std::ranges::count(query.given, "attributesToHighlight") == 0;
+}
 
 HitWriter::HitWriter(const Query& query, const storage::TermQuery& terms, ResponseMeter* meter,
                      std::string* json)
@@ -28,12 +43,20 @@ HitWriter::HitWriter(const Query& query, const storage::TermQuery& terms, Respon
       hides_weights_(query.search.veil.hides_weights()),
       has_ranking_info_(query.has_ranking_info),
       has_relevance_(terms.parsed->relevance() != nullptr),
+      narrows_highlights_(NarrowsHighlights(query)),
       clauses_(terms.parsed->clauses()),
       json_(*json),
       highlighter_(query, terms, meter),
       retrieved_(&query.retrieved, nullptr, json),
       highlighted_(&query.highlighted, &highlighter_, json),
-      snippeted_(&query.snippeted, &highlighter_, json) {}
+      snippeted_(&query.snippeted, &highlighter_, json),
+      narrowed_(&query.retrieved, &highlighter_, json,
+                SearchedPathsOf(narrows_highlights_ ? query.search.fields.get() : nullptr)) {}
+
+size_t HitWriter::TakeSteps() {
+  return highlighter_.TakeSteps() + retrieved_.TakeSteps() + highlighted_.TakeSteps() +
+         snippeted_.TakeSteps() + narrowed_.TakeSteps();
+}
 
 void HitWriter::Append(const ItemView& item, uint64_t weight, const storage::Grading* grading,
                        bool is_pinned) {
@@ -119,8 +142,14 @@ void HitWriter::ListMembers(const ItemView& item, uint64_t weight, bool is_pinne
 void HitWriter::AppendMarkedMembers(std::string_view quoted_name, Projection* projection) {
   if (projection->selects_nothing()) return;
   StrAppend(&json_, quoted_name, ":{");
-  for (const Member& member : members_)
-    projection->Append(member.quoted_name, member.value, !member.is_marked_by_default);
+  const bool is_narrowed = narrows_highlights_ && projection == &highlighted_;
+  for (const Member& member : members_) {
+    // The item's own text is always searched.
+    const bool is_in_question =
+        is_narrowed && member.is_marked_by_default && member.value.data() != text_.data();
+    (is_in_question ? &narrowed_ : projection)
+        ->Append(member.quoted_name, member.value, !member.is_marked_by_default);
+  }
   if (json_.back() == ',') json_.pop_back();
   json_.append("},");
 }

@@ -13,6 +13,10 @@
 
 namespace trifecta::daemon::algolia {
 
+// Whether the query names no attributes to highlight, and retrieves only some. The retrieved and
+// the searched ones are highlighted then, for which it needs `search.fields`.
+bool NarrowsHighlights(const Query& query);
+
 class HitWriter {
  public:
   // The arguments outlive it.
@@ -24,6 +28,8 @@ class HitWriter {
   // A word has no grading.
   void Append(const ItemView& item, uint64_t weight, const storage::Grading* grading,
               bool is_pinned);
+  // The work that the meter has not been given yet, in the steps of Deadline.
+  size_t TakeSteps();
 
  private:
   struct Member {
@@ -38,11 +44,12 @@ class HitWriter {
   void AppendMarkedMembers(std::string_view quoted_name, Projection* projection);
 
   const bool has_whole_records_, shows_only_records_, hides_weights_, has_ranking_info_,
-      has_relevance_;
+      has_relevance_, narrows_highlights_;
   const storage::Clauses& clauses_;
   std::string& json_;
   Highlighter highlighter_;
   Projection retrieved_, highlighted_, snippeted_;
+  Projection narrowed_;  // see NarrowsHighlights
   std::vector<Member> members_;
   std::string id_, text_, weight_, tags_, location_;  // of the entry, as JSON
   std::string unquoted_;

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "daemon/algolia/filters.h"
+#include "daemon/algolia/hit_writer.h"
 #include "daemon/api/authorization.h"
 #include "net/json_source.h"
 #include "storage/base/origin.h"
@@ -52,6 +53,8 @@ Status ObeySettings(const Scope& scope, Query* query) {
   const auto index = net::IndexSetting::Of(scope.record.Get(net::kIndexSetting));
   TRIFECTA_RETURN_IF_ERROR(ApplyDefaults(index->settings, query));
   SearchRequest& search = query->search;
+  if (NarrowsHighlights(*query) && !scope.record.mapping().fields.empty())
+    search.fields = scope.record.mapping().Parse();
   query->shows_only_records = IsNativeIndex(scope.record);
   query->reach = search.has_key ? kKeyResultsMax : kHitsMax;
   query->hits_per_page = std::min(query->hits_per_page, query->reach);

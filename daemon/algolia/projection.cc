@@ -1,25 +1,34 @@
 #include "daemon/algolia/projection.h"
 
+#include "net/field_path.h"
+
 namespace trifecta::daemon::algolia {
 namespace {
 
 constexpr size_t kProjectedDepthMax = 64;  // bounds the recursion
+constexpr size_t kValueSteps = 4, kNameSteps = 4, kPathSteps = 24;
 
 }  // namespace
 
 void Projection::Append(std::string_view quoted_name, std::string_view value, bool must_be_named) {
   JsonCursor from(value);
   const size_t words = must_be_named ? Attributes::kNone : attributes_.unnamed();
-  if (AppendMember(quoted_name, &from, {words, attributes_.has_paths(), 0})) json_.push_back(',');
+  const bool has_exceptions = attributes_.has_paths() || !further_.empty();
+  if (AppendMember(quoted_name, &from, {words, has_exceptions, 0})) json_.push_back(',');
 }
 
 bool Projection::AppendMember(std::string_view quoted_name, JsonCursor* from, Selection selection) {
   const size_t json_size = json_.size(), path_size = path_.size();
+  steps_ += kNameSteps;
   if (selection.has_exceptions) {
+    steps_ += kPathSteps + 3 * further_.size();
     path_.append(UnquoteJson(quoted_name, &unquoted_));
-    selection.words = attributes_.WordsOf(path_, selection.words);
+    const bool is_further = net::AnyCovers(further_, path_),
+               leads_further = net::AnyOverlaps(further_, path_);
+    selection.words = is_further ? Attributes::kWhole : attributes_.WordsOf(path_, selection.words);
     path_.push_back('.');
-    selection.has_exceptions = attributes_.HasPathWithPrefix(path_);
+    selection.has_exceptions =
+        !is_further && (leads_further || attributes_.HasPathWithPrefix(path_));
   }
   json_.append(quoted_name).push_back(':');
   const bool is_kept = AppendValue(from, selection);
@@ -29,6 +38,7 @@ bool Projection::AppendMember(std::string_view quoted_name, JsonCursor* from, Se
 }
 
 bool Projection::AppendValue(JsonCursor* from, Selection selection) {
+  steps_ += kValueSteps;
   const bool is_selected = selection.words != Attributes::kNone;
   const bool looks_inside = selection.has_exceptions || (is_selected && highlighter_ != nullptr);
   if (looks_inside && (from->IsAt('{') || from->IsAt('[')) &&

@@ -97,6 +97,7 @@ Status AppendFacetHits(const Query& query, const storage::TagCounts& counts,
     net::AppendJsonString(&body->append(R"({"value":)"), tag.value());
     net::AppendJsonString(&body->append(R"(,"highlighted":)"), highlighter.Mark(tag.value()));
     StrAppend(body, R"(,"count":)", tag.count, '}');
+    if (!meter->Spend(highlighter.TakeSteps(), body->size())) return storage::Deadline::Exceeded();
   }
   AppendFacetsExhaustive(counts, &body->append("]"));
   StrAppend(body, R"(,"processingTimeMS":)", took.count(), '}');
@@ -132,7 +133,7 @@ Status AppendResult(const Query& query, const SearchResult& result, uint64_t now
     const size_t before = body->size();
     hits.Append({TextOf(page.word(i)), state.value.bytes()}, CurrentWeight(state, now),
                 page.is_graded(i) ? &page.grading(i) : nullptr, i < result.pinned());
-    if (!meter.Spend(SearchedBytesOf(state.value.bytes()), body->size()))
+    if (!meter.Spend(hits.TakeSteps() + SearchedBytesOf(state.value.bytes()), body->size()))
       return storage::Deadline::Exceeded();
     if ((*hit_bytes += body->size() - before) > kHitBytesMax) {
       return InvalidArgument(

@@ -20,7 +20,7 @@
 #include "daemon/api/credential.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/search_budget.h"
-#include "daemon/api/veiled_result.h"
+#include "daemon/api/search_response.h"
 #include "daemon/api/visitors/query_log.h"
 #include "daemon/api/visitors/visitor_limits.h"
 #include "storage/base/clock.h"
@@ -100,14 +100,16 @@ class Batch : public std::enable_shared_from_this<Batch> {
         });
   }
 
-  void Finish(size_t i, const Status& status, SearchResult&& result) {
+  void Finish(size_t i, Status status, SearchResult&& result) {
     SearchRequest& search = queries_[i].search;
-    if (status.ok() && !search.distinct.Collect(search.format.limit, &result)) return Run(i);
+    if (status.ok()) status = search.distinct.Collect(search.format.limit, &result);
+    if (status.ok() && search.distinct.needs_more) return Run(i);
     const auto took = std::chrono::ceil<std::chrono::milliseconds>(context_.clock->Monotonic() -
                                                                    options_.read_at);
     if (status.ok()) {
       context_.query_log->Observe(std::move(notes_[i]), result);
-      DrawVeil(search.veil, &result);
+      const size_t end = queries_[i].is_facet_search ? 0 : search.format.limit;
+      status = VeilSentHits(search, queries_[i].first_hit(), end, &result);
     }
     outcomes_[i].status =
         status.ok() ? AppendResult(queries_[i], result, context_.clock->WallMilliseconds(), took,

@@ -8,23 +8,32 @@
 
 #include "net/record/json_fields.h"
 #include "storage/base/tags.h"
+#include "storage/match/deadline.h"
 
 namespace trifecta::daemon {
 namespace {
 
-// Nothing for an item that stays in any case.
-std::optional<std::string> DistinctValueOf(const ItemView& item, const Distinct& distinct) {
+// Nothing for an item that stays in any case. Adds its work to `steps`.
+std::optional<std::string> DistinctValueOf(const ItemView& item, const Distinct& distinct,
+                                           size_t* steps) {
   if (distinct.source == Distinct::kText) {
+    *steps += item.text().size();
     const std::wstring letters = net::LowerLetters(item.text());
     return std::string(reinterpret_cast<const char*>(letters.data()),
                        letters.size() * sizeof(wchar_t));
   }
   std::string_view value;
   if (distinct.source == Distinct::kTag) {
+    *steps += 2 * item.tags().size();
     for (const std::string_view tag : item.tags()) {
       if (NameOfTag(tag) == distinct.name && (value.empty() || tag < value)) value = tag;
     }
-  } else if (value = net::JsonMember(item.value(), distinct.name); value.empty()) {
+  } else {
+    *steps += item.value().size() / 2;
+    value = net::JsonMember(item.value(), distinct.name);
+  }
+  if (distinct.source == Distinct::kMember && value.empty()) {
+    *steps += item.value().size() * (1 + std::ranges::count(distinct.name, '.'));
     const Result<std::string_view> nested = net::FindMember(item.value(), distinct.name);
     if (nested.ok()) value = *nested;
   }
@@ -39,30 +48,37 @@ size_t Distinct::MatchesFor(size_t limit) const {
                   kDistinctMatchesMax);
 }
 
-bool Distinct::Collect(size_t limit, SearchResult* result) {
+Status Distinct::Collect(size_t limit, SearchResult* result) {
+  constexpr size_t kMatchSteps = 40;
+  needs_more = false;
   if (source == kNone || !std::holds_alternative<storage::TermQuery>(result->plan.query))
-    return true;
+    return Status::Ok();
+  storage::Deadline deadline(result->plan.deadline);
   const storage::Page& matches = result->page;
   const size_t read = MatchesFor(limit), wanted = passed + limit + 1;
   std::unordered_map<std::string, size_t> counts;
   storage::Page page;
   kept = 0;
   for (size_t i = 0; i < matches.size(); ++i) {
-    auto value = DistinctValueOf({TextOf(matches.word(i)), matches.state(i).value.bytes()}, *this);
+    size_t steps = kMatchSteps;
+    auto value =
+        DistinctValueOf({TextOf(matches.word(i)), matches.state(i).value.bytes()}, *this, &steps);
+    if (!deadline.Spend(steps)) return storage::Deadline::Exceeded();
     if (value && ++counts[std::move(*value)] > per_value && i >= result->pinned()) continue;
     if (++kept > passed && kept <= wanted) page.AddFrom(matches, i);
   }
   is_complete = matches.size() < read;
-  if (!is_complete && kept < wanted && read < kDistinctMatchesMax) {
+  needs_more = !is_complete && kept < wanted && read < kDistinctMatchesMax;
+  if (needs_more) {
     matches_min = 2 * read * wanted / kept;
-    return false;
+    return Status::Ok();
   }
   if (matches.counts() != nullptr)
     page.set_counts(std::make_shared<storage::TagCounts>(*matches.counts()));
   if (result->pinning)
     result->pinning->places.resize(result->pinned() - std::min(result->pinned(), passed));
   result->page = std::move(page);
-  return true;
+  return Status::Ok();
 }
 
 }  // namespace trifecta::daemon

@@ -22,16 +22,17 @@ struct Distinct {
   size_t passed = 0;       // results on earlier pages
   size_t matches_min = 0;  // that the search reads
 
-  // Collect sets these: how many results it has seen, and whether there are no others.
-  size_t kept = 0;
-  bool is_complete = false;
+  // Collect sets these.
+  size_t kept = 0;           // the results that it has seen
+  bool is_complete = false;  // there are no others
+  bool needs_more = false;   // it has raised `matches_min`, and the search must be repeated
 
   explicit operator bool() const { return source != kNone; }
   // The limit of the search for a page of `limit` results.
   size_t MatchesFor(size_t limit) const;
-  // Leaves that page in `result`, and one result beyond it. False: it has raised `matches_min`, and
-  // the search must be repeated.
-  bool Collect(size_t limit, SearchResult* result);
+  // Leaves that page in `result`, and one result beyond it, unless it sets `needs_more`. kTimeout
+  // if the plan's deadline or budget ends first.
+  Status Collect(size_t limit, SearchResult* result);
 };
 
 }  // namespace trifecta::daemon

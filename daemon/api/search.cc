@@ -11,7 +11,6 @@
 #include "daemon/api/search_budget.h"
 #include "daemon/api/search_cursor.h"
 #include "daemon/api/search_response.h"
-#include "daemon/api/veiled_result.h"
 #include "daemon/api/visitors/query_log.h"
 #include "net/json.h"
 #include "storage/base/word.h"
@@ -63,12 +62,13 @@ struct RunningSearch : std::enable_shared_from_this<RunningSearch> {
 
   void Finish(Status status, SearchResult* result) {
     Response found;
+    if (status.ok()) status = request.distinct.Collect(request.format.limit, result);
     if (status.ok()) {
-      if (!request.distinct.Collect(request.format.limit, result)) return Run();
+      if (request.distinct.needs_more) return Run();
       context.query_log->Observe(std::move(note), *result);
-      DrawVeil(request.veil, result);
-      status = WriteSearchResult(request, *result, context.clock, &found.body);
+      status = VeilSentHits(request, 0, request.format.limit, result);
     }
+    if (status.ok()) status = WriteSearchResult(request, *result, context.clock, &found.body);
     respond(status.ok() ? std::move(found)
                         : FailedSearchResponse(context, *request.budget, status));
   }

@@ -212,6 +212,9 @@ Status CompileForItems(const SearchRequest& request, const Scope& scope,
                   [](const auto& clause) { return clause.kind == storage::Clause::kNear; });
   auto query = storage::ItemQuery::Parse(request.text, std::move(clauses), std::move(relevance));
   if (!query.ok()) return query.status();
+  // Each attempt, index and highlighter builds tables of its readings.
+  constexpr size_t kQueryByteSteps = 200;
+  if (request.budget != nullptr) request.budget->Charge(kQueryByteSteps * request.text.size());
   storage::TermQuery terms{std::move(*query),
                            request.typos.value_or(storage::TypoLimit{.automatic = true})};
   const bool has_relevance = terms.parsed->relevance() != nullptr;

@@ -51,9 +51,13 @@ struct SearchRequest {
   Distinct distinct{};
   bool has_key = false;
   net::Veil veil{};
+  std::shared_ptr<const net::Fields> fields{};  // null unless the response depends on them
 
   // Call it before CompileSearch.
-  void SetScope(const Scope& scope) { veil = {scope.record.mapping(), has_key}; }
+  void SetScope(const Scope& scope) {
+    veil = {scope.record.mapping(), has_key};
+    fields = veil.hides_any() ? scope.record.mapping().Parse() : nullptr;
+  }
   bool is_ranked() const {
     return order.value_or(storage::Order::kRanked) == storage::Order::kRanked;
   }

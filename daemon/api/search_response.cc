@@ -11,6 +11,7 @@
 
 #include "daemon/api/current_weight.h"
 #include "daemon/api/search_cursor.h"
+#include "daemon/api/veiled_result.h"
 #include "net/entry_json.h"
 #include "net/json.h"
 #include "storage/base/clock.h"
@@ -164,6 +165,7 @@ std::string CompletedTagsJson(const storage::TagCounts& counts) {
 ResponseMeter::ResponseMeter(const SearchResult& result)
     : budget_(result.plan.deadline.budget.get()), deadline_(result.plan.deadline) {
   for (size_t i = 0; i < result.page.size(); ++i) page_bytes_ += result.page.state(i).value.size();
+  for (const Value& body : result.unveiled) page_bytes_ += body.size();
 }
 
 bool ResponseMeter::Spend(size_t steps, size_t bytes) {
@@ -178,6 +180,31 @@ Status ResponseMeter::Finish(size_t bytes) {
   const bool is_refused = !Spend(0, bytes) && budget_ != nullptr &&
                           (budget_->is_exhausted() || budget_->is_out_of_memory());
   return is_refused ? storage::Deadline::Exceeded() : Status::Ok();
+}
+
+Status VeilSentHits(const SearchRequest& request, size_t begin, size_t end, SearchResult* result) {
+  if (!std::holds_alternative<storage::TermQuery>(result->plan.query)) return Status::Ok();
+  constexpr size_t kVeiledItemSteps = 200, kBytesPerStep = 2, kTagFieldSteps = 4;
+  storage::Page& page = result->page;
+  const bool hides_any = request.veil.hides_any();
+  // A tag is compared with each hidden path and each field of tags, and so are the item's roles.
+  const size_t name_steps =
+      hides_any ? 2 * request.fields->hidden.size() + kTagFieldSteps * request.fields->tags().size()
+                : 0;
+  size_t steps = page.counts() == nullptr ? 0 : name_steps * page.counts()->tags.size();
+  for (size_t i = 0; i < page.size(); ++i) {
+    Value& body = page.state(i).value;
+    if (i < begin || i >= end) {
+      body = {};
+    } else if (hides_any) {
+      const ItemView item({}, body.bytes());
+      steps += kVeiledItemSteps + item.value().size() / kBytesPerStep +
+               name_steps * (1 + item.tags().size());
+    }
+  }
+  if (!storage::Deadline(result->plan.deadline).Spend(steps)) return storage::Deadline::Exceeded();
+  DrawVeil(request.veil, result);
+  return Status::Ok();
 }
 
 void AppendValueCounts(std::span<const storage::TagCount> tags, std::string* body) {

@@ -30,6 +30,10 @@ class ResponseMeter {
   size_t page_bytes_ = 0, written_ = 0;
 };
 
+// Veils the entries from `begin` up to `end`, which the response has, and drops the bodies of the
+// other items. kTimeout if the plan's deadline or budget ends first.
+Status VeilSentHits(const SearchRequest& request, size_t begin, size_t end, SearchResult* result);
+
 // kTimeout if the plan's deadline or budget ends first.
 Status WriteSearchResult(const SearchRequest& request, const SearchResult& result,
                          trifecta::Clock* clock, std::string* body);

@@ -1,7 +1,9 @@
 // What requests are charged, in memory and in work. tests/bench/search_budget.py has the CPU time.
 #include <string>
+#include <vector>
 
-#include "tests/daemon/api/shop_fixture.h"
+#include "daemon/algolia/highlighter.h"
+#include "tests/daemon/api/index_fixture.h"
 
 namespace trifecta::test {
 namespace {
@@ -94,6 +96,110 @@ TEST_CASE("The facets of a page are charged to a key's budget") {
   const std::string_view page = R"("query":"x","hitsPerPage":100,"attributesToRetrieve":[])";
   CHECK(api.StatusWithin(std::chrono::milliseconds(2), page) == 200);
   CHECK(api.StatusWithin(std::chrono::milliseconds(2), StrCat(page, R"(,"facets":["*"])")) == 422);
+}
+
+// An index whose records have the name "x", for a key with a budget.
+struct CostlyIndex : IndexApi {
+  CostlyIndex(size_t count, std::string_view members, std::string_view settings = "") {
+    Set(StrCat(R"("searchableAttributes":["name"])", settings), "large");
+    std::vector<std::string> records;
+    for (size_t i = 0; i < count; ++i)
+      records.push_back(StrCat(R"({"objectID":")", 1'000 + i, R"(","name":"x",)", members, '}'));
+    Save(records, "large");
+    credential = SignedKey(R"({"collection":["large"]})");
+  }
+  int StatusWithin(int milliseconds, std::string_view params) {
+    visitors.Configure(0, std::chrono::milliseconds(milliseconds), {});
+    return Send("POST", "large/query", StrCat("{", params, "}")).status;
+  }
+};
+
+const std::string kLongMember = StrCat(R"("body":")", std::string(10'000, 'y'), '"');
+
+TEST_CASE("Hidden paths are charged to a key's budget, but only for the hits that are sent") {
+  CostlyIndex api(100, kLongMember, R"(,"unretrievableAttributes":["body"])");
+  CHECK(api.StatusWithin(4, R"("query":"x","hitsPerPage":100)") == 422);
+  REQUIRE(api.StatusWithin(4, R"("query":"x","hitsPerPage":1,"page":99)") == 200);
+  const net::JsonValue last = api.Query(R"("query":"x","hitsPerPage":1,"page":99)", "large");
+  CHECK(api.IdsOf(last) == "1099");
+  CHECK(last["hits"].array()[0]["body"].is_null());
+  const auto native = [&api](int limit) {
+    return api.Call("GET", StrCat("/api/v1/collections/large/search?q=x&limit=", limit), "",
+                    AsBearer(api.credential));
+  };
+  CHECK(native(100).status == 422);
+  CHECK(native(20).status == 200);
+}
+
+TEST_CASE("The members that a projection passes over are charged to a key's budget") {
+  CostlyIndex api(20, StrCat(R"("parts":[)", CopiesOfText(R"({"a":1,"b":2},)", 700), "{}]"));
+  const auto naming = [](std::string_view path) {
+    return StrCat(R"("attributesToRetrieve":[")", path, R"("],"attributesToHighlight":[")", path,
+                  R"("],"attributesToSnippet":[")", path, R"("])");
+  };
+  CHECK(api.StatusWithin(5, naming("none")) == 200);
+  CHECK(api.StatusWithin(5, naming("parts.none")) == 422);
+}
+
+TEST_CASE("The values that distinct looks for are charged to a key's budget") {
+  CostlyIndex api(100, kLongMember + R"(,"kind":1)", R"(,"attributeForDistinct":"kind")");
+  CHECK(api.StatusWithin(4, R"("query":"x","hitsPerPage":1,"page":99)") == 200);
+  CHECK(api.StatusWithin(4, R"("query":"x","hitsPerPage":1,"distinct":1)") == 422);
+  CHECK(api.StatusWithin(20, R"("query":"x","hitsPerPage":1,"distinct":1)") == 200);
+}
+
+TEST_CASE("The items before a page are charged to a key's budget, even without a query") {
+  CostlyIndex api(100, StrCat(R"("body":")", std::string(15'000, 'y'), '"'));
+  CHECK(api.StatusWithin(1, R"("hitsPerPage":1)") == 200);
+  CHECK(api.StatusWithin(1, R"("hitsPerPage":1,"page":99)") == 422);
+}
+
+TEST_CASE("A long query is charged to a key's budget, even if nothing has its terms") {
+  CostlyIndex api(1, R"("kind":1)");
+  CHECK(api.StatusWithin(1, R"("query":"q q q")") == 200);
+  CHECK(api.StatusWithin(1, StrCat(R"("query":")", CopiesOfText("q ", 500), '"')) == 422);
+}
+
+TEST_CASE("A highlighter matches no further strings once its budget is used up") {
+  daemon::SearchResult result;
+  result.plan.deadline.budget = std::make_shared<storage::WorkBudget>(1);
+  daemon::ResponseMeter meter(result);
+  const daemon::algolia::Query query;
+  const storage::TermQuery terms{*storage::ItemQuery::Parse("x")};
+  daemon::algolia::Highlighter highlighter(query, terms, &meter);
+  std::string json;
+  highlighter.Append(CopiesOfText("x ", 5'000), daemon::algolia::Attributes::kWhole, &json);
+  // Append would take these steps along with those of its own string.
+  highlighter.Mark("x");
+  highlighter.Append("x", daemon::algolia::Attributes::kWhole, &json);
+  CHECK(highlighter.TakeSteps() > 0);
+  CHECK(json == "{}{}");
+}
+
+TEST_CASE_METHOD(IndexApi, "By default, only searched and retrieved attributes are highlighted") {
+  Set(R"("searchableAttributes":["name","maker.city"])");
+  Save({R"({"objectID":"1","name":"Lamp","color":"red","email":"a@example.com",)"
+        R"("maker":{"city":"Bonn","phone":"1"}})"});
+  const auto highlighted = [this](std::string_view params) {
+    const net::JsonValue result = Query(StrCat(R"("query":"lamp")", params));
+    const net::JsonValue& all = result["hits"].array().at(0)["_highlightResult"];
+    std::vector<std::string> names;
+    for (const auto& [name, value] : all.object()) names.push_back(name);
+    for (const auto& [name, value] : all["maker"].object()) names.push_back("maker." + name);
+    return StrJoin(names, " ");
+  };
+  const std::string every = "color email maker name objectID maker.city maker.phone";
+  CHECK(highlighted("") == every);
+  CHECK(highlighted(R"(,"attributesToRetrieve":["name"])") == "maker name maker.city");
+  CHECK(highlighted(R"(,"attributesToRetrieve":[])") == "maker name maker.city");
+  CHECK(highlighted(R"(,"attributesToRetrieve":["color"])") == "color maker name maker.city");
+  CHECK(highlighted(R"(,"attributesToRetrieve":["*","-email","-maker"])") ==
+        "color maker name objectID maker.city");
+  CHECK(highlighted(R"(,"attributesToRetrieve":["name"],"attributesToHighlight":["*"])") == every);
+  Set(R"("attributesToRetrieve":["name"])");
+  CHECK(highlighted("") == "maker name maker.city");
+  Set(R"("attributesToHighlight":["email"])");
+  CHECK(highlighted("") == "email");
 }
 
 }  // namespace
