@@ -274,7 +274,8 @@ TEST_CASE("No segment takes the room that is reserved, but one that deletions ne
   const TempDir dir;
   FaultFileSystem files;
   files.SetFreeBytes(kReserved + 3 * kSegment + kSegment / 2);
-  const auto log = Log::Open({&files, NullLogger(), dir.path(), kSegment, kReserved}, 0, nullptr);
+  const auto log =
+      Log::Open({&files, NullLogger(), dir.path(), kSegment, [] { return kReserved; }}, 0, nullptr);
   REQUIRE(log.ok());
   const auto append = [&](bool tombstone) {
     return Append(log->get(), {{std::string(word_bytes, 'w'), {1, 1}, tombstone}});
