@@ -11,8 +11,8 @@ import argparse
 import contextlib
 import gzip
 import json
+import math
 import random
-import statistics
 import subprocess
 import sys
 import time
@@ -198,14 +198,14 @@ def check_budgets(releases: list[Path], data: Data, only: str) -> Iterator[bool]
                          and status in (200, 422))
 
 
-def page_ms(releases: list[Path], load: Load, pages: list[Json],
-            count: int) -> list[list[float]]:
-    """For each release, the median CPU time of each page in so many rounds."""
-    with loaded(releases, load, 1_000) as nodes:
-        rounds = [[[cpu_ms(node, key, 1, {"hitsPerPage": 20, **page})[0] for node, key in nodes]
-                   for page in pages] for _ in range(count)]
-    return [[statistics.median(one[page][release] for one in rounds) for page in range(len(pages))]
-            for release in range(len(releases))]
+def page_ms(nodes: list[tuple[Node, str]], pages: list[Json], rounds: int) -> list[list[float]]:
+    """For each node, the least CPU time of each page. The nodes take turns in a random order."""
+    times = [[math.inf] * len(pages) for _ in nodes]
+    for _ in range(rounds):
+        for i, page in enumerate(pages):
+            for n in random.sample(range(len(nodes)), len(nodes)):
+                times[n][i] = min(times[n][i], cpu_ms(*nodes[n], 1, {"hitsPerPage": 20, **page})[0])
+    return times
 
 
 def ordinary_queries(books: list[Json]) -> list[str]:
@@ -222,13 +222,16 @@ def check_pages(releases: list[Path], books: list[Json], only: str) -> Iterator[
         if only not in with_zq and only not in ordinary:
             continue
         queries = ["the " * 8 + "zq", *ordinary_queries(books)]
-        times = page_ms(releases, titles(books, count), [{"query": one} for one in queries], 7)
+        with loaded(releases, titles(books, count), 1_000) as nodes:
+            times = page_ms(nodes, [{"query": one} for one in queries], 9)
         yield report(with_zq, [f"{ms[0]:5.2f} ms" for ms in times], times[0][0] <= 3)
         sums = [sum(ms[1:]) for ms in times]
         yield report(ordinary, [f"{ms:5.1f} ms" for ms in sums], 0.95 * sums[0] <= min(sums))
     if only in (name := "one page: 30 hidden paths, and none"):
-        plain, veiled = (page_ms(releases, records(200, product, hidden), [{}], 41)
-                         for hidden in (0, 30))
+        with loaded(releases, records(200, product), 1_000) as nodes, \
+                loaded(releases, records(200, product, 30), 1_000) as hiding:
+            times = page_ms(nodes + hiding, [{}], 41)
+        plain, veiled = times[:len(nodes)], times[len(nodes):]
         cells = [f"{more:5.2f} and {ms:.2f} ms" for (ms,), (more,) in zip(plain, veiled)]
         yield report(name, cells, veiled[0][0] <= 2 * plain[0][0])
 
