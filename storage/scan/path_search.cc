@@ -155,7 +155,11 @@ bool PathSearch::IsFutile(const Start& root) const {
           steps > root.row_count * (kItemSteps + kTermSteps * graph_.terms()));
 }
 
-void PathSearch::GiveUp(Start* root, const Progress& best) {
+void PathSearch::GiveUp(Start* root, Progress best) {
+  const auto bound_of = [&](const Progress& at) {
+    return Bound(BoundOf(graph_.query(), root->best, at.cost, at.factors, root->lift));
+  };
+  if (root->unfound && bound_of(*root->unfound).IsWorseThan(bound_of(best))) best = *root->unfound;
   const Rows rows = std::exchange(root->rows, {});
   if (finds_ == Finds::kPossible) paths_.push_back({root->index, rows, best, 0, 0});
 }
@@ -217,11 +221,14 @@ std::span<const PathSearch::Path> PathSearch::Advance() {
   EdgeRows& edges = root.part->edges;
   if (root.rows.empty()) return {};
   ++root.attempts;
+  const Progress best{.factors = state.at.factors,
+                      .cost = static_cast<uint16_t>(attempt.least_cost)};
   if (IsFutile(root)) {
-    GiveUp(&root, {.factors = state.at.factors, .cost = static_cast<uint16_t>(attempt.least_cost)});
+    GiveUp(&root, best);
     return paths_;
   }
   if (NeedsGroups(root)) {
+    root.unfound = best;
     Regroup(state.root);
     return {};
   }

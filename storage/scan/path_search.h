@@ -15,6 +15,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -109,7 +110,9 @@ class PathSearch {
     unsigned least_cost = 0;  // of their paths
     size_t states = 0;        // with a missing term
     size_t read_blocks = 0, attempts = 0;
-    size_t row_count = 0;                    // of a group
+    size_t row_count = 0;  // of a group
+    // Of a group: no path that was not found before Regroup is better.
+    std::optional<Progress> unfound{};
     size_t group_rows = 0;                   // that AddGroup asked for; 0 if it is no group
     std::shared_ptr<LeastCosts> costlier{};  // the rest, until the next group has it
   };
@@ -129,7 +132,7 @@ class PathSearch {
   // Whether its paths have taken about as much work as matching its items would.
   bool IsFutile(const Start& root) const;
   // Ends all paths of a root. None that is left is better than `best`.
-  void GiveUp(Start* root, const Progress& best);
+  void GiveUp(Start* root, Progress best);
   // Whether its paths have taken about as much work as Regroup would.
   bool NeedsGroups(const Start& root) const;
   // Gives up the states of a root, and starts again with its cheapest rows.

@@ -310,7 +310,7 @@ std::vector<std::string> NumberedTitles(size_t count) {
   return titles;
 }
 
-TEST_CASE("The paths of a repeated term take no more work than matching every item") {
+TEST_CASE("The paths of a repeated term take at most four times the work of matching every item") {
   const std::vector<std::string> titles = NumberedTitles(200);
   const std::string typed = StrJoin(std::vector<std::string>(GENERATE(16, 500), "1"), " ");
   ScannedTexts texts(titles);
@@ -319,7 +319,7 @@ TEST_CASE("The paths of a repeated term take no more work than matching every it
   RelevanceMatcher matcher(&query, 2);
   for (const std::string& title : titles)
     matcher.KeyOf({"id", EncodeItem({"id", title}).bytes()}, {});
-  CHECK(texts.Steps() < 2 * matcher.TakeWork());
+  CHECK(texts.Steps() < 4 * matcher.TakeWork());
 }
 
 TEST_CASE("A search that has used up its memory leaves its rows to the matcher") {

@@ -120,6 +120,28 @@ TEST_CASE("an index of more than 65,536 items finds its last ranks, and obeys a 
   CHECK(store->Search(options, &page).code() == StatusCode::kTimeout);
 }
 
+TEST_CASE("the items that a search by weight reads for its page are charged to its budget") {
+  const test::TempDir dir;
+  const auto store = test::MustOpen({.folder = dir.path(), .background = false});
+  EntryMap items;
+  for (size_t i = 0; i < 100; ++i) {
+    Item item{StrCat(i), "item"};
+    item.value = StrCat('"', std::string(8'000, 'y'), '"');
+    items[ItemLead() + item.id] = ItemState(1, i, item);
+  }
+  REQUIRE(test::WriteAll(store.get(), items).ok());
+  REQUIRE(store->Checkpoint().ok());
+  const auto search = [&](size_t limit) {
+    SearchPlan plan{
+        .prefix = ItemLead(), .query = TermQuery{*ItemQuery::Parse("")}, .limit = limit};
+    plan.deadline.budget = std::make_shared<WorkBudget>(50'000);
+    Page page;
+    return store->Search(plan, &page);
+  };
+  CHECK(search(10).ok());
+  CHECK(search(100).code() == StatusCode::kTimeout);
+}
+
 TEST_CASE("an item that is being rewritten and merged is found exactly once", "[threads]") {
   const test::TempDir dir;
   const auto store = test::MustOpen({.folder = dir.path(), .log_segment_bytes = 1 << 20});

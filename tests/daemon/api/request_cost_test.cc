@@ -148,12 +148,6 @@ TEST_CASE("The values that distinct looks for are charged to a key's budget") {
   CHECK(api.StatusWithin(20, R"("query":"x","hitsPerPage":1,"distinct":1)") == 200);
 }
 
-TEST_CASE("The items before a page are charged to a key's budget, even without a query") {
-  CostlyIndex api(100, StrCat(R"("body":")", std::string(15'000, 'y'), '"'));
-  CHECK(api.StatusWithin(1, R"("hitsPerPage":1)") == 200);
-  CHECK(api.StatusWithin(1, R"("hitsPerPage":1,"page":99)") == 422);
-}
-
 TEST_CASE("A long query is charged to a key's budget, even if nothing has its terms") {
   CostlyIndex api(1, R"("kind":1)");
   CHECK(api.StatusWithin(1, R"("query":"q q q")") == 200);
