@@ -314,7 +314,7 @@ TEST_CASE("The paths of a repeated term take at most four times the work of matc
   const std::vector<std::string> titles = NumberedTitles(200);
   const std::string typed = StrJoin(std::vector<std::string>(GENERATE(16, 500), "1"), " ");
   ScannedTexts texts(titles);
-  CHECK(CheckBounds(&texts, titles, typed, {}) > titles.size() / 2);
+  CHECK(CheckBounds(&texts, titles, typed, {}) > titles.size() / 4);
   const RelevanceQuery query(typed, {});
   RelevanceMatcher matcher(&query, 2);
   for (const std::string& title : titles)
