@@ -118,7 +118,7 @@ unsigned ItemMatcher::FindMatches(std::string_view text, unsigned typos,
                                   std::vector<Extent>* extents) {
   extents->clear();
   located_terms_.Assign(text);
-  steps_ += text.size();
+  steps_ += text.size() + query_->terms().size() / 2;
   least_.assign(query_->terms().size(), kNoMatch);
   unsigned sum = 0;
   marked_all_terms_ = true;

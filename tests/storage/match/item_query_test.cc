@@ -138,5 +138,15 @@ TEST_CASE("a decaying count halves in each half-life, and every click adds one")
   CHECK(decay.WeightOf(kWeightMax / 2, now) < decay.WeightOf(kWeightMax, now));
 }
 
+TEST_CASE("Marking a string by weight is charged for the repeats of a term") {
+  const auto steps_for = [](size_t repeats) {
+    const auto query = *ItemQuery::Parse(StrJoin(std::vector<std::string>(repeats, "w"), " "));
+    ItemMatcher matcher(query.get(), 0);
+    matcher.Mark("w");
+    return matcher.TakeSteps();
+  };
+  CHECK(steps_for(500) > steps_for(1) + 200);
+}
+
 }  // namespace
 }  // namespace trifecta::storage
