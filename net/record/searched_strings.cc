@@ -58,7 +58,8 @@ class SearchedParts {
           (!fields_.joined.empty() && PathCovers(fields_.word, one.path)))
         continue;
       if (path != kEveryPath ||
-          !(one.is_number || IsUrlString(one.text) || PathCovers(fields_.id, one.path)))
+          !(one.is_number || IsUrlString(one.text) || PathCovers(fields_.id, one.path) ||
+            AnyCovers(fields_.hidden, one.path)))
         strings.push_back(&one);
     }
     if (path != kEveryPath) {

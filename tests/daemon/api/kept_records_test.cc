@@ -214,5 +214,17 @@ TEST_CASE_METHOD(KeptApi, "before protocol 5, no record is stored and what needs
             .status == 503);
 }
 
+TEST_CASE_METHOD(KeptApi, "a hidden path is searched only if search names it") {
+  const auto [search, found] = GENERATE(table<const char*, const char*>(
+      {{R"("*")", "[]"}, {R"(["*","maker.mail"])", R"(["Drill"])"}}));
+  SetFields(StrCat(R"({"id":"sku","text":"name","hidden":["Maker.Mail"],"search":)", search, '}'));
+  Admin("PATCH", "team-a", R"({"ranking":"relevance"})");
+  Post("team-a/bulk?records=true",
+       R"({"sku":"1","name":"Drill","maker":[{"city":"Bremen","mail":"nordwerk"}]})");
+  const std::string target = "/api/v1/collections/team-a/search?q=";
+  CHECK(Part(AsVisitor("GET", target + "bremen"), "results") == R"(["Drill"])");
+  CHECK(Part(AsVisitor("GET", target + "nordwerk"), "results") == found);
+}
+
 }  // namespace
 }  // namespace trifecta::test
