@@ -15,7 +15,7 @@ namespace trifecta::net {
 // Above this mean size, records slow loads and increments noticeably.
 inline constexpr size_t kCostlyRecordBytes = 2048;
 
-// A valid JSON object. In a row, its strings are read like the cells of a table.
+// A valid JSON object. In a row, the members that are strings are read like the cells of a table.
 struct RecordText {
   std::string_view json;
   bool is_row = false;

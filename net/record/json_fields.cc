@@ -24,14 +24,18 @@ Status FindExactTag(const std::vector<MemberText>& members, RecordField* field) 
                    "the fields do, and nest an object for each dot")};
   }
   field->exact_values = std::move(*values);
+  field->is_json = true;
   if (field->content.empty() && !field->exact_values.empty()) field->content = "[]";  // not absent
   return Status::Ok();
 }
 
 RecordField FieldOf(const std::vector<MemberText>& members, std::string_view path, Record* record) {
-  const Result<std::string_view> member = FindMember(members, path);
+  std::string_view parent;
+  const Result<std::string_view> member = FindMember(members, path, &parent);
   if (!member.ok()) return {.name = path, .content = {}, .problem = member.status()};
-  if (record->is_json || !member->starts_with('"')) return {path, *member};
+  // The cells of a row are its own strings. All else is JSON that a merge has put there.
+  if (record->is_json || !member->starts_with('"') || !parent.empty())
+    return {.name = path, .content = *member, .is_json = !member->empty()};
   if (member->find('\\') == std::string_view::npos)
     return {path, member->substr(1, member->size() - 2)};
   const Result<JsonValue> cell = ParseJson(*member);
@@ -43,7 +47,7 @@ RecordField FieldOf(const std::vector<MemberText>& members, std::string_view pat
 
 Status ReadWeightOf(const RecordField& field, const Fields& fields, const NoteSink& note,
                     Record* record) {
-  if (!record->is_json) {
+  if (!record->is_json && !field.is_json) {
     const std::string_view cell = Trim(field.content);
     if (cell.empty() || IsWeightPlaceholder(cell)) return Status::Ok();
     const Result<uint64_t> weight = WeightColumn::ParseAlone(cell, fields.decimal);
@@ -149,7 +153,8 @@ Status ApplyFields(const std::vector<MemberText>& members, const Fields& fields,
       RecordField found = FieldOf(members, FieldPath(member, field), record);
       found.tag_name = field.substr(0, field.find('='));
       std::vector<RecordField>& parts = record->members[member];
-      const bool looks_inside = record->is_json && found.problem.ok();
+      const bool is_cell = !record->is_json && !found.is_json && !found.content.empty();
+      const bool looks_inside = !is_cell && found.problem.ok();
       if (looks_inside && member == kTagsMember && fields.IsExact(field)) {
         found.problem = FindExactTag(members, &found);
       } else if (looks_inside && found.content.empty() && member.type != ItemMember::kJson &&
@@ -157,7 +162,8 @@ Status ApplyFields(const std::vector<MemberText>& members, const Fields& fields,
         const auto all = FindMembers(members, found.name);
         found.problem = all.status();
         for (const std::string_view one : all.ok() ? *all : std::vector<std::string_view>()) {
-          parts.push_back({found.name, one, found.tag_name});
+          parts.push_back(
+              {.name = found.name, .content = one, .tag_name = found.tag_name, .is_json = true});
           if (member.type == ItemMember::kLocation) break;
         }
         if (all.ok() && !all->empty()) continue;
@@ -174,7 +180,7 @@ Result<ItemObject> ItemOfRecord(std::string_view object, const std::vector<Membe
   if (!object.starts_with('{')) return InvalidArgument("the record is not an object");
   record.is_item = true;
   if (!fields.word.empty()) record.text = FieldOf(members, fields.word, &record);
-  if (record.is_json && (record.text.content == "true" || record.text.content == "false"))
+  if (record.text.is_json && (record.text.content == "true" || record.text.content == "false"))
     record.text.problem = {StatusCode::kInvalidItem,
                            StrCat('"', fields.word, "\": not a string or a number")};
   TRIFECTA_RETURN_IF_ERROR(ApplyFields(members, fields, note, &record));

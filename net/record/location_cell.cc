@@ -157,7 +157,8 @@ LocationName MatchLocationName(std::string_view field) {
 Result<std::optional<Location>> LocationOfFields(std::span<const RecordField> parts, bool is_json,
                                                  bool is_patch, const NoteSink& note) {
   const auto cell_of = [is_json](const RecordField& part) {
-    return is_json ? CellOfJson(part.content) : std::string(WithoutJsonSpace(part.content));
+    return is_json || part.is_json ? CellOfJson(part.content)
+                                   : std::string(WithoutJsonSpace(part.content));
   };
   const std::string first = cell_of(parts[0]);
   if (parts.size() == 1) {

@@ -110,9 +110,11 @@ class RecordConverter {
 
   static bool IsAbsent(const RecordField& field) { return field.content.empty(); }
 
+  bool IsJson(const RecordField& field) const { return record_.is_json || field.is_json; }
+
   Status ReadText(const RecordField& field, std::string* text) const {
     TRIFECTA_RETURN_IF_ERROR(field.problem);
-    if (!record_.is_json) {
+    if (!IsJson(field)) {
       *text = field.content;
       return Status::Ok();
     }
@@ -129,7 +131,7 @@ class RecordConverter {
 
   // A list, such as that of the authors, counts by its texts.
   Status ReadIdPart(const RecordField& field, std::string* text) const {
-    if (!record_.is_json || !field.content.starts_with('[')) return ReadText(field, text);
+    if (!IsJson(field) || !field.content.starts_with('[')) return ReadText(field, text);
     const auto texts = NamesOfJson(field.content);
     if (!texts.ok()) return Invalid(field, texts.status().message());
     *text = StrJoin(*texts, ",");
@@ -148,8 +150,8 @@ class RecordConverter {
       if (item_.id.size() == record_.id_parts.size()) item_.id.clear();
     }
     if (item_.id.empty()) return {StatusCode::kInvalidItem, StrCat("no id in \"", field.name, '"')};
-    const bool is_number = record_.is_json && item_.id == field.content;
-    if (fields_.items && record_.is_json && field.content.starts_with('{') &&
+    const bool is_number = IsJson(field) && item_.id == field.content;
+    if (fields_.items && IsJson(field) && field.content.starts_with('{') &&
         field.content.find("$numberDouble") != std::string_view::npos) {
       if (const Result<uint64_t> whole = ParseWeight(item_.id); whole.ok())
         item_.id = StrCat(*whole);
@@ -167,15 +169,15 @@ class RecordConverter {
 
   // Whether the strings of a field of tags are values, not cells that need repair.
   bool IsWhole(const RecordField& field) const {
-    return record_.is_json && !fields_.splits_all &&
+    return IsJson(field) && !fields_.splits_all &&
            std::ranges::count(fields_.split, field.name) == 0;
   }
 
   Result<std::vector<std::string>> ReadList(const RecordField& field,
                                             const ItemMember& member) const {
-    auto texts = record_.is_json ? (fields_.items ? NamesOfJson : TextsOfJson)(field.content)
-                                 : std::vector<std::string>{std::string(field.content)};
-    if (!texts.ok() || texts->empty() || (record_.is_json && field.content.starts_with('['))) {
+    auto texts = IsJson(field) ? (fields_.items ? NamesOfJson : TextsOfJson)(field.content)
+                               : std::vector<std::string>{std::string(field.content)};
+    if (!texts.ok() || texts->empty() || (IsJson(field) && field.content.starts_with('['))) {
       return texts;
     }
     if (member.type == ItemMember::kString) return texts;
@@ -189,7 +191,7 @@ class RecordConverter {
                        ? R"( in a string, which is one tag unless "split" in the fields names it)"
                        : "; to read its elements, add --items"));
     }
-    const bool splits = member == kAliasesMember && !record_.is_json;  // at the usual separators
+    const bool splits = member == kAliasesMember && !IsJson(field);  // at the usual separators
     if (splits || !fields_.list_separator.empty()) return SplitCell(cell, fields_.list_separator);
     if (const size_t at = cell.find_first_of(",;|"); !array && at != std::string::npos) {
       note_(StrCat("'", field.name, "' is not split; if it is a list, add --list-separator '",
@@ -302,8 +304,8 @@ class RecordConverter {
     const auto invalid = [&field](const Status& cause) {
       return Invalid(field, StrCat(cause.message(), "; an exact tag is never repaired"));
     };
-    auto tags = record_.is_json ? ExactTextsOf(field.exact_values)
-                                : std::vector{std::string(field.content)};
+    auto tags =
+        IsJson(field) ? ExactTextsOf(field.exact_values) : std::vector{std::string(field.content)};
     if (!tags.ok()) return invalid(tags.status());
     std::erase(*tags, "");
     for (std::string& tag : *tags) {
@@ -327,7 +329,7 @@ class RecordConverter {
         tag.clear();
         continue;
       }
-      if (record_.is_json && fields_.items && tag.ends_with(' '))
+      if (IsJson(field) && fields_.items && tag.ends_with(' '))
         note_(
             StrCat("a tag in '", field.name, "' ends with a space, which a filter must have too"));
       if (!fields_.IsExact(tag) && (is_named || !HasMappedName(tag))) continue;
@@ -387,14 +389,15 @@ class RecordConverter {
         return {StatusCode::kInvalidValue, StrCat("'", field.name, "' is not valid UTF-8")};
       }
       if (is_object) json.Key(field.name);
-      record_.is_json || field.is_json ? json.Raw(field.content) : json.String(field.content);
+      IsJson(field) ? json.Raw(field.content) : json.String(field.content);
     }
     if (is_object) json.EndObject();
     Result<std::string> value = json.Take();
     // It is valid, so only its size and its white space are in question.
     const auto is_space = [](char c) { return static_cast<uint8_t>(c) <= ' '; };
     const bool is_compact =
-        (!record_.is_json && !values[0].is_json) || std::ranges::none_of(*value, is_space);
+        (!record_.is_json && std::ranges::none_of(values, &RecordField::is_json)) ||
+        std::ranges::none_of(*value, is_space);
     const ItemMember& limited = record_.is_item ? member : kWordValueMember;
     if (!is_compact || value->size() > limited.bytes_max) value = ParseValue(*value, limited);
     if (value.ok()) item_.Set(member, {*value});

@@ -35,6 +35,37 @@ void DropFromValue(const Fields& fields, Item* item) {
     item->value = WithoutPaths(item->value, fields.discarded_paths());
 }
 
+// Fields read the columns "Team" and "owner.team" like the members "team" and "owner" of JSON, so
+// those members replace these columns.
+std::string WithoutColumnsOf(std::string_view object, std::string_view row) {
+  const std::vector<MemberText> members = MembersOf(object);
+  std::vector<std::string> replaced;
+  for (MemberText& column : MembersOf(row)) {
+    const auto covers = [&column](const MemberText& member) {
+      return member.name != kEveryPath && PathCovers(member.name, column.name);
+    };
+    if (std::ranges::count(members, column.name, &MemberText::name) == 0 &&
+        std::ranges::any_of(members, covers))
+      replaced.push_back(std::move(column.name));
+  }
+  return replaced.empty() ? std::string(row) : WithoutPaths(row, replaced);
+}
+
+// A JSON record gives such a tag only from nested objects, which a column cannot replace.
+Status CheckHasNoNestedExactTag(std::string_view row, const Fields& fields) {
+  for (const std::string& field : fields.tags()) {
+    const std::string_view path = FieldPath(kTagsMember, field);
+    if (!fields.IsExact(field) || path.find('.') == std::string_view::npos) continue;
+    for (const MemberText& column : MembersOf(row)) {
+      if (!IsSameName(column.name, path)) continue;
+      return {StatusCode::kInvalidItem,
+              StrCat('"', path, "\": a column cannot change this exact tag of a JSON record; ",
+                     "merge JSON with an object for each dot")};
+    }
+  }
+  return Status::Ok();
+}
+
 // One stored item on its way to what the fields make of its record.
 class Rederivation {
  public:
@@ -75,7 +106,11 @@ class Rederivation {
   }
 
   Status ChangeRecord(RecordText changes) {
-    std::string changed = WithMembersReplaced(record_, changes);
+    const bool is_row = origin_.Has(Origin::kRow);
+    if (changes.is_row && !is_row && record_ != "{}")
+      TRIFECTA_RETURN_IF_ERROR(CheckHasNoNestedExactTag(changes.json, fields_));
+    std::string changed = WithMembersReplaced(
+        is_row && !changes.is_row ? WithoutColumnsOf(changes.json, record_) : record_, changes);
     if (!fields_.discarded_paths().empty())
       changed = WithoutPaths(changed, fields_.discarded_paths());
     if (changed.size() > kRecordBytesMax && !fields_.whole_record) {

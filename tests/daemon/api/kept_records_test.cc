@@ -226,5 +226,45 @@ TEST_CASE_METHOD(KeptApi, "a hidden path is searched only if search names it") {
   CHECK(Part(AsVisitor("GET", target + "nordwerk"), "results") == found);
 }
 
+struct MergedRow : KeptApi {
+  MergedRow() {
+    SetFields(R"({"id":"sku","text":"name","tags":["team","owner.city","sizes.name"],)"
+              R"("exact":["team","owner.city"],"aliases":["also"],"value":["sku","price"]})");
+    Post("team-a/bulk?records=true", "sku,name,team,owner.city,also,price\nA,Lamp,red,Ulm,a;b,4\n",
+         "text/csv");
+  }
+  net::Response Merge(std::string_view members) {
+    return Post("team-a/bulk?records=true&op=update", StrCat(R"([{"sku":"A",)", members, "}]"),
+                "application/json");
+  }
+  std::string Stored(std::string_view member) {
+    return std::string(net::JsonMember(Get("team-a/items/A"), member));
+  }
+};
+
+TEST_CASE_METHOD(MergedRow, "JSON that is merged into a row is read as JSON, beside its cells") {
+  Merge(R"("team":["blue","green"],"owner":{"city":"Bonn"},"sizes":[{"name":"S"}],"price":5)");
+  CHECK(Stored("tags") == R"(["team=blue","team=green","owner.city=Bonn","sizes.name=S"])");
+  CHECK(Stored("value") == R"({"sku":"A","price":5})");
+  CHECK(Stored("aliases") == R"(["a","b"])");
+  Merge(R"("also":["c;d"])");
+  CHECK(Stored("aliases") == R"(["c;d"])");
+}
+
+TEST_CASE_METHOD(MergedRow, "JSON that no record may have is not merged into a row") {
+  const std::string before = Get("team-a/items/A?records=true");
+  for (const char* bad : {R"("team":{"a":1})", R"("team":[["a"]])", R"("name":["a","b"])"})
+    CHECK(Part(Merge(bad), "rejected") == "1");
+  CHECK(Get("team-a/items/A?records=true") == before);
+}
+
+TEST_CASE_METHOD(MergedRow, "a column cannot change a nested exact tag of a JSON record") {
+  Post("team-a/bulk?records=true", R"({"sku":"A","name":"Lamp","owner":{"city":"Ulm"}})");
+  const net::Response merged =
+      Post("team-a/bulk?records=true&op=update", "sku,owner.city\nA,Bonn\n", "text/csv");
+  CHECK(Part(merged, "rejected") == "1");
+  CHECK(Stored("tags") == R"(["owner.city=Ulm"])");
+}
+
 }  // namespace
 }  // namespace trifecta::test
