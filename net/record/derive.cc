@@ -62,16 +62,18 @@ Status WithoutFlags(const Status& status) {
   return {status.code(), std::string(WithoutFlagAdvice(status.message()))};
 }
 
-Result<ItemObject> ConvertNamed(RecordText record, const Fields& fields, const NoteSink& note) {
-  Result<ItemObject> entry = ItemOfRecord(record.json, MembersOf(record.json), fields,
-                                          WithoutFlags(note), {.is_json = !record.is_row});
+Result<ItemObject> ConvertNamed(RecordText record, const Fields& fields, const NoteSink& note,
+                                bool is_partial = false) {
+  Result<ItemObject> entry =
+      ItemOfRecord(record.json, MembersOf(record.json), fields, WithoutFlags(note),
+                   {.is_json = !record.is_row, .is_partial = is_partial && note});
   return entry.ok() ? std::move(entry) : WithoutFlags(entry.status());
 }
 
 // One coordinate may come without the other, which the stored record has.
 Result<ItemObject> ReadGivenMembers(RecordText members, const Fields& fields,
                                     const NoteSink& note) {
-  if (fields.members[kLocationMember].size() < 2) return ConvertNamed(members, fields, note);
+  if (fields.members[kLocationMember].size() < 2) return ConvertNamed(members, fields, note, true);
   Fields rest = fields, located{.word = fields.word,
                                 .id = fields.id,
                                 .items = true,
@@ -79,7 +81,7 @@ Result<ItemObject> ReadGivenMembers(RecordText members, const Fields& fields,
                                 .id_parts = fields.id_parts};
   located.members[kLocationMember].swap(rest.members[kLocationMember]);
   const Result<ItemObject> checked = ConvertNamed(members, located, nullptr);
-  return checked.ok() ? ConvertNamed(members, rest, note) : checked.status();
+  return checked.ok() ? ConvertNamed(members, rest, note, true) : checked.status();
 }
 
 // Whether the quoted `cell` spells a JSON value of the kind of `stored`, which is no string.

@@ -52,8 +52,10 @@ class RecordConverter {
     if (record_.id) TRIFECTA_RETURN_IF_ERROR(Excuse("id", Leniency::kAll, SetId(*record_.id)));
     TRIFECTA_RETURN_IF_ERROR(SetMember(kExpiresMember));
     if (item_.text.empty() && !fields_.patches && fields_.search.empty() &&
-        record_.leniency != Leniency::kAll)
+        record_.leniency != Leniency::kAll) {
+      if (record_.is_partial) NoteLosses();
       return Status::Ok();
+    }
     for (const ItemMember& member : kItemMembers) {
       if (member != kExpiresMember) TRIFECTA_RETURN_IF_ERROR(SetMember(member));
     }
@@ -67,6 +69,17 @@ class RecordConverter {
     if (status.ok() || record_.leniency < needed) return status;
     faults_.push_back({part, std::move(status), false, std::string(tag_name)});
     return Status::Ok();
+  }
+
+  // Whether a member is an error depends on the stored record, so that is left to the merge.
+  void NoteLosses() {
+    for (const ItemMember& member : kItemMembers) {
+      if (member == kExpiresMember || member == kValueMember ||
+          std::ranges::all_of(record_.members[member], IsAbsent))
+        continue;
+      (void)SetMember(member);
+      item_.Set(member, {});
+    }
   }
 
   Status SetMember(const ItemMember& member) {

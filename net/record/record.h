@@ -37,6 +37,7 @@ struct Record {
   std::vector<RecordField> joined{};  // further parts of the text
   std::vector<RecordField> id_parts{};
   Leniency leniency = Leniency::kNone;
+  bool is_partial = false;  // to be merged, so its members get notes even if it has no text
   Status weight_problem{};
   std::span<const std::string> present_tags{};  // of the item, which get room before others
   std::forward_list<std::string> cells{};       // owns contents that had to be decoded

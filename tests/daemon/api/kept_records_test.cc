@@ -266,5 +266,17 @@ TEST_CASE_METHOD(MergedRow, "a column cannot change a nested exact tag of a JSON
   CHECK(Stored("tags") == R"(["owner.city=Ulm"])");
 }
 
+TEST_CASE_METHOD(KeptApi, "a merge without a text gets the notes of a whole record") {
+  SetFields(R"({"id":"sku","text":"name","tags":["org"],"details":["about"],"aliases":["also"]})");
+  const std::string member =
+      GENERATE(as<std::string>(), R"("org":{"code":"east"})", R"("also":{"code":"east"})",
+               StrCat(R"("about":")", std::string(5000, 'a'), '"'));
+  const std::string notes = Part(
+      Post("team-a/bulk?records=true", StrCat(R"({"sku":"1","name":"A",)", member, '}')), "notes");
+  REQUIRE_FALSE(notes.empty());
+  CHECK(Part(Post("team-a/bulk?records=true&op=update", StrCat(R"({"sku":"1",)", member, '}')),
+             "notes") == notes);
+}
+
 }  // namespace
 }  // namespace trifecta::test
