@@ -188,13 +188,23 @@ Status AddListed(std::string_view filter, FilterList kind, Clauses* clauses) {
   return AddFilter(attribute, value, is_negated, clauses);
 }
 
+bool IsFilterList(const net::JsonValue& value) {
+  return std::holds_alternative<net::JsonValue::Array>(value.value_);
+}
+
+// The strings of nested lists, with "" for any other value.
+std::vector<std::string_view> FiltersIn(const net::JsonValue& value) {
+  if (!IsFilterList(value)) return {value.string()};
+  std::vector<std::string_view> filters;
+  for (const net::JsonValue& one : value.array())
+    std::ranges::copy(FiltersIn(one), std::back_inserter(filters));
+  return filters;
+}
+
 Status AddListedClause(const net::JsonValue& any, FilterList kind, Clauses* clauses) {
   Clauses alternatives;
-  if (!std::holds_alternative<net::JsonValue::Array>(any.value_)) {
-    TRIFECTA_RETURN_IF_ERROR(AddListed(any.string(), kind, &alternatives));
-  }
-  for (const net::JsonValue& one : any.array())
-    TRIFECTA_RETURN_IF_ERROR(AddListed(one.string(), kind, &alternatives));
+  for (const std::string_view filter : FiltersIn(any))
+    TRIFECTA_RETURN_IF_ERROR(AddListed(filter, kind, &alternatives));
   return AddAlternatives(std::move(alternatives), clauses);
 }
 
@@ -309,11 +319,7 @@ std::vector<storage::Clause> BoostsOf(const net::JsonValue& list) {
     return parsed.ok() ? BoostsOf(*parsed) : std::vector<storage::Clause>();
   }
   ScoredTags tags;
-  AddScoredTag(list.string(), &tags);
-  for (const net::JsonValue& any : list.array()) {
-    AddScoredTag(any.string(), &tags);
-    for (const net::JsonValue& one : any.array()) AddScoredTag(one.string(), &tags);
-  }
+  for (const std::string_view filter : FiltersIn(list)) AddScoredTag(filter, &tags);
   while (tags.size() > storage::kBoostsMax) tags.erase(std::prev(tags.end()));
   std::vector<storage::Clause> boosts;
   boosts.reserve(tags.size());

@@ -30,8 +30,8 @@ using Clauses = std::vector<Clause>;
 Status ParseFilterExpression(std::string_view text, Clauses* clauses);
 
 enum class FilterList { kFacets, kTags, kNumbers };
-// `facetFilters`, `tagFilters` or `numericFilters`: a list whose inner lists mean OR, its JSON
-// text, or one filter.
+// `facetFilters`, `tagFilters` or `numericFilters`: a list whose inner lists, however deep, mean
+// OR, its JSON text, or one filter.
 Status ParseFilterList(const net::JsonValue& list, FilterList kind, Clauses* clauses);
 
 // One of net::kFilterParameters.

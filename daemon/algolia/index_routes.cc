@@ -98,6 +98,17 @@ Result<std::string> SearchRules(IndexCall& call) {
   return std::string(R"({"hits":[],"nbHits":0,"page":0,"nbPages":1})");
 }
 
+Result<std::string> GetRule(IndexCall& call) {
+  TRIFECTA_RETURN_IF_ERROR(call.Read(call.index).status());
+  return Status(StatusCode::kNotFound, "ObjectID does not exist: an index has no rules");
+}
+
+// An index has none.
+Result<std::string> DeleteRules(IndexCall& call) {
+  TRIFECTA_RETURN_IF_ERROR(call.Find(call.index).status());
+  return call.Task();
+}
+
 Result<std::string> RefuseRules(IndexCall& /*call*/) {
   return InvalidArgument("rules are not supported; pins put records first for a query");
 }
@@ -205,6 +216,12 @@ constexpr IndexRoute kIndexRoutes[] = {
      {"POST", "/1/indexes/{name}/rules/batch", "algoliaSaveRules", "Refuse rules", "Object[]", "Object"}},
     {kWrite, kSmall, Serve<RefuseRules>,
      {"PUT", "/1/indexes/{name}/rules/{id}", "algoliaSaveRule", "Refuse a rule", "Object", "Object"}},
+    {kRead, kSmall, Serve<GetRule>,
+     {"GET", "/1/indexes/{name}/rules/{id}", "algoliaGetRule", "Find no rule", "", "Object"}},
+    {kWrite, kSmall, Serve<DeleteRules>,
+     {"DELETE", "/1/indexes/{name}/rules/{id}", "algoliaDeleteRule", "Delete no rule", "", "Object"}},
+    {kWrite, kSmall, Serve<DeleteRules>,
+     {"POST", "/1/indexes/{name}/rules/clear", "algoliaClearRules", "Delete no rules", "", "Object"}},
     {kRead, kSmall, Serve<ShowTask>,
      {"GET", "/1/indexes/{name}/task/{id}", "algoliaTask", "Tell whether a write is searchable", "",
       "AlgoliaTask"}},

@@ -42,6 +42,11 @@ std::string StringOf(std::string_view json) {
   return std::string(given.ok() ? given->string() : "");
 }
 
+// As it is written. `json` need not be valid.
+std::string_view IdAsWritten(std::string_view json) {
+  return json.size() > 1 && json.starts_with('"') ? json.substr(1, json.size() - 2) : json;
+}
+
 std::string WithRecordId(std::string_view record, std::string_view id) {
   return net::WithMembersReplaced(
       record, {net::JsonWriter().BeginObject().Key(kRecordIdName).String(id).EndObject().Take()});
@@ -79,7 +84,7 @@ Result<RecordWrite> ReadWrite(std::string_view action, std::string_view body,
   if (!call.ok()) return call.status();
   const std::vector<net::MemberText> members = net::MembersOf(body);
   const std::string_view id_json = MemberNamed(members, kRecordIdName);
-  *id = id_json.starts_with('"') ? id_json.substr(1, id_json.size() - 2) : id_json;
+  *id = IdAsWritten(id_json);
   if (action == "addObject" && body.starts_with('{') && (id_json.empty() || id_json == "null")) {
     // A retry gets the same id, and so adds nothing.
     const std::string hash = net::Sha256Hex(net::CompactJson(body)).substr(0, kGeneratedIdDigits);
@@ -153,8 +158,11 @@ Result<std::vector<RecordWrite>> ParseWrites(std::string_view body,
             ? InvalidArgument(StrCat("it has more than ", net::kBulkLineBytesMax,
                                      " bytes, and the limit of a record is ", kItemValueBytesMax))
             : net::CheckJson(list.part());
-    if (!valid.ok()) return InvalidWrite(writes.size(), {}, valid);
     const std::vector<net::MemberText> operation = net::MembersOf(list.part());
+    if (!valid.ok()) {
+      const auto members = net::MembersOf(MemberNamed(operation, "body"));
+      return InvalidWrite(writes.size(), IdAsWritten(MemberNamed(members, kRecordIdName)), valid);
+    }
     const Result<WriteTarget> target = target_of(StringOf(MemberNamed(operation, "indexName")));
     if (!target.ok()) return target.status().WithContext(StrCat("requests[", writes.size(), "]"));
     std::string_view id;

@@ -1,11 +1,11 @@
 #include "daemon/api/bulk_body.h"
 
 #include <algorithm>
-#include <array>
 #include <utility>
 #include <vector>
 
 #include "daemon/api/parameters.h"
+#include "net/file/upload.h"
 #include "net/http_text.h"
 #include "net/json.h"
 #include "net/json_source.h"
@@ -16,16 +16,6 @@
 
 namespace trifecta::daemon {
 namespace {
-
-// What begins a file that was not unpacked, and what to do. No word begins so.
-constexpr std::array<std::pair<std::string_view, const char*>, 6> kPackedBeginnings = {{
-    {"\x1f\x8b", "gzip data: send it with 'Content-Encoding: gzip'"},
-    {"\x28\xb5\x2f\xfd", "zstd data: send it with 'Content-Encoding: zstd'"},
-    {"\xfd\x37zXZ", "xz data: decompress it first, or use 'trifecta load'"},
-    {"BZh", "bzip2 data: decompress it first, or use 'trifecta load'"},
-    {"\x04\x22\x4d\x18", "lz4 data: decompress it first, or use 'trifecta load'"},
-    {"PK\x03\x04", "a workbook or zip archive: use 'trifecta load'"},
-}};
 
 // As uniq -c prints it: "      2 trial".
 bool IsCountedLine(std::string_view line) {
@@ -82,9 +72,8 @@ std::string OtherThanLines(std::string_view sample, BodyType type) {
   if (lines.empty()) return "";
   const std::string_view first = lines[0], second = lines.size() > 1 ? net::Trim(lines[1]) : "";
   if (!ValidateWord(first).ok()) {
-    for (const auto& [beginning, name] : kPackedBeginnings) {
-      if (first.starts_with(beginning)) return name;
-    }
+    if (const std::string_view packed = net::DescribePacked(first); !packed.empty())
+      return std::string(packed);
   }
   if (type == BodyType::kLines) return "";
   constexpr std::string_view kVerbatim =

@@ -51,6 +51,20 @@ ByteSource LinesOfJson(ByteSource source, const std::string& member) {
 
 }  // namespace
 
+std::string_view DescribePacked(std::string_view beginning) {
+  constexpr std::pair<std::string_view, std::string_view> kKinds[] = {
+      {"\x1f\x8b", "gzip data: send it with 'Content-Encoding: gzip'"},
+      {"\x28\xb5\x2f\xfd", "zstd data: send it with 'Content-Encoding: zstd'"},
+      {"\xfd\x37zX", "xz data: decompress it first, or use 'trifecta load'"},
+      {"BZh", "bzip2 data: decompress it first, or use 'trifecta load'"},
+      {"\x04\x22\x4d\x18", "lz4 data: decompress it first, or use 'trifecta load'"},
+      {kZipMagic, "a workbook or zip archive: use 'trifecta load'"}};
+  for (const auto& [magic, description] : kKinds) {
+    if (beginning.starts_with(magic)) return description;
+  }
+  return {};
+}
+
 Status UploadTooLarge() {
   return {StatusCode::kTooLarge,
           StrCat("a workbook or a preview may have ", kUploadBytesMax >> 20,
@@ -99,8 +113,8 @@ Status Upload::Open() {
     if (begin->starts_with(magic))
       return InvalidArgument("the file is a PDF or an image; send CSV, JSON or xlsx");
   }
-  if (begin->starts_with("\x1f\x8b"))
-    return InvalidArgument("the file is gzip data; send it with 'Content-Encoding: gzip'");
+  if (const std::string_view packed = DescribePacked(*begin); !packed.empty())
+    return InvalidArgument(StrCat("the file is ", packed));
   if (!options_.sheet.empty()) return InvalidArgument("the file is no xlsx workbook; omit sheet");
   const bool has_mark = begin->starts_with(kByteOrderMark);
   std::string encoding(EncodingOfMark(*begin));
@@ -128,8 +142,13 @@ Status Upload::OpenWorkbook() {
   if (options_.await_turn) TRIFECTA_RETURN_IF_ERROR(options_.await_turn());
   auto zip = ZipFile::Open(held_.emplace_back(std::move(*bytes)));
   if (!zip.ok()) return InvalidArgument(zip.status().message());
-  if (!IsWorkbook(**zip))
-    return InvalidArgument("the file is a zip archive, but no xlsx workbook; unpack it first");
+  if (!IsWorkbook(**zip)) {
+    const auto& members = (*zip)->members();
+    return InvalidArgument(
+        members.contains("mimetype") || members.contains("[Content_Types].xml")
+            ? "the file is an office document, but no xlsx workbook; save the table as CSV or xlsx"
+            : "the file is a zip archive, but no xlsx workbook; unpack it first");
+  }
   size_t strings = 0;
   const auto reserve = [&](size_t more) {
     if ((strings += more) <= kUploadStringBytesMax) return Reserve(more);

@@ -17,6 +17,9 @@ inline constexpr size_t kUploadBytesMax = size_t{32} << 20;
 // Of the XML with a workbook's strings, which are held in memory too.
 inline constexpr size_t kUploadStringBytesMax = size_t{96} << 20;
 
+// If a body that begins so is compressed or an archive: which kind, and what to do. Otherwise "".
+std::string_view DescribePacked(std::string_view beginning);
+
 // One thread.
 class Upload {
  public:

@@ -312,6 +312,7 @@ TEST_CASE("Algolia filters of every form select or exclude tags and ids") {
   for (const auto& [params, ids] :
        {std::pair{R"("facetFilters":["vendor:acme"])", "13"},
         {R"("facetFilters":"vendor:Big Co")", "2"},
+        {R"("facetFilters":["vendor:acme",["size:0",["vendor:acme"]]])", "13"},
         {R"("facetFilters":[["objectID:-1"],["objectID:-"],"size:--1"])", "3"},
         {R"("facetFilters":["vendor:acme","vendor:Big Co"])", ""},
         {R"("tagFilters":["-sale"])", "23"},
@@ -357,7 +358,7 @@ TEST_CASE("An Algolia filter that tags cannot express is refused, as is a malfor
   }
   for (const char* params : {R"("facetFilters":[["a:-b","a:c"]])",
                              R"("facetFilters":["a"])",
-                             R"("facetFilters":[[["a:b"]]])",
+                             R"("facetFilters":[[[1]]])",
                              R"("facetFilters":{})",
                              R"("tagFilters":["-"])",
                              R"("tagFilters":"a,b")",

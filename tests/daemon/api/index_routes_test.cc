@@ -379,5 +379,20 @@ TEST_CASE("The suffixes that clients add to an application ID are removed before
   }
 }
 
+TEST_CASE_METHOD(IndexApi, "an index has no rule to read, and deleting its rules succeeds") {
+  SaveNumbered(1, "a");
+  CHECK_THAT(Refusal("GET", "Team-A/rules/r"), Says("404", "no rules"));
+  CHECK_THAT(Must("DELETE", "Team-A/rules/r"), Catch::Contains("taskID"));
+  CHECK_THAT(Must("POST", "Team-A/rules/clear"), Catch::Contains("taskID"));
+  CHECK(Ids() == "1000");
+}
+
+TEST_CASE_METHOD(IndexApi, "a record with a lone surrogate is refused by its objectID") {
+  CHECK_THAT(
+      Refusal("POST", "Team-A/batch",
+              R"({"requests":[{"action":"addObject","body":{"a":"\ud83d","objectID":"cut"}}]})"),
+      Says("400 requests[0] (objectID 'cut')", "surrogate"));
+}
+
 }  // namespace
 }  // namespace trifecta::test

@@ -278,5 +278,17 @@ TEST_CASE_METHOD(KeptApi, "a merge without a text gets the notes of a whole reco
              "notes") == notes);
 }
 
+TEST_CASE_METHOD(KeptApi, "an upload that is compressed or an ods file is refused as such") {
+  const std::string ods =
+      *PosixFileSystem()->ReadAll(TRIFECTA_SOURCE "/tests/fuzz/seeds/upload_fuzz/ods");
+  for (const auto& [file, advice] :
+       {std::pair<std::string, const char*>{"\x28\xb5\x2f\xfd\xa1\n\xa2\n", "Encoding: zstd"},
+        {"\xfd\x37zXZ\xa1\n\xa2\n", "decompress it first"},
+        {ods, "save the table as CSV or xlsx"}}) {
+    for (const char* route : {"team-a/preview", "team-a/bulk?records=true"})
+      CHECK_THAT(Post(route, file).body, Catch::Contains(advice));
+  }
+}
+
 }  // namespace
 }  // namespace trifecta::test
