@@ -68,10 +68,26 @@ Status ReadRecords(const IndexCall& call, const Index& index,
 Result<BrowseCursor> CursorOf(IndexCall& call) {
   const Result<std::string_view> body = call.Body(kListBytesMax);
   if (!body.ok()) return body.status();
-  const Result<net::JsonValue> json = net::ParseJson(*body);
-  if (json.ok() && !(*json)["cursor"].string().empty())
-    return BrowseCursor::Decode((*json)["cursor"].string());
+  const Result<std::vector<Query>> given = ParseSingle(call.index.name, *body);
+  if (!given.ok()) return given.status();
+  const std::string_view cursor = call.request.Query("cursor").value_or(given->front().cursor);
+  if (!cursor.empty()) return BrowseCursor::Decode(cursor);
   return BrowseCursor{{}, {}, std::string(*body)};
+}
+
+// The id of the last of the first `count` records that pass the filter.
+Result<std::string> SkipRecords(const IndexCall& call, const Scope& scope,
+                                const EntryFilter& filter, uint64_t count) {
+  std::string last;
+  for (EntryPager pager(call.context.coordinator, scope, filter);
+       count > 0 && !pager.has_ended();) {
+    TRIFECTA_RETURN_IF_ERROR(call.CheckGoesOn());
+    const Result<storage::Page> page = pager.Next(false, call.Part(std::nullopt), count);
+    if (!page.ok()) return page.status();
+    if (!page->empty()) last = TextOf(page->word(page->size() - 1));
+    count -= page->size();
+  }
+  return last;
 }
 
 }  // namespace
@@ -129,11 +145,17 @@ Result<std::string> Browse(IndexCall& call) {
   if (cursor->generation.value_or(scope->generation) != scope->generation)
     return InvalidArgument("cursor: the index has been replaced since; start again");
   TRIFECTA_RETURN_IF_ERROR(CheckTagsAreMapped(query.mapped, scope->record.mapping()));
-  const size_t size = std::ranges::count(query.given, "hitsPerPage") > 0
-                          ? std::clamp<size_t>(query.hits_per_page, 1, kHitsMax)
+  const size_t size = query.length || std::ranges::count(query.given, "hitsPerPage") > 0
+                          ? std::clamp<size_t>(query.hit_count(), 1, kHitsMax)
                           : kHitsMax;
-  const auto page = ReadEntryPage(call.context.coordinator, *scope, {{}, {}, query.search.clauses},
-                                  cursor->after, size + 1, true, call.Part(std::nullopt));
+  const EntryFilter filter{{}, {}, query.search.clauses};
+  const Result<std::string> after =
+      cursor->generation
+          ? cursor->after
+          : SkipRecords(call, *scope, filter, query.offset.value_or(query.page * size));
+  if (!after.ok()) return after.status();
+  const auto page = ReadEntryPage(call.context.coordinator, *scope, filter, *after, size + 1, true,
+                                  call.Part(std::nullopt));
   if (!page.ok()) return page.status();
   TRIFECTA_RETURN_IF_ERROR(call.collections().Confirm(&*scope, call.Part()));
   std::string json = R"({"hits":[)";

@@ -134,6 +134,7 @@ void ReadOption(std::string_view name, const JsonValue& value, Query* query) {
   if (name == "maxFacetHits") (void)ReadCount(value, &query->facet_hits_max);
   if (name == "type") query->is_facet_search = value.string() == "facet";
   if (name == "facet" || name == "facetName") query->facet = value.string();
+  if (name == "cursor") query->cursor = value.string();
   if (name == "facetQuery") query->facet_query = WithPlainSpaces(value.string());
   if (name != "facets") return;
   Result<std::vector<std::string>> names = ParseNameList(value);

@@ -25,6 +25,7 @@ struct Query {
   size_t page = 0;
   size_t hits_per_page = 20;
   std::optional<size_t> offset, length;
+  std::string cursor;  // of a browse
   Attributes retrieved{Attributes::kWhole}, highlighted{Attributes::kWhole};
   Attributes snippeted{Attributes::kNone};
   std::string pre_tag = "<em>", post_tag = "</em>", ellipsis = "…";

@@ -394,5 +394,25 @@ TEST_CASE_METHOD(IndexApi, "a record with a lone surrogate is refused by its obj
       Says("400 requests[0] (objectID 'cut')", "surrogate"));
 }
 
+TEST_CASE_METHOD(IndexApi,
+                 "a browse begins at its page, offset or cursor, wherever that is given") {
+  Set(R"("attributesForFaceting":["group"])");
+  SaveNumbered(12, "a");
+  const auto browse = [this](std::string_view body) {
+    return *net::ParseJson(Must("POST", "Team-A/browse", body));
+  };
+  CHECK(IdsOf(browse(R"({"offset":3,"length":2})")) == "1003 1004");
+  CHECK(IdsOf(browse(R"({"params":"page=1&hitsPerPage=3&filters=group:1"})")) == "1008 1009");
+  CHECK(IdsOf(browse(R"({"page":1})")).empty());
+  const net::JsonValue page = browse(R"({"page":2,"hitsPerPage":2})");
+  CHECK(IdsOf(page) == "1004 1005");
+  const std::string_view cursor = page["cursor"].string();
+  for (const std::string& body : {StrCat(R"({"page":2,"cursor":")", cursor, R"("})"),
+                                  StrCat(R"({"params":"cursor=)", cursor, R"("})"),
+                                  StrCat(R"({"params":{"cursor":")", cursor, R"("}})")})
+    CHECK(IdsOf(browse(body)) == "1006 1007");
+  CHECK(IdsOf(Json(Send("POST", StrCat("Team-A/browse?cursor=", cursor)))) == "1006 1007");
+}
+
 }  // namespace
 }  // namespace trifecta::test
