@@ -28,4 +28,11 @@ Result<std::string> CollectionOfIndex(std::string_view index) {
                 Sha256Hex(lower).substr(0, kHashDigits));
 }
 
+Status CheckIndexSpelling(std::string_view sent, std::string_view stored) {
+  if (sent == stored || !EqualsIgnoringCase(sent, stored)) return Status::Ok();
+  return InvalidArgument(StrCat("the index '", sent, "' differs only in case from '", stored,
+                                "', and both would be one collection; use that spelling, or "
+                                "another name"));
+}
+
 }  // namespace trifecta::net

@@ -15,4 +15,9 @@ inline constexpr size_t kIndexNameBytesMax = 256;
 // DO NOT CHANGE the result: collections, tokens and keys have it. Fails with kInvalidArgument.
 Result<std::string> CollectionOfIndex(std::string_view index);
 
+// Names that differ only in case have one collection, but are different indexes to Algolia. Fails
+// with kInvalidArgument if `sent` is such a variant of the `stored` name in the setting `algolia`.
+// Any other stored name, as in a backup that was restored under another one, rules out nothing.
+Status CheckIndexSpelling(std::string_view sent, std::string_view stored);
+
 }  // namespace trifecta::net

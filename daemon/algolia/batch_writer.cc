@@ -8,6 +8,7 @@
 #include "daemon/algolia/plan.h"
 #include "daemon/api/bulk_writer.h"
 #include "daemon/api/parameters.h"
+#include "net/algolia_name.h"
 #include "net/item_patch.h"
 #include "net/record/rederive.h"
 #include "storage/base/text.h"
@@ -19,7 +20,7 @@ Result<WriteTarget> BatchWriter::Open(std::string_view name) {
   const auto known = std::ranges::find(
       targets_, name, [](const Target& one) -> std::string_view { return one.index.name; });
   if (known != targets_.end()) {
-    // Two spellings of a name share the first one's target, which keeps their writes in order.
+    // Names of one collection share the first one's target, which keeps their writes in order.
     const auto first = std::ranges::find(
         targets_, known->index.collection,
         [](const Target& one) -> const std::string& { return one.index.collection; });
@@ -32,6 +33,9 @@ Result<WriteTarget> BatchWriter::Open(std::string_view name) {
   TRIFECTA_RETURN_IF_ERROR(call_.context.coordinator->CheckProtocol(kNeedOfRecords));
   Result<std::optional<Scope>> scope = call_.FindWritable(*index);
   if (!scope.ok()) return scope.status();
+  for (const Target& earlier : targets_) {
+    if (!*scope) TRIFECTA_RETURN_IF_ERROR(net::CheckIndexSpelling(name, earlier.index.name));
+  }
   const net::Mapping mapping =
       *scope ? (*scope)->record.mapping() : net::Mapping{net::kIndexFields, false, true};
   net::Fields fields = *mapping.Parse();

@@ -27,7 +27,13 @@ net::SettingValues SettingsOfNewIndex(const Index& index) {
           {"algolia", *net::kIndexSetting.Parse(net::IndexSetting{index.name}.Json())}};
 }
 
-Status CheckKeepsWholeRecords(const Index& index, const CatalogRecord& record) {
+Status CheckSpellingIn(const CatalogRecord& record, const Index& index) {
+  return net::CheckIndexSpelling(index.name,
+                                 net::IndexSetting::Of(record.Get(net::kIndexSetting))->name);
+}
+
+Status CheckTakesRecords(const Index& index, const CatalogRecord& record) {
+  TRIFECTA_RETURN_IF_ERROR(CheckSpellingIn(record, index));
   const auto fields = record.mapping().Parse();
   if (fields->whole_record && fields->id_parts.empty() &&
       net::EqualsIgnoringCase(fields->id, kRecordIdName))
@@ -118,9 +124,15 @@ Result<std::optional<Scope>> IndexCall::Find(const Index& which) const {
   return scope.status();
 }
 
-Result<std::optional<Scope>> IndexCall::FindWritable(const Index& which) const {
+Result<std::optional<Scope>> IndexCall::FindForChange(const Index& which) const {
   TRIFECTA_RETURN_IF_ERROR(CheckTakesWords(context));
   Result<std::optional<Scope>> scope = Find(which);
+  if (scope.ok() && *scope) TRIFECTA_RETURN_IF_ERROR(CheckSpellingIn((*scope)->record, which));
+  return scope;
+}
+
+Result<std::optional<Scope>> IndexCall::FindWritable(const Index& which) const {
+  Result<std::optional<Scope>> scope = FindForChange(which);
   if (!scope.ok() || !*scope) return scope;
   if ((*scope)->record.mapping().fields.empty() && !(*scope)->record.is_log()) {
     // Its owner may have created it for its language, say. Count first: a write through another
@@ -137,7 +149,7 @@ Result<std::optional<Scope>> IndexCall::FindWritable(const Index& which) const {
       return std::optional<Scope>();
     }
   }
-  TRIFECTA_RETURN_IF_ERROR(CheckKeepsWholeRecords(which, (*scope)->record));
+  TRIFECTA_RETURN_IF_ERROR(CheckTakesRecords(which, (*scope)->record));
   return scope;
 }
 
@@ -147,7 +159,7 @@ Result<CatalogRecord> IndexCall::Establish(const Index& which) const {
   Result<CatalogRecord> record =
       *found ? collections().ReadRecord(which.collection, Part())
              : collections().Establish(which.collection, SettingsOfNewIndex(which), Part());
-  if (record.ok()) TRIFECTA_RETURN_IF_ERROR(CheckKeepsWholeRecords(which, *record));
+  if (record.ok()) TRIFECTA_RETURN_IF_ERROR(CheckTakesRecords(which, *record));
   return record;
 }
 

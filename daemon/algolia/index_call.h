@@ -62,6 +62,9 @@ class IndexCall {
   Result<std::optional<Scope>> Find(const Index& which) const;
   // The same, but an absent one is kCollectionNotFound.
   Result<Scope> Read(const Index& which) const;
+  // Find, but it fails unless the name has the spelling that created the index, as do the next
+  // three.
+  Result<std::optional<Scope>> FindForChange(const Index& which) const;
   // One that keeps whole records by objectID. Nothing if Establish has yet to make it one.
   Result<std::optional<Scope>> FindWritable(const Index& which) const;
   // Creates it if need be.

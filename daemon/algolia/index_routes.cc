@@ -21,10 +21,9 @@ namespace algolia {
 namespace {
 
 Result<std::string> ClearIndex(IndexCall& call) {
-  const Result<std::optional<Scope>> found = call.Find(call.index);
+  const Result<std::optional<Scope>> found = call.FindForChange(call.index);
   if (!found.ok()) return found.status();
-  TRIFECTA_RETURN_IF_ERROR(*found ? CheckTakesWords(call.context)
-                                  : call.Establish(call.index).status());
+  if (!*found) TRIFECTA_RETURN_IF_ERROR(call.Establish(call.index).status());
   const auto generation = call.collections().NewGeneration(call.index.collection, call.Part());
   if (!generation.ok()) return generation.status();
   TRIFECTA_RETURN_IF_ERROR(
@@ -34,9 +33,8 @@ Result<std::string> ClearIndex(IndexCall& call) {
 }
 
 Result<std::string> DeleteIndex(IndexCall& call) {
-  const Result<std::optional<Scope>> found = call.Find(call.index);
+  const Result<std::optional<Scope>> found = call.FindForChange(call.index);
   if (!found.ok()) return found.status();
-  TRIFECTA_RETURN_IF_ERROR(CheckTakesWords(call.context));
   if (*found)
     TRIFECTA_RETURN_IF_ERROR(call.collections().Drop(call.index.collection, call.Part()).status());
   call.awaits_leases = true;  // even if an earlier attempt has dropped it

@@ -1,4 +1,5 @@
 // Algolia's routes for records, settings, synonyms and keys. tests/clients runs the real clients.
+#include <array>
 #include <string>
 #include <vector>
 
@@ -115,7 +116,7 @@ TEST_CASE_METHOD(IndexApi, "a batch for several indexes checks all before it wri
   CHECK_FALSE(Exists("Team-A"));
   CHECK(Must("POST", "*/batch", batch("team-b", R"({"objectID":2})")) ==
         R"({"taskID":{"Team-A":1,"team-b":1},"objectIDs":["1","2"]})");
-  Must("POST", "*/batch", batch("team-a", R"({"objectID":1,"name":"last"})"));
+  Must("POST", "*/batch", batch("Team-A", R"({"objectID":1,"name":"last"})"));
   CHECK(Ids(R"("query":"last")") + Ids("", "team-b") == "12");
 }
 
@@ -412,6 +413,53 @@ TEST_CASE_METHOD(IndexApi,
                                   StrCat(R"({"params":{"cursor":")", cursor, R"("}})")})
     CHECK(IdsOf(browse(body)) == "1006 1007");
   CHECK(IdsOf(Json(Send("POST", StrCat("Team-A/browse?cursor=", cursor)))) == "1006 1007");
+}
+
+TEST_CASE_METHOD(IndexApi, "no route changes or copies an index by a name that differs in case") {
+  Save({R"({"objectID":"1","name":"Kept"})"});
+  Save({R"({"objectID":"2"})"}, "other");
+  const std::string before = Native("team-a");
+  for (const auto& [method, path, body] : std::vector<std::array<const char*, 3>>{
+           {"PUT", "team-A/1", "{}"},
+           {"POST", "team-a/1/partial", "{}"},
+           {"DELETE", "team-A/1", ""},
+           {"POST", "*/batch",
+            R"({"requests":[{"indexName":"TEAM-A","action":"addObject","body":{"objectID":1}}]})"},
+           {"POST", "team-A/deleteByQuery", R"({"filters":"NOT x"})"},
+           {"POST", "team-A/clear", ""},
+           {"DELETE", "team-A", ""},
+           {"PUT", "team-A/settings", R"({"hitsPerPage":1})"},
+           {"POST", "team-A/synonyms/batch", "[]"},
+           {"POST", "team-A/synonyms/clear", ""},
+           {"POST", "team-A/operation", R"({"operation":"move","destination":"other"})"},
+           {"POST", "team-A/operation", R"({"operation":"copy","destination":"other"})"},
+           {"POST", "other/operation", R"({"operation":"move","destination":"team-A"})"},
+           {"POST", "other/operation",
+            R"({"operation":"copy","destination":"team-A","scope":["settings"]})"}}) {
+    INFO(method << " " << path << " " << body);
+    CHECK_THAT(Refusal(method, path, body), Says("400", "only in case from 'Team-A'"));
+  }
+  CHECK(Native("team-a") == before);
+  CHECK(Ids(R"("query":"kept")", "team-A") + Ids("", "other") == "12");
+  Must("DELETE", "Team-A");
+  Save({R"({"objectID":"3"})"}, "team-A");
+}
+
+TEST_CASE_METHOD(IndexApi, "one batch cannot create two indexes whose names differ in case") {
+  CHECK_THAT(Refusal("POST", "*/batch",
+                     R"({"requests":[{"indexName":"aB","action":"addObject","body":{}},)"
+                     R"({"indexName":"Ab","action":"addObject","body":{}}]})"),
+             Says("400", "only in case"));
+  CHECK_FALSE(Exists("ab"));
+}
+
+TEST_CASE_METHOD(IndexApi, "a collection that lacks its own name as an index takes any spelling") {
+  Admin("PUT", "copy",
+        StrCat(R"({"type":"items","fields":)", net::kIndexFields,
+               GENERATE("", R"(,"algolia":{"name":"Original"})"), '}'));
+  Save({R"({"objectID":"1"})"}, "Copy");
+  Save({R"({"objectID":"2"})"}, "copy");
+  CHECK(Ids("", "COPY") == "1 2");
 }
 
 }  // namespace
