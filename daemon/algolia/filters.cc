@@ -263,6 +263,28 @@ Status ParseFilter(std::string_view name, const net::JsonValue& value, Clauses* 
   return ParseFilterExpression(value.string(), clauses);
 }
 
+Status ParseSignedFilter(std::string_view name, const std::string& text, Clauses* clauses) {
+  const bool is_list = name != "filters" && text.starts_with('[');
+  if (name != "filters" && !is_list && text.find(',') != std::string::npos) {
+    return InvalidArgument(
+        "the client has joined the list by commas, which loses its AND and OR; sign the parameter "
+        "filters instead, as in team:red AND kind:doc");
+  }
+  const Result<net::JsonValue> value = is_list ? net::ParseJson(text) : net::JsonValue{text};
+  if (!value.ok()) return value.status();
+  const size_t before = clauses->size();
+  TRIFECTA_RETURN_IF_ERROR(ParseFilter(name, *value, clauses));
+  for (const net::JsonValue& any : value->array()) {
+    if (std::ranges::any_of(any.array(), IsFilterList))
+      return InvalidArgument("a key takes two levels of lists; sign the parameter filters instead");
+  }
+  // Each element of a list gives one clause, unless it is empty.
+  if (clauses->size() - before >= std::max<size_t>(1, value->array().size())) return Status::Ok();
+  return InvalidArgument(
+      "it is empty or has an empty list, which would restrict nothing; omit it for a key that "
+      "finds all, and sign no key for a user who may find nothing");
+}
+
 Status CheckTagsAreMapped(std::span<const storage::Clause> clauses, const net::Mapping& mapping) {
   if (clauses.empty()) return Status::Ok();
   const std::vector<std::string> mapped = mapping.Parse()->tags();

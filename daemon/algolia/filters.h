@@ -36,6 +36,8 @@ Status ParseFilterList(const net::JsonValue& list, FilterList kind, Clauses* cla
 
 // One of net::kFilterParameters.
 Status ParseFilter(std::string_view name, const net::JsonValue& value, Clauses* clauses);
+// The same in a secured key, where whatever might widen the key by mistake is an error.
+Status ParseSignedFilter(std::string_view name, const std::string& text, Clauses* clauses);
 
 // Omits the clauses that others imply, and checks the limits.
 Result<std::vector<storage::Clause>> SimplifyClauses(Clauses clauses);

@@ -290,7 +290,8 @@ Status AddKeyFilters(const net::Grant& grant, Query* query) {
   if (grant.filters.empty()) return Status::Ok();
   Clauses parsed;
   for (const auto& [name, text] : grant.filters)
-    TRIFECTA_RETURN_IF_ERROR(ParseFilter(name, {text}, &parsed).WithContext("the key's " + name));
+    TRIFECTA_RETURN_IF_ERROR(
+        ParseSignedFilter(name, text, &parsed).WithContext("the key's " + name));
   const Result<std::vector<storage::Clause>> clauses = SimplifyClauses(std::move(parsed));
   if (!clauses.ok()) return clauses.status().WithContext("the key");
   for (const storage::Clause& clause : *clauses) {

@@ -462,5 +462,26 @@ TEST_CASE_METHOD(IndexApi, "a collection that lacks its own name as an index tak
   CHECK(Ids("", "COPY") == "1 2");
 }
 
+TEST_CASE_METHOD(IndexApi, "a secured key is refused if a filter is empty or has lost its form") {
+  Set(R"("attributesForFaceting":["group","n"])");
+  SaveNumbered(10, "a");
+  for (const auto& [filter, advice] :
+       {std::pair{"filters=", "restrict nothing"},
+        {"filters=%20", "restrict nothing"},
+        {"facetFilters=", "restrict nothing"},
+        {"tagFilters=[]", "restrict nothing"},
+        {"numericFilters=[[]]", "restrict nothing"},
+        {R"(facetFilters=["n:1",[]])", "restrict nothing"},
+        {"filters=n:1&facetFilters=[[]]", "restrict nothing"},
+        {"facetFilters=group:0,n:1", "parameter filters"},
+        {R"(facetFilters=[[["n:1","n:2"]]])", "parameter filters"}}) {
+    credential = SecuredKeyOf(StrCat("restrictIndices=Team-A&", filter));
+    INFO(filter);
+    CHECK_THAT(Refusal("POST", "Team-A/query"), Says("400", advice));
+  }
+  credential = SecuredKeyOf(R"(restrictIndices=Team-A&facetFilters=["group:0",["n:1","n:7"]])");
+  CHECK(Ids() == "1001");
+}
+
 }  // namespace
 }  // namespace trifecta::test
