@@ -76,6 +76,7 @@ bool BulkWriter::Takes(std::string_view id) const {
 void BulkWriter::Add(uint64_t line, std::string_view id, const net::ItemObject& record,
                      const CheckedWrite& write) {
   if (write.need.protocol > need_.protocol) need_ = write.need;
+  if (next_.empty()) next_revision_ = scope_.record.mapping().revision;
   if (record.patch) next_lines_.push_back(line);
   // A batch of this size is part of a load. Growing step by step would touch twice the memory.
   if (next_.size() == 256) next_.Reserve(net::kBulkBatchWords, net::kBulkBatchBytes);
@@ -103,6 +104,12 @@ Status BulkWriter::Submit(uint64_t last_line) {
   TRIFECTA_RETURN_IF_ERROR(Wait());
   if (is_stopped_) return Status::Ok();
   if (!skipped.ok()) return failure_ = skipped.status().WithNothingDone();
+  // A slow body may have held back these lines for any time.
+  if (!next_.empty() && scope_.record.has_items()) {
+    RereadSettings();
+    if (scope_.record.mapping().revision != next_revision_)
+      next_ = WithCurrentFields(next_.all(), scope_);
+  }
   std::swap(storing_, next_);
   next_.Clear();
   storing_lines_ = std::exchange(next_lines_, {});

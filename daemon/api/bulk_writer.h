@@ -92,8 +92,9 @@ class BulkWriter {
   const std::chrono::milliseconds batch_time_;
   MutationBatch next_, storing_;
   std::vector<uint64_t> next_lines_, storing_lines_;  // of patches, which a leader may reject
-  ProtocolNeed need_;                                 // of all lines so far
-  bool is_stopped_ = false;                           // by CallOptions::stops_at_rejection
+  uint64_t next_revision_ = 0;           // of the fields when `next_` got its first line
+  ProtocolNeed need_;                    // of all lines so far
+  bool is_stopped_ = false;              // by CallOptions::stops_at_rejection
   std::future<Result<Totals>> outcome_;  // of `storing_`; invalid if nothing is being stored
   Totals totals_;
   std::vector<RejectedLine> rejected_;

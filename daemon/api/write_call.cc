@@ -57,18 +57,38 @@ ProtocolNeed NeedOfWrite(const net::ItemObject& record, MutationKind kind, bool 
   return std::ranges::max(need, ProtocolNeedOf(record.item), {}, &ProtocolNeed::protocol);
 }
 
-Value BodyOf(const Item& item, const Scope& scope, const net::Mapping& mapping,
-             uint32_t half_life) {
+// A generation that is not published yet may be published with other fields.
+bool IsPublished(const Scope& scope) { return scope.generation == scope.record.generation; }
+
+// The body of an item that a client, or this node with earlier fields, has derived. Updates the
+// `weight` that is written with it, which may be kNoWeight.
+Value BodyOf(const Item& item, const Scope& scope, const net::Mapping& mapping, uint64_t* weight) {
   if (item.text.empty()) return EncodeWordValue(item);
-  // A generation that the request names may be published with other fields.
-  const bool drops = scope.learned_at != replication::kNever && net::DiscardsPaths(mapping.fields);
+  const uint32_t half_life = scope.settings.half_life_seconds;
+  const bool drops = IsPublished(scope) && net::DiscardsPaths(mapping.fields);
   const bool stamps =
       mapping.revision != 0 && (!RecordOf(item).empty() || net::Rederives(mapping.fields));
-  if ((!drops && !stamps) || Origin::Of(item).revision != 0) return EncodeItem(item, half_life);
+  if (!drops && !stamps) return EncodeItem(item, half_life);
+  const uint64_t revision = Origin::Of(item).revision;
+  if (revision != 0 && (revision >= mapping.revision || !IsPublished(scope)))
+    return EncodeItem(item, half_life);
+  const auto fields = mapping.Parse();
   Item stamped = item;
-  if (drops) net::DropDiscarded(*mapping.Parse(), &stamped);
-  if (stamps) net::StampIfDerived(*mapping.Parse(), &stamped);
+  if (drops) net::DropDiscarded(*fields, &stamped);
+  if (fields->rederives && IsPublished(scope) && !RecordOf(stamped).empty()) {
+    uint64_t fading = kNoWeight;  // such a weight never follows the record
+    net::RederiveWritten(*fields, &stamped, half_life == 0 ? weight : &fading);
+  } else if (stamps) {
+    net::StampIfDerived(*fields, &stamped);
+  }
   return EncodeItem(stamped, half_life);
+}
+
+void SetBody(const Item& item, const Scope& scope, const net::Mapping& mapping,
+             Mutation* mutation) {
+  uint64_t weight = mutation->weight;
+  mutation->value = BodyOf(item, scope, mapping, &weight);
+  if (!IsIncrement(mutation->kind)) mutation->weight = weight;
 }
 
 }  // namespace
@@ -104,7 +124,7 @@ void CompileWrite(std::string_view id, const net::ItemObject& record, const Chec
         replication::MergeSettings{half_life, mapping, IsMerge(write.kind) && record.patch->is_row}
             .Encode();
   } else if (MayCreate(write.kind)) {
-    mutation.value = BodyOf(record.item, scope, mapping, half_life);
+    SetBody(record.item, scope, mapping, &mutation);
   } else if (IsIncrement(write.kind) && record.item.expiry() != 0) {
     mutation.value = WithExpiry({}, record.item.expiry());
   }
@@ -119,6 +139,23 @@ void CompileWrite(std::string_view id, const net::ItemObject& record, const Chec
                             .key = id,
                             .value = replication::MergeSettings{half_life, mapping}.Encode()});
   }
+}
+
+MutationBatch WithCurrentFields(Mutations mutations, const Scope& scope) {
+  const net::Mapping mapping = scope.record.mapping();
+  MutationBatch batch;
+  for (Mutation one : mutations) {
+    const bool has_settings = one.patch || one.kind == MutationKind::kDerive;
+    if (has_settings && !one.value.empty() && !mapping.fields.empty()) {
+      replication::MergeSettings settings = replication::MergeSettings::Decode(one.value);
+      settings.mapping = mapping;
+      one.value = settings.Encode();
+    } else if (!has_settings && IsItemBody(one.value.bytes())) {
+      SetBody(ItemView(TextOf(one.key), one.value.bytes()).ToItem(), scope, mapping, &one);
+    }
+    batch.Add({}, std::move(one));
+  }
+  return batch;
 }
 
 }  // namespace trifecta::daemon

@@ -52,4 +52,7 @@ inline std::string_view RankingSettingOf(const Scope& scope) {
 void CompileWrite(std::string_view id, const net::ItemObject& record, const CheckedWrite& write,
                   const Scope& scope, trifecta::Clock* clock, MutationBatch* batch);
 
+// For mutations that CompileWrite has made before the collection's fields changed.
+MutationBatch WithCurrentFields(Mutations mutations, const Scope& scope);
+
 }  // namespace trifecta::daemon

@@ -1,6 +1,7 @@
 #include "net/record/rederive.h"
 
 #include <algorithm>
+#include <cassert>
 #include <set>
 #include <string>
 #include <utility>
@@ -349,6 +350,17 @@ void StampIfDerived(const Fields& fields, Item* item) {
   const std::string origin(item->field(kOriginField));
   item->set_field(kOriginField, derived.item.field(kOriginField));
   if (*item != derived.item || derived.weight != weight) item->set_field(kOriginField, origin);
+}
+
+void RederiveWritten(const Fields& fields, Item* item, uint64_t* weight) {
+  assert(fields.rederives && !RecordOf(*item).empty());
+  const uint64_t former = Origin::Of(*item).weight;
+  StoredItem stored{std::move(*item), *weight == kNoWeight ? former : *weight};
+  Rederive(fields, &stored);
+  *item = std::move(stored.item);
+  // A write that omits its record's weight means to keep the stored one.
+  if (*weight != kNoWeight || !fields.order.empty() || (former == 0 && stored.weight != 0))
+    *weight = stored.weight;
 }
 
 Status CheckExactTagsStay(const Item& stored, const Item& patched, const Fields& fields) {

@@ -32,6 +32,8 @@ void DropDiscarded(const Fields& fields, Item* item);
 // For such an item too. It gets the revision of `fields` if they would leave
 // it as it is, or if they rederive and it has no record.
 void StampIfDerived(const Fields& fields, Item* item);
+// Rederive for such an item with a record, before it is stored. `weight` may be kNoWeight.
+void RederiveWritten(const Fields& fields, Item* item, uint64_t* weight);
 
 // Fails if a patch has changed an exact tag, in the item or in the record that is its value.
 Status CheckExactTagsStay(const Item& stored, const Item& patched, const Fields& fields);

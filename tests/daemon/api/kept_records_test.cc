@@ -33,6 +33,17 @@ struct KeptApi : ShopApi {
   }
 };
 
+// Calls `change` before its second piece.
+struct InterruptedBody : PiecewiseBody {
+  using PiecewiseBody::PiecewiseBody;
+  Result<size_t> Read(std::span<char> buffer) override {
+    if (++reads == 2) change();
+    return PiecewiseBody::Read(buffer);
+  }
+  int reads = 0;
+  std::function<void()> change;
+};
+
 TEST_CASE_METHOD(KeptApi, "an upload is read as people save files") {
   using namespace std::string_literals;
   const std::string file =
@@ -138,19 +149,10 @@ TEST_CASE_METHOD(KeptApi, "the node derives a line without a text, and merges ro
 }
 
 TEST_CASE_METHOD(KeptApi, "a running bulk request follows fields that change meanwhile") {
-  struct Body : PiecewiseBody {
-    using PiecewiseBody::PiecewiseBody;
-    Result<size_t> Read(std::span<char> buffer) override {
-      if (++reads == 2) change();
-      return PiecewiseBody::Read(buffer);
-    }
-    int reads = 0;
-    std::function<void()> change;
-  };
   const std::string first = R"({"sku":1,"name":"A","title":"a"})"
                             "\n";
   const std::string lines = first + R"({"sku":2,"name":"B","title":"b"})";
-  Body body(lines, first.size());
+  InterruptedBody body(lines, first.size());
   body.change = [this] { SetFields(R"({"id":"sku","text":"title"})"); };
   Headers headers = AsBearer("full");
   headers.emplace_back("content-type", "application/x-ndjson");
@@ -288,6 +290,41 @@ TEST_CASE_METHOD(KeptApi, "an upload that is compressed or an ods file is refuse
     for (const char* route : {"team-a/preview", "team-a/bulk?records=true"})
       CHECK_THAT(Post(route, file).body, Catch::Contains(advice));
   }
+}
+
+TEST_CASE_METHOD(KeptApi, "with rederive, a line of earlier fields is stored as the new ones say") {
+  SetFields(R"({"id":"sku","text":"name","weight":"n","discard":["cost"],"rederive":true})");
+  const std::string line = R"({"id":"1","text":"A","weight":79,"value":77,"origin":{"weight":77},)"
+                           R"("record":{"sku":"1","name":"A","n":5,"cost":77}})";
+  Post("team-a/bulk", line, "application/x-ndjson");
+  CHECK(Get("team-a/items/1?records=true") ==
+        R"({"id":"1","text":"A","weight":7,"record":{"sku":"1","name":"A","n":5},)"
+        R"("origin":{"weight":5}})");
+  CHECK(Admin("GET", "team-a/derivation")["done"].boolean());
+  const std::string generation =
+      StrCat("generation=", Json(Post("team-a/generations", ""))["generation"].string());
+  Post("team-a/bulk?" + generation, line, "application/x-ndjson");
+  CHECK(Get("team-a/items/1?" + generation) == R"({"id":"1","text":"A","weight":79,"value":77})");
+}
+
+TEST_CASE_METHOD(KeptApi, "with rederive, lines that wait for their batch follow new fields") {
+  const std::string line = R"({"sku":"1","name":"A","cost":77})"
+                           "\n";
+  SetFields(R"({"id":"sku","text":"name","value":"cost"})");
+  Post("team-a/bulk?records=true", line);
+  InterruptedBody body(line);
+  body.change = [this] {
+    SetFields(R"({"id":"sku","text":"name","discard":["cost"],"rederive":true})");
+  };
+  Headers headers = AsBearer("full");
+  headers.emplace_back("content-type", "application/x-ndjson");
+  CallWith("POST",
+           StrCat("/api/v1/collections/team-a/bulk?records=true&op=", GENERATE("add", "update")),
+           &body, headers);
+  CHECK(net::JsonMember(Get("team-a/items/1?records=true"), "record") ==
+        R"({"sku":"1","name":"A"})");
+  CHECK(Get("team-a/items/1") == R"({"id":"1","text":"A","weight":0})");
+  CHECK(Admin("GET", "team-a/derivation")["done"].boolean());
 }
 
 }  // namespace
