@@ -9,6 +9,7 @@
 #include "daemon/admin/cluster_snapshot.h"
 #include "daemon/api/collection_request.h"
 #include "daemon/api/parameters.h"
+#include "daemon/coordinator/block_list.h"
 #include "net/json.h"
 #include "net/limits.h"
 #include "net/record/rederive.h"
@@ -33,8 +34,12 @@ class DerivationReport {
     if (!first.ok()) return first.status();
     const Result<SearchResult> failures = Find(failed, net::kBulkErrorsMax);
     if (!failures.ok()) return failures.status();
-    json_.BeginObject().Key("done").Bool(first->page.empty());
-    TRIFECTA_RETURN_IF_ERROR(WriteCount("stale", stale, first->page.size(), first->page.empty()));
+    // Blocks come second, so that an item cannot escape both reads by being blocked between them.
+    const Result<uint64_t> blocks = CountStaleBlocks();
+    if (!blocks.ok()) return blocks.status();
+    json_.BeginObject().Key("done").Bool(first->page.empty() && *blocks == 0);
+    TRIFECTA_RETURN_IF_ERROR(
+        WriteCount("stale", stale, first->page.size(), first->page.empty(), *blocks));
     TRIFECTA_RETURN_IF_ERROR(WriteCount("failed", failed, failures->page.size(),
                                         failures->page.size() < net::kBulkErrorsMax));
     TRIFECTA_RETURN_IF_ERROR(WriteCount("no_record", Clause::LacksMark(kRecordMark), 0, false));
@@ -48,9 +53,17 @@ class DerivationReport {
         storage::PlanOfMarkedItems(scope_.lead, clause, false, limit), options_);
   }
 
+  // Only those that a sweep would derive.
+  Result<uint64_t> CountStaleBlocks() const {
+    if (!net::Rederives(mapping_.fields) ||
+        !coordinator_->CheckProtocol({net::kPolicyProtocol, "derivations of blocks"}).ok())
+      return uint64_t{0};
+    return BlockList(coordinator_, scope_.lead, options_).CountStale(mapping_.revision);
+  }
+
   // During a sweep the replicas always differ, so one of them counts.
   Status WriteCount(std::string_view name, const storage::Clause& clause, uint64_t found,
-                    bool is_all) {
+                    bool is_all, uint64_t blocks = 0) {
     if (!is_all) {
       storage::SearchPlan plan = storage::PlanOfMarkedItems(scope_.lead, clause, false, 1);
       plan.count = std::make_shared<storage::CountRequest>(
@@ -61,7 +74,7 @@ class DerivationReport {
       if (!counted.ok()) return counted.status();
       if (counted->page.counts() != nullptr) found = std::max(found, counted->page.counts()->total);
     }
-    json_.Key(name).Number(found);
+    json_.Key(name).Number(found + blocks);
     return Status::Ok();
   }
 

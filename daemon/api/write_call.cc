@@ -133,7 +133,7 @@ void CompileWrite(std::string_view id, const net::ItemObject& record, const Chec
         WithExpiry(mutation.value.bytes(), ExpiryAfter(record.ttl, clock->WallMilliseconds()));
   }
   batch->Add(scope.lead, std::move(mutation));
-  // No sweep has reached what the block remembered.
+  // The sweep may not have reached what the block remembered.
   if (write.kind == MutationKind::kUnblockItem && net::Rederives(mapping.fields)) {
     batch->Add(scope.lead, {.kind = MutationKind::kDerive,
                             .key = id,

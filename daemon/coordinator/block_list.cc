@@ -127,10 +127,9 @@ Result<std::unordered_set<std::string_view>> BlockList::Find(Mutations mutations
   return blocked;
 }
 
-Result<storage::Page> BlockList::List(std::string_view prefix, std::string after, size_t limit) {
-  storage::Page blocks;
-  if (!coordinator_->CheckHasCollections().ok()) return blocks;
-  for (bool end = false; !end && blocks.size() < limit;) {
+template <typename Visit>
+Status BlockList::VisitIndex(std::string_view prefix, std::string after, const Visit& visit) {
+  for (bool end = false; !end;) {
     const Result<SearchResult> index =
         coordinator_->SearchAndWait({.prefix = IndexKey(prefix),
                                      .after = {after.empty() ? "" : IndexKey(after)},
@@ -144,14 +143,36 @@ Result<storage::Page> BlockList::List(std::string_view prefix, std::string after
     for (size_t i = 0; i < page.size(); ++i) keys.push_back(StrCat(lead_, TextOf(page.word(i))));
     const Result<std::vector<Lookup>> states = coordinator_->States(ViewsOf(keys), options_);
     if (!states.ok()) return states.status();
-    for (size_t i = 0; i < page.size() && blocks.size() < limit; ++i) {
-      if (!(*states)[i].blocked) continue;
-      const Lookup own = RememberedBy((*states)[i]);
-      blocks.Add({keys[i], own.known ? own : page.state(i)});
+    for (size_t i = 0; i < page.size(); ++i) {
+      if (!visit(keys[i], page.state(i), (*states)[i])) return Status::Ok();
     }
     if (!end) after = TextOf(keys.back());
   }
+  return Status::Ok();
+}
+
+Result<storage::Page> BlockList::List(std::string_view prefix, std::string after, size_t limit) {
+  storage::Page blocks;
+  if (limit == 0 || !coordinator_->CheckHasCollections().ok()) return blocks;
+  const auto add = [&](std::string_view key, const WordState& indexed, const Lookup& state) {
+    const Lookup own = RememberedBy(state);
+    if (state.blocked) blocks.Add({key, own.known ? own : indexed});
+    return blocks.size() < limit;
+  };
+  TRIFECTA_RETURN_IF_ERROR(VisitIndex(prefix, std::move(after), add));
   return blocks;
+}
+
+Result<uint64_t> BlockList::CountStale(uint64_t revision) {
+  uint64_t stale = 0;
+  const auto count = [&](std::string_view /*key*/, const WordState& indexed, const Lookup& state) {
+    if (replication::HasStaleItem(indexed, revision) ||
+        (state.blocked && replication::HasStaleItem(state, revision)))
+      ++stale;
+    return true;
+  };
+  TRIFECTA_RETURN_IF_ERROR(VisitIndex("", "", count));
+  return stale;
 }
 
 template <typename Visit>

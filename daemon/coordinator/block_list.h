@@ -41,6 +41,10 @@ class BlockList {
   // page is shorter than `limit` only at the end.
   Result<storage::Page> List(std::string_view prefix, std::string after, size_t limit);
 
+  // For how many ids the block or the index remembers an item from before this revision of the
+  // fields. The index also has the items of blocks that were lifted.
+  Result<uint64_t> CountStale(uint64_t revision);
+
   using WriteFlags = std::function<Status(std::span<const Entry> flags)>;
   // Blocks the words at `version`, or just above their own. So a repetition that arrives late
   // cannot undo what was written in between. `blocks` give the contents of absent words only.
@@ -52,6 +56,10 @@ class BlockList {
 
  private:
   struct Earlier;
+  // Calls `visit(key, indexed, state)` for the entries of the index in order, until it returns
+  // false.
+  template <typename Visit>
+  Status VisitIndex(std::string_view prefix, std::string after, const Visit& visit);
   Result<Earlier> ReadEarlier(std::span<const std::string_view> keys);
   // The keys that are blocked before the batch.
   Result<std::unordered_set<std::string_view>> Find(Mutations mutations);

@@ -6,8 +6,11 @@
 
 #include "daemon/catalog/dead_generations.h"
 #include "daemon/replication/ballot.h"
+#include "daemon/replication/states_operation.h"
 #include "daemon/update/leader_links.h"
+#include "daemon/update/update.h"
 #include "storage/base/origin.h"
+#include "storage/base/text.h"
 
 namespace trifecta::replication {
 namespace {
@@ -18,11 +21,13 @@ constexpr Millis kIndexPause = 2, kIndexPatience = 1'000;
 // Looking for work in vain takes about 1% of the time, within these intervals.
 constexpr Millis kSurveyIntervalMin = 3'000, kSurveyIntervalMax = 60'000, kSurveyIdleFactor = 100;
 
-storage::SearchPlan PlanOfStaleItems(std::string_view name, const CatalogRecord& record,
-                                     bool is_listing, size_t limit) {
+storage::SearchPlan PlanOfPass(std::string_view name, const CatalogRecord& record, bool of_blocks,
+                               bool is_listing, size_t limit) {
+  std::string lead = LeadOfWords(name, record.generation);
+  if (of_blocks) return {.prefix = LeadOfBlocks(lead), .limit = limit};
   return storage::PlanOfMarkedItems(
-      LeadOfWords(name, record.generation),
-      storage::Clause::LacksMark(RevisionMark(record.mapping().revision)), is_listing, limit);
+      std::move(lead), storage::Clause::LacksMark(RevisionMark(record.mapping().revision)),
+      is_listing, limit);
 }
 
 bool IsResponsible(const ClusterView& view, uint32_t partition) {
@@ -77,14 +82,20 @@ Status DerivationSweeper::Survey() {
     if (!records.ok()) return records.status();
     for (size_t i = 0; i < names.size(); ++i) {
       const CatalogRecord& record = (*records)[i];
-      if (!net::Rederives(record.mapping().fields) ||
-          std::ranges::count(passes_, names[i], &Pass::name) > 0)
-        continue;
-      // Unlike a listing, this reads only the index.
-      storage::Page first;
-      if (parts_.store->Search(PlanOfStaleItems(names[i], record, false, 1), &first).ok() &&
-          !first.empty())
-        passes_.push_back({std::string(names[i]), record});
+      if (!net::Rederives(record.mapping().fields)) continue;
+      for (const bool of_blocks : {false, true}) {
+        const auto is_same = [&](const Pass& pass) {
+          return pass.name == names[i] && pass.of_blocks == of_blocks;
+        };
+        if (std::ranges::any_of(passes_, is_same) ||
+            (of_blocks && parts_.view()->ring->protocol < net::kPolicyProtocol))
+          continue;
+        // Unlike a listing, this reads only the index.
+        storage::Page first;
+        if (parts_.store->Search(PlanOfPass(names[i], record, of_blocks, false, 1), &first).ok() &&
+            !first.empty())
+          passes_.push_back({std::string(names[i]), record, of_blocks});
+      }
     }
     after = stored->back().name;
   }
@@ -103,6 +114,24 @@ bool DerivationSweeper::SkipOthers(const ClusterView& view, const std::string& l
   return true;
 }
 
+Status DerivationSweeper::FindStaleBlocks(const std::string& lead, uint64_t revision,
+                                          std::vector<std::string>* keys) const {
+  std::vector<std::string> all;
+  for (std::string& key : std::exchange(*keys, {})) {
+    all.push_back(StrCat(lead, TextOf(key)));
+    all.push_back(std::move(key));
+  }
+  if (all.empty()) return Status::Ok();
+  std::vector<Lookup> states;
+  TRIFECTA_RETURN_IF_ERROR(ReadStates(std::vector<std::string_view>(all.begin(), all.end()),
+                                      Consistency::kQuorum, parts_.now() + kDerivationPatience,
+                                      parts_.run, &states));
+  for (size_t i = 0; i < all.size(); ++i) {
+    if (HasStaleItem(states[i], revision)) keys->push_back(std::move(all[i]));
+  }
+  return Status::Ok();
+}
+
 bool DerivationSweeper::Advance(Pass* pass) {
   const std::string_view name = pass->name;
   const Result<std::vector<CatalogRecord>> records = Read({&name, 1});
@@ -112,27 +141,37 @@ bool DerivationSweeper::Advance(Pass* pass) {
   if (!net::Rederives(mapping.fields)) return false;
   if (record.generation != pass->record.generation ||
       mapping.revision != pass->record.mapping().revision)
-    *pass = {pass->name, record};
+    *pass = {pass->name, record, pass->of_blocks};
 
   const ViewPtr view = parts_.view();
-  storage::SearchPlan plan = PlanOfStaleItems(pass->name, record, true, parts_.batch_items);
+  storage::SearchPlan plan =
+      PlanOfPass(pass->name, record, pass->of_blocks, true, parts_.batch_items);
   if (!SkipOthers(*view, plan.prefix, pass)) return false;
   plan.after.key = pass->after;
   storage::Page page;
   if (!parts_.store->Search(plan, &page).ok() || page.empty()) return false;
   pass->after = page.word(page.size() - 1);
 
-  const Value settings = MergeSettings{record.settings.half_life_seconds, mapping}.Encode();
-  std::map<QuorumSet, UpdateRequest> requests;  // apart, so that each set fails alone
-  UpdateRequest* request = nullptr;
+  std::vector<std::string> keys;
+  bool is_responsible = false;
   for (size_t i = 0, partition = SIZE_MAX; i < page.size(); ++i) {
     if (const uint32_t next = view->PartitionOfWord(page.word(i));
         std::exchange(partition, next) != next)
-      request =
-          IsResponsible(*view, next) ? &requests[QuorumSetOf(view->partition(next))] : nullptr;
-    if (request != nullptr)
-      request->updates.push_back(
-          {.kind = MutationKind::kDerive, .key = page.word(i), .value = settings});
+      is_responsible = IsResponsible(*view, next);
+    if (is_responsible) keys.emplace_back(page.word(i));
+  }
+  if (pass->of_blocks &&
+      !FindStaleBlocks(LeadOfWords(pass->name, record.generation), mapping.revision, &keys).ok())
+    return page.size() == plan.limit;
+
+  const Value settings = MergeSettings{record.settings.half_life_seconds, mapping}.Encode();
+  std::map<QuorumSet, UpdateRequest> requests;  // apart, so that each set fails alone
+  UpdateRequest* request = nullptr;
+  for (size_t i = 0, partition = SIZE_MAX; i < keys.size(); ++i) {
+    if (const uint32_t next = view->PartitionOfWord(keys[i]);
+        std::exchange(partition, next) != next)
+      request = &requests[QuorumSetOf(view->partition(next))];
+    request->updates.push_back({.kind = MutationKind::kDerive, .key = keys[i], .value = settings});
   }
   for (const auto& [set, updates] : requests) {
     if (parts_.apply(updates, parts_.now() + kDerivationPatience).ok())

@@ -1,6 +1,7 @@
 // Finds the stale items in this node's index, and has their leaders derive them again. It covers
 // the published collections whose fields have `rederive`, in the replica sets that this node is
-// responsible for.
+// responsible for. Blocked items are in no index of items, so it reads all that it has in the index
+// of blocks.
 //
 // There is no job to store or resume: after any crash, the stale items are what remains to do.
 #pragma once
@@ -41,10 +42,11 @@ class DerivationSweeper {
   Millis Step();
 
  private:
-  // A walk through the ids of a collection.
+  // A walk through the ids of a collection, or through its index of blocks.
   struct Pass {
     std::string name;
     CatalogRecord record;
+    bool of_blocks = false;
     std::string after{};  // a key
   };
 
@@ -52,6 +54,9 @@ class DerivationSweeper {
   Result<std::vector<CatalogRecord>> Read(std::span<const std::string_view> names) const;
   // Returns whether the pass goes on.
   bool Advance(Pass* pass);
+  // Replaces keys of the index of blocks by those of their stale items, there and under `lead`.
+  Status FindStaleBlocks(const std::string& lead, uint64_t revision,
+                         std::vector<std::string>* keys) const;
   // Moves the pass to the next partition that this node is responsible for. False if there is none.
   static bool SkipOthers(const ClusterView& view, const std::string& lead, Pass* pass);
 

@@ -1,6 +1,7 @@
 #include "daemon/update/update.h"
 
 #include <algorithm>
+#include <cassert>
 #include <optional>
 #include <string>
 #include <utility>
@@ -154,13 +155,17 @@ bool MergeIntoEntry(const Mutation& update, Lookup* state, MutationResult* resul
 
 bool DeriveEntry(const Mutation& update, Lookup* state) {
   const net::Mapping mapping = MergeSettings::Decode(update.value).mapping;
-  const std::string_view body = state->value.bytes();
-  if (!state->live() || !IsItemBody(body) ||
-      Origin::Of(ItemView({}, body)).revision >= mapping.revision)
-    return false;
-  net::StoredItem stored = StoredItemOf(update, *state);
+  if (!HasStaleItem(*state, mapping.revision)) return false;
+  Lookup contents = state->blocked ? RememberedBy(*state) : *state;
+  net::StoredItem stored = StoredItemOf(update, contents);
   net::Rederive(*mapping.Parse(), &stored);
-  MakeLive(stored, kNoWeight, HalfLifeOf(body), state);
+  MakeLive(stored, kNoWeight, HalfLifeOf(contents.value.bytes()), &contents);
+  if (state->blocked) {
+    state->value = Remember(contents);
+  } else {
+    *state = std::move(contents);
+  }
+  assert(!HasStaleItem(*state, mapping.revision));  // or else a sweep would never end
   return true;
 }
 
@@ -208,6 +213,12 @@ bool ApplyUpdate(const Mutation& update, uint64_t now, Lookup* state, MutationRe
   result->half_life = HalfLifeOf(state->value.bytes());
   result->state = *state;
   return changed;
+}
+
+bool HasStaleItem(const WordState& state, uint64_t revision) {
+  if (state.blocked) return HasStaleItem(RememberedBy(state), revision);
+  const std::string_view body = state.value.bytes();
+  return !state.tombstone && IsItemBody(body) && Origin::Of(ItemView({}, body)).revision < revision;
 }
 
 Value GivenValueOr(const Value& given, const Value& earlier) {

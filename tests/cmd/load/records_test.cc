@@ -5,6 +5,7 @@
 
 #include "cmd/cli/shell_line.h"
 #include "net/json_source.h"
+#include "tests/cmd/backup/backup_text.h"
 #include "tests/cmd/load/table_loader.h"
 
 namespace trifecta::cmd {
@@ -100,6 +101,21 @@ TEST_CASE_METHOD(KeptShop, "a blocked item follows the new fields once it is unb
   CHECK(Set(R"(,"weight":"views")").status == 0);
   Ok({"unblock", "D1"});
   CHECK(Drill() == DumpedItem("D1", "Drill", "", 200));
+}
+
+TEST_CASE_METHOD(KeptShop, "a discarded path leaves what blocks remember, and their backups") {
+  Ok({"block", "D1", "unknown"});
+  // After a publish, only the index of blocks remembers the item.
+  if (GENERATE(false, true)) Ok({"load", "--replace"}, kTable);
+  REQUIRE(Mentions(Ok({"dump", "--blocked", "--records"}), "secret4"));
+  CHECK(Set(R"(,"discard":["cost"])").status == 0);
+  const std::string blocks = Ok({"dump", "--blocked", "--records"});
+  CHECK(Mentions(blocks, "Nordwerk"));
+  CHECK_FALSE(Mentions(blocks, "secret4"));
+  const std::string backup = Unpacked(node.Ok({"backup", "-"}));
+  CHECK(Mentions(backup, "Nordwerk"));
+  CHECK_FALSE(Mentions(backup, "secret4"));
+  CHECK(Run({"get", "D1"}).error == "'D1' is blocked\n");
 }
 
 TEST_CASE_METHOD(KeptShop, "another id is refused, and a dump with records takes it") {

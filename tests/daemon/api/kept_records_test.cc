@@ -327,5 +327,16 @@ TEST_CASE_METHOD(KeptApi, "with rederive, lines that wait for their batch follow
   CHECK(Admin("GET", "team-a/derivation")["done"].boolean());
 }
 
+TEST_CASE_METHOD(KeptApi, "a derivation is not done while the index of blocks has a stale item") {
+  const std::string record = R"({"sku":"1","name":"A","cost":77})";
+  Post("team-a/bulk?records=true", record);
+  Admin("PUT", "team-a/items/1", R"({"blocked":true})");
+  SetFields(R"({"id":"sku","text":"name","discard":["cost"],"rederive":true})");
+  if (GENERATE(false, true)) Admin("PUT", "team-a/items/1", R"({"blocked":false})");
+  CHECK(Get("team-a/derivation").starts_with(R"({"done":false,"stale":1,)"));
+  UseProtocol(net::kMappingProtocol);  // whose leaders would never derive it
+  CHECK(Get("team-a/derivation").starts_with(R"({"done":true,"stale":0,)"));
+}
+
 }  // namespace
 }  // namespace trifecta::test
