@@ -75,6 +75,7 @@ net::StoredItem StoredItemOf(const Mutation& update, const Lookup& state) {
 
 // A weight that fades is a time, and never follows the record.
 void MakeLive(const net::StoredItem& stored, uint64_t weight, uint32_t half_life, Lookup* state) {
+  assert(!stored.item.text.empty());
   if (weight == kNoWeight)
     weight = half_life == 0 ? stored.weight : state->live() ? state->weight : 0;
   MakeLive(weight, EncodeItem(stored.item, half_life), state);
@@ -209,7 +210,16 @@ bool ChangeEntry(const Mutation& update, uint64_t now, net::ProtocolVersion prot
 bool ApplyUpdate(const Mutation& update, uint64_t now, Lookup* state, MutationResult* result,
                  net::ProtocolVersion protocol) {
   *result = {.existed = state->live()};
+  [[maybe_unused]] const bool was_blocked = state->blocked;
+  [[maybe_unused]] const Version version = state->version;
   const bool changed = ChangeEntry(update, now, protocol, state, result);
+  assert(state->version == version);  // only the stamp orders a result
+  assert(!(changed && result->is_rejected()));
+  assert(!state->blocked || state->tombstone);
+  // Only the writes that read nothing may end a block in passing.
+  assert(state->blocked == was_blocked || ChangesBlock(update.kind) ||
+         update.kind == MutationKind::kPut || update.kind == MutationKind::kDelete);
+  assert(result->existed || !state->live() || MayCreate(update.kind));
   result->half_life = HalfLifeOf(state->value.bytes());
   result->state = *state;
   return changed;

@@ -1,6 +1,7 @@
 #include "net/record/derive.h"
 
 #include <algorithm>
+#include <cassert>
 #include <map>
 #include <memory>
 #include <utility>
@@ -32,6 +33,7 @@ uint8_t ReadAnyMember(const std::vector<MemberText>& members, bool is_row, const
 void SetOriginOf(RecordText record, uint8_t flags, const Fields& fields, const NoteSink& note,
                  ItemObject* entry) {
   Item& item = entry->item;
+  assert(!item.text.empty() && item.field(kOriginField).empty());
   if (!fields.has_records() && flags == 0) return;
   Origin origin{fields.revision, flags, entry->weight.value_or(0)};
   origin.Set(Origin::kRow, record.is_row);
@@ -50,6 +52,8 @@ void SetOriginOf(RecordText record, uint8_t flags, const Fields& fields, const N
                 " KiB is not kept, so its item cannot follow other fields; list its large members "
                 "in \"discard\"; or add --discard-field"));
   }
+  assert(Origin::Of(item).revision == fields.revision && Origin::Of(item).edited.empty());
+  assert(fields.has_records() || RecordOf(item).empty());
 }
 
 NoteSink WithoutFlags(const NoteSink& note) {
@@ -105,6 +109,7 @@ Result<ItemObject> Derive(RecordText record, const Fields& fields, Leniency leni
       ItemOfRecord(record.json, members, fields, note,
                    {.is_json = !record.is_row, .leniency = leniency, .present_tags = present_tags});
   if (!entry.ok()) return entry;
+  assert(leniency == Leniency::kAll || !entry->item.id.empty());
   const uint8_t flags = ReadAnyMember(members, record.is_row, fields, &*entry);
   // Whoever derives a stored item again has a record to keep, and sees to its size.
   if (leniency == Leniency::kAll) {

@@ -67,6 +67,27 @@ Status CheckHasNoNestedExactTag(std::string_view row, const Fields& fields) {
   return Status::Ok();
 }
 
+// Whether each part of the item that is neither edited nor failed is what `fields` derive from its
+// record. Searches rely on that if the item has their revision.
+[[maybe_unused]] bool FollowsRecord(const Fields& fields, const Item& item) {
+  const Origin origin = Origin::Of(item);
+  const Result<ItemObject> derived =
+      Derive(RecordText::Of(item), fields, Leniency::kAll, IgnoreNote, item.tags);
+  if (RecordOf(item).empty() || !derived.ok()) return true;
+  const auto is_exempt = [&origin](std::string_view part) {
+    return origin.IsEdited(part) || std::ranges::count(origin.failed, part) > 0;
+  };
+  const auto follows = [&](const ItemMember& member) {
+    if (member == kExpiresMember || is_exempt(member.name)) return true;
+    if (member != kTagsMember) return item.Get(member) == derived->item.Get(member);
+    return std::ranges::all_of(item.tags, [&](const std::string& tag) {
+      return origin.IsEdited('+' + tag) || std::ranges::count(derived->item.tags, tag) > 0;
+    });
+  };
+  return (is_exempt("text") || item.text == derived->item.text) &&
+         std::ranges::all_of(kItemMembers, follows);
+}
+
 // One stored item on its way to what the fields make of its record.
 class Rederivation {
  public:
@@ -107,6 +128,7 @@ class Rederivation {
   }
 
   Status ChangeRecord(RecordText changes) {
+    assert(has_record());
     const bool is_row = origin_.Has(Origin::kRow);
     if (changes.is_row && !is_row && record_ != "{}")
       TRIFECTA_RETURN_IF_ERROR(CheckHasNoNestedExactTag(changes.json, fields_));
@@ -214,6 +236,10 @@ class Rederivation {
         wanted.set_field(member.number, derived.item.field(member.number));
     }
     wanted.tags = WantedTags(derived.item.tags);
+    // No edit and no former content may give a tenant's tag.
+    assert(std::ranges::all_of(wanted.tags, [&](const std::string& tag) {
+      return !fields_.IsExact(tag) || std::ranges::count(derived.item.tags, tag) > 0;
+    }));
     if (!fields_.order.empty()) {
       weight_ = origin_.weight = derived.weight.value_or(0);
       std::erase(origin_.edited, "weight");
@@ -223,6 +249,8 @@ class Rederivation {
       if (takes("weight"))
         weight_ = std::min(std::max(weight_ + base, former) - former, kWeightMax);
     }
+    assert(wanted.id == item_.id && wanted.expiry() == item_.expiry());
+    assert(weight_ <= kWeightMax);
     return wanted;
   }
 
@@ -311,7 +339,10 @@ std::vector<RecordFault> Rederive(const Fields& fields, StoredItem* stored, Reco
   Rederivation rederivation(fields, stored);
   if (!rederivation.has_record() && fields.keeps_records) rederivation.Adopt(true);
   if (rederivation.has_record() && !changes.json.empty()) (void)rederivation.ChangeRecord(changes);
-  return rederivation.Follow();
+  std::vector<RecordFault> faults = rederivation.Follow();
+  assert(Origin::Of(stored->item).revision == fields.revision);
+  assert(FollowsRecord(fields, stored->item));
+  return faults;
 }
 
 Status MergeRecord(RecordText changes, const Fields& fields, StoredItem* stored,
@@ -323,7 +354,10 @@ Status MergeRecord(RecordText changes, const Fields& fields, StoredItem* stored,
     return {StatusCode::kInvalidItem, "it keeps no record to merge into; write the whole record"};
   TRIFECTA_RETURN_IF_ERROR(rederivation.ChangeRecord(changes));
   rederivation.ResetMappedEdits();
-  return rederivation.Merge(note);
+  TRIFECTA_RETURN_IF_ERROR(rederivation.Merge(note));
+  assert(Origin::Of(stored->item).revision == fields.revision);
+  assert(FollowsRecord(fields, stored->item));
+  return Status::Ok();
 }
 
 void DropDiscarded(const Fields& fields, Item* item) {
