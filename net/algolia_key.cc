@@ -25,6 +25,7 @@ Status AllowIndexes(const std::string& list, Grant* grant) {
     Result<std::string> collection = CollectionOfIndex(index);
     if (!collection.ok()) return collection.status();
     grant->rules.push_back({Permission::kSearch, std::move(*collection)});
+    grant->indexes.push_back(index);
   }
   return Status::Ok();
 }

@@ -34,6 +34,9 @@ struct Grant {
   bool is_secured_key = false;
   std::vector<std::pair<std::string, std::string>> filters{};
   std::string visitor{};
+  std::vector<std::string> indexes{};  // of a secured key: how it spells the name of each rule
+  // A literal that says why the key's signer probably meant to restrict it more; or empty.
+  std::string_view doubt{};
 
   Permission For(std::string_view collection) const {
     Permission most = everywhere;

@@ -72,6 +72,14 @@ Result<Grant> GrantOfClaims(const JsonValue& claims) {
     return InvalidArgument("its claim tags must be a list of strings");
   }
   for (const JsonValue& tag : claims["tags"].array()) grant.tags.emplace_back(tag.string());
+  if (claims.object().contains("tags") && grant.tags.empty())
+    grant.doubt =
+        "its claim tags is an empty list, which restricts nothing; sign no key for a user without "
+        "tags";
+  if (claims.object().contains("tag"))
+    grant.doubt = "its claim tag restricts nothing; name that claim tags, and give it a list";
+  if (claims.object().contains("filters"))
+    grant.doubt = "its claim filters restricts nothing; use the claim tags, as in [\"team=red\"]";
   return grant;
 }
 

@@ -7,6 +7,7 @@
 #include "daemon/algolia/filters.h"
 #include "daemon/algolia/hit_writer.h"
 #include "daemon/api/authorization.h"
+#include "net/algolia_name.h"
 #include "net/json_source.h"
 #include "storage/base/origin.h"
 #include "storage/base/text.h"
@@ -51,6 +52,11 @@ Result<storage::SearchPlan> CompileWithHiddenWords(Query* query, const Scope& sc
 
 Status ObeySettings(const Scope& scope, Query* query) {
   const auto index = net::IndexSetting::Of(scope.record.Get(net::kIndexSetting));
+  if (!net::CheckIndexSpelling(query->signed_index, index->name).ok()) {
+    return {StatusCode::kPermissionDenied,
+            "the key's restrictIndices differs in case from the name that created this index; sign "
+            "it with that name"};
+  }
   TRIFECTA_RETURN_IF_ERROR(ApplyDefaults(index->settings, query));
   SearchRequest& search = query->search;
   if (NarrowsHighlights(*query) && !scope.record.mapping().fields.empty())

@@ -287,6 +287,11 @@ Status ApplyDefaults(const JsonValue& settings, Query* query) {
 }
 
 Status AddKeyFilters(const net::Grant& grant, Query* query) {
+  query->search.key_doubt = grant.doubt;
+  for (size_t i = 0; i < grant.indexes.size(); ++i) {
+    if (grant.rules[i].name == query->collection && query->signed_index != query->index)
+      query->signed_index = grant.indexes[i];
+  }
   if (grant.filters.empty()) return Status::Ok();
   Clauses parsed;
   for (const auto& [name, text] : grant.filters)

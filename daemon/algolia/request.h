@@ -33,6 +33,7 @@ struct Query {
   size_t hits_per_value = 0;            // `distinct`
   std::vector<storage::Clause> mapped;  // those of its clauses whose tags the fields must give
   bool has_signed_negation = false;
+  std::string signed_index;  // as a secured key spells it
   std::optional<Location> center;
   std::optional<uint32_t> radius;
   bool has_ranking_info = false;
@@ -65,7 +66,7 @@ Result<std::vector<Query>> ParseSingle(std::string_view index, std::string_view 
 
 // Sets the net::kSearchDefaults among `settings` that the query has not given itself.
 Status ApplyDefaults(const net::JsonValue& settings, Query* query);
-// Adds those of a secured key.
+// Adds those of a secured key, and what CompileQuery has to check of any key.
 Status AddKeyFilters(const net::Grant& grant, Query* query);
 
 // The storage::PrefixOfTag of a facet's tags.

@@ -13,6 +13,7 @@
 #include "daemon/api/visitors/visitor_limits.h"
 #include "net/algolia_key.h"
 #include "net/algolia_name.h"
+#include "net/fields_setting.h"
 #include "net/http_text.h"
 #include "storage/base/clock.h"
 #include "storage/base/text.h"
@@ -255,6 +256,13 @@ bool AuthorizeUnrouted(const ApiContext& context, net::HttpHead& head, net::Resp
 bool AuthorizeCollection(const net::Grant& grant, std::string_view collection, Permission needed,
                          net::Response* refusal) {
   return Admits(CheckPermission(grant, collection, needed), refusal);
+}
+
+Status CheckKeyIsCertain(std::string_view doubt, const Scope& scope) {
+  if (doubt.empty() || !net::HasExactTags(scope.record.Get(net::kFieldsSetting)))
+    return Status::Ok();
+  return {StatusCode::kPermissionDenied,
+          StrCat("this collection has exact tags, and refuses the search key: ", doubt)};
 }
 
 bool AdmitKeyRequest(const ApiContext& context, const net::Request& request,

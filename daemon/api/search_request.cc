@@ -188,6 +188,7 @@ void AddPins(const storage::Pins::Found& pin, size_t passed, bool is_declined,
 
 Status CompileForItems(const SearchRequest& request, const Scope& scope,
                        storage::SearchPlan* plan) {
+  TRIFECTA_RETURN_IF_ERROR(CheckKeyIsCertain(request.key_doubt, scope));
   if (!request.is_ranked()) return InvalidArgument("items are always ranked; omit order");
   if (request.veil.refuses_locations() &&
       std::ranges::any_of(request.clauses, &storage::Clause::has_center))
@@ -260,6 +261,7 @@ Result<SearchRequest> ParseSearch(const net::Request& request, bool named) {
                                   kTagParametersMax));
   }
   search.key_tags = request.grant->tags;
+  search.key_doubt = request.grant->doubt;
   search.has_key = request.grant->is_search_key;
   return search;
 }

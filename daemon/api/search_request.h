@@ -50,6 +50,7 @@ struct SearchRequest {
   SearchFormat format;
   Distinct distinct{};
   bool has_key = false;
+  std::string_view key_doubt;  // Grant::doubt
   net::Veil veil{};
   std::shared_ptr<const net::Fields> fields{};  // null unless the response depends on them
 

@@ -9,6 +9,7 @@
 #include <variant>
 #include <vector>
 
+#include "daemon/api/authorization.h"
 #include "daemon/api/collection_request.h"
 #include "daemon/api/entry_write.h"
 #include "daemon/api/parameters.h"
@@ -77,6 +78,10 @@ void Click(const ApiContext& context, const net::Request& request, net::Response
     return;
   }
   if (Refuses(&response, scope.status())) return;
+  if (const Status certain = CheckKeyIsCertain(request.grant->doubt, *scope); !certain.ok()) {
+    response = net::ProblemResponse(403, "search_key_forbidden", certain.message());
+    return;
+  }
 
   const Result<Lookup> found = context.coordinator->Find(scope->KeyOf(*id), options);
   if (Refuses(&response, found.status())) return;

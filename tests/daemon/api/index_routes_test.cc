@@ -25,7 +25,7 @@ TEST_CASE_METHOD(IndexApi, "every route of an index needs its right, and no key 
       path.replace(path.find('*'), 1, "Team-A");
     INFO(route.method << " " << path);
     for (const std::string& sent :
-         {SignedKey(R"({"collection":"team-a"})"), SecuredKeyOf("restrictIndices=team-a")}) {
+         {SignedKey(R"({"collection":"team-a"})"), SecuredKeyOf("restrictIndices=Team-A")}) {
       credential = sent;
       CHECK(Send(route.method, path, body).status == 403);
     }
@@ -341,7 +341,7 @@ TEST_CASE_METHOD(IndexApi, "a secured key narrows searches by its filters, only 
   }
   credential = SecuredKeyOf("restrictIndices=team-a", "full");
   CHECK(Send("POST", "Team-A/query").status == 401);
-  credential = SecuredKeyOf("restrictIndices=shop,team-a&filters=NOT%20owner%3Ax");
+  credential = SecuredKeyOf("restrictIndices=shop,Team-A&filters=NOT%20owner%3Ax");
   CHECK_THAT(Refusal("POST", "Team-A/query"), Says("400", "owner"));
   token.Set(
       daemon::TokenLists{{"full"}, {}, {}, {"secret"}, {}, *net::ParseRevokedKeys(credential)});
@@ -355,7 +355,7 @@ TEST_CASE_METHOD(IndexApi, "the negation of a secured key leaves out the items t
   SaveNumbered(10, "a");
   Set(R"("attributesForFaceting":["group"])");
   SaveNumbered(1, "a");
-  credential = SecuredKeyOf("restrictIndices=team-a&filters=NOT%20group%3A1");
+  credential = SecuredKeyOf("restrictIndices=Team-A&filters=NOT%20group%3A1");
   CHECK(Ids() == "1000");
 }
 
@@ -481,6 +481,39 @@ TEST_CASE_METHOD(IndexApi, "a secured key is refused if a filter is empty or has
   }
   credential = SecuredKeyOf(R"(restrictIndices=Team-A&facetFilters=["group:0",["n:1","n:7"]])");
   CHECK(Ids() == "1001");
+}
+
+TEST_CASE_METHOD(IndexApi, "a secured key finds nothing in an index that it spells otherwise") {
+  SaveNumbered(1, "a");
+  for (const char* names : {"team-A", "team-A,shop"}) {
+    credential = SecuredKeyOf(StrCat("restrictIndices=", names));
+    for (const char* path : {"team-A/query", "Team-A/query", "team-A/facets/n/query"})
+      CHECK_THAT(Refusal("POST", path), Says("403", "differs in case"));
+  }
+  credential = SecuredKeyOf("restrictIndices=Team-A,team-A");
+  CHECK(Ids() == "1000");
+  CHECK(Send("POST", "team-A/query").status == 403);
+}
+
+TEST_CASE_METHOD(IndexApi, "a collection with exact tags refuses a key that may lack its filter") {
+  const auto [claim, cause] = GENERATE(table<const char*, const char*>(
+      {{R"("tags":[])", "empty list"},
+       {R"("tag":"group=0")", "claim tag "},
+       {R"("tags":["group=0"],"filters":"n:1")", "claim filters"}}));
+  SaveNumbered(1, "a");
+  Admin("PATCH", "team-a", R"({"clicks":true})");
+  const Headers with_key = AsBearer(SignedKey(StrCat(R"({"collection":"team-a",)", claim, '}')));
+  CHECK(Call("GET", "/api/v1/collections/team-a/search", {}, with_key).status == 200);
+  Set(R"("attributesForFaceting":["group"])");
+  for (const net::Response& response :
+       {Call("GET", "/api/v1/collections/team-a/search", {}, with_key),
+        Call("GET", "/api/v1/collections/team-a/tags?name=group", {}, with_key),
+        Call("POST", "/api/v1/collections/team-a/click", R"({"id":"1000"})", with_key),
+        Call("POST", "/1/indexes/Team-A/query", {}, with_key),
+        Call("POST", "/1/indexes/Team-A/facets/group/query", {}, with_key)}) {
+    CHECK(response.status == 403);
+    CHECK_THAT(response.body, Catch::Contains(cause));
+  }
 }
 
 }  // namespace
