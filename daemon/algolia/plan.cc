@@ -102,7 +102,12 @@ Result<storage::SearchPlan> CompileQuery(Query* query, const Scope& scope) {
   SearchRequest search = query->search;
   if (!query->mapped.empty()) {
     TRIFECTA_RETURN_IF_ERROR(CheckTagsAreMapped(query->mapped, scope.record.mapping()));
-    if (query->has_signed_negation) RequireDerivedItems(scope.record.mapping(), &search.clauses);
+    if (!query->signed_negations.empty()) {
+      RequireDerivedItems(scope.record.mapping(), &search.clauses);
+      // Algolia ignores the case of values, so a key that it would obey must not fail open here.
+      if (scope.protocol >= net::kPolicyProtocol)
+        search.clauses.push_back({storage::Clause::kNoTagInAnyCase, query->signed_negations});
+    }
   }
   if (query->is_facet_search || scope.protocol < net::kContextProtocol)
     return CompileSearch(search, scope);

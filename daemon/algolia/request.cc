@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <iterator>
 #include <optional>
 #include <utility>
 #include <variant>
@@ -302,7 +303,8 @@ Status AddKeyFilters(const net::Grant& grant, Query* query) {
   for (const storage::Clause& clause : *clauses) {
     query->search.clauses.push_back(clause);
     query->mapped.push_back(clause);
-    query->has_signed_negation |= clause.kind == storage::Clause::kNoTag;
+    if (clause.kind == storage::Clause::kNoTag)
+      std::ranges::copy(clause.strings, std::back_inserter(query->signed_negations));
   }
   return Status::Ok();
 }

@@ -32,8 +32,8 @@ struct Query {
   bool advanced_syntax = false, exact_phrases = true, excluded_words = true;
   size_t hits_per_value = 0;            // `distinct`
   std::vector<storage::Clause> mapped;  // those of its clauses whose tags the fields must give
-  bool has_signed_negation = false;
-  std::string signed_index;  // as a secured key spells it
+  std::vector<std::string> signed_negations;  // the tags that a secured key excludes
+  std::string signed_index;                   // as a secured key spells it
   std::optional<Location> center;
   std::optional<uint32_t> radius;
   bool has_ranking_info = false;

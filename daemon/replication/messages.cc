@@ -74,8 +74,8 @@ std::vector<storage::Clause> ReadClauses(FieldReader* from, bool with_kinds) {
   size_t strings_left = storage::kQueryTagsMax;
   for (Clause& clause : clauses) {
     if (with_kinds)
-      clause.kind =
-          static_cast<Clause::Kind>(from->Number(Clause::kNoMark, "unknown kind of clause"));
+      clause.kind = static_cast<Clause::Kind>(
+          from->Number(Clause::kNoTagInAnyCase, "unknown kind of clause"));
     clause.strings.resize(from->Count(strings_left, 1, "too many tags"));
     strings_left -= clause.strings.size();
     for (std::string& string : clause.strings)

@@ -7,8 +7,29 @@
 #include "storage/base/origin.h"
 #include "storage/base/tags.h"
 #include "storage/base/text.h"
+#include "storage/match/fold_table.h"
 
 namespace trifecta::storage {
+namespace {
+
+bool HasTagInAnyCase(const ItemView& item, std::string_view wanted) {
+  const std::string_view name = NameOfTag(wanted);
+  return std::ranges::any_of(item.tags(), [&](std::string_view tag) {
+    return NameOfTag(tag) == name &&
+           WithoutCase(tag.substr(name.size())) == WithoutCase(wanted.substr(name.size()));
+  });
+}
+
+}  // namespace
+
+std::u32string WithoutCase(std::string_view text) {
+  std::u32string letters;
+  while (!text.empty()) {
+    for (const char32_t letter : FoldTable::CaseAndMarks().Fold(TakeCharacter(&text)))
+      letters.push_back(letter);
+  }
+  return letters;
+}
 
 void AppendTagClauses(std::span<const std::string> tags, std::vector<Clause>* clauses) {
   const auto first = std::ssize(*clauses);
@@ -70,6 +91,10 @@ bool Clauses::only_require_tags() const {
 
 std::optional<Lift> Clauses::Judge(const ItemView& item) const {
   for (const Clause& clause : list_) {
+    if (clause.kind == Clause::kNoTagInAnyCase &&
+        std::ranges::any_of(clause.strings,
+                            [&item](const std::string& tag) { return HasTagInAnyCase(item, tag); }))
+      return std::nullopt;
     if (!clause.requires_any() && !clause.excludes_all()) continue;
     const auto meets = [&clause](const auto& strings) {
       return std::ranges::find_first_of(clause.strings, strings) != clause.strings.end();

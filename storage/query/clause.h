@@ -22,7 +22,17 @@ inline constexpr size_t kQueryTagsMax = 512;
 
 struct Clause {
   // In the encoding of a plan. DO NOT CHANGE.
-  enum Kind : uint8_t { kAnyTag, kNoTag, kNoId, kBoost, kNear, kWithin, kAnyMark, kNoMark };
+  enum Kind : uint8_t {
+    kAnyTag,
+    kNoTag,
+    kNoId,
+    kBoost,
+    kNear,
+    kWithin,
+    kAnyMark,
+    kNoMark,
+    kNoTagInAnyCase
+  };
 
   static Clause AnyTag(std::vector<std::string> tags) { return {kAnyTag, std::move(tags)}; }
   static Clause NoTag(std::vector<std::string> tags) { return {kNoTag, std::move(tags)}; }
@@ -51,6 +61,10 @@ struct Clause {
   Location center{};  // the same in all clauses of a query
   uint32_t meters = 0;
 };
+
+// kNoTagInAnyCase excludes the tags that have the name of one of its own, and a value for which
+// this gives the same letters. `text` is valid UTF-8.
+std::u32string WithoutCase(std::string_view text);
 
 // Appends one kAnyTag per name among `tags`. The name of a tag ends at its first '='.
 void AppendTagClauses(std::span<const std::string> tags, std::vector<Clause>* clauses);

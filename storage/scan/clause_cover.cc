@@ -2,16 +2,49 @@
 
 #include <algorithm>
 
+#include "storage/base/tags.h"
+#include "storage/base/word.h"
 #include "storage/index/cells.h"
-#include "storage/index/token_trie.h"
 #include "storage/match/deadline.h"
 
 namespace trifecta::storage {
+namespace {
 
-void VisitClauseTokens(const Clauses& clauses,
+// Appends the beginnings of tags that continue `path`, which leads to `spot`, with the `wanted`
+// letters in any case. `begun` are the first bytes of the next character.
+void AppendSpellings(TokenTrie* trie, const TokenTrie::Spot& spot, const std::string& path,
+                     const std::string& begun, std::u32string_view wanted,
+                     std::vector<std::string>* tags) {
+  if (wanted.empty() && begun.empty()) tags->push_back(path);
+  for (const char byte : spot.next_bytes()) {
+    const std::string character = begun + byte;
+    const bool is_whole = IsValidUtf8(character);
+    const std::u32string letters = WithoutCase(is_whole ? character : "");
+    TokenTrie::Spot next = spot;
+    if (wanted.starts_with(letters) && trie->Follow({&byte, 1}, &next))
+      AppendSpellings(trie, next, path + byte, is_whole ? "" : character,
+                      wanted.substr(letters.size()), tags);
+  }
+}
+
+std::vector<std::string> SpellingsOf(std::span<const std::string> tags, TokenTrie* trie) {
+  std::vector<std::string> spellings;
+  for (const std::string& tag : tags) {
+    const std::string name(NameOfTag(tag));
+    if (TokenTrie::Spot spot = trie->Start(kTagTokenMark); trie->Follow(name, &spot))
+      AppendSpellings(trie, spot, name, "", WithoutCase(tag.substr(name.size())), &spellings);
+  }
+  return spellings;
+}
+
+}  // namespace
+
+void VisitClauseTokens(const Clauses& clauses, TokenTrie* trie,
                        const std::function<void(char mark, std::span<const std::string> tokens,
                                                 bool is_required)>& visit) {
   for (const Clause& clause : clauses.list()) {
+    if (clause.kind == Clause::kNoTagInAnyCase)
+      visit(kTagTokenMark, SpellingsOf(clause.strings, trie), false);
     if (!clause.requires_any() && !clause.excludes_all()) continue;
     visit(clause.has_marks() ? kOriginTokenMark : kTagTokenMark, clause.strings,
           clause.requires_any());
@@ -27,14 +60,14 @@ bool ClauseCover::Open(const SegmentPart& part) {
   part_ = part;
   required_.clear();
   excluded_.clear();
-  VisitClauseTokens(clauses_,
-                    [this](char mark, std::span<const std::string> tokens, bool is_required) {
-                      TokenTrie trie(&part_);
+  TokenTrie trie(&part_);
+  VisitClauseTokens(clauses_, &trie,
+                    [&](char mark, std::span<const std::string> tokens, bool is_required) {
                       PostingLists lists;
                       trie.AppendEach(mark, tokens, !HasUnions(mark), &lists);
-                      *steps_ += Deadline::kEntrySteps * trie.visits();
                       (is_required ? required_ : excluded_).push_back(Feature::AnyOf(&lists));
                     });
+  *steps_ += Deadline::kEntrySteps * trie.visits();
   std::erase(excluded_, nullptr);
   return std::ranges::count(required_, nullptr) == 0;
 }

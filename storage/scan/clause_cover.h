@@ -10,13 +10,14 @@
 
 #include "storage/index/feature.h"
 #include "storage/index/segment.h"
+#include "storage/index/token_trie.h"
 #include "storage/query/clause.h"
 
 namespace trifecta::storage {
 
 // Calls `visit(mark, tokens, is_required)` for each clause that lists can serve. A row that passes
 // has one of the required tokens of each, and none of the others. A radius also needs positions.
-void VisitClauseTokens(const Clauses& clauses,
+void VisitClauseTokens(const Clauses& clauses, TokenTrie* trie,
                        const std::function<void(char mark, std::span<const std::string> tokens,
                                                 bool is_required)>& visit);
 

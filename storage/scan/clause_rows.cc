@@ -11,7 +11,7 @@ namespace trifecta::storage {
 ClauseRows::ClauseRows(const Clauses* clauses, PartRows* rows)
     : clauses_(*clauses), rows_(*rows), required_(rows->All()) {
   if (clauses_.list().empty()) return;
-  VisitClauseTokens(clauses_,
+  VisitClauseTokens(clauses_, &rows_.trie(),
                     [this](char mark, std::span<const std::string> tokens, bool is_required) {
                       if (required_.empty()) return;
                       if (is_required) {
@@ -20,6 +20,7 @@ ClauseRows::ClauseRows(const Clauses* clauses, PartRows* rows)
                         excluded_ = rows_.arena().Or(excluded_, rows_.OfTokens(mark, tokens));
                       }
                     });
+  rows_.ChargeLookups();
   for (const Clauses::Boost& boost : clauses_.boosts()) {
     if (!boosted_.emplace_back(rows_.OfTokens(kTagTokenMark, {&boost.tag, 1})).empty() &&
         boost.factor > 1)

@@ -56,6 +56,16 @@ class PlacedStore {
     return ids;
   }
 
+  std::string FindByWeight(const std::vector<Clause>& clauses) {
+    Page page;
+    REQUIRE(model_.store()
+                .Search({ItemLead(), TermQuery{*ItemQuery::Parse("", clauses)}, {}, 5, true}, &page)
+                .ok());
+    std::string ids;
+    for (size_t i = 0; i < page.size(); ++i) ids += TextOf(page.word(i));
+    return ids;
+  }
+
   uint64_t steps_max = WorkBudget::kUnlimited;
 
  private:
@@ -131,6 +141,18 @@ TEST_CASE(
   CHECK(store.Find("", {Clause::Within(LocationAt("89.999,180"), 221)}).empty());
   CHECK(store.Find("", {Clause::Within({}, 0)}) == "1");
   CHECK(store.Find("", {Clause::Within({}, UINT32_MAX)}) == "1234");
+}
+
+TEST_CASE("an exclusion in any case ignores the case of values, but not of names") {
+  PlacedStore store({{"Shop", "", 0, {"s=Ärger"}},
+                     {"Shop", "", 0, {"s=äRGER", "s=x"}},
+                     {"Shop", "", 0, {"s=Ärgern", "s=ärge", "s=arger"}},
+                     {"Shop", "", 0, {"S=ärger", "ss=ärger", "Old"}},
+                     {"Shop", "", 0, {"s=ΟΔΟΣ"}},
+                     {"Shop", "", 0, {"old"}}});
+  const std::vector<Clause> clauses = {{Clause::kNoTagInAnyCase, {"s=ärger", "s=οδος", "old"}}};
+  CHECK(store.Find("sh", clauses) == "23");
+  CHECK(store.FindByWeight(clauses) == "23");
 }
 
 TEST_CASE("nearness outranks an exact name, but no context lifts a typo over a match") {

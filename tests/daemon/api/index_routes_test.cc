@@ -516,5 +516,15 @@ TEST_CASE_METHOD(IndexApi, "a collection with exact tags refuses a key that may 
   }
 }
 
+TEST_CASE_METHOD(IndexApi, "the negation of a secured key ignores the case of a value") {
+  Set(R"("attributesForFaceting":["status"])");
+  Save({R"({"objectID":"1","status":"Draft"})", R"({"objectID":"2","status":["live","DRAFT"]})",
+        R"({"objectID":"3","status":"drafts","_tags":["Old"]})"});
+  credential = SecuredKeyOf("restrictIndices=Team-A&filters=NOT status:draft AND NOT _tags:old");
+  CHECK(Ids() == "3");
+  UseProtocol(net::kMappingProtocol);  // whose nodes know no such clause
+  CHECK(Query("")["nbHits"].number() == 3);
+}
+
 }  // namespace
 }  // namespace trifecta::test
