@@ -144,15 +144,22 @@ class Batch : public std::enable_shared_from_this<Batch> {
 };
 
 template <bool is_list>
-void Search(const ApiContext& context, const net::Request& request, net::Response& response) {
-  const std::string& index = request.segments.front();
+void Search(const ApiContext& context, const net::Request& sent, net::Response& response) {
+  const std::string& index = sent.segments.front();
   if (is_list && index != "*") {
     response = net::ProblemResponse(404, "not_found", "no such route; use /1/indexes/*/queries");
     return;
   }
   std::string room;
-  const std::optional<std::string_view> body = SmallBodyOf(request, &room, &response);
+  const std::optional<std::string_view> body = SmallBodyOf(sent, &room, &response);
   if (!body) return;
+  net::GrantPtr key;
+  std::optional<net::Request> with_key;
+  if (AwaitsKeyOfBody(sent)) {
+    if ((key = AuthorizeKeyOfBody(context, *body, &response)) == nullptr) return;
+    with_key.emplace(sent).grant = key.get();
+  }
+  const net::Request& request = with_key ? *with_key : sent;
   const std::string_view facet =
       request.segments.size() > 1 ? request.segments[1] : std::string_view();
   Result<std::vector<Query>> queries =

@@ -15,6 +15,7 @@
 #include "net/algolia_name.h"
 #include "net/fields_setting.h"
 #include "net/http_text.h"
+#include "net/json.h"
 #include "storage/base/clock.h"
 #include "storage/base/text.h"
 
@@ -36,6 +37,27 @@ net::Response Unauthorized(const net::HttpHead& head) {
   net::Response response = net::ProblemResponse(401, "unauthorized", detail);
   response.headers.emplace_back("WWW-Authenticate", "Bearer realm=\"trifecta\"");
   return response;
+}
+
+net::Response InvalidKey(std::string_view cause) {
+  net::Response refusal =
+      net::ProblemResponse(401, "invalid_search_key", StrCat("invalid search key: ", cause));
+  refusal.headers.emplace_back("WWW-Authenticate",
+                               R"(Bearer realm="trifecta", error="invalid_token")");
+  return refusal;
+}
+
+const net::Grant& GrantBeforeBody() {
+  static const net::Grant kNothing{.is_search_key = true};
+  return kNothing;
+}
+
+// Such a client still sends its application ID.
+bool MayHaveKeyInBody(const ApiContext& context, const ApiRoute& route, const net::HttpHead& head) {
+  constexpr std::string_view kIdName = "x-algolia-application-id";
+  return head.path.starts_with(kAlgoliaPath) && TakesKeys(route) &&
+         context.token->search_keys() != nullptr && CredentialOf(head).key_or_bearer().empty() &&
+         (head.query.find(kIdName) != std::string_view::npos || !head.Header(kIdName).empty());
 }
 
 net::Response KeyForbidden(std::string_view detail) {
@@ -130,11 +152,7 @@ Refusal Authenticate(const ApiContext& context, const net::HttpHead& head, net::
     *grant = std::move(*verified);
     return std::nullopt;
   }
-  net::Response refusal = net::ProblemResponse(
-      401, "invalid_search_key", StrCat("invalid search key: ", verified.status().message()));
-  refusal.headers.emplace_back("WWW-Authenticate",
-                               R"(Bearer realm="trifecta", error="invalid_token")");
-  return refusal;
+  return InvalidKey(verified.status().message());
 }
 
 bool IsForeign(const ApiContext& context, const ApiRoute& route, const net::HttpHead& head) {
@@ -192,6 +210,8 @@ Refusal CheckAccess(const ApiContext& context, const ApiRoute& route, net::HttpH
   if (!route.gated) return CheckSender(context, route, head);
   net::GrantPtr grant;
   if (Refusal refusal = Authenticate(context, head, &grant)) return refusal;
+  if (grant == nullptr && MayHaveKeyInBody(context, route, head))
+    grant = net::GrantPtr(net::GrantPtr(), &GrantBeforeBody());
   if (grant == nullptr || !grant->is_search_key) {  // a valid key works from any origin
     if (Refusal refusal = CheckSender(context, route, head)) return refusal;
     if (route.lane == net::Lane::kPeer || route.lane == net::Lane::kProtocol)
@@ -251,6 +271,22 @@ bool AuthorizeUnrouted(const ApiContext& context, net::HttpHead& head, net::Resp
   if (!Admits(Authenticate(context, head, &grant), refusal)) return false;
   if (grant == nullptr) return Admits(Unauthorized(head), refusal);
   return Admits(CheckRoute(*grant, {"GET", {}, nullptr, {}}, head.path), refusal);
+}
+
+bool AwaitsKeyOfBody(const net::Request& request) { return request.grant == &GrantBeforeBody(); }
+
+net::GrantPtr AuthorizeKeyOfBody(const ApiContext& context, std::string_view body,
+                                 net::Response* refusal) {
+  const Result<net::JsonValue> json = net::ParseJson(body);
+  const std::string_view key = json.ok() ? (*json)["apiKey"].string() : "";
+  const auto keys = context.token->search_keys();
+  const Result<net::GrantPtr> verified =
+      keys == nullptr || key.empty()
+          ? InvalidArgument(StrCat("it is missing; send it as ", kAlgoliaKeyName))
+          : keys->Verify(key, context.clock->WallMilliseconds() / 1000);
+  if (verified.ok()) return *verified;
+  *refusal = InvalidKey(verified.status().message());
+  return nullptr;
 }
 
 bool AuthorizeCollection(const net::Grant& grant, std::string_view collection, Permission needed,

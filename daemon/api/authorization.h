@@ -27,6 +27,13 @@ bool Authorize(const ApiContext& context, const ApiRoute& route, net::HttpHead& 
 // For a request without a route: only those who may read everything learn which routes exist.
 bool AuthorizeUnrouted(const ApiContext& context, net::HttpHead& head, net::Response* refusal);
 
+// Version 3 of Algolia's client sends a long key as the member `apiKey` of a search's body.
+// Authorize admits such a request with a grant that allows nothing, which the handler replaces by
+// this one. Null after a refusal.
+bool AwaitsKeyOfBody(const net::Request& request);
+net::GrantPtr AuthorizeKeyOfBody(const ApiContext& context, std::string_view body,
+                                 net::Response* refusal);
+
 // For handlers of Resource::kCollections.
 bool AuthorizeCollection(const net::Grant& grant, std::string_view collection,
                          net::Permission needed, net::Response* refusal);

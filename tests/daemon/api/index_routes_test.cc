@@ -526,5 +526,24 @@ TEST_CASE_METHOD(IndexApi, "the negation of a secured key ignores the case of a 
   CHECK(Query("")["nbHits"].number() == 3);
 }
 
+TEST_CASE_METHOD(IndexApi, "a search may have its key in the body, but not a token") {
+  Set(R"("attributesForFaceting":["n"])");
+  SaveNumbered(3, "a");
+  const auto search = [this](std::string_view sent, std::string_view index = "Team-A") {
+    return Call("POST", "/1/indexes/*/queries?x-algolia-application-id=app",
+                StrCat(R"({"requests":[{"indexName":")", index, R"("}],"apiKey":")", sent, "\"}"),
+                foreign_page);
+  };
+  const std::string secured = SecuredKeyOf("restrictIndices=Team-A&filters=n:1");
+  CHECK(IdsOf(Json(search(secured))["results"].array().at(0)) == "1001");
+  CHECK(search(secured, "shop").status == 403);
+  for (const std::string& bad :
+       {std::string(), std::string("full"), SecuredKeyOf("restrictIndices=Team-A", "other")})
+    CHECK(search(bad).status == 401);
+  CHECK(Call("POST", "/1/indexes/Team-A/browse?x-algolia-application-id=app",
+             StrCat(R"({"apiKey":")", secured, "\"}"))
+            .status == 401);
+}
+
 }  // namespace
 }  // namespace trifecta::test
