@@ -3,41 +3,46 @@
 namespace trifecta::cmd {
 
 Result<bool> StoredWords::Has(std::string_view word) {
+  Result<bool> is_live = Has(word, &live_);
+  return !is_live.ok() || *is_live || !client_.scope().items ? is_live : Has(word, &blocks_);
+}
+
+Result<bool> StoredWords::Has(std::string_view word, List* list) {
   for (;;) {
-    while (at_ < page_.words.size() && page_.words[at_] < word) ++at_;
-    if (at_ < page_.words.size()) return page_.words[at_] == word;
-    if (ended_) return false;
-    TRIFECTA_RETURN_IF_ERROR(client_.scope().items ? ReadIds() : ReadWords());
-    at_ = 0;
-    after_ = page_.next;
-    ended_ = after_.empty();
+    while (list->at < list->page.words.size() && list->page.words[list->at] < word) ++list->at;
+    if (list->at < list->page.words.size()) return list->page.words[list->at] == word;
+    if (list->ended) return false;
+    TRIFECTA_RETURN_IF_ERROR(client_.scope().items ? ReadIds(list) : ReadWords(list));
+    list->at = 0;
+    list->after = list->page.next;
+    list->ended = list->after.empty();
   }
 }
 
-Status StoredWords::ReadWords() {
+Status StoredWords::ReadWords(List* list) {
   net::SearchRequest request;
-  request.after = after_;
+  request.after = list->after;
   request.limit = net::kSearchLimitMax;
   request.order = "asc";
   request.exact = true;
   auto page = client_.Search(request);
-  if (page.ok()) page_ = std::move(*page);
+  if (page.ok()) list->page = std::move(*page);
   return page.status();
 }
 
 // Only an export lists items by id. Abandoning it wastes what the node sent ahead, so pages are
 // large.
-Status StoredWords::ReadIds() {
+Status StoredWords::ReadIds(List* list) {
   constexpr size_t kPageIds = 20'000;
-  page_ = {};
-  const auto keep = [this](const net::WordObject& entry) {
-    page_.words.push_back(entry.word);
-    if (page_.words.size() < kPageIds) return Status::Ok();
-    page_.next = entry.word;
+  list->page = {};
+  const auto keep = [list](const net::WordObject& entry) {
+    list->page.words.push_back(entry.word);
+    if (list->page.words.size() < kPageIds) return Status::Ok();
+    list->page.next = entry.word;
     return Status(StatusCode::kCancelled, "");
   };
-  const Status read = client_.ExportAll("", false, keep, false, after_);
-  return page_.next.empty() ? read : Status::Ok();
+  const Status read = client_.ExportAll("", false, keep, list->of_blocks, list->after);
+  return list->page.next.empty() ? read : Status::Ok();
 }
 
 }  // namespace trifecta::cmd

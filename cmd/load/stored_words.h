@@ -1,5 +1,6 @@
 // Which words of an ordered list the cluster has: its words are read beside the list, a page at a
-// time, so that each page is asked for once. In a scope of items, the words are ids.
+// time, so that each page is asked for once. In a scope of items, the words are ids, and blocked
+// ones count, because a write would change what their blocks remember.
 #pragma once
 
 #include <string>
@@ -20,14 +21,20 @@ class StoredWords {
   Result<bool> Has(std::string_view word);
 
  private:
-  Status ReadWords();
-  Status ReadIds();
+  struct List {
+    bool of_blocks = false;
+    net::SearchPage page{};
+    size_t at = 0;        // into the page: the words before are before every word still to come
+    std::string after{};  // the next page begins behind this
+    bool ended = false;
+  };
+
+  Result<bool> Has(std::string_view word, List* list);
+  Status ReadWords(List* list);
+  Status ReadIds(List* list);
 
   net::Client& client_;
-  net::SearchPage page_;
-  size_t at_ = 0;      // into the page: the words before are before every word still to come
-  std::string after_;  // the next page begins behind this
-  bool ended_ = false;
+  List live_, blocks_{true};
 };
 
 }  // namespace trifecta::cmd

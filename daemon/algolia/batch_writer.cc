@@ -11,6 +11,7 @@
 #include "net/algolia_name.h"
 #include "net/item_patch.h"
 #include "net/record/rederive.h"
+#include "storage/base/remembered.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon::algolia {
@@ -46,7 +47,7 @@ Result<WriteTarget> BatchWriter::Open(std::string_view name) {
 Status BatchWriter::Write(std::vector<RecordWrite>* writes) {
   writes_ = *writes;
   for (size_t i = 0; i < writes_.size(); ++i) targets_[writes_[i].target].places.push_back(i);
-  for (const Target& target : targets_) TRIFECTA_RETURN_IF_ERROR(Check(target));
+  for (Target& target : targets_) TRIFECTA_RETURN_IF_ERROR(Check(target));
   for (const Target& target : targets_) TRIFECTA_RETURN_IF_ERROR(Store(target));
   return Status::Ok();
 }
@@ -61,7 +62,7 @@ void BatchWriter::AppendNotes(net::JsonWriter* json) const {
   if (!notes_.empty()) json->Key("notes").Strings(notes_);
 }
 
-Status BatchWriter::Check(const Target& target) {
+Status BatchWriter::Check(Target& target) {
   TRIFECTA_RETURN_IF_ERROR(CheckMerges(target));
   const auto lexicon = call_.context.members->lexicon();
   const bool allows_loss = target.scope && !IsNativeIndex(target.scope->record);
@@ -78,7 +79,7 @@ Status BatchWriter::Check(const Target& target) {
 }
 
 // Whether a merged record is valid depends on the stored one, so this takes a dry run.
-Status BatchWriter::CheckMerges(const Target& target) {
+Status BatchWriter::CheckMerges(Target& target) {
   const auto is_merge = [this](size_t i) { return IsMerge(writes_[i].checked.kind); };
   if (std::ranges::none_of(target.places, is_merge)) return Status::Ok();
   std::map<std::string, std::vector<size_t>, std::less<>> by_key;
@@ -92,8 +93,14 @@ Status BatchWriter::CheckMerges(const Target& target) {
       keys.push_back(key);
     }
   }
+  target.may_meet_blocks = keys.size() < by_key.size();
   return call_.VisitStates(keys, [&](size_t i, const Lookup& state) {
-    return state.blocked ? Status::Ok() : DryRun(target, by_key.find(keys[i])->second, state);
+    const std::vector<size_t>& places = by_key.find(keys[i])->second;
+    if (!state.blocked) return DryRun(target, places, state);
+    target.may_meet_blocks = true;
+    // Without an item here, only the merge itself can tell.
+    const Lookup remembered = RememberedBy(state);
+    return remembered.value.empty() ? Status::Ok() : DryRun(target, places, remembered);
   });
 }
 
@@ -129,6 +136,7 @@ Status BatchWriter::Store(const Target& target) {
   BulkWriter writer(context.coordinator, context.bulk_window, context.clock,
                     {target.index.collection}, {WriteCall::kPatch}, call_.options,
                     context.request_timeout);
+  if (!target.may_meet_blocks) writer.ExpectNoBlocks();
   const Status stored = [&] {
     TRIFECTA_RETURN_IF_ERROR(writer.Begin());
     for (const size_t i : target.places) {

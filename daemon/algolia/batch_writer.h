@@ -34,11 +34,12 @@ class BatchWriter {
     std::optional<Scope> scope;  // none: it is still to be created
     net::Fields fields;
     std::vector<size_t> places{};  // of its writes
+    bool may_meet_blocks = true;
   };
 
   const std::string& IdAt(size_t i) const { return writes_[i].record.item.id; }
-  Status Check(const Target& target);
-  Status CheckMerges(const Target& target);
+  Status Check(Target& target);
+  Status CheckMerges(Target& target);
   Status DryRun(const Target& target, std::span<const size_t> places, const Lookup& state);
   Status Store(const Target& target);
   void ReportLosses(const Target& target);

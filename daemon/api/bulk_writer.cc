@@ -95,7 +95,11 @@ Result<size_t> BulkWriter::Prepare() {
     is_resolved_ = true;
     next_ = MutationBatch(scope_.lead, next_.all());
   }
-  return BlockList(coordinator_, scope_.lead, options).SkipBlocked(&next_);
+  if (!may_meet_blocks_) return 0;
+  const bool changes_items =
+      scope_.settings.type == CollectionType::kItems &&
+      coordinator_->CheckProtocol({net::kPolicyProtocol, "writes to blocked items"}).ok();
+  return BlockList(coordinator_, scope_.lead, options).KeepBlocks(changes_items, &next_);
 }
 
 Status BulkWriter::Submit(uint64_t last_line) {
@@ -167,8 +171,13 @@ void BulkWriter::Store(uint64_t skipped, uint64_t last_line) {
   // A client that ends its output behind a long body must not count as gone.
   if (options_.client != nullptr) options_.client->ResolveDoubt();
   const CallOptions options = options_.ForPart(batch_time_);
-  if (std::ranges::none_of(storing_.all(), replication::ChangesBlock, &Mutation::kind))
+  if (std::ranges::none_of(storing_.all(), replication::ChangesBlock, &Mutation::kind)) {
+    if (std::ranges::any_of(storing_.all(), &Mutation::spares_block)) {
+      const auto prepared = BlockList(coordinator_, scope_.lead, options).Prepare(storing_.all());
+      if (!prepared.ok()) return report(prepared.status(), {});
+    }
     return coordinator_->WriteIn(scope_, storing_.all(), options, report);
+  }
   std::vector<MutationResult> written;
   const Status status = coordinator_->collections().WriteWithBlocks(
       collection_, scope_, storing_.all(), options, &written);

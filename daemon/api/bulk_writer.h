@@ -28,7 +28,7 @@ class BulkWriter {
   struct Totals {
     uint64_t words = 0;
     uint64_t existed = 0;  // of them live before
-    uint64_t blocked = 0;  // of them left unchanged because they are blocked
+    uint64_t blocked = 0;  // of them blocked, which they stay
     uint64_t through_line = 0;
     uint64_t missing = 0;                  // of them unknown, and not created
     uint64_t deleted = 0;                  // of those that existed
@@ -54,6 +54,8 @@ class BulkWriter {
   void RereadSettings();
   // Makes it an items collection if it is created. Before the first Submit.
   void ExpectItems() { collection_.type = CollectionType::kItems; }
+  // Saves a read per batch, if the caller has just found that none of its ids is blocked.
+  void ExpectNoBlocks() { may_meet_blocks_ = false; }
   // Whether the next batch has reached `words_max` mutations, or their equivalent in bytes.
   bool IsFull(size_t words_max) const;
   // Whether the next batch can take a mutation of that word. If not, Submit must come first.
@@ -74,8 +76,7 @@ class BulkWriter {
 
  private:
   CallOptions QuorumOptions() const;
-  // Creates the collection if necessary, and removes blocked words from `next_`. Returns their
-  // number.
+  // Creates the collection if necessary, and calls BlockList::KeepBlocks for `next_`.
   Result<size_t> Prepare();
   // Stores `storing_`, and reports to `outcome_`.
   void Store(uint64_t skipped, uint64_t last_line);
@@ -87,6 +88,7 @@ class BulkWriter {
   CollectionRef collection_;
   Scope scope_;
   bool is_resolved_ = false;  // until then, the keys of `next_` lack their lead
+  bool may_meet_blocks_ = true;
   const Access access_;
   const CallOptions options_;
   const std::chrono::milliseconds batch_time_;

@@ -46,10 +46,17 @@ Result<BlockList::Earlier> BlockList::ReadEarlier(std::span<const std::string_vi
 }
 
 Status BlockList::Write(Mutations mutations, std::vector<MutationResult>* written) {
+  const Result<std::vector<Mutation>> completed = Prepare(mutations);
+  return completed.ok() ? coordinator_->WriteAndWait(*completed, options_, written)
+                        : completed.status();
+}
+
+Result<std::vector<Mutation>> BlockList::Prepare(Mutations mutations) {
   std::unordered_map<std::string_view, size_t> places;  // in `keys`
   std::vector<std::string_view> keys;
   for (const Mutation& one : mutations) {
-    if (ChangesBlock(one.kind) && places.try_emplace(one.key, keys.size()).second)
+    if ((ChangesBlock(one.kind) || one.spares_block) &&
+        places.try_emplace(one.key, keys.size()).second)
       keys.push_back(one.key);
   }
   Result<Earlier> earlier = ReadEarlier(keys);
@@ -61,28 +68,32 @@ Status BlockList::Write(Mutations mutations, std::vector<MutationResult>* writte
     if (place == places.end()) continue;
     Lookup& state = earlier->states[place->second];
     const Lookup& indexed = earlier->contents[place->second];
-    if (ChangesBlock(one.kind) && state.blocked && state.value.empty() && indexed.live()) {
+    const bool is_only_indexed = state.blocked && state.value.empty() && indexed.live();
+    MutationResult unused;
+    if (is_only_indexed && one.spares_block) {
+      index.push_back({MutationKind::kRemember, one.key, indexed.weight, indexed.value});
+      ApplyUpdate(index.back(), 0, &state, &unused);
+    } else if (is_only_indexed && ChangesBlock(one.kind)) {
       if (one.weight == kNoWeight) one.weight = indexed.weight;
       one.value = replication::GivenValueOr(one.value, indexed.value);
     }
-    MutationResult unused;
-    ApplyUpdate(one, 0, &state, &unused);
-    if (one.kind != MutationKind::kBlock) continue;
+    if (!ApplyUpdate(one, 0, &state, &unused) || !state.blocked) continue;
     const Lookup hidden = RememberedBy(state);
     index.push_back(
         {MutationKind::kPut, earlier->index_keys[place->second], hidden.weight, hidden.value});
   }
-  if (!index.empty())
-    TRIFECTA_RETURN_IF_ERROR(coordinator_->WriteAndWait(index, options_, written));
-  return coordinator_->WriteAndWait(completed, options_, written);
+  if (std::vector<MutationResult> written; !index.empty())
+    TRIFECTA_RETURN_IF_ERROR(coordinator_->WriteAndWait(index, options_, &written));
+  return completed;
 }
 
-Result<size_t> BlockList::SkipBlocked(MutationBatch* batch) {
+Result<size_t> BlockList::KeepBlocks(bool changes_items, MutationBatch* batch) {
   const Mutations all = batch->all();
-  const auto is_blind = [](const Mutation& one) {
+  const auto must_know = [changes_items](const Mutation& one) {
+    if (changes_items) return CanSpareBlock(one.kind);
     return one.kind == MutationKind::kPut || one.kind == MutationKind::kDelete;
   };
-  if (std::ranges::none_of(all, is_blind)) return 0;
+  if (std::ranges::none_of(all, must_know)) return 0;
   Result<std::unordered_set<std::string_view>> blocked = Find(all);
   if (!blocked.ok()) return blocked.status();
   std::vector<bool> skipped;
@@ -91,7 +102,11 @@ Result<size_t> BlockList::SkipBlocked(MutationBatch* batch) {
       blocked->insert(all[i].key);
     } else if (ChangesBlock(all[i].kind)) {
       blocked->erase(all[i].key);
-    } else if (!blocked->empty() && is_blind(all[i]) && blocked->contains(all[i].key)) {
+    } else if (!blocked->empty() && must_know(all[i]) && blocked->contains(all[i].key)) {
+      if (changes_items) {
+        batch->SpareBlock(i);
+        continue;
+      }
       skipped.resize(all.size());
       skipped[i] = true;
     }

@@ -33,9 +33,14 @@ class BlockList {
   // Stores a batch in which some mutations block or unblock.
   Status Write(Mutations mutations, std::vector<MutationResult>* written);
 
-  // Removes the puts and deletes that would meet a block, and returns how many those are. Other
-  // kinds see blocks by themselves.
-  Result<size_t> SkipBlocked(MutationBatch* batch);
+  // The first half of Write, which a batch also needs if some mutations spare blocks. It writes the
+  // index, and returns the mutations with what only that remembers.
+  Result<std::vector<Mutation>> Prepare(Mutations mutations);
+
+  // Keeps the batch from lifting blocks in passing. If it `changes_items`, the mutations that would
+  // meet a block spare it. Otherwise such puts and deletes are removed, and this returns their
+  // number. Other kinds see blocks by themselves.
+  Result<size_t> KeepBlocks(bool changes_items, MutationBatch* batch);
 
   // The next blocks in byte order, with what they remember. `prefix` and `after` are words. The
   // page is shorter than `limit` only at the end.

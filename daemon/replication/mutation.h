@@ -35,6 +35,7 @@ enum class MutationKind : uint8_t {
   kMerge = 10,             // a partial record (net/record/rederive.h); creates an absent item
   kMergeExisting = 11,     // skips an absent item
   kDerive = 12,            // makes a stale item follow the settings; from protocol 5 on
+  kRemember = 13,          // gives contents to a block that has none of its own; from protocol 6 on
 };
 
 constexpr bool IsMerge(MutationKind kind) {
@@ -45,6 +46,11 @@ constexpr bool IsIncrement(MutationKind kind) {
 }
 constexpr bool ChangesBlock(MutationKind kind) {
   return kind >= MutationKind::kBlock && kind <= MutationKind::kUnblockItem;
+}
+// Whether it may have Mutation::spares_block.
+constexpr bool CanSpareBlock(MutationKind kind) {
+  using enum MutationKind;
+  return kind == kPut || kind == kDelete || kind == kPatch || IsMerge(kind);
 }
 // Whether it may be applied again after an attempt whose outcome is unknown.
 constexpr bool IsRepeatable(MutationKind kind) {
@@ -67,6 +73,8 @@ struct Mutation {
   // It gets a version, a ballot or a forwarding only while this client waits. Null: nobody can
   // abandon it.
   const net::ClientLink* client = nullptr;
+  // A block stays, and the mutation changes the item that it remembers. From protocol 6 on.
+  bool spares_block = false;
 
   // About its size in a message.
   size_t bytes() const { return key.size() + value.size() + (patch ? patch->text.size() : 0); }
@@ -141,6 +149,7 @@ class MutationBatch {
   void set_client(const net::ClientLink* client) { client_ = client; }
   // `removed` has one flag per mutation.
   void Remove(const std::vector<bool>& removed);
+  void SpareBlock(size_t i) { mutations_[i].spares_block = true; }
   void Reserve(size_t count, size_t key_bytes);
   // Keeps the memory.
   void Clear();

@@ -157,21 +157,22 @@ bool MergeIntoEntry(const Mutation& update, Lookup* state, MutationResult* resul
 bool DeriveEntry(const Mutation& update, Lookup* state) {
   const net::Mapping mapping = MergeSettings::Decode(update.value).mapping;
   if (!HasStaleItem(*state, mapping.revision)) return false;
-  Lookup contents = state->blocked ? RememberedBy(*state) : *state;
-  net::StoredItem stored = StoredItemOf(update, contents);
+  net::StoredItem stored = StoredItemOf(update, *state);
   net::Rederive(*mapping.Parse(), &stored);
-  MakeLive(stored, kNoWeight, HalfLifeOf(contents.value.bytes()), &contents);
-  if (state->blocked) {
-    state->value = Remember(contents);
-  } else {
-    *state = std::move(contents);
-  }
+  MakeLive(stored, kNoWeight, HalfLifeOf(state->value.bytes()), state);
   assert(!HasStaleItem(*state, mapping.revision));  // or else a sweep would never end
   return true;
 }
 
 bool ChangeEntry(const Mutation& update, uint64_t now, net::ProtocolVersion protocol, Lookup* state,
                  MutationResult* result) {
+  if (state->blocked && (update.spares_block || update.kind == MutationKind::kDerive)) {
+    Lookup contents = RememberedBy(*state);
+    if (contents.value.empty()) contents = {};  // it was absent
+    if (!ChangeEntry(update, now, protocol, &contents, result)) return false;
+    state->value = Remember(contents);
+    return true;
+  }
   switch (update.kind) {
     case MutationKind::kSettle:
       break;
@@ -201,6 +202,10 @@ bool ChangeEntry(const Mutation& update, uint64_t now, net::ProtocolVersion prot
       return MergeIntoEntry(update, state, result);
     case MutationKind::kDerive:
       return DeriveEntry(update, state);
+    case MutationKind::kRemember:
+      if (!state->blocked || !state->value.empty()) break;
+      BlockEntry(update, state);
+      return true;
   }
   return false;
 }
@@ -218,7 +223,8 @@ bool ApplyUpdate(const Mutation& update, uint64_t now, Lookup* state, MutationRe
   assert(!state->blocked || state->tombstone);
   // Only the writes that read nothing may end a block in passing.
   assert(state->blocked == was_blocked || ChangesBlock(update.kind) ||
-         update.kind == MutationKind::kPut || update.kind == MutationKind::kDelete);
+         (!update.spares_block &&
+          (update.kind == MutationKind::kPut || update.kind == MutationKind::kDelete)));
   assert(result->existed || !state->live() || MayCreate(update.kind));
   result->half_life = HalfLifeOf(state->value.bytes());
   result->state = *state;

@@ -25,6 +25,8 @@ static_assert(kUpdatesWithValuesMax * kUpdateResultBytesMax < kReplyBytesMax);
 
 // These stand in place of the one kind of all updates.
 constexpr uint8_t kMixedKinds = 64, kMixedKindsAndStop = 65;
+// Added to the kind of one of mixed updates.
+constexpr uint8_t kSparesBlock = 32;
 
 void PutUpdate(std::string* to, const Mutation& update) {
   PutBytes(to, update.key);
@@ -51,8 +53,12 @@ void ReadMergedMembers(FieldReader* from, Mutation* update) {
 }
 
 Mutation ReadUpdate(FieldReader* from, uint64_t kind) {
-  if (kind > static_cast<uint8_t>(MutationKind::kDerive)) from->Fail("unknown kind of update");
+  const bool spares_block = (kind & kSparesBlock) != 0;
+  kind &= ~uint64_t{kSparesBlock};
+  if (kind > static_cast<uint8_t>(MutationKind::kRemember)) from->Fail("unknown kind of update");
   Mutation update{static_cast<MutationKind>(kind), from->Word()};
+  update.spares_block = spares_block;
+  if (spares_block && !CanSpareBlock(update.kind)) from->Fail("unknown kind of update");
   if (const uint64_t number = from->Number(kWeightMax + 1, "a weight is too high"); number != 0) {
     (IsIncrement(update.kind) ? update.amount : update.weight) = number - 1;
   }
@@ -82,7 +88,8 @@ Mutation ReadUpdate(FieldReader* from, uint64_t kind) {
 
 bool UpdateRequest::is_mixed() const {
   return (stops && updates.size() > 1) || std::ranges::any_of(updates, [this](const Mutation& one) {
-           return one.kind != updates.front().kind || one.kind >= MutationKind::kDelete;
+           return one.kind != updates.front().kind || one.kind >= MutationKind::kDelete ||
+                  one.spares_block;
          });
 }
 
@@ -97,7 +104,9 @@ std::string Encode(const UpdateRequest& request) {
   PutVarint(&bytes, request.ballot_max);
   PutVarint(&bytes, request.updates.size());
   for (const Mutation& update : request.updates) {
-    if (is_mixed) PutVarint(&bytes, static_cast<uint8_t>(update.kind));
+    if (is_mixed)
+      PutVarint(&bytes,
+                static_cast<unsigned>(update.kind) + (update.spares_block ? kSparesBlock : 0U));
     PutUpdate(&bytes, update);
   }
   if (request.valid_until) {

@@ -12,6 +12,7 @@ namespace {
 // Searches are exact only if every write of a body sets the weight (ranked_scan.h), so an item
 // without a weight must read it.
 bool NeedsNoRead(const Mutation& mutation) {
+  if (mutation.spares_block) return false;
   if (mutation.kind != MutationKind::kPut) return mutation.kind == MutationKind::kDelete;
   return mutation.weight != kNoWeight || !IsItemBody(mutation.value.bytes());
 }
@@ -22,8 +23,10 @@ WriteRoute RouteOf(Mutations mutations, Consistency consistency) {
   WriteRoute route = WriteRoute::kPlain;
   for (const Mutation& mutation : mutations) {
     if (NeedsNoRead(mutation)) continue;
-    const bool may_race = mutation.kind == MutationKind::kPut ||
-                          mutation.kind == MutationKind::kDerive || ChangesBlock(mutation.kind);
+    using enum MutationKind;
+    const MutationKind kind = mutation.kind;
+    const bool may_race = kind == kPut || kind == kDelete || kind == kDerive || kind == kRemember ||
+                          ChangesBlock(kind);
     if (consistency != Consistency::kOne || !may_race) return WriteRoute::kLeader;
     route = WriteRoute::kLeaderIfReachable;
   }

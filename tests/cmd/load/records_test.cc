@@ -118,6 +118,15 @@ TEST_CASE_METHOD(KeptShop, "a discarded path leaves what blocks remember, and th
   CHECK(Run({"get", "D1"}).error == "'D1' is blocked\n");
 }
 
+TEST_CASE_METHOD(KeptShop, "a load changes what a block remembers, but restore --merge does not") {
+  const std::string backup = node.Ok({"backup", "-"});
+  Ok({"block", "D1"});
+  Ok({"load"}, "sku,name,sales\nD1,Hammer,3\n");
+  node.Ok({"restore", "--merge", "-"}, backup);
+  Ok({"unblock", "D1"});
+  CHECK(Drill() == DumpedItem("D1", "Hammer", "", 3));
+}
+
 TEST_CASE_METHOD(KeptShop, "another id is refused, and a dump with records takes it") {
   Ok({"increment", "D1", "7"});
   const ToolResult refused = node.Run(

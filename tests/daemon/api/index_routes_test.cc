@@ -545,5 +545,61 @@ TEST_CASE_METHOD(IndexApi, "a search may have its key in the body, but not a tok
             .status == 401);
 }
 
+struct BlockedRecord : IndexApi {
+  BlockedRecord() {
+    Set(R"("attributesForFaceting":["team"])");
+    Save({R"({"objectID":"a","name":"Lamp","team":"red"})"});
+    Admin("PUT", "team-a/items/a?consistency=quorum", R"({"increment":7})");
+    Admin("PUT", "team-a/items/a", R"({"blocked":true})");
+    // After a publish, only the index of blocks remembers the item.
+    if (GENERATE(false, true)) Must("POST", "Team-A/clear");
+  }
+  net::JsonValue Bulk(std::string_view query, std::string_view line) {
+    Headers headers = AsBearer("full");
+    headers.emplace_back("content-type", "application/x-ndjson");
+    return Json(Call("POST", StrCat("/api/v1/collections/team-a/bulk?", query), line, headers));
+  }
+  // The tags and the weight, or "" if no item comes back.
+  std::string Unblock() {
+    CHECK(Ids().empty());
+    if (!Admin("PUT", "team-a/items/a", R"({"blocked":false})")["created"].boolean()) return "";
+    const std::string item = Native("team-a/items/a");
+    return StrCat(net::JsonMember(item, "tags"), net::JsonMember(item, "weight"));
+  }
+};
+
+TEST_CASE_METHOD(BlockedRecord, "a write through Algolia's routes changes what a block remembers") {
+  const auto [method, path, restored] = GENERATE(table<const char*, const char*, const char*>(
+      {{"PUT", "Team-A/a", R"(["team=blue"]7)"},
+       {"POST", "Team-A/a/partial", R"(["team=blue"]7)"},
+       {"DELETE", "Team-A/a", ""}}));
+  Must(method, path, R"({"team":"blue"})");
+  CHECK(Unblock() == restored);
+}
+
+TEST_CASE_METHOD(BlockedRecord,
+                 "a bulk line changes what a block remembers, and counts as blocked") {
+  const auto [query, line, restored] = GENERATE(table<const char*, const char*, const char*>(
+      {{"op=add", R"({"id":"a","text":"b","tags":["x"],"weight":2})", R"(["x"]2)"},
+       {"records=true&consistency=one", R"({"objectID":"a","team":"blue"})", R"(["team=blue"]7)"},
+       {"records=true&op=update", R"({"objectID":"a","team":"blue"})", R"(["team=blue"]7)"},
+       {"op=update", R"({"id":"a","record":{"team":"blue"}})", R"(["team=blue"]7)"},
+       {"op=increment", R"({"id":"a"})", R"(["team=red"]7)"},
+       {"op=delete", R"({"id":"a"})", ""}}));
+  CAPTURE(query);
+  CHECK(Bulk(query, line)["blocked"].number() == 1);
+  CHECK(Unblock() == restored);
+}
+
+TEST_CASE_METHOD(BlockedRecord,
+                 "a block keeps its item after writes that fail, and before protocol 6") {
+  CHECK(Send("POST", "Team-A/a/partial", R"({"team":{}})").status == 400);
+  CHECK(Call("PATCH", "/api/v1/collections/team-a/items/a", R"({"weight":1})", AsBearer("full"))
+            .status == 404);
+  UseProtocol(net::kMappingProtocol);
+  Must("PUT", "Team-A/a", R"({"team":"blue"})");
+  CHECK(Unblock() == R"(["team=red"]7)");
+}
+
 }  // namespace
 }  // namespace trifecta::test

@@ -201,10 +201,11 @@ TEST_CASE_METHOD(RecordsApi,
         R"({"id":"1","text":"a","weight":0,"value":{"objectID":1,"name":"a","b":2}})");
   Write({remove, Add(kDrill)});
   Send("PUT", "r/items/1", R"({"blocked":true})");
-  Write({remove, Merge(R"({"objectID":1})"), Add(R"({"objectID":1,"name":"b"})")});
+  Write({remove, Add(R"({"objectID":1,"name":"b"})"), Merge(R"({"objectID":1,"c":3})")});
   CHECK(Count() == 0);
   Send("PUT", "r/items/1", R"({"blocked":false})");
-  CHECK(Get("1").body == drill_item);
+  CHECK(Get("1").body ==
+        R"({"id":"1","text":"b","weight":0,"value":{"objectID":1,"name":"b","c":3}})");
 }
 
 TEST_CASE_METHOD(RecordsApi, "a batch with one bad operation writes nothing, and names it") {

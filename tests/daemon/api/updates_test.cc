@@ -123,16 +123,18 @@ TEST_CASE_METHOD(LampShop, "bulk lines that add, block and unblock take effect i
   UseProtocol(protocol);
   CHECK(Load(GENERATE(as<std::string>(), "consistency=one", "consistency=quorum"),
              R"({"id":"a","blocked":true}
-{"id":"a","text":"skipped","weight":1}
+{"id":"a","text":"first","weight":1}
 {"id":"a","blocked":false}
 {"id":"a","text":"desk"}
 {"id":"a","blocked":true}
-{"id":"a","text":"skipped"})") ==
+{"id":"a","text":"last"})") ==
         R"({"lines":6,"added":1,"existing":5,"blocked":2,"rejected":0,"errors":[]})");
   CHECK(writes == 2);  // the index of blocks, and the item
   CHECK(Lamp()["blocked"].boolean());
   REQUIRE(Send("PUT", R"({"blocked":false})").status == 200);
-  CHECK(Send("GET").body == R"({"id":"a","text":"desk","weight":7})");
+  CHECK(Send("GET").body == (protocol < net::kPolicyProtocol
+                                 ? R"({"id":"a","text":"desk","weight":7})"
+                                 : R"({"id":"a","text":"last","weight":1})"));
 }
 
 TEST_CASE_METHOD(LampShop, "bulk patches that stop at an error share one sync") {

@@ -157,6 +157,17 @@ TEST_CASE("A derive has the fields with their revision, and is malformed without
   CHECK(IsMalformed(UpdateRequest{{derive}}));
 }
 
+TEST_CASE("An update that spares a block has its own function, as has one that fills a block") {
+  Mutation update{.key = "c", .weight = 4, .value = Value("7"), .spares_block = true};
+  CheckGolden(UpdateRequest{{update}, false, false, 1, 2, 3},
+              "01 11 40 00 01 02 03 01 21 0163 05 0137");
+  update.kind = MutationKind::kRemember;
+  CHECK(IsMalformed(UpdateRequest{{update}}));
+  update.spares_block = false;
+  CheckGolden(UpdateRequest{{update}, false, false, 1, 2, 3},
+              "01 11 40 00 01 02 03 01 0d 0163 05 0137");
+}
+
 TEST_CASE("The longest key with the largest value passes through requests and replies") {
   const std::string key = LeadOfWords(std::string(kCollectionNameBytesMax, 'n'), kGenerationMax) +
                           std::string(kWordBytesMax, 'w');
