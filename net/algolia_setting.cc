@@ -95,7 +95,8 @@ std::shared_ptr<const IndexSetting> IndexSetting::Of(std::string_view text) {
   if (last == nullptr || text != last_text) {
     const Result<JsonValue> json = ParseJson(last_text = text);
     last = std::make_shared<const IndexSetting>(
-        json.ok() ? IndexSetting{std::string((*json)["name"].string()), (*json)["settings"]}
+        json.ok() ? IndexSetting{std::string((*json)["name"].string()), (*json)["settings"],
+                                 (*json)["own"].object()}
                   : IndexSetting());
   }
   return last;
@@ -104,6 +105,7 @@ std::shared_ptr<const IndexSetting> IndexSetting::Of(std::string_view text) {
 JsonValue IndexSetting::Json() const {
   JsonValue::Object members{{"name", {name}}};
   if (!settings.is_null()) members.emplace("settings", settings);
+  if (!own.empty()) members.emplace("own", JsonValue{own});
   return {std::move(members)};
 }
 
@@ -119,6 +121,19 @@ Status IndexSetting::Merge(const JsonValue& changes) {
   }
   settings.value_ = std::move(merged);
   return Status::Ok();
+}
+
+void IndexSetting::NoteOwnFields(const JsonValue& fields) {
+  for (const FieldsPart& part : kFieldsParts) {
+    if (!part.is_shared || fields[part.member].is_null()) continue;
+    const Paths given = part.paths_of(settings[part.setting]);
+    JsonValue::Array both;
+    for (const std::string& path : NamesInSetting(fields[part.member])) {
+      if (std::ranges::count(given, path) > 0) both.push_back({path});
+    }
+    own.erase(std::string(part.member));
+    if (!both.empty()) own.emplace(part.member, JsonValue{std::move(both)});
+  }
 }
 
 std::vector<std::string> IndexSetting::Ignored() const {
@@ -145,27 +160,34 @@ Status CheckIndexSetting(std::string_view json) {
   if (!given.ok()) return given.status();
   const JsonValue& settings = (*given)["settings"];
   if (!CollectionOfIndex((*given)["name"].string()).ok() ||
-      given->object().size() != (settings.is_null() ? 1U : 2U))
+      given->object().size() !=
+          (settings.is_null() ? 1U : 2U) + ((*given)["own"].object().empty() ? 0U : 1U))
     return InvalidArgument(R"(expected the "name" of an index, and optional "settings")");
   return settings.is_null() ? Status::Ok() : IndexSetting().Merge(settings);
 }
 
-JsonValue WithIndexSettings(JsonValue fields, const JsonValue& before, const JsonValue& after) {
+JsonValue WithIndexSettings(JsonValue fields, const IndexSetting& before, IndexSetting* after) {
+  const JsonValue shared{before.own};
+  JsonValue::Object owners;
   for (const FieldsPart& part : kFieldsParts) {
-    const Paths former = part.paths_of(before[part.setting]);
-    const Paths next = part.paths_of(after[part.setting]);
-    if (former == next) continue;
+    const Paths former = part.paths_of(before.settings[part.setting]);
+    const Paths next = part.paths_of(after->settings[part.setting]);
     JsonValue::Array paths;
     const auto add = [&paths](const std::string& path) {
       if (std::ranges::count(paths, path, &JsonValue::string) == 0) paths.push_back({path});
     };
     for (const std::string& path : NamesInSetting(fields[part.member])) {
-      if (part.is_shared && std::ranges::count(former, path) == 0) add(path);
+      if (part.is_shared && (std::ranges::count(former, path) == 0 ||
+                             std::ranges::count(NamesInSetting(shared[part.member]), path) > 0))
+        add(path);
     }
+    owners.emplace(part.member, JsonValue{paths});
+    if (former == next) continue;
     std::ranges::for_each(next, add);
     std::get<JsonValue::Object>(fields.value_)[std::string(part.member)] =
         next == Paths{"*"} && !part.is_shared ? paths.front() : JsonValue{paths};
   }
+  after->NoteOwnFields({std::move(owners)});
   return fields;
 }
 

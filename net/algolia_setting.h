@@ -29,6 +29,8 @@ inline constexpr std::string_view kSearchDefaults[] = {
 struct IndexSetting {
   std::string name{};    // as the client that created the index wrote it
   JsonValue settings{};  // null until it is given some
+  // By member of `fields`: the paths that the settings give, and the owner has named as well.
+  JsonValue::Object own{};
 
   // Of a result of Setting::Parse, or "". A thread parses nothing while it asks for the same text.
   static std::shared_ptr<const IndexSetting> Of(std::string_view text);
@@ -38,6 +40,8 @@ struct IndexSetting {
   // Replaces the settings that `changes` names, and resets those that are null there. Fails with
   // kInvalidArgument, also for those that cannot be ignored without wrong results.
   Status Merge(const JsonValue& changes);
+  // Takes the lists that the owner's setting `fields` names as the owner's own.
+  void NoteOwnFields(const JsonValue& fields);
   // The names of the settings that have no effect.
   std::vector<std::string> Ignored() const;
   // The attributes that are only for filters.
@@ -47,8 +51,8 @@ struct IndexSetting {
 // `json` is a valid object. Fails with kInvalidArgument.
 Status CheckIndexSetting(std::string_view json);
 
-// Replaces in the setting `fields` what the settings `before` have put there by what those `after`
-// give. All other parts stay.
-JsonValue WithIndexSettings(JsonValue fields, const JsonValue& before, const JsonValue& after);
+// Replaces in the setting `fields` what the settings `before` alone have put there by what those
+// `after` give, and sets `after->own`. All other parts stay.
+JsonValue WithIndexSettings(JsonValue fields, const IndexSetting& before, IndexSetting* after);
 
 }  // namespace trifecta::net

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "net/half_life.h"
+#include "net/json_source.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
 
@@ -99,6 +100,7 @@ std::string_view Setting::In(const SettingValues& values) const {
 }
 
 ProtocolVersion Setting::ProtocolOf(std::string_view text) const {
+  if (this == &kIndexSetting && !JsonMember(text, "own").empty()) return kPolicyProtocol;
   return this == &kFieldsSetting ? ProtocolOfFields(text) : protocol;
 }
 
@@ -152,6 +154,12 @@ Result<SettingValues> ParseSettings(const JsonValue& object, bool is_new) {
     if (!is_new && !setting.can_change()) {
       return InvalidSetting(setting, " cannot be changed; create another collection");
     }
+    const bool is_implied = !setting.for_new.empty() || &setting == &kTagStringsSetting;
+    if (is_implied && object[setting.name].is_null()) {
+      // WithImpliedSettings replaces an empty text.
+      if (!is_new) values.emplace(setting.name, setting.for_new);
+      continue;
+    }
     Result<std::string> text = setting.Parse(object[setting.name]);
     if (!text.ok()) return text.status();
     if (is_new && setting.applies_to == Setting::kItems && !HasItems(values) &&
@@ -166,22 +174,31 @@ Result<SettingValues> ParseSettings(const JsonValue& object, bool is_new) {
 Result<SettingValues> WithImpliedSettings(SettingValues given, const SettingValues& stored,
                                           ProtocolVersion protocol) {
   TRIFECTA_RETURN_IF_ERROR(CheckOrderStandsAlone(given, stored));
-  const auto text = given.find(kFieldsSetting.name);
-  if (text == given.end()) return given;
   const auto fields_in = [](const SettingValues& values) {
     Result<JsonValue> json = ParseJson(kFieldsSetting.In(values));
     return json.ok() ? std::move(*json) : JsonValue();
   };
   const JsonValue before = fields_in(stored);
-  JsonValue after = fields_in(given);
-  if (!after.object().empty()) after = ReplacedFields(before, std::move(after));
-  Result<std::string> replaced = kFieldsSetting.Parse(after);
-  if (!replaced.ok()) return replaced.status();
-  text->second = std::move(*replaced);
-  if (Rederives(text->second)) given.emplace(kRecordsSetting.name, "true");
+  JsonValue after = before;
+  if (const auto text = given.find(kFieldsSetting.name); text != given.end()) {
+    after = fields_in(given);
+    if (!after.object().empty()) after = ReplacedFields(before, std::move(after));
+    if (after.is_null() && HasLastingLists(kFieldsSetting.In(stored))) {
+      return Status(StatusCode::kConflict,
+                    R"(fields: null would also clear "hidden", "discard" and "exact"; first set )"
+                    "each of those to []");
+    }
+    Result<std::string> replaced = kFieldsSetting.Parse(after);
+    if (!replaced.ok()) return replaced.status();
+    text->second = std::move(*replaced);
+    if (Rederives(text->second)) given.emplace(kRecordsSetting.name, "true");
+  }
   const bool has_tags = !NamesInSetting(after["tags"]).empty();
   if (protocol >= kTagStringsSetting.protocol && has_tags == NamesInSetting(before["tags"]).empty())
-    given.emplace(kTagStringsSetting.name, has_tags ? "whole" : "split");
+    given.emplace(kTagStringsSetting.name, "");
+  if (const auto how = given.find(kTagStringsSetting.name);
+      how != given.end() && how->second.empty())
+    how->second = has_tags ? "whole" : "split";
   return given;
 }
 
@@ -208,6 +225,14 @@ SettingValues ShownSettings(const SettingValues& values) {
       shown.emplace(setting.name, setting.In(values));
   }
   return shown;
+}
+
+SettingValues EffectiveSettings(SettingValues values) {
+  for (const Setting& setting : kSettings) {
+    if (!setting.choices.empty() && (setting.applies_to == Setting::kAll || HasItems(values)))
+      values.emplace(setting.name, setting.default_text());
+  }
+  return values;
 }
 
 SettingValues ChangeableSettings(SettingValues values) {

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "net/algolia_setting.h"
+#include "net/fields_history.h"
 #include "net/fields_setting.h"
 #include "net/json.h"
 #include "net/language_setting.h"
@@ -102,6 +103,9 @@ inline constexpr Setting kSettings[] = {
     {"tolerance", 'o', Setting::kString, "wide|normal", Setting::kItems, kMappingProtocol,
      "--tolerance HOW", "with --type items: normal (default), or wide to fill pages with guesses",
      "normal", nullptr, nullptr, "normal"},
+    {"withheld", 'w', Setting::kObject, "", Setting::kItems, kPolicyProtocol, "--withheld JSON",
+     "with --fields: hidden paths that older items may hold, by role", R"({"value":["cost"]})",
+     CheckWithheldSetting},
 };
 
 // An unknown name does not compile.
@@ -121,18 +125,21 @@ inline constexpr const Setting& kFieldsSetting = SettingNamed("fields");
 inline constexpr const Setting& kTagStringsSetting = SettingNamed("tag_strings");
 inline constexpr const Setting& kRecordsSetting = SettingNamed("records");
 inline constexpr const Setting& kIndexSetting = SettingNamed("algolia");
+// The node maintains this one, see net/fields_history.h.
+inline constexpr const Setting& kWithheldSetting = SettingNamed("withheld");
 
 inline bool HasItems(const SettingValues& values) { return kTypeSetting.In(values) == "items"; }
 // 0: weights do not decay.
 uint32_t HalfLifeSeconds(const SettingValues& values);
 
 // The settings among the members of a request. Fails with kInvalidCollection, for a new collection
-// also if one does not apply to its type, and otherwise if one cannot change.
+// also if one does not apply to its type, and otherwise if one cannot change. Null stands for what
+// a new collection has.
 Result<SettingValues> ParseSettings(const JsonValue& object, bool is_new);
 // What the results of ParseSettings change in a collection with the `stored` settings. See
 // ReplacedFields. Fields that rederive make it keep records. Fields that begin to give tags get
 // whole strings, so the default of that setting is left to the fields of earlier releases, whose
-// tags are in issued keys.
+// tags are in issued keys. kConflict: null would remove fields that hide paths.
 Result<SettingValues> WithImpliedSettings(SettingValues given, const SettingValues& stored,
                                           ProtocolVersion protocol);
 // The settings among the members of a response, unchecked.
@@ -141,6 +148,8 @@ SettingValues SettingsOfJson(const JsonValue& object);
 JsonWriter& WriteSettings(const SettingValues& values, JsonWriter& json);
 // What describes a collection: its type, and the other values that are not the default.
 SettingValues ShownSettings(const SettingValues& values);
+// The same with the defaults that apply to its type.
+SettingValues EffectiveSettings(SettingValues values);
 SettingValues ChangeableSettings(SettingValues values);
 
 }  // namespace trifecta::net

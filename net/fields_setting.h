@@ -40,6 +40,14 @@ std::vector<std::string> KeyFieldsOf(std::string_view text);
 std::string NamingLastingLists(std::string text, std::string_view stored);
 ProtocolVersion ProtocolOfFields(std::string_view text);
 
+// Whether it has `exact`, `hidden` or `discard`.
+bool HasLastingLists(std::string_view text);
+// The paths in those lists that `other` lacks, each like "hidden 'cost'".
+std::vector<std::string> LastingPathsBeyond(std::string_view text, std::string_view other);
+// The setting `text`, to which the paths in those lists of `other` are added. It fails with
+// kInvalidCollection if one of its roles conflicts with them.
+Result<std::string> WithLastingListsOf(std::string_view text, std::string_view other);
+
 // What must hold while the items of `stored` are replaced by those of `next`: it rederives none,
 // and hides what either setting hides. Empty if `stored` can stay meanwhile.
 std::string InterimFields(std::string_view stored, std::string_view next);

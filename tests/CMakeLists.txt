@@ -70,6 +70,8 @@ if(TRIFECTA_TESTS)
   # What simulated nodes run of the daemon, besides replication.
   foreach(part coordinator/block_list coordinator/catalog_client coordinator/collections
                coordinator/collection_scopes coordinator/collection_seals coordinator/copy_progress
+               coordinator/catalog_commit coordinator/collection_generations
+               coordinator/publish_intent
                coordinator/rule_store coordinator/hybrid_clock cluster/generation_sweeper)
     target_sources(sim_tests PRIVATE ${CMAKE_SOURCE_DIR}/daemon/${part}.cc)
   endforeach()

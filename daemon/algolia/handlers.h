@@ -23,10 +23,13 @@ Result<std::string> Browse(IndexCall& call);
 // settings.cc
 Result<std::string> GetSettings(IndexCall& call);
 Result<std::string> ChangeSettings(IndexCall& call);
-// The values for Collections::Change that give `index` the settings and fields of `source`, as far
-// as that was given any. What its owner has written into its own fields stays.
-Result<net::SettingValues> SettingsFrom(const CatalogRecord& source, const Index& index,
-                                        const CatalogRecord& record);
+// Collections::ChangeBy for an index, which it creates if need be.
+Status ChangeIndex(const IndexCall& call, const Index& index,
+                   const Collections::ValuesFor& values_for);
+// The values for that which give `index` the settings and fields of `source`, as far as that was
+// given any. What its owner has written into its own fields stays.
+Result<net::SettingValues> SettingsFrom(const IndexCall& call, const CatalogRecord& source,
+                                        const Index& index, const CatalogRecord& record);
 
 // synonyms.cc
 Result<std::string> SaveSynonyms(IndexCall& call);

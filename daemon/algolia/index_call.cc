@@ -74,6 +74,7 @@ CallOptions IndexCall::Part(std::optional<Consistency> consistency) const {
 
 Status IndexCall::CheckGoesOn() const {
   TRIFECTA_RETURN_IF_ERROR(context.readiness->Check());
+  if (seal != nullptr) TRIFECTA_RETURN_IF_ERROR(collections().KeepSeal(seal, Part()));
   return options.CheckWanted();
 }
 

@@ -37,6 +37,7 @@ class IndexCall {
   const net::Request& request;
   Index index;  // that the path names, unless that is *
   CallOptions options;
+  HeldSeal* seal = nullptr;    // CheckGoesOn renews it
   bool awaits_leases = false;  // the response follows once every node sees a change
 
   Collections& collections() const { return context.coordinator->collections(); }

@@ -1,5 +1,6 @@
 // Copies and moves of indexes. See docs/internals/algolia.md.
 #include <algorithm>
+#include <cassert>
 #include <optional>
 #include <string>
 #include <utility>
@@ -10,6 +11,7 @@
 #include "daemon/api/bulk_writer.h"
 #include "daemon/api/current_weight.h"
 #include "daemon/api/entry_pages.h"
+#include "daemon/catalog/unpublished.h"
 #include "net/record/rederive.h"
 #include "storage/base/crc32c.h"
 #include "storage/base/text.h"
@@ -33,11 +35,15 @@ class SourceReader {
       TRIFECTA_RETURN_IF_ERROR(call_.collections().Confirm(&scope_, call_.Part()));
       for (size_t i = 0; i < page->size(); ++i) {
         const Entry entry = page->entry(i);
+        // An update keeps the versions that it has read, and changes only the stamp.
         checksum_ =
-            Crc32c(StrCat(entry.word, ' ', entry.version.time, ' ', entry.weight), checksum_);
+            Crc32c(StrCat(entry.word, ' ', entry.version.time, ' ', entry.version.node, ' ',
+                          entry.weight_version.time, ' ', entry.stamp.order(), ' ', entry.weight),
+                   checksum_);
         ++items_;
         TRIFECTA_RETURN_IF_ERROR(visit(entry));
       }
+      assert(page->size() <= limit);
       limit -= page->size();
     }
     return Status::Ok();
@@ -45,6 +51,7 @@ class SourceReader {
 
   // Passes so many items, and sums up the whole source as well. It comes before any other call.
   Status Start(uint64_t items) {
+    assert(items_ == 0);
     const auto pass = [](const Entry&) { return Status::Ok(); };
     TRIFECTA_RETURN_IF_ERROR(Read(items, false, pass));
     SourceReader rest = *this;
@@ -99,16 +106,26 @@ class IndexCopy {
     if (!last.ok()) return last.status();
     const bool is_same =
         trusts && last->source == source_.name && last->source_generation == source_.generation;
-    const bool is_published =
-        source_.record.is_sealed() && last->generation == record->generation && settings->empty();
-    const bool is_pending = last->generation > record->generation && last->settings == *settings &&
-                            last->basis == record->mapping().revision;
+    const bool is_published = source_.record.is_sealed() &&
+                              last->generation == record->generation &&
+                              settings->size() == settings->count(net::kWithheldSetting.name);
+    const bool is_hidden =
+        last->generation > record->generation &&
+        !replication::Unpublished::Of(*record).abandoned.contains(last->generation);
+    const bool is_pending =
+        is_hidden && last->settings == *settings && last->basis == record->mapping().revision;
     Result<bool> resumes = is_same && (is_published || is_pending);
     if (*resumes) resumes = reader_->Resume(*last);
     if (!resumes.ok() || (*resumes && is_published)) return resumes.status();
     if (*resumes) {
-      progress_ = *last;
+      saved_ = progress_ = *last;
     } else {
+      if (call_.collections().protocol() >= net::kPolicyProtocol) {
+        if (is_hidden && last->source == source_.name)
+          (void)call_.collections().Abandon(destination_.collection, last->generation,
+                                            call_.Part());
+        (void)call_.collections().AbandonIdle(destination_.collection, call_.Part());
+      }
       TRIFECTA_RETURN_IF_ERROR(Begin(*record, *settings, last->generation));
     }
     return Fill(*record);
@@ -117,18 +134,24 @@ class IndexCopy {
   // After Run. Does nothing if an earlier attempt has published.
   Status Publish() {
     if (progress_.generation == 0) return Status::Ok();
+    TRIFECTA_RETURN_IF_ERROR(call_.collections().CopyBlocks(source_, destination_.collection,
+                                                            progress_.generation, call_.Part()));
     return call_.collections().Publish(
         destination_.collection, progress_.generation,
-        progress_.may_expire ? std::nullopt : std::optional(progress_.items), call_.Part(),
+        progress_.may_expire ? std::nullopt : std::optional(progress_.items), call_.Part(), {},
         &progress_);
   }
 
  private:
   Result<net::SettingValues> SettingsFor(const Result<CatalogRecord>& record) const {
-    const auto changes =
-        record.ok() ? SettingsFrom(source_.record, destination_, *record) : record.status();
-    if (!changes.ok()) return changes;
-    return net::WithImpliedSettings(*changes, record->Shown(), net::kMappingProtocol);
+    auto changes =
+        record.ok() ? SettingsFrom(call_, source_.record, destination_, *record) : record.status();
+    // Deriving the copies again leaves some of their parts as they are.
+    if (const std::string withheld =
+            net::FieldsHistory(source_.record.provenance().history).AllReads();
+        changes.ok() && !withheld.empty())
+      changes->emplace(net::kWithheldSetting.name, withheld);
+    return changes;
   }
 
   Status Begin(const CatalogRecord& record, const net::SettingValues& settings, Generation last) {
@@ -143,23 +166,25 @@ class IndexCopy {
                  .source = source_.name,
                  .settings = settings};
     reader_->NoteIn(&progress_);
-    for (const auto& option : record.options)
-      progress_.revision = std::max(progress_.revision, option.revision + 1);
+    progress_.revision = std::max(generation, record.last_revision() + 1);
     return Save(progress_);
   }
 
   // Fails if another attempt has published meanwhile, because later writes must not be overwritten.
-  Status Save(const CopyProgress& progress) const {
+  Status Save(const CopyProgress& progress) {
     const Result<Scope> current = call_.Read(destination_);
     if (!current.ok()) return current.status();
     if (current->generation >= progress.generation)
       return {StatusCode::kStaleGeneration, "the destination was replaced meanwhile; retry"};
+    if (std::exchange(saved_, progress) == progress) return Status::Ok();
     return call_.collections().WriteCopy(destination_.collection, progress, call_.Part());
   }
 
   Status Fill(CatalogRecord record) {
     const ApiContext& context = call_.context;
-    progress_.ApplyTo(&record);
+    assert(progress_.generation > record.generation &&
+           progress_.basis == record.mapping().revision);
+    record.ChangeForGeneration(progress_.settings, progress_.revision);
     net::Fields fields = *record.mapping().Parse();
     fields.keeps_records = true;
     CallOptions quorum = call_.options;
@@ -186,6 +211,7 @@ class IndexCopy {
     }));
     TRIFECTA_RETURN_IF_ERROR(submit());
     TRIFECTA_RETURN_IF_ERROR(writer.Wait());
+    assert(submitted == progress_);
     return Save(progress_);
   }
 
@@ -193,7 +219,7 @@ class IndexCopy {
   const Scope& source_;
   const Index& destination_;
   std::optional<SourceReader> reader_;
-  CopyProgress progress_;
+  CopyProgress progress_, saved_;
 };
 
 Status NoSource(const IndexCall& call) {
@@ -232,17 +258,22 @@ Status Replace(const IndexCall& call, const Scope& source, const Index& destinat
 }
 
 // The source takes no writes until this has finished, so it goes on if the client leaves.
-Status MoveSealed(IndexCall call, Generation origin, const Index& destination, bool trusts) {
+Status MoveSealed(IndexCall call, HeldSeal seal, const Index& destination, bool trusts) {
   call.options.client = nullptr;
+  call.seal = &seal;
   call.collections().AwaitLeases();
-  const Result<std::optional<Scope>> source = FindSource(call, origin);
-  if (!source.ok()) return source.status();
-  if (!*source) return CheckWasMoved(call, destination);
-  TRIFECTA_RETURN_IF_ERROR(Replace(call, **source, destination, trusts));
-  return call.collections().Retire((*source)->name, origin, call.Part());
+  const Result<std::optional<Scope>> source = FindSource(call, seal.origin);
+  if (source.ok() && !*source) return CheckWasMoved(call, destination);
+  Status status = source.ok() ? Replace(call, **source, destination, trusts) : source.status();
+  // It drops the source only if the seal has held since before the wait.
+  if (status.ok()) status = call.collections().Retire(seal, call.Part());
+  // After kStaleGeneration, another attempt may need the seal.
+  if (!status.ok() && status.code() != StatusCode::kStaleGeneration)
+    (void)call.collections().Unseal(seal, call.Part());
+  return status;
 }
 
-// It copies before it seals, so that a failure seldom leaves the source sealed.
+// It copies before it seals, so that the source refuses writes only briefly.
 Status Move(const IndexCall& call, const Scope& source, const Index& destination, bool trusts) {
   if (!source.record.is_sealed()) {
     // Deriving items again changes their versions, just as writes do, and would void that copy.
@@ -250,9 +281,21 @@ Status Move(const IndexCall& call, const Scope& source, const Index& destination
     if (!is_deriving.ok()) return is_deriving.status();
     IndexCopy copy(call, source, destination);
     TRIFECTA_RETURN_IF_ERROR(*is_deriving ? copy.Check() : copy.Run(std::exchange(trusts, true)));
-    TRIFECTA_RETURN_IF_ERROR(call.collections().Seal(source.name, source.record, call.Part()));
   }
-  return MoveSealed(call, source.record.origin, destination, trusts);
+  const Result<HeldSeal> seal = call.collections().Seal(source.name, source.record.origin,
+                                                        destination.collection, call.Part());
+  return seal.ok() ? MoveSealed(call, *seal, destination, trusts) : seal.status();
+}
+
+// After a timeout or a node's failure, the client's retry resumes the copy. Otherwise none can.
+Status AbandonUnlessResumable(const IndexCall& call, const Index& destination, Status status) {
+  using enum StatusCode;
+  constexpr StatusCode kResumable[] = {kOk, kTimeout, kUnavailable, kUnreachable, kStaleGeneration};
+  if (std::ranges::count(kResumable, status.code()) > 0) return status;
+  const auto last = call.collections().ReadCopy(destination.collection, call.Part());
+  if (last.ok() && last->source == call.index.collection)
+    (void)call.collections().Abandon(destination.collection, last->generation, call.Part());
+  return status;
 }
 
 Status CopyAll(const IndexCall& call, const Index& destination, bool is_move) {
@@ -283,10 +326,9 @@ Status CopyScope(const IndexCall& call, const Index& destination,
   const Result<CatalogRecord> record = call.Establish(destination);
   if (!record.ok() || !*source) return record.status();
   if (std::ranges::count(scope, "settings") > 0) {
-    const auto changes = SettingsFrom((*source)->record, destination, *record);
-    if (!changes.ok()) return changes.status();
-    TRIFECTA_RETURN_IF_ERROR(
-        call.collections().Change(destination.collection, *changes, call.Part()).status());
+    TRIFECTA_RETURN_IF_ERROR(ChangeIndex(call, destination, [&](const CatalogRecord& latest) {
+      return SettingsFrom(call, (*source)->record, destination, latest);
+    }));
   }
   return std::ranges::count(scope, "synonyms") > 0 ? CopySynonyms(call, **source, destination)
                                                    : Status::Ok();
@@ -313,8 +355,10 @@ Result<std::string> CopyOrMove(IndexCall& call) {
   if (is_move && !scope->empty()) return InvalidArgument("scope: it applies only to a copy");
   TRIFECTA_RETURN_IF_ERROR(
       call.collections().CheckProtocol(net::kMappingProtocol, "copies of indexes"));
-  TRIFECTA_RETURN_IF_ERROR(scope->empty() ? CopyAll(call, *destination, is_move)
-                                          : CopyScope(call, *destination, *scope));
+  TRIFECTA_RETURN_IF_ERROR(
+      scope->empty()
+          ? AbandonUnlessResumable(call, *destination, CopyAll(call, *destination, is_move))
+          : CopyScope(call, *destination, *scope));
   call.awaits_leases = true;
   return call.Task();
 }

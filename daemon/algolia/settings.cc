@@ -23,18 +23,22 @@ net::JsonValue Tidied(net::JsonValue fields) { return net::ReplacedFields({}, st
 
 // What the collection's owner has written, beside what its settings give.
 net::JsonValue OwnFieldsOf(const CatalogRecord& record) {
-  return Tidied(net::WithIndexSettings(FieldsOf(record), IndexSettingOf(record).settings, {}));
+  net::IndexSetting none;
+  return Tidied(net::WithIndexSettings(FieldsOf(record), IndexSettingOf(record), &none));
 }
 
-// The values that differ from those of `record`. They are valid beside its other settings.
-Result<net::SettingValues> ChangesOf(const CatalogRecord& record, const Index& index,
+// The values that make `record` have `settings`, and `fields` with what those give in place of what
+// `before` gave. They are a result of net::WithImpliedSettings, and each differs from the record's.
+Result<net::SettingValues> ChangesOf(const IndexCall& call, const CatalogRecord& record,
+                                     const Index& index, const net::IndexSetting& before,
                                      net::JsonValue settings, net::JsonValue fields) {
   net::SettingValues changes;
-  net::IndexSetting stored = IndexSettingOf(record);
-  if (!settings.is_null()) {
-    const Result<std::string> text = net::kIndexSetting.Parse(
-        net::IndexSetting{stored.name.empty() ? index.name : stored.name, std::move(settings)}
-            .Json());
+  const std::string name = IndexSettingOf(record).name;
+  net::IndexSetting after{name.empty() ? index.name : name, std::move(settings)};
+  fields = net::WithIndexSettings(std::move(fields), before, &after);
+  if (call.collections().protocol() < net::kPolicyProtocol) after.own.clear();
+  if (!after.settings.is_null()) {
+    const Result<std::string> text = net::kIndexSetting.Parse(after.Json());
     if (!text.ok()) return text.status();
     if (*text != record.Get(net::kIndexSetting)) changes.emplace(net::kIndexSetting.name, *text);
   }
@@ -44,12 +48,10 @@ Result<net::SettingValues> ChangesOf(const CatalogRecord& record, const Index& i
   const std::string_view former = record.Get(net::kFieldsSetting);
   if (net::WithMember(*text, "rederive", "") != net::WithMember(former, "rederive", ""))
     changes.emplace(net::kFieldsSetting.name, net::NamingLastingLists(*text, former));
-  TRIFECTA_RETURN_IF_ERROR(
-      net::WithImpliedSettings(changes, record.Shown(), net::kMappingProtocol).status());
-  return changes;
+  return net::WithImpliedSettings(changes, record.Shown(), net::kMappingProtocol);
 }
 
-Result<net::SettingValues> MergeSettings(const Result<CatalogRecord>& record, const Index& index,
+Result<net::SettingValues> MergeSettings(const IndexCall& call, const Result<CatalogRecord>& record,
                                          const net::JsonValue& given) {
   if (!record.ok()) return record.status();
   const net::IndexSetting before = IndexSettingOf(*record);
@@ -57,8 +59,7 @@ Result<net::SettingValues> MergeSettings(const Result<CatalogRecord>& record, co
   TRIFECTA_RETURN_IF_ERROR(after.Merge(given));
   Query query;
   TRIFECTA_RETURN_IF_ERROR(ApplyDefaults(after.settings, &query));
-  return ChangesOf(*record, index, after.settings,
-                   net::WithIndexSettings(FieldsOf(*record), before.settings, after.settings));
+  return ChangesOf(call, *record, call.index, before, after.settings, FieldsOf(*record));
 }
 
 }  // namespace
@@ -74,31 +75,45 @@ Result<std::string> GetSettings(IndexCall& call) {
 Result<std::string> ChangeSettings(IndexCall& call) {
   const Result<net::JsonValue> given = call.Json();
   if (!given.ok()) return given.status();
-  TRIFECTA_RETURN_IF_ERROR(MergeSettings(call.Preview(call.index), call.index, *given).status());
+  TRIFECTA_RETURN_IF_ERROR(MergeSettings(call, call.Preview(call.index), *given).status());
   const Result<BulkWindow::Slot> turn = call.AwaitTurn();
   if (!turn.ok()) return turn.status();
-  const auto changes = MergeSettings(call.Establish(call.index), call.index, *given);
-  if (!changes.ok()) return changes.status();
-  TRIFECTA_RETURN_IF_ERROR(
-      call.collections().Change(call.index.collection, *changes, call.Part()).status());
+  TRIFECTA_RETURN_IF_ERROR(ChangeIndex(call, call.index, [&](const CatalogRecord& record) {
+    return MergeSettings(call, record, *given);
+  }));
   call.awaits_leases = true;
   return call.Task(kSettingsTask);
 }
 
-Result<net::SettingValues> SettingsFrom(const CatalogRecord& source, const Index& index,
-                                        const CatalogRecord& record) {
+Status ChangeIndex(const IndexCall& call, const Index& index,
+                   const Collections::ValuesFor& values_for) {
+  TRIFECTA_RETURN_IF_ERROR(call.Establish(index).status());
+  const auto if_present = [&](const CatalogRecord& record) -> Result<net::SettingValues> {
+    if (!record.mapping().fields.empty()) return values_for(record);
+    return Status(StatusCode::kConflict, "the index was deleted meanwhile; repeat the request");
+  };
+  return call.collections().ChangeBy(index.collection, if_present, call.Part()).status();
+}
+
+Result<net::SettingValues> SettingsFrom(const IndexCall& call, const CatalogRecord& source,
+                                        const Index& index, const CatalogRecord& record) {
   net::JsonValue settings = IndexSettingOf(source).settings, fields = OwnFieldsOf(record);
-  const net::JsonValue written = OwnFieldsOf(source);
-  const Result<std::string> text = net::kFieldsSetting.Parse(written);
-  const bool has_own_fields = !text.ok() || *text != net::kIndexFields;
+  const Result<std::string> written = net::kFieldsSetting.Parse(OwnFieldsOf(source));
+  const bool has_own_fields = !written.ok() || *written != net::kIndexFields;
   if (settings.is_null() && !has_own_fields) return net::SettingValues();
   if (settings.is_null()) settings = IndexSettingOf(record).settings;
-  if (has_own_fields) fields = net::ReplacedFields(fields, written);
-  Result<net::SettingValues> changes =
-      ChangesOf(record, index, settings, net::WithIndexSettings(fields, {}, settings));
+  if (has_own_fields) {
+    const Result<std::string> kept = net::kFieldsSetting.Parse(fields);
+    const Result<std::string> both = !written.ok() ? written
+                                     : kept.ok()   ? net::WithLastingListsOf(*written, *kept)
+                                                   : kept;
+    if (!both.ok()) return both.status();
+    fields = *net::ParseJson(*both);
+  }
+  Result<net::SettingValues> changes = ChangesOf(call, record, index, {}, settings, fields);
   const net::Setting& strings = net::kTagStringsSetting;
   if (changes.ok() && has_own_fields && source.Get(strings) != record.Get(strings))
-    changes->emplace(strings.name, source.Get(strings));
+    changes->insert_or_assign(std::string(strings.name), source.Get(strings));
   return changes;
 }
 

@@ -65,21 +65,29 @@ Result<std::string> SaveSynonyms(IndexCall& call) {
   if (!body.ok()) return body.status();
   if (!std::holds_alternative<net::JsonValue::Array>(body->value_))
     return InvalidArgument("request body: expected a list of synonyms");
-  const Result<BulkWindow::Slot> turn = call.AwaitTurn();
-  if (!turn.ok()) return turn.status();
-  Result<net::RuleGroups> groups = call.Flag("replaceExistingSynonyms").value_or(false)
-                                       ? net::RuleGroups()
-                                       : StoredSynonyms(call, call.index);
-  if (!groups.ok()) return groups.status();
-  std::map<std::string, size_t> places;
-  for (size_t i = 0; i < groups->size(); ++i) places.emplace(ObjectIdOf((*groups)[i]), i);
+  net::RuleGroups given;
   for (size_t i = 0; i < body->array().size(); ++i) {
     Result<SynonymGroup> group = ParseSynonym(body->array()[i]);
     if (!group.ok()) return group.status().WithContext(StrCat("synonym ", i + 1));
-    const auto [place, is_new] = places.try_emplace(ObjectIdOf(*group), groups->size());
-    (is_new ? groups->emplace_back() : (*groups)[place->second]) = std::move(*group);
+    given.push_back(std::move(*group));
   }
-  TRIFECTA_RETURN_IF_ERROR(StoreSynonyms(call, call.index, std::move(*groups)));
+  const auto add = [&](net::RuleGroups* groups) {
+    if (call.Flag("replaceExistingSynonyms").value_or(false)) groups->clear();
+    std::map<std::string, size_t> places;
+    for (size_t i = 0; i < groups->size(); ++i) places.emplace(ObjectIdOf((*groups)[i]), i);
+    for (const SynonymGroup& group : given) {
+      const auto [place, is_new] = places.try_emplace(ObjectIdOf(group), groups->size());
+      (is_new ? groups->emplace_back() : (*groups)[place->second]) = group;
+    }
+  };
+  // Invalid synonyms create no index.
+  net::RuleGroups alone;
+  add(&alone);
+  TRIFECTA_RETURN_IF_ERROR(replication::CompileRules(net::kSynonymList, alone).status());
+  const Result<BulkWindow::Slot> turn = call.AwaitTurn();
+  TRIFECTA_RETURN_IF_ERROR(turn.ok() ? call.Establish(call.index).status() : turn.status());
+  TRIFECTA_RETURN_IF_ERROR(
+      call.collections().EditRules(call.index.collection, net::kSynonymList, add, call.Part()));
   call.awaits_leases = true;
   return call.Task();
 }

@@ -32,7 +32,8 @@ std::string_view PreconditionOf(const ApiRoute& route, const net::HttpHead& head
   for (const auto& header : head.headers) {
     for (const std::string_view name : {"If-Match", "If-None-Match"}) {
       const bool is_insert = route.inserts && name == "If-None-Match" && header.second == "*";
-      if (net::EqualsIgnoringCase(header.first, name) && !is_insert) return name;
+      const bool is_known = is_insert || (route.compares_settings && name == "If-Match");
+      if (net::EqualsIgnoringCase(header.first, name) && !is_known) return name;
     }
   }
   return {};
@@ -46,8 +47,9 @@ bool Admit(const ApiContext& context, const ApiRoute& route, net::HttpHead& head
     *refusal = net::ProblemResponse(
         400, "bad_request",
         StrCat(name,
-               ": the only condition that is supported is 'If-None-Match: *' when adding one word, "
-               "so nothing was changed; remove the header to write unconditionally"));
+               ": the only conditions that are supported are 'If-None-Match: *' when adding one "
+               "word, and If-Match for the settings of a collection, so nothing was changed; "
+               "remove the header to write unconditionally"));
   } else if (LacksBody(route, head)) {
     *refusal = net::ProblemResponse(
         411, "length_required",

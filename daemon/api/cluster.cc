@@ -1,5 +1,6 @@
 // The cluster as its clients see it: its nodes, their state, and who owns what.
 #include <algorithm>
+#include <set>
 
 #include "daemon/admin/cluster_setting.h"
 #include "daemon/admin/cluster_snapshot.h"
@@ -143,6 +144,17 @@ void WriteOperation(const ClusterSnapshot& cluster, JsonWriter* json) {
   json->EndObject();
 }
 
+void NoteSeals(const ClusterSnapshot& cluster, std::vector<std::string>* notes) {
+  std::set<std::string_view> sealed;
+  for (const NodeSnapshot& node : cluster.nodes) {
+    if (node.status) sealed.insert(node.status->sealed.begin(), node.status->sealed.end());
+  }
+  for (const std::string_view name : sealed) {
+    notes->push_back(
+        StrCat("collection '", name, "' is sealed by a move, and takes no writes until that ends"));
+  }
+}
+
 void Cluster(const ApiContext& context, const Request& request, Response& response) {
   const ClusterSnapshot cluster = SnapshotOf(context, request);
   ClusterHealth health = HealthOf(cluster);
@@ -151,6 +163,7 @@ void Cluster(const ApiContext& context, const Request& request, Response& respon
                           CallOptionsOf(request, Consistency::kQuorum).ForPart(kSnapshotTime),
                           &health.notes);
   }
+  NoteSeals(cluster, &health.notes);
   const ClusterVerdict verdict = VerdictOn(cluster, health);
   const net::Ring& ring = *cluster.ring;
   JsonWriter json;

@@ -8,9 +8,11 @@
 #include "daemon/api/collection_request.h"
 #include "daemon/api/parameters.h"
 #include "net/collection_settings.h"
+#include "net/http_text.h"
 #include "net/json.h"
 #include "net/rule_list.h"
 #include "storage/base/text.h"
+#include "storage/base/word.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -25,6 +27,8 @@ using Names = std::vector<std::string_view>;
 JsonWriter& BeginCollection(std::string_view name, const CatalogRecord& record, JsonWriter& json) {
   net::WriteSettings(record.Shown(), json.BeginObject().Key("name").String(name));
   if (record.is_log()) json.Key("is_query_log").Bool(true);
+  if (record.is_sealed()) json.Key("sealed").Bool(true);
+  if (!record.moving_to().empty()) json.Key("moving_to").String(record.moving_to());
   return json;
 }
 
@@ -57,12 +61,15 @@ std::optional<JsonValue> ReadObject(const Request& request, const Names& members
   return std::move(*body);
 }
 
-// The same for a body of settings; see net::ParseSettings.
-std::optional<net::SettingValues> ReadSettings(const Request& request, bool is_new,
-                                               Response* response) {
-  Names names;
+Names WithSettingNames(Names names = {}) {
   for (const net::Setting& setting : net::kSettings) names.push_back(setting.name);
-  const std::optional<JsonValue> body = ReadObject(request, names, response);
+  return names;
+}
+
+// The settings in a result of ReadObject; see net::ParseSettings.
+std::optional<net::SettingValues> SettingsIn(const std::optional<JsonValue>& body,
+                                             const Request& request, bool is_new,
+                                             Response* response) {
   if (!body) return std::nullopt;
   Result<net::SettingValues> values = net::ParseSettings(*body, is_new);
   if (Refuses(response, values.status())) return std::nullopt;
@@ -77,6 +84,22 @@ std::optional<net::SettingValues> ReadSettings(const Request& request, bool is_n
     return std::nullopt;
   }
   return std::move(*values);
+}
+
+std::optional<net::SettingValues> ReadSettings(const Request& request, bool is_new,
+                                               Response* response) {
+  return SettingsIn(ReadObject(request, WithSettingNames(), response), request, is_new, response);
+}
+
+// It is stored with a publish, so it must be short. An empty header matches nothing.
+std::string IfMatchOf(const Request& request) {
+  constexpr size_t kBytesMax = 512;
+  std::vector<std::string_view> lines;
+  for (const auto& [name, value] : request.headers) {
+    if (net::EqualsIgnoringCase(name, "if-match")) lines.push_back(value);
+  }
+  const std::string all = StrJoin(lines, ",");
+  return lines.empty() || (!all.empty() && all.size() <= kBytesMax && IsValidUtf8(all)) ? all : "-";
 }
 
 void CreateCollection(const ApiContext& context, const Request& request,
@@ -100,7 +123,8 @@ void ChangeCollection(const ApiContext& context, const Request& request,
                       Response& response) {
   const auto values = ReadSettings(request, false, &response);
   if (!values || Refuses(&response, CheckTakesWords(context))) return;
-  const auto record = context.coordinator->collections().Change(collection.name, *values, options);
+  const auto record = context.coordinator->collections().Change(
+      collection.name, {*values, IfMatchOf(request)}, options);
   if (!record.ok()) {
     response = WriteProblem(record.status(), false);
     return;
@@ -137,18 +161,28 @@ void ShowRules(const ApiContext& context, const Request& /*request*/,
   response.body = list.Json(*rules ? (*rules)->groups() : net::RuleGroups());
 }
 
-void ShowCollection(const ApiContext& context, const Request& /*request*/,
+void ShowCollection(const ApiContext& context, const Request& request,
                     const CollectionRef& collection, const CallOptions& options,
                     Response& response) {
+  const Result<size_t> former = ChoiceParameter(request, "former", {"false", "true"});
+  if (Refuses(&response, former.status())) return;
+  std::string tag;
   const Result<std::string> body = context.coordinator->collections().Read(
       collection, Access::kInspect, options, [&](const Scope& scope) -> Result<std::string> {
         const Result<uint64_t> count = context.coordinator->Count(scope.lead, options);
         if (!count.ok()) return count.status();
+        tag = scope.record.SettingsTag();
         JsonWriter json;
         BeginCollection(scope.name, scope.record, json).Key("count").Number(*count);
+        const std::string reads =
+            *former == 0 ? "" : net::FieldsHistory(scope.record.provenance().history).AllReads();
+        if (!reads.empty()) json.Key("former").Raw(reads);
         return json.EndObject().Take();
       });
-  if (!Refuses(&response, body.status())) response.body = *body;
+  if (Refuses(&response, body.status())) return;
+  response.body = *body;
+  if (context.coordinator->collections().protocol() >= net::kPolicyProtocol)
+    response.headers.emplace_back("ETag", std::move(tag));
 }
 
 void DropCollection(const ApiContext& context, const Request& /*request*/,
@@ -165,20 +199,52 @@ void DropCollection(const ApiContext& context, const Request& /*request*/,
   RespondAfterLeases(context, json.EndObject().Take(), response);
 }
 
-void BeginGeneration(const ApiContext& context, const Request& /*request*/,
+void BeginGeneration(const ApiContext& context, const Request& request,
                      const CollectionRef& collection, const CallOptions& options,
                      Response& response) {
+  Collections& collections = context.coordinator->collections();
+  const Result<size_t> temporary = ChoiceParameter(request, "temporary", {"false", "true"});
+  if (Refuses(&response, temporary.status())) return;
+  if (*temporary == 0) {
+    const Result<Generation> generation = collections.NewGeneration(collection.name, options);
+    if (Refuses(&response, generation.status())) return;
+    response.body = GenerationBody(collection.name, *generation);
+    return;
+  }
+  const auto values = ReadSettings(request, false, &response);
+  if (!values || Refuses(&response, CheckTakesWords(context))) return;
+  const auto begun = collections.BeginReplacement(collection.name, *values, options);
+  if (!begun.ok()) {
+    response = WriteProblem(begun.status(), false);
+  } else if (begun->awaits_leases) {
+    RespondAfterLeases(context, GenerationBody(collection.name, begun->generation), response);
+  } else {
+    response.body = GenerationBody(collection.name, begun->generation);
+  }
+}
+
+void AbandonGeneration(const ApiContext& context, const Request& request,
+                       const CollectionRef& collection, const CallOptions& options,
+                       Response& response) {
   const Result<Generation> generation =
-      context.coordinator->collections().NewGeneration(collection.name, options);
-  if (Refuses(&response, generation.status())) return;
+      replication::ParseGenerationToken(collection.name, request.segments.at(1));
+  if (Refuses(&response, generation.status(), CheckTakesWords(context))) return;
+  const Status abandoned =
+      context.coordinator->collections().Abandon(collection.name, *generation, options);
+  if (!abandoned.ok()) {
+    response = WriteProblem(abandoned, false);
+    return;
+  }
   response.body = GenerationBody(collection.name, *generation);
 }
 
 void PublishGeneration(const ApiContext& context, const Request& request,
                        const CollectionRef& collection, const CallOptions& options,
                        Response& response) {
-  const std::optional<JsonValue> body = ReadObject(request, {"generation", "expect"}, &response);
-  if (!body) return;
+  const std::optional<JsonValue> body =
+      ReadObject(request, WithSettingNames({"generation", "expect"}), &response);
+  const auto values = SettingsIn(body, request, false, &response);
+  if (!values) return;
   const Result<Generation> generation =
       replication::ParseGenerationToken(collection.name, (*body)["generation"].string());
   const JsonValue& expect = (*body)["expect"];
@@ -189,7 +255,8 @@ void PublishGeneration(const ApiContext& context, const Request& request,
   if (Refuses(&response, generation.status(), valid, CheckTakesWords(context))) return;
   const Status published = context.coordinator->collections().Publish(
       collection.name, *generation,
-      expect.is_null() ? std::nullopt : std::optional(expect.number()), options);
+      expect.is_null() ? std::nullopt : std::optional(expect.number()), options,
+      {*values, IfMatchOf(request)});
   if (!published.ok()) {
     response = WriteProblem(published, false);
     return;
@@ -231,8 +298,11 @@ void ListCollections(const ApiContext& context, const Request& request, Response
 std::vector<ApiRoute> CollectionRoutes() {
   constexpr std::string_view kOne = "/api/v1/collections/*";
   ApiRoute generations{
-      "POST", "/api/v1/collections/*/generations", ForCollection<BeginGeneration>, {}};
+      "POST", "/api/v1/collections/*/generations", ForCollection<BeginGeneration>, {"temporary"}};
   generations.needs_no_body = true;
+  ApiRoute change{"PATCH", kOne, ForCollection<ChangeCollection>, {}};
+  ApiRoute publish{"POST", "/api/v1/collections/*/publish", ForCollection<PublishGeneration>, {}};
+  change.compares_settings = publish.compares_settings = true;
   ApiRoute synonyms{
       "PUT", "/api/v1/collections/*/synonyms", ForCollection<ReplaceRules<net::kSynonymList>>, {}};
   ApiRoute pins{
@@ -243,15 +313,16 @@ std::vector<ApiRoute> CollectionRoutes() {
   list.resource = Resource::kCollections;
   std::vector<ApiRoute> routes = OnCollection(
       {{"PUT", kOne, ForCollection<CreateCollection>, {}},
-       {"GET", kOne, ForCollection<ShowCollection>, {"generation", "consistency"}},
+       {"GET", kOne, ForCollection<ShowCollection>, {"generation", "consistency", "former"}},
        {"DELETE", kOne, ForCollection<DropCollection>, {}},
-       {"PATCH", kOne, ForCollection<ChangeCollection>, {}},
+       change,
        synonyms,
        {"GET", synonyms.pattern, ForCollection<ShowRules<net::kSynonymList>>, {"consistency"}},
        pins,
        {"GET", pins.pattern, ForCollection<ShowRules<net::kPinList>>, {"consistency"}},
        generations,
-       {"POST", "/api/v1/collections/*/publish", ForCollection<PublishGeneration>, {}}});
+       {"DELETE", "/api/v1/collections/*/generations/*", ForCollection<AbandonGeneration>, {}},
+       publish});
   routes.push_back(list);
   return routes;
 }

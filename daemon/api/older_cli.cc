@@ -25,7 +25,11 @@ Status OlderCli::CheckBackup(Collections* collections, const Scope& scope,
   for (const net::Setting& setting : net::kSettings) {
     if (!shown.contains(setting.name)) continue;
     const std::string feature = StrCat("the setting ", setting.name);
-    TRIFECTA_RETURN_IF_ERROR(Check(scope, {setting.ProtocolOf(setting.In(shown)), feature}));
+    // No user has asked for what protocol 6 adds to these two, so it must not stop their backups.
+    if (&setting == &net::kWithheldSetting) continue;
+    const net::ProtocolVersion needed =
+        &setting == &net::kIndexSetting ? setting.protocol : setting.ProtocolOf(setting.In(shown));
+    TRIFECTA_RETURN_IF_ERROR(Check(scope, {needed, feature}));
   }
   if (scope.settings.type != CollectionType::kItems) return Status::Ok();
   for (const net::RuleList& list : net::kRuleLists) {

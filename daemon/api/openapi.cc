@@ -80,7 +80,10 @@ constexpr Operation kOperations[] = {
     {"GET", "/api/v1/collections/{name}/indexing", "getIndexing",
      "Tell how far the nodes' indexes lag behind their writes", "", "Indexing"},
     {"POST", "/api/v1/collections/{name}/generations", "createGeneration",
-     "Start a hidden replacement for the contents of a collection", "", "Generation"},
+     "Start a hidden replacement for the contents of a collection", "CollectionChange",
+     "Generation", "", true},
+    {"DELETE", "/api/v1/collections/{name}/generations/{generation}", "abandonGeneration",
+     "Abandon a generation that is not published", "", "Generation"},
     {"POST", "/api/v1/collections/{name}/publish", "publishGeneration",
      "Switch a collection to a generation in one step", "PublishRequest", "Generation"},
     {"POST", kItemsPath, "addItem", "Add or block an item, or increment its weight", "ItemWrite",
@@ -186,6 +189,9 @@ constexpr Parameter kParameters[] = {
     {"truncated", kFlag, "The body is only the beginning of the file."},
     {"encoding", kString, "The encoding of a file, such as WINDOWS-1250."},
     {"generation", kString, "The generation of the collection to use instead of the current one."},
+    {"former", kFlag, "Add the paths that earlier fields have read, by role."},
+    {"temporary", kFlag,
+     "A later replacement may abandon the generation. The body has the settings of its publish."},
     {"key", R"({"type":"string"})", "A search key, instead of the Authorization header."},
     {kAlgoliaKeyName, kString, "A search key or a token. A header of this name also works."},
     {"op", R"({"type":"string","enum":["add","delete","increment","update"],"default":"add"})",
@@ -207,6 +213,9 @@ constexpr std::string_view kCollectionName =
 constexpr std::string_view kIfNoneMatch =
     R"({"name":"If-None-Match","in":"header","schema":{"type":"string","enum":["*"]},)"
     R"("description":"Add the word or item only if it is neither stored nor blocked."})";
+constexpr std::string_view kIfMatch =
+    R"({"name":"If-Match","in":"header","schema":{"type":"string"},"description":)"
+    R"("Proceed only if the settings still have the ETag that getCollection returned."})";
 
 // A property of an object. `type` is a JSON Schema type, the name of a schema, or a schema as JSON;
 // the suffix "[]" makes it an array, and "?" makes a type or an array nullable.
@@ -254,12 +263,13 @@ std::vector<Property> WithSettings(std::vector<Property> properties) {
     properties.emplace_back(setting.name, setting.Schema(), &setting == &net::kTypeSetting);
   }
   properties.emplace_back("is_query_log", "boolean", false);
+  properties.emplace_back("sealed", "boolean", false);
+  properties.emplace_back("moving_to", "string", false);
   return properties;
 }
 
 // The settings in a request that creates or changes a collection.
-std::vector<Property> RequestedSettings(bool is_new) {
-  std::vector<Property> properties;
+std::vector<Property> RequestedSettings(bool is_new, std::vector<Property> properties = {}) {
   for (const net::Setting& setting : net::kSettings) {
     if (is_new || setting.can_change())
       properties.emplace_back(setting.name, NullableSchema(setting), false);
@@ -395,10 +405,11 @@ std::vector<ObjectSchema> Schemas() {
     {"Pin", {{"query", "string"}, {"ids", "string[]"}}},
     {"Pins", {{"pins", "Pin[]"}}},
     {"CollectionCreated", WithSettings({{"name", "string"}, {"created", "boolean"}})},
-    {"Collection", WithSettings({{"name", "string"}, {"count", "integer"}})},
+    {"Collection", WithSettings({{"name", "string"}, {"count", "integer"}, {"former", "Object", false}})},
     {"CollectionDropped", {{"name", "string"}, {"existed", "boolean"}}},
     {"Generation", {{"name", "string"}, {"generation", "string"}}},
-    {"PublishRequest", {{"generation", "string"}, {"expect", "integer", false}}},
+    {"PublishRequest",
+     RequestedSettings(false, {{"generation", "string"}, {"expect", "integer", false}})},
 
     {"Cluster", {{"cluster", "string"}, {"id", "string"},
                  {"health", R"({"type":"string","enum":["healthy","degraded"]})"},
@@ -588,6 +599,7 @@ void WriteParametersOf(JsonWriter* json, const Operation& operation, const ApiRo
     }
   }
   if (route.inserts) json->Raw(kIfNoneMatch);
+  if (route.compares_settings) json->Raw(kIfMatch);
   json->EndArray();
 }
 
@@ -622,6 +634,8 @@ void WriteOperation(JsonWriter* json, const Operation& operation, const ApiRoute
     WriteProblemResponse(json, "412",
                          "already_exists: If-None-Match was sent, and the word or item exists");
   }
+  if (route.compares_settings)
+    WriteProblemResponse(json, "412", "precondition_failed: a setting has changed since the ETag");
   if (operation.path.starts_with(kCollectionPath)) {
     WriteProblemResponse(
         json, "4XX",

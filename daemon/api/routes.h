@@ -51,6 +51,7 @@ struct ApiRoute {
   std::optional<net::Response> (*problem_of)(const net::HttpHead& head) = nullptr;
   bool (*is_quick)(std::string_view body) = nullptr;  // net::Route::is_quick
   bool inserts = false;                               // evaluates "If-None-Match: *"
+  bool compares_settings = false;                     // evaluates If-Match
   bool needs_no_body = false;                         // net::Route::needs_no_body
   bool has_bulk_route = false;                        // which a 413 then recommends
   Resource resource = Resource::kCluster;

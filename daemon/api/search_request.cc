@@ -8,6 +8,7 @@
 #include "daemon/api/authorization.h"
 #include "daemon/api/context_parameters.h"
 #include "daemon/api/search_cursor.h"
+#include "daemon/api/veiled_result.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
 
@@ -205,6 +206,7 @@ Status CompileForItems(const SearchRequest& request, const Scope& scope,
   std::vector<storage::Clause> clauses = request.clauses;
   storage::AppendTagClauses(request.key_tags, &clauses);
   storage::AppendTagClauses(request.tags, &clauses);
+  AddVeilClauses(request, &clauses);
   std::optional<storage::RelevanceOptions> relevance = RelevanceOf(request, scope, after);
   // By weight, `near` is only the center of a radius.
   if (!relevance &&

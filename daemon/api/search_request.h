@@ -56,7 +56,7 @@ struct SearchRequest {
 
   // Call it before CompileSearch.
   void SetScope(const Scope& scope) {
-    veil = {scope.record.mapping(), has_key};
+    veil = {scope.record.mapping(), has_key, scope.record.provenance()};
     fields = veil.hides_any() ? scope.record.mapping().Parse() : nullptr;
   }
   bool is_ranked() const {

@@ -200,6 +200,9 @@ Status VeilSentHits(const SearchRequest& request, size_t begin, size_t end, Sear
       const ItemView item({}, body.bytes());
       steps += kVeiledItemSteps + item.value().size() / kBytesPerStep +
                name_steps * (1 + item.tags().size());
+      constexpr size_t kDerivationSteps = 1'000, kRecordByteSteps = 4;
+      if (request.veil.ReadsRecordOf(item))
+        steps += kDerivationSteps + kRecordByteSteps * RecordOf(item).size();
     }
   }
   if (!storage::Deadline(result->plan.deadline).Spend(steps)) return storage::Deadline::Exceeded();

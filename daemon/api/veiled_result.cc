@@ -37,6 +37,26 @@ void HideWeight(size_t i, storage::Page* page) {
 
 }  // namespace
 
+void AddVeilClauses(const SearchRequest& request, std::vector<storage::Clause>* clauses) {
+  using storage::Clause;
+  const auto uses_tag = [&](const auto& is_former) {
+    const auto names_former = [&](const Clause& clause) {
+      return clause.kind != Clause::kNoId && !clause.has_marks() &&
+             std::ranges::any_of(clause.strings, is_former);
+    };
+    return std::ranges::any_of(*clauses, names_former) ||
+           (request.count != nullptr && std::ranges::any_of(request.count->prefixes, is_former)) ||
+           (request.distinct.source == Distinct::kTag && is_former(request.distinct.name));
+  };
+  if (!request.veil.NeedsCleanItems(std::ranges::any_of(*clauses, &Clause::has_center), uses_tag))
+    return;
+  Clause clean{Clause::kAnyMark};
+  for (const uint64_t revision : request.veil.CleanRevisions())
+    clean.strings.push_back(RevisionMark(revision));
+  clauses->insert(clauses->end(),
+                  {clean, Clause::HasMark(kRecordMark), Clause::LacksMark(kFailedMark)});
+}
+
 void DrawVeil(const net::Veil& veil, SearchResult* result) {
   if (!std::holds_alternative<storage::TermQuery>(result->plan.query)) return;
   storage::Page& page = result->page;
@@ -46,7 +66,9 @@ void DrawVeil(const net::Veil& veil, SearchResult* result) {
     if (result->hides_weights) HideWeight(i, &page);
     if (body.empty() || (!veil.hides_any() && !body.starts_with(kTaggedBodyMark))) continue;
     const ItemView item(TextOf(page.word(i)), body);
-    const std::optional<Item> shown = veil.Cover(item);
+    bool hides_weight = false;
+    const std::optional<Item> shown = veil.Cover(item, &hides_weight);
+    if (hides_weight) HideWeight(i, &page);
     if (!shown) continue;
     if (page.is_graded(i)) VeilGrading(item, *shown, i, &page);
     result->unveiled.resize(page.size());

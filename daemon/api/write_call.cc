@@ -65,7 +65,8 @@ bool IsPublished(const Scope& scope) { return scope.generation == scope.record.g
 Value BodyOf(const Item& item, const Scope& scope, const net::Mapping& mapping, uint64_t* weight) {
   if (item.text.empty()) return EncodeWordValue(item);
   const uint32_t half_life = scope.settings.half_life_seconds;
-  const bool drops = IsPublished(scope) && net::DiscardsPaths(mapping.fields);
+  const bool drops =
+      (IsPublished(scope) || scope.is_temporary) && net::DiscardsPaths(mapping.fields);
   const bool stamps =
       mapping.revision != 0 && (!RecordOf(item).empty() || net::Rederives(mapping.fields));
   if (!drops && !stamps) return EncodeItem(item, half_life);

@@ -1,6 +1,7 @@
 #include "daemon/catalog/catalog.h"
 
 #include <algorithm>
+#include <cassert>
 #include <charconv>
 #include <memory>
 
@@ -8,6 +9,7 @@
 #include "daemon/replication/states_operation.h"
 #include "daemon/replication/write_operation.h"
 #include "net/half_life.h"
+#include "net/tls/hmac.h"
 #include "storage/base/crc32c.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
@@ -19,9 +21,12 @@ constexpr Version kRecordVersion{1, 0};
 constexpr size_t kHalfLifeDigits = 8;
 constexpr char kOriginMark = '+';  // sorts before the digits of a half-life
 
-constexpr char kIsLogLetter = 'g', kSealLetter = 'z';          // DO NOT CHANGE: they are stored
+// Of the options from Option::kIsLog on. DO NOT CHANGE: they are stored.
+constexpr std::string_view kOwnOptionLetters = "gzyu";
+static_assert(static_cast<size_t>(Option::kIsLog) + kOwnOptionLetters.size() == kOptionCount);
+constexpr size_t kOwnOptionBytesMax = 3 * net::kSettingBytesMax;
 constexpr size_t kOptionHeadBytes = 2 * kGenerationBytes + 2;  // what precedes the text
-static_assert(kOptionHeadBytes + net::kSettingBytesMax <= kEntryValueBytesMax);
+static_assert(kOptionHeadBytes + kOwnOptionBytesMax <= kEntryValueBytesMax);
 static_assert(std::ranges::all_of(kOptionSettings, &net::Setting::can_change));
 
 constexpr unsigned kGenerationRandomBits = 18;
@@ -55,7 +60,16 @@ bool DecodeOption(const Lookup& state, OptionState* option) {
          EncodeOption(*option) == state;
 }
 
+char LetterOfOption(size_t option) {
+  if (option < kOptionSettings.size()) return kOptionSettings[option].letter;
+  option -= kOptionSettings.size();
+  return option < net::kRuleLists.size() ? net::kRuleLists[option].letter
+                                         : kOwnOptionLetters[option - net::kRuleLists.size()];
+}
+
 bool IsInRange(size_t option, const OptionState& state) {
+  if (option >= static_cast<size_t>(Option::kSeal))
+    return state.value <= 1 && state.text.size() <= kOwnOptionBytesMax;
   if (option >= kOptionSettings.size()) return state.value <= kRuleChunksMax && state.text.empty();
   const net::Setting& setting = kOptionSettings[option];
   return setting.choices.empty() ? state.value == 0 && state.text.size() <= net::kSettingBytesMax
@@ -138,9 +152,82 @@ net::Mapping CatalogRecord::mapping() const {
   if (!mapping.keeps_records && !net::Rederives(mapping.fields) &&
       !net::ConcealsParts(mapping.fields))
     return mapping;
-  for (const net::Setting* setting : {&net::kFieldsSetting, &net::kTagStringsSetting})
-    mapping.revision = std::max(mapping.revision, Get(OptionOf(*setting)).revision);
+  mapping.revision = mapping_revision();
   return mapping;
+}
+
+net::Provenance CatalogRecord::provenance() const {
+  return {Get(Option::kHistory).text.bytes(), !Get(net::kWithheldSetting).empty()};
+}
+
+Generation CatalogRecord::mapping_revision() const {
+  return std::max(Get(OptionOf(net::kFieldsSetting)).revision,
+                  Get(OptionOf(net::kTagStringsSetting)).revision);
+}
+
+Generation CatalogRecord::last_revision() const {
+  return std::ranges::max(options, {}, &OptionState::revision).revision;
+}
+
+std::string CatalogRecord::SettingsTag() const {
+  constexpr size_t kDigits = 16;
+  std::string revisions = StrCat(origin);
+  for (const net::Setting& setting : kOptionSettings)
+    StrAppend(&revisions, ' ', Get(OptionOf(setting)).revision);
+  return StrCat('"', net::Sha256Hex(revisions).substr(0, kDigits), '"');
+}
+
+void CatalogRecord::SetAt(Option option, uint8_t value, std::string_view text,
+                          Generation revision) {
+  OptionState& state = options[static_cast<size_t>(option)];
+  state = {std::max(origin, state.origin), std::max(revision, state.revision + 1), value,
+           Value(text)};
+  assert(IsInRange(static_cast<size_t>(option), state));
+}
+
+void CatalogRecord::Change(const net::SettingValues& values, Generation revision,
+                           net::ProtocolVersion protocol,
+                           std::optional<std::string_view> fields_of_items) {
+  const Generation former = mapping_revision();
+  assert(revision > former);
+  const std::string before(fields_of_items.value_or(Get(net::kFieldsSetting)));
+  const std::string_view withheld = net::kWithheldSetting.In(values);
+  const bool names_withheld =
+      values.contains(net::kWithheldSetting.name) && withheld != Get(net::kWithheldSetting);
+  net::FieldsHistory history(provenance().history);
+  if (names_withheld) history.Release(Get(net::kFieldsSetting));
+  for (const net::Setting& setting : kOptionSettings) {
+    const std::string text(values.contains(setting.name) ? setting.In(values) : Get(setting));
+    // What `withheld` names is in all present items, so they must become stale.
+    const bool is_renewed = &setting == &net::kFieldsSetting &&
+                            (fields_of_items || (names_withheld && !withheld.empty()));
+    if (text == Get(setting) && !is_renewed) continue;
+    const std::vector<std::string> choices = setting.Choices();
+    SetAt(OptionOf(setting),
+          static_cast<uint8_t>(std::ranges::find(choices, text) - choices.begin()),
+          choices.empty() ? text : "", revision);
+  }
+  if (protocol < net::kPolicyProtocol || (mapping_revision() == former && !names_withheld)) return;
+  history.NoteChange(before, fields_of_items ? mapping_revision() : former,
+                     Get(net::kFieldsSetting), mapping_revision());
+  if (names_withheld) history.Add(withheld, mapping_revision());
+  SetHistory(history, revision);
+}
+
+void CatalogRecord::ChangeForGeneration(const net::SettingValues& values, Generation revision) {
+  SetAt(OptionOf(net::kWithheldSetting), 0, "", revision);
+  Change(values, revision, net::kMappingProtocol);
+}
+
+void CatalogRecord::SetHistory(const net::FieldsHistory& history, Generation revision) {
+  const std::string text = history.Text();
+  if (text != provenance().history) SetAt(Option::kHistory, 0, text, revision);
+  // Without fields, nothing tells yet which paths will be hidden.
+  if (Get(net::kFieldsSetting).empty()) return;
+  const std::string withheld =
+      net::FieldsHistory(text).ReadsHiddenBy(Get(net::kFieldsSetting)).Text();
+  if (withheld != Get(net::kWithheldSetting))
+    SetAt(OptionOf(net::kWithheldSetting), 0, withheld, revision);
 }
 
 void CatalogRecord::Create(const CollectionSettings& fixed, net::ProtocolVersion protocol,
@@ -186,6 +273,14 @@ void CatalogRecord::Set(const net::Setting& setting, std::string_view text,
   if (choices.empty()) options[static_cast<size_t>(OptionOf(setting))].text = Value(text);
 }
 
+CatalogRecord MergedRecord(const CatalogRecord& a, const CatalogRecord& b) {
+  CatalogRecord merged = Adds(EncodeRecord(b), EncodeRecord(a)) ? b : a;
+  for (size_t i = 0; i < kOptionCount; ++i)
+    merged.options[i] = std::max(a.options[i], b.options[i]);
+  merged.on_quorum = a.on_quorum;
+  return merged;
+}
+
 Status CheckOnQuorum(const CatalogRecord& record) {
   if (record.on_quorum) return Status::Ok();
   return Status(StatusCode::kUnavailable,
@@ -224,15 +319,14 @@ Result<CatalogRecord> DecodeRecord(const Lookup& state) {
   return MalformedRecord();
 }
 
+std::string OptionKey(std::string_view name, Option option) {
+  return StrCat(kOptionsPrefix, name, '/', LetterOfOption(static_cast<size_t>(option)));
+}
+
 void AppendCatalogKeys(std::string_view name, bool with_options, std::vector<std::string>* keys) {
   keys->push_back(CatalogKey(name));
-  if (!with_options) return;
-  for (const net::Setting& setting : kOptionSettings)
-    keys->push_back(StrCat(kOptionsPrefix, name, '/', setting.letter));
-  for (const net::RuleList& list : net::kRuleLists)
-    keys->push_back(StrCat(kOptionsPrefix, name, '/', list.letter));
-  for (const char letter : {kIsLogLetter, kSealLetter})
-    keys->push_back(StrCat(kOptionsPrefix, name, '/', letter));
+  for (size_t i = 0; with_options && i < kOptionCount; ++i)
+    keys->push_back(OptionKey(name, static_cast<Option>(i)));
 }
 
 Result<CatalogRecord> DecodeRecord(std::span<const Lookup> states) {
@@ -258,6 +352,31 @@ std::vector<Entry> EncodeRecords(std::span<const NamedRecord> records,
     }
   }
   return entries;
+}
+
+Value EncodeChange(const CatalogRecord& before, const CatalogRecord& after) {
+  std::string bytes(EncodeRecord(after).value.bytes());
+  for (size_t i = 0; i < kOptionCount; ++i) {
+    if (after.options[i] == before.options[i]) continue;
+    assert(after.options[i] > before.options[i]);
+    assert(after.options[i].text.bytes().find('\n') == std::string_view::npos);
+    StrAppend(&bytes, '\n', LetterOfOption(i), EncodeOption(after.options[i]).value.bytes());
+  }
+  assert(bytes.size() < kEntryValueBytesMax - kOptionHeadBytes);
+  return Value(bytes);
+}
+
+Result<CatalogRecord> DecodeChange(std::string_view bytes) {
+  std::vector<Lookup> states(1 + kOptionCount);
+  for (size_t place = 0; place < states.size();) {
+    const std::string_view line = bytes.substr(0, bytes.find('\n'));
+    states[place] = Lookup(WordState::Added(kRecordVersion, kNoWeight, Value(line)));
+    if (bytes.size() < line.size() + 2) return DecodeRecord(states);
+    for (place = 1; place < states.size() && LetterOfOption(place - 1) != bytes[line.size() + 1];)
+      ++place;
+    bytes.remove_prefix(line.size() + 2);
+  }
+  return MalformedRecord();
 }
 
 Result<CatalogRecord> StoredRecord(const storage::Store& store, std::string_view name) {

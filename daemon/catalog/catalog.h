@@ -25,6 +25,7 @@
 #include "daemon/replication/stamper.h"
 #include "net/collection_settings.h"
 #include "net/record/fields.h"
+#include "net/record/veil.h"
 #include "net/rule_list.h"
 #include "storage/base/entry.h"
 #include "storage/base/key.h"
@@ -47,10 +48,15 @@ struct CollectionSettings {
 CollectionSettings FixedSettings(const net::SettingValues& values);
 
 // The options are the other rows of net::kSettings, in their order, then net::kRuleLists, and last
-// two marks that only a drop removes: that of a query log, and the seal of a move's source.
+// those that the node sets by itself.
 inline constexpr auto kOptionSettings = std::span(net::kSettings).subspan<2>();
-enum class Option : uint8_t { kIsLog = kOptionSettings.size() + net::kRuleLists.size(), kSeal };
-inline constexpr size_t kOptionCount = static_cast<size_t>(Option::kSeal) + 1;
+enum class Option : uint8_t {
+  kIsLog = kOptionSettings.size() + net::kRuleLists.size(),  // the collection is a query log
+  kSeal,         // of a move's source; its text is an id, and then the destination
+  kHistory,      // see net::FieldsHistory
+  kUnpublished,  // see Unpublished
+};
+inline constexpr size_t kOptionCount = static_cast<size_t>(Option::kUnpublished) + 1;
 constexpr Option OptionOf(const net::Setting& setting) {
   return static_cast<Option>(&setting - kOptionSettings.data());
 }
@@ -89,7 +95,13 @@ struct CatalogRecord {
   bool is_sealed() const { return Get(Option::kSeal).value != 0; }
   // Whether the collection that had this origin was sealed, even if it has been dropped since.
   bool WasSealed(Generation its_origin) const {
-    return stored(Option::kSeal).value != 0 && stored(Option::kSeal).origin >= its_origin;
+    const OptionState& seal = stored(Option::kSeal);
+    return seal.origin > its_origin || (seal.value != 0 && seal.origin == its_origin);
+  }
+  // Empty if it is not sealed, or was by release 0.5.0.
+  std::string_view moving_to() const {
+    const std::string_view seal = Get(Option::kSeal).text.bytes();
+    return seal.substr(std::min(seal.size(), kGenerationBytes));
   }
   const OptionState& stored(Option option) const { return options[static_cast<size_t>(option)]; }
   // Whether the collection exists, with a type that has this setting.
@@ -100,14 +112,34 @@ struct CatalogRecord {
   const OptionState& Get(Option option) const;
   // The text that is in effect for one of kOptionSettings.
   std::string_view Get(const net::Setting& setting) const;
-  // It points into this record.
+  // Both point into this record.
   net::Mapping mapping() const;
+  net::Provenance provenance() const;
+  // That of the mapping, even if items have no use for it.
+  Generation mapping_revision() const;
+  // The greatest of all options.
+  Generation last_revision() const;
+  // Changes whenever a setting does. It is quoted, as in the header ETag.
+  std::string SettingsTag() const;
   // All settings, as net::ShownSettings.
   net::SettingValues Shown() const;
   // Both give the option a state above its stored one. `text` is a result of Setting::Parse.
   void Set(Option option, uint8_t value, uint64_t wall_milliseconds, uint64_t random);
   void Set(const net::Setting& setting, std::string_view text, uint64_t wall_milliseconds,
            uint64_t random);
+  // The same with `revision`, if that is high enough.
+  void SetAt(Option option, uint8_t value, std::string_view text, Generation revision);
+  // Stores those of `values` that differ, with `revision`, which exceeds mapping_revision().
+  // `values` is a result of net::WithImpliedSettings. Under a protocol with histories, it notes
+  // what the fields no longer read: those that are stored, unless `fields_of_items` names others.
+  // Then the fields get the revision in any case.
+  void Change(const net::SettingValues& values, Generation revision, net::ProtocolVersion protocol,
+              std::optional<std::string_view> fields_of_items = std::nullopt);
+  // Gives it the mapping that it will have once a generation is published with `values`. The result
+  // must not be stored.
+  void ChangeForGeneration(const net::SettingValues& values, Generation revision);
+  // Also updates the setting `withheld`.
+  void SetHistory(const net::FieldsHistory& history, Generation revision);
   // Makes it exist, with what a new collection gets under that protocol.
   void Create(const CollectionSettings& fixed, net::ProtocolVersion protocol,
               uint64_t wall_milliseconds, uint64_t random);
@@ -117,6 +149,9 @@ struct CatalogRecord {
 
   auto operator<=>(const CatalogRecord&) const = default;
 };
+
+// What replicas that hold these two agree on.
+CatalogRecord MergedRecord(const CatalogRecord& a, const CatalogRecord& b);
 
 // Fails if a later read might not find `record`, and so not what is written to its generation.
 Status CheckOnQuorum(const CatalogRecord& record);
@@ -139,8 +174,15 @@ Result<CatalogRecord> DecodeRecord(std::span<const Lookup> states);
 // The entries of the records and of their options that were ever set. They point into `keys`.
 std::vector<Entry> EncodeRecords(std::span<const NamedRecord> records,
                                  std::vector<std::string>* keys);
+// The record's own entry in `after`, and the options that differ from `before`, as one value.
+Value EncodeChange(const CatalogRecord& before, const CatalogRecord& after);
+// The options that it lacks were never set. kDataDamaged if it is malformed.
+Result<CatalogRecord> DecodeChange(std::string_view bytes);
 // The record with its options, as one store has it.
 Result<CatalogRecord> StoredRecord(const storage::Store& store, std::string_view name);
+
+// The key of one option.
+std::string OptionKey(std::string_view name, Option option);
 
 // A generation above `current`: the time in milliseconds, then 18 bits of `random`.
 Generation NextGeneration(Generation current, uint64_t wall_milliseconds, uint64_t random);

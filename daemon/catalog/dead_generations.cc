@@ -1,7 +1,9 @@
 #include "daemon/catalog/dead_generations.h"
 
+#include <algorithm>
 #include <utility>
 
+#include "daemon/catalog/unpublished.h"
 #include "daemon/replication/range_reader.h"
 #include "storage/base/text.h"
 
@@ -20,14 +22,21 @@ Result<std::vector<StoredCollection>> StoredCollections(const storage::Store& st
   std::vector<StoredCollection> stored;
   WordRange rest{EndOfCollection(after), std::string(kCatalogLead)};
   storage::Page page;
-  while (stored.size() < limit) {
+  while (true) {
     bool end = false;
     TRIFECTA_RETURN_IF_ERROR(ReadRange(store, rest, 1, &page, &end));
     if (page.empty()) break;
     const std::optional<CollectionKey> key = ParseCollectionKey(page.word(0));
     if (!key) return Status(StatusCode::kDataDamaged, "a stored key has an invalid lead");
-    stored.push_back({std::string(key->name), key->generation});
-    rest.low = EndOfCollection(key->name);
+    if (!stored.empty() && stored.back().name == key->name) {
+      stored.back().later.push_back(key->generation);
+    } else if (stored.size() < limit) {
+      stored.push_back({std::string(key->name), key->generation});
+    } else {
+      break;
+    }
+    rest.low =
+        RangeOfPrefix(LeadOfWords(key->name, key->generation)).end;  // its blocks sort before
   }
   return stored;
 }
@@ -37,15 +46,20 @@ Result<std::vector<WordRange>> FindDeadRanges(std::span<const StoredCollection> 
                                               const RunOperation& run) {
   std::vector<std::string_view> names;
   for (const StoredCollection& one : stored) names.push_back(one.name);
-  const Result<std::vector<CatalogRecord>> records = ReadRecords(names, deadline, run);
+  const Result<std::vector<CatalogRecord>> records = ReadRecords(names, deadline, run, true);
   if (!records.ok()) return records.status();
   std::vector<NamedRecord> superseding;
   std::vector<WordRange> dead;
   for (size_t i = 0; i < stored.size(); ++i) {
     const CatalogRecord& record = (*records)[i];
-    if (record.generation <= stored[i].oldest) continue;
-    superseding.push_back({stored[i].name, record});
-    dead.push_back(GenerationsBelow(stored[i].name, record.generation));
+    const auto& [name, oldest, later] = stored[i];
+    const size_t known = dead.size();
+    if (record.generation > oldest) dead.push_back(GenerationsBelow(name, record.generation));
+    for (const Generation one : Unpublished::Of(record).abandoned) {
+      if (one == oldest || std::ranges::count(later, one) > 0)
+        dead.push_back({GenerationsBelow(name, one).end, GenerationsBelow(name, one + 1).end});
+    }
+    if (dead.size() > known) superseding.push_back({name, record});
   }
   // A read quorum may be smaller than a majority, and then other readers could miss the record.
   TRIFECTA_RETURN_IF_ERROR(WriteRecords(superseding, deadline, stamper, run));

@@ -1,5 +1,5 @@
-// Finds the generations in a node's store that a drop or publish has superseded. They need no
-// tombstones: "generations below g are dead" never becomes false, so each node purges them alone.
+// Finds the generations in a node's store that a drop or publish has superseded, or that were
+// abandoned. They need no tombstones: a dead generation stays dead, so each node purges it alone.
 #pragma once
 
 #include <cstddef>
@@ -17,11 +17,12 @@ namespace trifecta::replication {
 
 struct StoredCollection {
   std::string name;
-  Generation oldest = 0;  // of which the store has an entry
+  Generation oldest = 0;            // of which the store has an entry
+  std::vector<Generation> later{};  // likewise
 };
 
 // Up to `limit` collections with entries in `store`, in key order after the one named `after`.
-// Takes one seek per collection.
+// Takes one seek per generation.
 Result<std::vector<StoredCollection>> StoredCollections(const storage::Store& store,
                                                         std::string_view after, size_t limit);
 

@@ -137,7 +137,7 @@ Status FormerWords::ImportSettings(const storage::Store& store, const std::strin
         StrCat("cannot import the ", what, " of collection '", name, "': ", status.message()));
   };
   for (const auto& value : values) {
-    const Status changed = collections.Change(name, {value}, {}).status();
+    const Status changed = collections.Change(name, {{value}}, {}).status();
     if (changed.code() != StatusCode::kConflict && changed.code() != StatusCode::kInvalidCollection)
       TRIFECTA_RETURN_IF_ERROR(changed);
     if (!changed.ok()) warn(value.first, changed);

@@ -27,7 +27,7 @@ net::Millis GenerationSweeper::Step() {
 }
 
 Status GenerationSweeper::Survey() {
-  constexpr size_t kNamesPerRead = 2'000;
+  constexpr size_t kNamesPerRead = 500;
   constexpr net::Millis kReadTime = 10'000;
   for (std::string after;;) {
     const auto stored = replication::StoredCollections(*parts_.store, after, kNamesPerRead);

@@ -25,6 +25,7 @@ Maintenance::Maintenance(const MaintenanceParts& parts, const Config& config,
                    std::bind_front(&replication::Updater::Apply, &coordinator->updater()),
                    [coordinator] { return coordinator->collections().mapping_changes(); },
                    &coordinator->rederived_items()}),
+      catalog_(parts.store, coordinator, &coordinator->collections(), NowMillis),
       rebuilder_(parts, &digests_, lost, lacks_words, config.gossip_interval.count()),
       loads_(parts, {.words_max = config.max_shard_words}, protocol, &anti_entropy_, &purger_),
       patterns_(config.mirror, &coordinator->collections(), parts.logger),
@@ -70,7 +71,7 @@ void Maintenance::OnView(const replication::ViewPtr& view) {
   Spawn(&hints_);
   Spawn(&purger_);
   mirrors_.empty() ? Spawn(&sweeper_, &derivation_) : Spawn(&sweeper_);
-  Spawn(&expiry_);
+  mirrors_.empty() ? Spawn(&expiry_, &catalog_) : Spawn(&expiry_);
   Spawn(&rebuilder_);
   Spawn(&loads_);
   if (leases_.collections != nullptr) Spawn(&leases_);

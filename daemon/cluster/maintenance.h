@@ -16,6 +16,7 @@
 #include "daemon/cluster/rebuilder.h"
 #include "daemon/cluster/streamer.h"
 #include "daemon/config/config.h"
+#include "daemon/coordinator/catalog_keeper.h"
 #include "daemon/coordinator/coordinator.h"
 #include "daemon/repair/mirror_keeper.h"
 #include "daemon/update/derivation_sweeper.h"
@@ -40,6 +41,7 @@ class Maintenance {
   void Stop();
 
   Rebuilder& rebuilder() { return rebuilder_; }
+  const CatalogKeeper& catalog() const { return catalog_; }
   const Streamer& streamer() const { return streamer_; }
   const AntiEntropyTask& anti_entropy() const { return anti_entropy_; }
 
@@ -64,6 +66,7 @@ class Maintenance {
   GenerationSweeper sweeper_;
   replication::ExpirySweeper expiry_;
   replication::DerivationSweeper derivation_;
+  CatalogKeeper catalog_;
   Rebuilder rebuilder_;
   LoadReporter loads_;
   MirrorPatternCheck patterns_;

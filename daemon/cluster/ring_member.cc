@@ -167,6 +167,7 @@ replication::StatusReply RingMember::OwnReply() const {
   status.requests_per_second = rate_.PerSecond(Uptime());
   status.hints = node_.hints->hints();
   status.ring_epoch = node_.gate->view()->ring->epoch;
+  status.sealed = maintenance_.catalog().sealed();
   status.streams_left = maintenance_.streamer().left();
   if (*node_.lacks_words && status.reads && status.writes) {
     status.message =

@@ -2,6 +2,7 @@
 #include <exception>
 #include <utility>
 
+#include "daemon/catalog/unpublished.h"
 #include "daemon/coordinator/collections.h"
 #include "daemon/coordinator/local_read.h"
 #include "storage/base/text.h"
@@ -12,6 +13,12 @@ Status Collections::StaleGeneration(std::string_view name) {
   return {
       StatusCode::kStaleGeneration,
       StrCat("collection '", name, "' was dropped or replaced by a later generation; start again")};
+}
+
+Status Collections::AbandonedGeneration(std::string_view name) {
+  return {StatusCode::kStaleGeneration,
+          StrCat("this generation of collection '", name,
+                 "' was abandoned, or was idle when another replacement began; start again")};
 }
 
 Result<Scope> Collections::ScopeOf(const CollectionRef& collection, Access access,
@@ -34,17 +41,24 @@ Result<Scope> Collections::ScopeOf(const CollectionRef& collection, Access acces
   if (access >= Access::kChangeWords)
     TRIFECTA_RETURN_IF_ERROR(CheckUnsealed(collection.name, record));
   constexpr Option kRanking = replication::OptionOf(net::SettingNamed("ranking"));
-  return Scope{collection.name,
-               LeadOfWords(collection.name, generation),
-               generation,
-               record.settings,
-               leased.until,
-               record.exists,
-               static_cast<storage::Ranking>(record.Get(kRanking).value),
-               record,
-               {},
-               collection.generation ? replication::kNever : leased.learned_at,
-               std::string(record.Get(net::SettingNamed("language")))};
+  Scope scope{collection.name,
+              LeadOfWords(collection.name, generation),
+              generation,
+              record.settings,
+              leased.until,
+              record.exists,
+              static_cast<storage::Ranking>(record.Get(kRanking).value),
+              record,
+              {},
+              collection.generation ? replication::kNever : leased.learned_at,
+              std::string(record.Get(net::SettingNamed("language")))};
+  if (generation == record.generation) return scope;
+  const replication::Unpublished unpublished = replication::Unpublished::Of(record);
+  if (unpublished.abandoned.contains(generation)) return AbandonedGeneration(collection.name);
+  scope.is_temporary = unpublished.temporary.contains(generation);
+  if (CatalogRecord staged = record; unpublished.ApplyStaged(generation, &staged))
+    scope.record = std::move(staged);
+  return scope;
 }
 
 struct Collections::PendingSearch {

@@ -1,11 +1,23 @@
 // Seals, which keep a move from dropping an acknowledged write with its source. See
 // docs/internals/collections.md.
+#include <cassert>
 #include <utility>
 
 #include "daemon/coordinator/collections.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon {
+namespace {
+
+Status CheckSealHolds(const HeldSeal& seal, const CatalogRecord& record) {
+  if (record.origin == seal.origin && record.is_sealed() &&
+      record.Get(Option::kSeal).text.bytes() == seal.text)
+    return Status::Ok();
+  return {StatusCode::kConflict,
+          StrCat("the move of collection '", seal.name, "' was aborted or overtaken; repeat it")};
+}
+
+}  // namespace
 
 Status Collections::OutcomeOfWrite(std::string_view name, Generation origin,
                                    const CatalogRecord& latest) {
@@ -20,7 +32,7 @@ Status Collections::CheckUnsealed(std::string_view name, const CatalogRecord& re
   if (!record.is_sealed()) return Status::Ok();
   return Status(StatusCode::kConflict,
                 StrCat("collection '", name, "' is being moved, and takes no writes; if the move ",
-                       "has failed, repeat it or drop the collection"))
+                       "has failed, wait a minute, repeat it or drop the collection"))
       .WithNothingDone();
 }
 
@@ -55,10 +67,71 @@ Status Collections::ConfirmUnsealed(const std::string& name, const CatalogRecord
                      : AfterPartStored(latest.status());
 }
 
-Status Collections::Seal(const std::string& name, CatalogRecord record,
-                         const CallOptions& options) {
-  Set(&record, Option::kSeal, uint8_t{1});
-  return catalog_.Write({name, record}, options);
+Result<HeldSeal> Collections::Seal(const std::string& name, Generation origin,
+                                   std::string_view destination, const CallOptions& options) {
+  const Result<CatalogRecord> sealed = Commit(name, options, [&](CatalogRecord* record) {
+    if (!record->exists || record->origin != origin) return StaleGeneration(name);
+    const Generation revision = NextRevision(*record);
+    std::string text;
+    if (protocol() >= net::kPolicyProtocol) {
+      // Attempts at one move share their seal.
+      text = record->is_sealed() && record->moving_to() == destination
+                 ? std::string(record->Get(Option::kSeal).text.bytes())
+                 : StrCat(EncodeGeneration(revision), destination);
+    }
+    const OptionState& seal = record->Get(Option::kSeal);
+    const bool is_fresh = replication::MillisecondsOf(revision) <
+                          replication::MillisecondsOf(seal.revision) + kSealRenewal;
+    if (!record->is_sealed() || seal.text.bytes() != text || !is_fresh)
+      record->SetAt(Option::kSeal, 1, text, revision);
+    return Status::Ok();
+  });
+  if (!sealed.ok()) return sealed.status();
+  assert(sealed->is_sealed());
+  return HeldSeal{name, origin, std::string(sealed->Get(Option::kSeal).text.bytes()),
+                  runtime_->LeaseNow()};
+}
+
+Status Collections::KeepSeal(HeldSeal* seal, const CallOptions& options) {
+  if (runtime_->LeaseNow() < seal->renewed_at + kSealRenewal) return Status::Ok();
+  seal->renewed_at = runtime_->LeaseNow();
+  const auto renew = [&](CatalogRecord* record) {
+    TRIFECTA_RETURN_IF_ERROR(CheckSealHolds(*seal, *record));
+    record->SetAt(Option::kSeal, 1, seal->text, NextRevision(*record));
+    return Status::Ok();
+  };
+  return Commit(seal->name, options, renew).status();
+}
+
+Status Collections::Unseal(const HeldSeal& seal, const CallOptions& options) {
+  // A node of release 0.5.0 drops its source without looking at the seal again.
+  TRIFECTA_RETURN_IF_ERROR(CheckProtocol(net::kPolicyProtocol, "lifted seals"));
+  const auto lift = [&](CatalogRecord* record) {
+    if (CheckSealHolds(seal, *record).ok())
+      record->SetAt(Option::kSeal, 0, "", NextRevision(*record));
+    return Status::Ok();
+  };
+  return Commit(seal.name, options, lift).status();
+}
+
+Status Collections::Retire(const HeldSeal& seal, const CallOptions& options) {
+  std::optional<CatalogRecord> former;
+  const auto drop = [&](CatalogRecord* record) {
+    if (record->origin != seal.origin) return Status::Ok();
+    TRIFECTA_RETURN_IF_ERROR(CheckSealHolds(seal, *record));
+    former = std::exchange(*record, Dropped(*record));
+    record->options = former->options;
+    for (size_t i = 0; i <= static_cast<size_t>(Option::kHistory); ++i) {
+      if (OptionState& state = record->options[i]; !state.text.empty())
+        state = {state.origin, state.revision + 1, state.value};
+    }
+    // Writes that are still on their way must learn of the seal.
+    assert(record->WasSealed(seal.origin));
+    return Status::Ok();
+  };
+  TRIFECTA_RETURN_IF_ERROR(Commit(seal.name, options, drop).status());
+  if (former) DeleteRules(seal.name, *former, options);
+  return Status::Ok();
 }
 
 void Collections::AwaitLeases() {

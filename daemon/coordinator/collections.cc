@@ -1,11 +1,10 @@
-// Changes to the catalog. Names are resolved in collection_scopes.cc.
+// Creations, settings and drops. Names are resolved in collection_scopes.cc.
 #include "daemon/coordinator/collections.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "daemon/coordinator/block_list.h"
-#include "daemon/coordinator/publish_intent.h"
+#include "net/http_text.h"
 #include "net/result_kind.h"
 #include "storage/base/group_id.h"
 #include "storage/base/item.h"
@@ -42,9 +41,23 @@ bool IsEmptyOrMostlyQueries(const storage::Page& sample) {
   return sample.empty() || 2 * queries > sample.size();
 }
 
-Generation GenerationAfter(const CatalogRecord& record, CatalogRuntime* runtime) {
-  return replication::NextGeneration(record.generation, runtime->WallMilliseconds(),
-                                     runtime->RandomBits());
+bool MeetsIfMatch(std::string_view header, const CatalogRecord& record) {
+  return header.empty() || header == "*" ||
+         std::ranges::count(net::SplitAtCommas(header), record.SettingsTag()) > 0;
+}
+
+// Whoever names `hidden` may mean a path that Algolia's settings have already, so it must stay.
+Status NoteOwnPaths(const net::SettingValues& given, const CatalogRecord& record,
+                    net::SettingValues* all) {
+  const Result<net::JsonValue> fields = net::ParseJson(net::kFieldsSetting.In(given));
+  const std::string_view stored = record.Get(net::kIndexSetting);
+  if (!fields.ok() || stored.empty() || given.contains(net::kIndexSetting.name))
+    return Status::Ok();
+  net::IndexSetting index = *net::IndexSetting::Of(stored);
+  index.NoteOwnFields({net::JsonValue::Object{{"hidden", (*fields)["hidden"]}}});
+  const Result<std::string> text = net::kIndexSetting.Parse(index.Json());
+  if (text.ok()) all->emplace(net::kIndexSetting.name, *text);
+  return text.status();
 }
 
 }  // namespace
@@ -106,23 +119,27 @@ Result<Collections::Creation> Collections::Create(const std::string& name,
   Result<CatalogRecord> record = ReadRecord(name, options);
   if (!record.ok()) return record.status();
   const Result<net::SettingValues> implied =
-      net::WithImpliedSettings(given, record->Shown(), runtime_->view()->ring->protocol);
+      net::WithImpliedSettings(given, record->Shown(), protocol());
   if (!implied.ok()) return implied.status();
   const net::SettingValues& values = *implied;
   const auto differs = [&](const net::Setting& setting) {
     return values.contains(setting.name) && record->Get(setting) != setting.In(values);
   };
-  const bool created = !record->exists;
-  if (created) {
-    record->Create(settings, runtime_->view()->ring->protocol, runtime_->WallMilliseconds(), 0);
+  bool created = false;
+  const auto create = [&](CatalogRecord* latest) {
+    if (latest->exists) return Status::Ok();
+    created = true;
+    latest->Create(settings, protocol(), runtime_->WallMilliseconds(), 0);
     for (const net::Setting& setting : kOptionSettings) {
-      if (!differs(setting)) continue;
-      TRIFECTA_RETURN_IF_ERROR(CheckCanStore(setting, setting.In(values)));
-      Set(&*record, setting, setting.In(values));
+      if (values.contains(setting.name) && latest->Get(setting) != setting.In(values))
+        TRIFECTA_RETURN_IF_ERROR(CheckCanStore(setting, setting.In(values)));
     }
-    TRIFECTA_RETURN_IF_ERROR(PrepareLog(name, *record, values, options));
-    TRIFECTA_RETURN_IF_ERROR(catalog_.Write({name, *record}, options));
-    record = catalog_.Read(name, options);  // a concurrent creation may have won
+    latest->Change(values, NextRevision(*latest), protocol());
+    return PrepareLog(name, *latest, values, options);
+  };
+  if (!record->exists) {
+    TRIFECTA_RETURN_IF_ERROR(Commit(name, options, create).status());
+    record = catalog_.Read(name, options);  // a creation by a write may have won
     if (!record.ok()) return AfterPartStored(record.status());
   } else {
     TRIFECTA_RETURN_IF_ERROR(CheckOnQuorum(*record));
@@ -135,7 +152,9 @@ Result<Collections::Creation> Collections::Create(const std::string& name,
                          "; drop it first, or use another name"));
   }
   for (const net::Setting& setting : kOptionSettings) {
-    if (!differs(setting)) continue;
+    // Of `withheld`, a collection with fields shows only what those hide.
+    if (!differs(setting) || (&setting == &net::kWithheldSetting && values.contains("fields")))
+      continue;
     return Status(StatusCode::kConflict,
                   StrCat("collection '", name, "' exists with another value of ", setting.name,
                          "; change it with PATCH (trifecta: collection set)"));
@@ -155,47 +174,60 @@ Result<CatalogRecord> Collections::Establish(const std::string& name,
   return record;
 }
 
-Result<CatalogRecord> Collections::ReadForChange(const std::string& name, bool needs_items,
-                                                 const CallOptions& options) {
-  TRIFECTA_RETURN_IF_ERROR(CheckProtocol(net::kRelevanceProtocol, "changes of settings"));
-  Result<CatalogRecord> record = ReadRecord(name, options);
-  if (!record.ok()) return record;
-  const CollectionType type = needs_items ? CollectionType::kItems : record->settings.type;
-  const Result<Scope> scope = ScopeOf({name, {}, type}, Access::kChangeWords, {*record});
-  if (scope.ok()) return record;
-  return scope.status();
+Status Collections::CheckCanChange(const std::string& name, const CatalogRecord& record,
+                                   bool needs_items) {
+  const CollectionType type = needs_items ? CollectionType::kItems : record.settings.type;
+  return ScopeOf({name, {}, type}, Access::kChangeWords, {record}).status();
 }
 
-Result<CatalogRecord> Collections::Change(const std::string& name, const net::SettingValues& values,
-                                          const CallOptions& options) {
-  bool needs_items = values.empty();
+Result<net::SettingValues> Collections::ValuesOf(const std::string& name,
+                                                 const SettingsChange& change,
+                                                 const CatalogRecord& record) const {
+  bool needs_items = false;
   for (const net::Setting& setting : kOptionSettings) {
-    if (!values.contains(setting.name)) continue;
-    TRIFECTA_RETURN_IF_ERROR(CheckCanStore(setting, setting.In(values)));
+    if (!change.values.contains(setting.name)) continue;
+    TRIFECTA_RETURN_IF_ERROR(CheckCanStore(setting, setting.In(change.values)));
     needs_items |= setting.applies_to == net::Setting::kItems;
   }
-  Result<CatalogRecord> record = ReadForChange(name, needs_items, options);
-  if (!record.ok()) return record;
-  const Result<net::SettingValues> all =
-      net::WithImpliedSettings(values, record->Shown(), runtime_->view()->ring->protocol);
-  if (!all.ok()) return all.status();
-  TRIFECTA_RETURN_IF_ERROR(CheckIdsStay(name, *record, net::kFieldsSetting.In(*all), options));
-  TRIFECTA_RETURN_IF_ERROR(PrepareLog(name, *record, values, options));
-  const uint64_t revision = record->mapping().revision;
-  for (const net::Setting& setting : kOptionSettings) {
-    if (!all->contains(setting.name)) continue;
-    // A new revision of these two makes every item stale, so it exceeds both of their former ones.
-    const bool is_mapping =
-        &setting == &net::kFieldsSetting || &setting == &net::kTagStringsSetting;
-    if (is_mapping && record->Get(setting) == setting.In(*all)) continue;
-    Generation& own = record->options[static_cast<size_t>(OptionOf(setting))].revision;
-    if (is_mapping) own = std::max(own, revision);
-    Set(&*record, setting, setting.In(*all));
+  if (!change.if_match.empty())
+    TRIFECTA_RETURN_IF_ERROR(CheckProtocol(net::kPolicyProtocol, "conditional changes"));
+  TRIFECTA_RETURN_IF_ERROR(CheckCanChange(name, record, needs_items));
+  if (!MeetsIfMatch(change.if_match, record)) {
+    return Status(StatusCode::kPreconditionFailed,
+                  StrCat("If-Match: the settings of collection '", name,
+                         "' have changed, so nothing was done; read them and their ETag again"))
+        .WithNothingDone();
   }
-  TRIFECTA_RETURN_IF_ERROR(catalog_.Write({name, *record}, options));
-  if (record->mapping().revision != revision) ++mapping_changes_;
-  TRIFECTA_RETURN_IF_ERROR(ConfirmUnsealed(name, *record, options));
-  return record;
+  Result<net::SettingValues> all =
+      net::WithImpliedSettings(change.values, record.Shown(), protocol());
+  if (all.ok() && protocol() >= net::kPolicyProtocol)
+    TRIFECTA_RETURN_IF_ERROR(NoteOwnPaths(change.values, record, &*all));
+  return all;
+}
+
+Result<CatalogRecord> Collections::Change(const std::string& name, const SettingsChange& change,
+                                          const CallOptions& options) {
+  const auto values_for = [&](const CatalogRecord& record) -> Result<net::SettingValues> {
+    if (change.values.empty()) TRIFECTA_RETURN_IF_ERROR(CheckCanChange(name, record, true));
+    return ValuesOf(name, change, record);
+  };
+  return ChangeBy(name, values_for, options);
+}
+
+Result<CatalogRecord> Collections::ChangeBy(const std::string& name, const ValuesFor& values_for,
+                                            const CallOptions& options) {
+  TRIFECTA_RETURN_IF_ERROR(CheckProtocol(net::kRelevanceProtocol, "changes of settings"));
+  Result<CatalogRecord> changed = Commit(name, options, [&](CatalogRecord* record) {
+    const Result<net::SettingValues> values = values_for(*record);
+    if (!values.ok()) return values.status();
+    TRIFECTA_RETURN_IF_ERROR(CheckCanChange(name, *record, false));
+    TRIFECTA_RETURN_IF_ERROR(CheckIdsStay(name, *record, net::kFieldsSetting.In(*values), options));
+    TRIFECTA_RETURN_IF_ERROR(PrepareLog(name, *record, *values, options));
+    record->Change(*values, NextRevision(*record), protocol());
+    return Status::Ok();
+  });
+  if (changed.ok()) TRIFECTA_RETURN_IF_ERROR(ConfirmUnsealed(name, *changed, options));
+  return changed;
 }
 
 Status Collections::CheckIdsStay(const std::string& name, const CatalogRecord& record,
@@ -216,8 +248,34 @@ Status Collections::CheckIdsStay(const std::string& name, const CatalogRecord& r
 Status Collections::ReplaceRules(const std::string& name, const net::RuleList& list,
                                  const storage::Rules& rules, const CallOptions& options) {
   TRIFECTA_RETURN_IF_ERROR(CheckProtocol(list.protocol, list.name));
-  Result<CatalogRecord> record = ReadForChange(name, true, options);
-  if (!record.ok()) return record.status();
+  while (true) {
+    const Result<CatalogRecord> record = ReadRecord(name, options);
+    Status stored = record.ok() ? StoreRules(name, *record, list, rules, options) : record.status();
+    if (stored.code() != StatusCode::kPreconditionFailed) return stored;
+  }
+}
+
+Status Collections::EditRules(const std::string& name, const net::RuleList& list,
+                              const std::function<void(net::RuleGroups* groups)>& edit,
+                              const CallOptions& options) {
+  TRIFECTA_RETURN_IF_ERROR(CheckProtocol(list.protocol, list.name));
+  while (true) {
+    const Result<CatalogRecord> record = ReadRecord(name, options);
+    Result<RulesPtr> rules =
+        record.ok() ? AwaitRules(name, *record, list, options) : record.status();
+    if (!rules.ok()) return rules.status();
+    net::RuleGroups groups = *rules ? (*rules)->groups() : net::RuleGroups();
+    edit(&groups);
+    rules = replication::CompileRules(list, std::move(groups));
+    Status stored = rules.ok() ? StoreRules(name, *record, list, **rules, options) : rules.status();
+    if (stored.code() != StatusCode::kPreconditionFailed) return stored;
+  }
+}
+
+Status Collections::StoreRules(const std::string& name, const CatalogRecord& record,
+                               const net::RuleList& list, const storage::Rules& rules,
+                               const CallOptions& options) {
+  TRIFECTA_RETURN_IF_ERROR(CheckCanChange(name, record, true));
   for (const std::vector<std::string>& group : rules.groups()) {
     if (HasId(group))
       TRIFECTA_RETURN_IF_ERROR(CheckProtocol(net::kMappingProtocol, "ids of synonyms"));
@@ -225,22 +283,36 @@ Status Collections::ReplaceRules(const std::string& name, const net::RuleList& l
       TRIFECTA_RETURN_IF_ERROR(CheckProtocol(net::kLanguageProtocol, "signs as synonyms"));
   }
   const std::vector<Value> chunks = replication::EncodeChunks(rules);
-  Set(&*record, OptionOf(list), static_cast<uint8_t>(chunks.size()));
-  const OptionState revision = record->Get(OptionOf(list));
+  const Option option = OptionOf(list);
+  CatalogRecord changed = record;
+  Set(&changed, option, static_cast<uint8_t>(chunks.size()));
+  const OptionState revision = changed.Get(option);
   TRIFECTA_RETURN_IF_ERROR(rules_[list.index].Write(name, revision, chunks, options));
-  TRIFECTA_RETURN_IF_ERROR(catalog_.Write({name, *record}, options));
+  const Result<CatalogRecord> stored = Commit(name, options, [&](CatalogRecord* latest) {
+    if (latest->stored(option) == revision) return Status::Ok();
+    TRIFECTA_RETURN_IF_ERROR(CheckCanChange(name, *latest, true));
+    if (latest->origin != record.origin || latest->stored(option) != record.stored(option))
+      return Status(StatusCode::kPreconditionFailed, "the rules have changed");
+    latest->options[static_cast<size_t>(option)] = revision;
+    return Status::Ok();
+  });
+  if (!stored.ok()) return stored.status();
   rules_[list.index].DeleteBefore(name, revision, options);
-  return ConfirmUnsealed(name, *record, options);
+  return ConfirmUnsealed(name, *stored, options);
 }
 
 Result<RulesPtr> Collections::ReadRules(const std::string& name, const net::RuleList& list,
                                         const CallOptions& options) {
   const Result<Scope> scope =
       ResolveAndWait({name, {}, CollectionType::kItems}, Access::kReadWords, options);
-  if (!scope.ok()) return scope.status();
+  return scope.ok() ? AwaitRules(name, scope->record, list, options) : scope.status();
+}
+
+Result<RulesPtr> Collections::AwaitRules(const std::string& name, const CatalogRecord& record,
+                                         const net::RuleList& list, const CallOptions& options) {
   Result<RulesPtr> rules = RulesPtr();
   runtime_->Wait([&](CatalogRuntime::Task wake) {
-    rules_[list.index].Get(name, scope->record.Get(OptionOf(list)), options.DeadlineMillis(),
+    rules_[list.index].Get(name, record.Get(OptionOf(list)), options.DeadlineMillis(),
                            [&rules, wake = std::move(wake)](const Result<RulesPtr>& read) {
                              rules = read;
                              wake();
@@ -300,204 +372,33 @@ Result<std::vector<replication::NamedRecord>> Collections::List(std::string_view
   return found;
 }
 
+// Settings are kept, because a concurrent publish can undo the drop, and must not then show what
+// they hide.
 Result<bool> Collections::Drop(const std::string& name, const CallOptions& options) {
   const Result<CatalogRecord> record = ReadRecord(name, options);
   if (!record.ok()) return record.status();
-  TRIFECTA_RETURN_IF_ERROR(DropRecord(name, *record, false, options));
+  TRIFECTA_RETURN_IF_ERROR(catalog_.Write({name, Dropped(*record)}, options));
+  DeleteRules(name, *record, options);
   return record->exists;
 }
 
-Status Collections::Retire(const std::string& name, Generation origin, const CallOptions& options) {
-  const Result<CatalogRecord> record = ReadRecord(name, options);
-  if (!record.ok() || record->origin != origin) return record.status();
-  return DropRecord(name, *record, true, options);
+CatalogRecord Collections::Dropped(const CatalogRecord& record) const {
+  CatalogRecord dropped{replication::NextGeneration(record.generation, runtime_->WallMilliseconds(),
+                                                    runtime_->RandomBits())};
+  if (record.origin != 0 || runtime_->view()->HasRelevance()) dropped.origin = dropped.generation;
+  return dropped;
 }
 
-// Settings are otherwise kept, because a concurrent publish can undo the drop, and must not then
-// show what they hide.
-Status Collections::DropRecord(const std::string& name, const CatalogRecord& record,
-                               bool erases_settings, const CallOptions& options) {
-  CatalogRecord dropped{GenerationAfter(record, runtime_)};
-  if (record.origin != 0 || runtime_->view()->HasRelevance()) dropped.origin = dropped.generation;
-  for (size_t i = 0; erases_settings && i < kOptionSettings.size(); ++i) {
-    const OptionState& state = record.options[i];
-    if (!state.text.empty()) dropped.options[i] = {state.origin, state.revision + 1};
-  }
-  TRIFECTA_RETURN_IF_ERROR(catalog_.Write({name, dropped}, options));
+void Collections::DeleteRules(const std::string& name, const CatalogRecord& record,
+                              const CallOptions& options) {
   for (const net::RuleList& list : net::kRuleLists) {
     if (record.stored(OptionOf(list)).revision == 0) continue;
-    // For the same reason, chunks may go only once they have a successor.
+    // A publish can undo the drop, so chunks may go only once they have a successor.
     CatalogRecord emptied = record;
     Set(&emptied, OptionOf(list), 0);
     if (catalog_.Write({name, emptied}, options).ok()) {
       rules_[list.index].DeleteBefore(name, emptied.stored(OptionOf(list)), options);
     }
-  }
-  return Status::Ok();
-}
-
-Result<Generation> Collections::NewGeneration(const std::string& name, const CallOptions& options) {
-  const Result<CatalogRecord> record = ReadRecord(name, options);
-  if (!record.ok()) return record.status();
-  return GenerationAfter(*record, runtime_);
-}
-
-Result<PublishIntent> Collections::ReadIntent(const std::string& name, const CallOptions& options) {
-  const std::string key = PublishIntent::Key(name);
-  const std::string_view view = key;
-  const auto states = coordinator_->States({&view, 1}, options);
-  if (!states.ok()) return states.status();
-  return PublishIntent::Decode(states->front());
-}
-
-Result<CopyProgress> Collections::ReadCopy(const std::string& name, const CallOptions& options) {
-  if (runtime_->view()->ring->protocol < net::kMappingProtocol) return CopyProgress();
-  const std::string key = CopyProgress::Key(name);
-  const std::string_view view = key;
-  const auto states = coordinator_->States({&view, 1}, options);
-  if (!states.ok()) return states.status();
-  return CopyProgress::Decode(states->front());
-}
-
-Status Collections::WriteCopy(const std::string& name, const CopyProgress& copy,
-                              const CallOptions& options) {
-  const std::string key = CopyProgress::Key(name);
-  const Entry entry(key, copy.Encode());
-  return runtime_->WriteEntries({&entry, 1}, options.DeadlineMillis());
-}
-
-Status Collections::CheckCount(const std::string& lead, const std::string& current_lead,
-                               uint64_t expected, const CallOptions& options) {
-  const Result<uint64_t> count = coordinator_->Count(lead, options);
-  if (!count.ok()) return count.status().WithNothingDone();
-  // An earlier attempt may have hidden some of the words by copying blocks.
-  const Result<uint64_t> hidden =
-      *count < expected ? BlockList(coordinator_, lead, options).CountCopiesOf(current_lead) : 0;
-  if (!hidden.ok()) return hidden.status().WithNothingDone();
-  if (*count <= expected && *count + *hidden >= expected) return Status::Ok();
-  return {StatusCode::kConflict, StrCat("the generation's word count is ", *count, " instead of ",
-                                        expected, "; nothing was published")};
-}
-
-Result<CatalogRecord> Collections::CarryBlocks(const std::string& name, PublishIntent intent,
-                                               const CallOptions& options) {
-  const std::string key = PublishIntent::Key(name);
-  const Entry entry(key, intent.Encode());
-  TRIFECTA_RETURN_IF_ERROR(runtime_->WriteEntries({&entry, 1}, options.DeadlineMillis()));
-  // A concurrent attempt may have announced another version.
-  const Result<PublishIntent> merged = ReadIntent(name, options);
-  if (!merged.ok()) return merged.status();
-  if (merged->generation == intent.generation) intent = *merged;
-  BlockList blocks(coordinator_, LeadOfWords(name, intent.generation), options);
-  Result<CatalogRecord> record = catalog_.Read(name, options);
-  while (record.ok() && record->generation < intent.generation) {
-    // After a switch the source may be purged, and the target may have newer unblocks.
-    const auto confirm = [&, source = record->generation] {
-      record = catalog_.Read(name, options);
-      return !record.ok() || record->generation == source ? record.status() : StaleGeneration(name);
-    };
-    Status copied = blocks.CopyFrom(
-        LeadOfWords(name, record->generation), intent.version(), [&](std::span<const Entry> flags) {
-          TRIFECTA_RETURN_IF_ERROR(confirm());
-          return runtime_->WriteEntries(flags, options.DeadlineMillis());
-        });
-    if (copied.ok()) copied = confirm();
-    if (copied.ok()) break;
-    if (copied.code() != StatusCode::kStaleGeneration) return AfterPartStored(copied);
-  }
-  return record;
-}
-
-Result<CatalogRecord> Collections::CompletePublish(const std::string& name,
-                                                   const PublishIntent& intent,
-                                                   const CallOptions& options,
-                                                   const CopyProgress* copy) {
-  Result<CatalogRecord> record = CarryBlocks(name, intent, options);
-  if (!record.ok() || record->generation > intent.generation) return record;
-  CatalogRecord published{intent.generation, true, record->settings, record->origin};
-  if (!record->exists) {
-    // Items may have been loaded under the lease of a record that a drop has since replaced.
-    const Result<SearchResult> first = coordinator_->SearchAndWait(
-        {.prefix = LeadOfWords(name, intent.generation), .limit = 1, .values = true}, options);
-    if (!first.ok()) return first.status();
-    if (!first->page.empty() && IsItemBody(first->page.state(0).value.bytes())) {
-      published.options = record->options;
-      published.Create({CollectionType::kItems, HalfLifeOf(first->page.state(0).value.bytes())},
-                       runtime_->view()->ring->protocol, runtime_->WallMilliseconds(), 0);
-    }
-  }
-  const Result<CopyProgress> last = copy != nullptr ? *copy : ReadCopy(name, options);
-  if (!last.ok()) return last.status();
-  if (last->generation == intent.generation && record->exists) {
-    published.options = record->options;
-    last->ApplyTo(&published);
-  }
-  TRIFECTA_RETURN_IF_ERROR(AfterPartStored(catalog_.Write({name, published}, options)));
-  return catalog_.Read(name, options);  // a concurrent drop or publish may have won
-}
-
-Status Collections::Publish(const std::string& name, Generation generation,
-                            std::optional<uint64_t> expected, const CallOptions& options,
-                            const CopyProgress* copy) {
-  TRIFECTA_RETURN_IF_ERROR(CheckProtocol(net::kUpdateProtocol, "publishes"));
-  const Result<CatalogRecord> record = ReadRecord(name, options);
-  if (!record.ok()) return record.status();
-  if (record->generation > generation) return StaleGeneration(name);
-  TRIFECTA_RETURN_IF_ERROR(CheckUnsealed(name, *record));
-  Result<PublishIntent> intent = ReadIntent(name, options);
-  if (!intent.ok()) return intent.status().WithNothingDone();
-  if (intent->generation != generation) {
-    if (expected && record->generation < generation) {
-      TRIFECTA_RETURN_IF_ERROR(CheckCount(LeadOfWords(name, generation),
-                                          LeadOfWords(name, record->generation), *expected,
-                                          options));
-    }
-    const replication::ViewPtr view = runtime_->view();
-    intent = PublishIntent{generation, std::max(runtime_->WallMilliseconds(),
-                                                Version{view->ring->horizon}.milliseconds() + 1)};
-  }
-  const Result<CatalogRecord> latest = CompletePublish(name, *intent, options, copy);
-  if (!latest.ok())
-    return latest.status().nothing_done() ? AfterPartStored(latest.status()) : latest.status();
-  if (latest->generation != generation) return StaleGeneration(name);
-  return OutcomeOfWrite(name, record->origin, *latest);
-}
-
-Status Collections::WriteWithBlocks(const CollectionRef& collection, Scope scope,
-                                    Mutations mutations, const CallOptions& options,
-                                    std::vector<MutationResult>* written) {
-  TRIFECTA_RETURN_IF_ERROR(BlockList(coordinator_, scope.lead, options).Write(mutations, written));
-  CallOptions quorum = options;
-  quorum.consistency = Consistency::kQuorum;
-  const auto write = [&](std::span<const Entry> flags) {
-    return runtime_->WriteEntries(flags, options.DeadlineMillis());
-  };
-  while (true) {
-    TRIFECTA_RETURN_IF_ERROR(ConfirmUnsealed(scope.name, scope.record, options));
-    if (scope.name.empty() || options.consistency == Consistency::kOne) return Status::Ok();
-    const Result<PublishIntent> intent = ReadIntent(scope.name, quorum);
-    if (!intent.ok()) return AfterPartStored(intent.status());
-    if (intent->generation <= scope.generation) return Status::Ok();
-    const Result<CatalogRecord> record = CompletePublish(scope.name, *intent, quorum);
-    if (!record.ok()) return AfterPartStored(record.status());
-    if (!record->exists || record->settings != scope.settings) return Status::Ok();  // dropped
-    Result<Scope> next = ScopeOf(collection, Access::kChangeWords, {*record});
-    if (!next.ok()) return AfterPartStored(next.status());
-    scope = std::move(*next);
-    MutationBatch copies, changes;
-    for (Mutation change : mutations) {
-      if (!ChangesBlock(change.kind)) continue;
-      change.key = TextOf(change.key);
-      copies.Add(scope.lead, {MutationKind::kBlock, change.key});
-      changes.Add(scope.lead, std::move(change));
-    }
-    // The nodes that copy may disagree about these words. Making the copy here keeps a late one
-    // from superseding the change.
-    Status status =
-        BlockList(coordinator_, scope.lead, quorum).BlockAt(intent->version(), copies.all(), write);
-    if (std::vector<MutationResult> again; status.ok())
-      status = BlockList(coordinator_, scope.lead, options).Write(changes.all(), &again);
-    if (!status.ok()) return AfterPartStored(status);
   }
 }
 

@@ -65,6 +65,8 @@ struct Scope {
   std::string language{};  // empty: none
   // That of the cluster. Only Collections::Search sets it.
   net::ProtocolVersion protocol = net::kProtocolVersion;
+  // The generation is hidden, and `record` has the fields that it is to be published with.
+  bool is_temporary = false;
 
   // Null if there are none.
   const storage::Synonyms* synonyms() const {
@@ -79,6 +81,24 @@ struct Scope {
     return options;
   }
   std::string KeyOf(std::string_view word) const { return lead + std::string(word); }
+};
+
+// What a client asks of a collection's settings.
+struct SettingsChange {
+  net::SettingValues values{};  // as net::ParseSettings returns them
+  // The header If-Match: "*", or a list with a result of CatalogRecord::SettingsTag. Empty: none.
+  std::string if_match{};
+};
+
+// A move renews its seal this often, and a seal that stays the same for kSealPatience is lifted.
+inline constexpr replication::Millis kSealRenewal = 5'000, kSealPatience = 25'000;
+
+// A seal that a move has set or taken over.
+struct HeldSeal {
+  std::string name;
+  Generation origin = 0;  // of the collection
+  std::string text{};     // of the option; a seal that is lifted and set again has another
+  replication::Millis renewed_at = 0;
 };
 
 // Thread-safe. Must not be destroyed while a request is in progress.
@@ -155,12 +175,21 @@ class Collections {
   // Stores the result of CatalogRecord::Establish.
   Result<CatalogRecord> Establish(const std::string& name, const net::SettingValues& values,
                                   const CallOptions& options);
-  // These three need a collection whose type has the option. See AfterLeases for the two that
-  // write.
-  Result<CatalogRecord> Change(const std::string& name, const net::SettingValues& values,
+  // These five need a collection whose type has the option. See AfterLeases for those that write.
+  // Concurrent changes take effect one after the other. kPreconditionFailed: see `if_match`.
+  Result<CatalogRecord> Change(const std::string& name, const SettingsChange& change,
                                const CallOptions& options);
+  // The same with what `values_for` gives for the latest record, which must be a result of
+  // net::WithImpliedSettings. It may run repeatedly.
+  using ValuesFor = std::function<Result<net::SettingValues>(const CatalogRecord& record)>;
+  Result<CatalogRecord> ChangeBy(const std::string& name, const ValuesFor& values_for,
+                                 const CallOptions& options);
   Status ReplaceRules(const std::string& name, const net::RuleList& list,
                       const storage::Rules& rules, const CallOptions& options);
+  // Replaces them by what `edit` makes of the latest ones. It may run repeatedly.
+  Status EditRules(const std::string& name, const net::RuleList& list,
+                   const std::function<void(net::RuleGroups* groups)>& edit,
+                   const CallOptions& options);
   Result<RulesPtr> ReadRules(const std::string& name, const net::RuleList& list,
                              const CallOptions& options);
   // Bypasses the lease.
@@ -171,25 +200,61 @@ class Collections {
                                                      const CallOptions& options);
   // Returns whether it existed. See AfterLeases.
   Result<bool> Drop(const std::string& name, const CallOptions& options);
-  // Makes the collection of `record` refuse writes until it is dropped.
-  Status Seal(const std::string& name, CatalogRecord record, const CallOptions& options);
+  // Makes the collection refuse writes until the seal is lifted, or the collection dropped.
+  // kStaleGeneration: it no longer has `origin`.
+  Result<HeldSeal> Seal(const std::string& name, Generation origin, std::string_view destination,
+                        const CallOptions& options);
+  // Keeps a CatalogKeeper from lifting it; call it often. kConflict: it has been lifted.
+  Status KeepSeal(HeldSeal* seal, const CallOptions& options);
+  // Does nothing if the collection has another seal, or none.
+  Status Unseal(const HeldSeal& seal, const CallOptions& options);
   // Like AfterLeases. After a seal, a quorum then has every write that is ever acknowledged.
   void AwaitLeases();
-  // For a name that may never be used again: drops it if it still has `origin`, and frees the room
-  // of its settings.
-  Status Retire(const std::string& name, Generation origin, const CallOptions& options);
+  // Drops a collection whose name may never be used again, and frees the room of its settings.
+  // kConflict: the seal has been lifted.
+  Status Retire(const HeldSeal& seal, const CallOptions& options);
   // A generation for a hidden replacement. Nothing is stored.
   Result<Generation> NewGeneration(const std::string& name, const CallOptions& options);
+  struct Replacement {
+    Generation generation = 0;
+    bool awaits_leases = false;  // only after AfterLeases do its writes follow its fields
+  };
+  // A temporary generation, whose items are to be published with `values`. It first calls
+  // AbandonIdle.
+  Result<Replacement> BeginReplacement(const std::string& name, const net::SettingValues& values,
+                                       const CallOptions& options);
+  // Ends a hidden generation, whose space then returns. kConflict: it is published.
+  Status Abandon(const std::string& name, Generation generation, const CallOptions& options);
+  // The same for those that are temporary or a copy's, and gain no entry for some seconds.
+  Status AbandonIdle(const std::string& name, const CallOptions& options);
   // Carries the blocks over and switches to `generation`. kConflict: it does not have `expected`
-  // words. If a `copy` has filled it, the settings of that take effect with it. See AfterLeases.
+  // words. `change` takes effect with it, or else the settings of a `copy` that has filled it. See
+  // AfterLeases.
   Status Publish(const std::string& name, Generation generation, std::optional<uint64_t> expected,
-                 const CallOptions& options, const CopyProgress* copy = nullptr);
+                 const CallOptions& options, const SettingsChange& change = {},
+                 const CopyProgress* copy = nullptr);
+  // Blocks in a hidden generation what is blocked in `source`.
+  Status CopyBlocks(const Scope& source, const std::string& name, Generation generation,
+                    const CallOptions& options);
   Result<CopyProgress> ReadCopy(const std::string& name, const CallOptions& options);
   Status WriteCopy(const std::string& name, const CopyProgress& copy, const CallOptions& options);
   // BlockList::Write in `scope`, which `collection` resolved to. If a publish has begun to replace
   // it, completes that publish and repeats the blocks and unblocks in the new generation.
   Status WriteWithBlocks(const CollectionRef& collection, Scope scope, Mutations mutations,
                          const CallOptions& options, std::vector<MutationResult>* written);
+
+  // Changes the latest record, and returns the result. If another change comes first, it runs
+  // `edit` again. Under net::kPolicyProtocol, a change that fails may still take effect, but not
+  // after a later one. See docs/internals/collections.md.
+  using Edit = std::function<Status(CatalogRecord* record)>;
+  Result<CatalogRecord> Commit(const std::string& name, const CallOptions& options,
+                               const Edit& edit);
+  // The entry in which a change is decided. It has a value until the record has that change.
+  static std::string DecisionKey(std::string_view name);
+  // Exceeds all revisions in the record.
+  Generation NextRevision(const CatalogRecord& record) const;
+  // That of the cluster.
+  net::ProtocolVersion protocol() const { return runtime_->view()->ring->protocol; }
 
   // How often this node has changed how a collection's records become items.
   uint64_t mapping_changes() const { return mapping_changes_; }
@@ -199,6 +264,7 @@ class Collections {
  private:
   struct PendingSearch;
   static Status StaleGeneration(std::string_view name);
+  static Status AbandonedGeneration(std::string_view name);
   static Result<Scope> ScopeOf(const CollectionRef& collection, Access access,
                                const LeasedRecord& leased);
   void SearchScope(const std::shared_ptr<PendingSearch>& search, Scope&& scope);
@@ -217,8 +283,24 @@ class Collections {
   Result<CatalogRecord> CompletePublish(const std::string& name, const PublishIntent& intent,
                                         const CallOptions& options,
                                         const CopyProgress* copy = nullptr);
-  Status DropRecord(const std::string& name, const CatalogRecord& record, bool erases_settings,
-                    const CallOptions& options);
+  // The edit of a publish. `created` is what a collection that does not exist becomes.
+  Status SwitchTo(const std::string& name, const PublishIntent& intent, const CopyProgress& copy,
+                  const CollectionSettings& created, CatalogRecord* record) const;
+  // The state of the decision after an attempt to store `value` as step `step`.
+  Result<Lookup> Advance(const std::string& name, uint64_t step, Value value, CallOptions options);
+  // The record after a drop, without options.
+  CatalogRecord Dropped(const CatalogRecord& record) const;
+  // After a drop.
+  void DeleteRules(const std::string& name, const CatalogRecord& record,
+                   const CallOptions& options);
+  // kPreconditionFailed: the rules are no longer those of `record`.
+  Status StoreRules(const std::string& name, const CatalogRecord& record, const net::RuleList& list,
+                    const storage::Rules& rules, const CallOptions& options);
+  Result<RulesPtr> AwaitRules(const std::string& name, const CatalogRecord& record,
+                              const net::RuleList& list, const CallOptions& options);
+  // The values that a request for `change` stores in `record`.
+  Result<net::SettingValues> ValuesOf(const std::string& name, const SettingsChange& change,
+                                      const CatalogRecord& record) const;
   // Creates or marks the query log that `values` name for this collection, if any. kConflict: it
   // cannot be one.
   Status PrepareLog(const std::string& name, const CatalogRecord& record,
@@ -233,10 +315,10 @@ class Collections {
   Status ConfirmUnsealed(const std::string& name, const CatalogRecord& record,
                          const CallOptions& options);
   Status CheckCanStore(const net::Setting& setting, std::string_view text) const;
-  Result<CatalogRecord> ReadForChange(const std::string& name, bool needs_items,
-                                      const CallOptions& options);
+  static Status CheckCanChange(const std::string& name, const CatalogRecord& record,
+                               bool needs_items);
   Status ReadOptions(std::span<replication::NamedRecord> records, const CallOptions& options);
-  void Set(CatalogRecord* record, const auto& option, auto value) {
+  void Set(CatalogRecord* record, const auto& option, auto value) const {
     record->Set(option, value, runtime_->WallMilliseconds(), runtime_->RandomBits());
   }
 

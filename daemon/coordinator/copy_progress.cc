@@ -39,13 +39,4 @@ Result<CopyProgress> CopyProgress::Decode(const Lookup& state) {
   return Status(StatusCode::kDataDamaged, "malformed progress of a copy in the catalog");
 }
 
-void CopyProgress::ApplyTo(replication::CatalogRecord* record) const {
-  for (const net::Setting& setting : replication::kOptionSettings) {
-    const replication::Option option = replication::OptionOf(setting);
-    if (!settings.contains(setting.name) || record->Get(option).revision >= revision) continue;
-    record->Set(setting, setting.In(settings), 0, 0);
-    record->options[static_cast<size_t>(option)].revision = revision;
-  }
-}
-
 }  // namespace trifecta::daemon

@@ -14,7 +14,7 @@ namespace trifecta::daemon {
 struct CopyProgress {
   Generation generation = 0;  // that it fills; 0: there was never a copy
   uint64_t items = 0;         // the first of the source, which are stored
-  uint32_t checksum = 0;      // of their ids, versions and weights
+  uint32_t checksum = 0;      // of their ids, versions, stamps and weights
   bool may_expire = false;    // one of them has an expiry
   Generation source_generation = 0;
   Generation basis = 0;     // the revision of the collection's mapping when it began
@@ -26,9 +26,6 @@ struct CopyProgress {
   WordState Encode() const;
   // kDataDamaged if the state is malformed.
   static Result<CopyProgress> Decode(const Lookup& state);
-
-  // Sets those of the settings that have not been changed since.
-  void ApplyTo(replication::CatalogRecord* record) const;
 
   bool operator==(const CopyProgress&) const = default;
 };

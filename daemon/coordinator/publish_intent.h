@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "net/collection_settings.h"
 #include "storage/base/entry.h"
 #include "storage/base/key.h"
 #include "storage/base/text.h"
@@ -16,26 +17,20 @@ namespace trifecta::daemon {
 struct PublishIntent {
   Generation generation = 0;  // 0: nothing was ever announced
   uint64_t milliseconds = 0;  // since 1970
+  // The rest needs net::kPolicyProtocol.
+  net::SettingValues settings{};  // as requested; they take effect with the generation
+  std::string if_match{};         // see Collections::Change
+  // A later generation that was announced and then abandoned. The entry sorts by it.
+  Generation floor = 0;
 
   static std::string Key(std::string_view name) { return StrCat(kOptionsPrefix, name, "/p"); }
 
   // The least version of a copied block, whichever node copies it and however late.
   Version version() const { return {milliseconds << 16, 0}; }
 
-  WordState Encode() const {
-    return WordState::Added({1, 0}, kNoWeight,
-                            Value(EncodeGeneration(generation) + EncodeGeneration(milliseconds)));
-  }
-
-  static Result<PublishIntent> Decode(const Lookup& state) {
-    if (!state.known) return PublishIntent();
-    const std::string_view bytes = state.value.bytes();
-    if (const auto first = DecodeGeneration(bytes.substr(0, kGenerationBytes))) {
-      const auto second = DecodeGeneration(bytes.substr(kGenerationBytes));
-      if (second) return PublishIntent{*first, *second};
-    }
-    return Status(StatusCode::kDataDamaged, "malformed publish intent in the catalog");
-  }
+  WordState Encode() const;
+  // kDataDamaged if the state is malformed.
+  static Result<PublishIntent> Decode(const Lookup& state);
 };
 
 }  // namespace trifecta::daemon

@@ -164,7 +164,7 @@ struct ShardsReply {
   std::vector<std::string> roots;
 };
 
-// A StatusReply omits the patterns after so many.
+// A StatusReply omits the patterns and the sealed collections after so many.
 inline constexpr size_t kReportedPatternsMax = 256;
 
 // What a node knows of itself.
@@ -185,6 +185,7 @@ struct StatusReply {
   std::vector<std::string> mirror_patterns{};  // sent only with `mirrors`
   std::optional<ClockReport> clocks{};         // from release 0.5.0 on; without `machine_ahead`
   uint64_t index_lag_ms = 0;                   // see storage::IndexStats; sent only with `clocks`
+  std::vector<std::string> sealed{};           // collections, if it holds the catalog
 };
 
 // Added to the kind of a request that is to be answered with what is there, although words were

@@ -36,6 +36,7 @@ enum class MutationKind : uint8_t {
   kMergeExisting = 11,     // skips an absent item
   kDerive = 12,            // makes a stale item follow the settings; from protocol 5 on
   kRemember = 13,          // gives contents to a block that has none of its own; from protocol 6 on
+  kAdvance = 14,           // stores the value if its weight exceeds the entry's; from protocol 6 on
 };
 
 constexpr bool IsMerge(MutationKind kind) {
@@ -60,7 +61,7 @@ constexpr bool IsRepeatable(MutationKind kind) {
 constexpr bool MayCreate(MutationKind kind) {
   using enum MutationKind;
   return kind == kPut || kind == kIncrement || kind == kInsert || kind == kMerge ||
-         ChangesBlock(kind);
+         kind == kAdvance || ChangesBlock(kind);
 }
 
 struct Mutation {

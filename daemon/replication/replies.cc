@@ -12,7 +12,20 @@
 namespace trifecta::replication {
 namespace {
 
-constexpr uint8_t kReads = 1, kWrites = 2, kHasMirrors = 4, kHasClocks = 8;
+constexpr uint8_t kReads = 1, kWrites = 2, kHasMirrors = 4, kHasClocks = 8, kHasSeals = 16;
+
+// Of collections, or patterns of them.
+void PutNames(std::string* to, const std::vector<std::string>& names) {
+  const size_t count = std::min(names.size(), kReportedPatternsMax);
+  PutVarint(to, count);
+  for (size_t i = 0; i < count; ++i) PutText(to, names[i], kCollectionNameBytesMax + 1);
+}
+
+std::vector<std::string> ReadNames(FieldReader* from) {
+  std::vector<std::string> names(from->Count(kReportedPatternsMax, 1, "too many names"));
+  for (std::string& name : names) name = from->Text(kCollectionNameBytesMax + 1);
+  return names;
+}
 constexpr uint8_t kScanEnd = 1, kScanBusy = 2;
 
 // An outcome's byte. What is not said is as in the outcome before: a bulk load has one version, and
@@ -210,7 +223,8 @@ std::string Encode(const ReplyHead& head, const StatusReply& reply) {
   }
   PutFixed(&bytes, static_cast<uint8_t>((reply.reads ? kReads : 0) | (reply.writes ? kWrites : 0) |
                                         (reply.mirrors ? kHasMirrors : 0) |
-                                        (reply.clocks ? kHasClocks : 0)));
+                                        (reply.clocks ? kHasClocks : 0) |
+                                        (reply.sealed.empty() ? 0 : kHasSeals)));
   PutText(&bytes, reply.message, kReplyTextBytesMax);
   PutText(&bytes, reply.version, kReplyTextBytesMax);
   if (const auto& mirrors = reply.mirrors) {
@@ -218,16 +232,14 @@ std::string Encode(const ReplyHead& head, const StatusReply& reply) {
     PutVarint(&bytes, mirrors->behind);
     PutVarint(&bytes, mirrors->age_ms);
     PutFixed(&bytes, static_cast<uint8_t>(mirrors->was_complete));
-    const size_t patterns = std::min(reply.mirror_patterns.size(), kReportedPatternsMax);
-    PutVarint(&bytes, patterns);
-    for (size_t i = 0; i < patterns; ++i)
-      PutText(&bytes, reply.mirror_patterns[i], kCollectionNameBytesMax + 1);
+    PutNames(&bytes, reply.mirror_patterns);
   }
   if (reply.clocks) {
     PutVarint(&bytes, reply.clocks->versions_ahead);
     PutVarint(&bytes, reply.clocks->expiry_hold);
     PutVarint(&bytes, reply.index_lag_ms);
   }
+  if (!reply.sealed.empty()) PutNames(&bytes, reply.sealed);
   return bytes;
 }
 
@@ -310,14 +322,13 @@ Status Decode(std::string_view bytes, ReplyHead* head, StatusReply* reply) {
   reply->version = from.Text(kReplyTextBytesMax);
   if ((flags & kHasMirrors) != 0) {
     reply->mirrors = MirrorStats{from.Varint(), from.Varint(), from.Varint(), from.Bool()};
-    reply->mirror_patterns.resize(from.Count(kReportedPatternsMax, 1, "too many patterns"));
-    for (std::string& pattern : reply->mirror_patterns)
-      pattern = from.Text(kCollectionNameBytesMax + 1);
+    reply->mirror_patterns = ReadNames(&from);
   }
   if ((flags & kHasClocks) != 0) {
     reply->clocks = ClockReport{0, from.Varint(), from.Varint()};
     reply->index_lag_ms = from.Varint();
   }
+  if ((flags & kHasSeals) != 0) reply->sealed = ReadNames(&from);
   return from.status();
 }
 

@@ -206,6 +206,10 @@ bool ChangeEntry(const Mutation& update, uint64_t now, net::ProtocolVersion prot
       if (!state->blocked || !state->value.empty()) break;
       BlockEntry(update, state);
       return true;
+    case MutationKind::kAdvance:
+      if (WeightOr(update, 0) <= state->weight) break;
+      MakeLive(update.weight, update.value, state);
+      return true;
   }
   return false;
 }

@@ -55,7 +55,7 @@ void ReadMergedMembers(FieldReader* from, Mutation* update) {
 Mutation ReadUpdate(FieldReader* from, uint64_t kind) {
   const bool spares_block = (kind & kSparesBlock) != 0;
   kind &= ~uint64_t{kSparesBlock};
-  if (kind > static_cast<uint8_t>(MutationKind::kRemember)) from->Fail("unknown kind of update");
+  if (kind > static_cast<uint8_t>(MutationKind::kAdvance)) from->Fail("unknown kind of update");
   Mutation update{static_cast<MutationKind>(kind), from->Word()};
   update.spares_block = spares_block;
   if (spares_block && !CanSpareBlock(update.kind)) from->Fail("unknown kind of update");

@@ -121,6 +121,7 @@ Response ResponseFor(const Status& status, std::string_view extra) {
       {StatusCode::kStaleGeneration, 409, "stale_generation"},
       {StatusCode::kConflict, 409, "conflict"},
       {StatusCode::kAlreadyExists, 412, "already_exists"},
+      {StatusCode::kPreconditionFailed, 412, "precondition_failed"},
       {StatusCode::kNotFound, 404, "not_found"},
       {StatusCode::kTooLarge, 413, "too_large"},
       {StatusCode::kUnavailable, 503, "unavailable"},

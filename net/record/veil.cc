@@ -1,18 +1,60 @@
 #include "net/record/veil.h"
 
 #include <algorithm>
+#include <cassert>
+#include <cctype>
+#include <set>
 #include <string>
 
 #include "net/fields_setting.h"
+#include "net/http_text.h"
+#include "net/record/derive.h"
 #include "storage/base/nfc.h"
-#include "storage/base/origin.h"
 #include "storage/base/tags.h"
 
 namespace trifecta::net {
+namespace {
 
-Veil::Veil(const Mapping& mapping, bool is_for_key)
+// The strings and numbers in the valid `json`. What lies too deep counts as one.
+void AddScalarsOf(std::string_view json, int depth, std::set<std::string>* scalars) {
+  constexpr int kDepthMax = 8;
+  json = WithoutJsonSpace(json);
+  if (json.starts_with('[') && depth < kDepthMax) {
+    for (const std::string_view part : JsonParts(json)) AddScalarsOf(part, depth + 1, scalars);
+  } else if (json.starts_with('{') && depth < kDepthMax) {
+    for (const MemberText& member : MembersOf(json)) AddScalarsOf(member.value, depth + 1, scalars);
+  } else if (json.starts_with('"')) {
+    // A value has it as it is spelled here, and other parts have it decoded.
+    scalars->emplace(Trim(json.substr(1, json.size() - 2)));
+    if (const Result<JsonValue> text = ParseJson(json); text.ok())
+      scalars->emplace(Trim(text->string()));
+  } else if (json != "null") {
+    scalars->emplace(json);
+  }
+}
+
+// Whether `text` has `part`, and not only inside a longer word or number.
+bool HasWhole(std::string_view text, std::string_view part) {
+  const auto is_border = [text](size_t at) {
+    return at >= text.size() || std::isalnum(static_cast<uint8_t>(text[at])) == 0;
+  };
+  for (size_t at = text.find(part); !part.empty() && at < text.size();
+       at = text.find(part, at + 1)) {
+    if (is_border(at - 1) && is_border(at + part.size())) return true;
+  }
+  return false;
+}
+
+}  // namespace
+
+Veil::Veil(const Mapping& mapping, bool is_for_key, const Provenance& provenance)
     : fields_(ConcealsParts(mapping.fields) ? mapping.Parse() : nullptr),
-      is_for_key_(is_for_key && fields_ != nullptr) {}
+      is_for_key_(is_for_key && fields_ != nullptr),
+      known_from_(FieldsHistory::FirstRevision(provenance.history)) {
+  if (!hides_any() || !provenance.withholds) return;
+  former_ = FieldsHistory::ReadsHiddenBy(provenance.history, mapping.fields);
+  if (former_->reads.empty()) former_ = nullptr;
+}
 
 bool Veil::Hides(std::span<const std::string> paths) const {
   return std::ranges::any_of(
@@ -44,7 +86,113 @@ std::string Veil::ShownValue(std::string_view value) const {
   return WithoutPaths(WithoutPaths(value, fields_->hidden, paths[0]), fields_->hidden);
 }
 
-std::optional<Item> Veil::Cover(const ItemView& item) const {
+bool Veil::WasTagRead(std::string_view tag) const {
+  if (!WasRead(kTagsMember.name)) return false;
+  const std::string_view name = NameOfTag(tag);
+  return std::ranges::any_of(former_->reads.find(kTagsMember.name)->second, [&](const auto& field) {
+    const std::string_view given = NameOfTag(field);
+    return tag.empty() || given.empty() || IsSameName(given, name) ||
+           InNfc(std::string(given)) == name;
+  });
+}
+
+std::vector<uint64_t> Veil::CleanRevisions() const {
+  assert(former_ != nullptr && !former_->clean_revisions.empty());
+  // Deriving an item again keeps its id. No item has a mark for revision 0.
+  if (WasRead("id")) return {0};
+  std::vector<uint64_t> revisions = former_->clean_revisions;
+  if (revisions.back() < fields_->revision) revisions.push_back(fields_->revision);
+  return revisions;
+}
+
+// The sweep gives an item without a record the revision, but cannot change its parts.
+bool Veil::MayHoldFormerRead(const ItemView& item, const Origin& origin,
+                             std::string_view role) const {
+  if (!WasRead(role)) return false;
+  if (role == "id" || role == kExpiresMember.name || RecordOf(item).empty() ||
+      origin.revision < former_->clean_revisions.front() || !origin.failed.empty())
+    return true;
+  // A patch may have kept some of a member.
+  if (role != kTagsMember.name) return FindItemMember(role) != nullptr && origin.IsEdited(role);
+  return std::ranges::any_of(origin.edited, [this](std::string_view edit) {
+    return edit.starts_with('+') && WasTagRead(edit.substr(1));
+  });
+}
+
+bool Veil::MayHoldFormerRead(const ItemView& item, uint64_t weight) const {
+  if (former_ == nullptr) return false;
+  const Origin origin = Origin::Of(item);
+  return (HadWeights() && weight != origin.weight) ||
+         std::ranges::any_of(former_->reads, [&](const auto& one) {
+           return MayHoldFormerRead(item, origin, one.first);
+         });
+}
+
+void Veil::CoverFormerReads(const ItemView& item, const Origin& origin, Item* shown) const {
+  if (MayHoldFormerRead(item, origin, "text")) shown->text = shown->id;
+  for (const ItemMember& member : kItemMembers) {
+    if (!MayHoldFormerRead(item, origin, member.name)) continue;
+    if (member == kTagsMember) {
+      std::erase_if(shown->tags, [this](const std::string& tag) { return WasTagRead(tag); });
+    } else {
+      shown->Set(member, {});
+    }
+  }
+}
+
+bool Veil::CoverDifferences(const ItemView& item, const Origin& origin, Item* shown) const {
+  Result<ItemObject> derived = Derive({RecordOf(item), origin.Has(Origin::kRow)}, *fields_,
+                                      Leniency::kAll, [](std::string_view) {});
+  if (!derived.ok()) derived = ItemObject();
+  const Item stored = item.ToItem();
+  if (stored.text != derived->item.text && !origin.IsEdited("text")) shown->text = shown->id;
+  for (const ItemMember& member : kItemMembers) {
+    if (member == kTagsMember) {
+      std::erase_if(shown->tags, [&](const std::string& tag) {
+        return std::ranges::count(derived->item.tags, tag) == 0 && !origin.IsEdited('+' + tag);
+      });
+    } else if (member != kExpiresMember && !origin.IsEdited(member.name) &&
+               !(member == kValueMember && origin.Has(Origin::kValueIsRecord)) &&
+               stored.Get(member) != derived->item.Get(member)) {
+      shown->Set(member, {});
+    }
+  }
+  return origin.weight != derived->weight.value_or(0) && origin.weight != 0 &&
+         !origin.IsEdited("weight");
+}
+
+bool Veil::CoverEdits(const ItemView& item, const Origin& origin, Item* shown) const {
+  std::set<std::string> secrets, others;
+  AddScalarsOf(RecordOf(item), 0, &secrets);
+  AddScalarsOf(WithoutPaths(RecordOf(item), fields_->hidden), 0, &others);
+  std::erase_if(secrets, [&others](const std::string& one) { return others.contains(one); });
+  const auto is_secret = [&secrets](std::string_view text) {
+    return std::ranges::any_of(secrets, [text](const auto& one) { return HasWhole(text, one); });
+  };
+  if (origin.IsEdited("text") && is_secret(shown->text)) shown->text = shown->id;
+  std::erase_if(shown->tags, [&](const std::string& tag) {
+    return origin.IsEdited('+' + tag) && is_secret(tag);
+  });
+  for (const ItemMember& member : kItemMembers) {
+    if (origin.IsEdited(member.name) && std::ranges::any_of(shown->Get(member), is_secret))
+      shown->Set(member, {});
+  }
+  return origin.IsEdited("weight") && std::ranges::any_of(secrets, [](const std::string& one) {
+           return one.find_first_not_of("0123456789.,+eE ") == std::string::npos;
+         });
+}
+
+bool Veil::IsCurrent(const ItemView& item, const Origin& origin) const {
+  return origin.revision >= fields_->revision && origin.failed.empty() && !RecordOf(item).empty();
+}
+
+bool Veil::ReadsRecordOf(const ItemView& item) const {
+  const Origin origin = Origin::Of(item);
+  return hides_any() && !RecordOf(item).empty() &&
+         (!origin.edited.empty() || (!IsCurrent(item, origin) && origin.revision < known_from_));
+}
+
+std::optional<Item> Veil::Cover(const ItemView& item, bool* hides_weight) const {
   if (!hides_any() && (item.details().empty() ||
                        (fields_ == nullptr && !Origin::Of(item).Has(Origin::kSearchedDetails))))
     return std::nullopt;
@@ -63,12 +211,17 @@ std::optional<Item> Veil::Cover(const ItemView& item) const {
   if (!hides_any()) return shown;
   // Unless the present fields have chosen them, these may come from a path that is hidden now.
   const Origin origin = Origin::Of(item);
-  const bool is_current =
-      origin.revision >= fields_->revision && origin.failed.empty() && !RecordOf(item).empty();
+  const bool is_current = IsCurrent(item, origin);
   if (origin.Has(Origin::kSearchedText) && (!is_current || origin.IsEdited("text")))
     shown.text = shown.id;
   if (origin.Has(Origin::kSearchedAliases) && (!is_current || origin.IsEdited(kAliasesMember.name)))
     shown.aliases.clear();
+  if (former_ != nullptr) CoverFormerReads(item, origin, &shown);
+  if (RecordOf(item).empty()) return shown;
+  bool has_private_weight = !origin.edited.empty() && CoverEdits(item, origin, &shown);
+  if (!is_current && origin.revision < known_from_)
+    has_private_weight |= CoverDifferences(item, origin, &shown);
+  if (hides_weight != nullptr) *hides_weight = is_for_key_ && has_private_weight;
   return shown;
 }
 

@@ -59,6 +59,8 @@ std::string_view StatusCodeName(StatusCode code) {
       return "conflict";
     case StatusCode::kAlreadyExists:
       return "already exists";
+    case StatusCode::kPreconditionFailed:
+      return "precondition failed";
   }
   return "unknown status";
 }

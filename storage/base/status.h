@@ -40,6 +40,7 @@ enum class StatusCode {
   kStaleGeneration,      // the collection was dropped or replaced in the meantime (HTTP 409)
   kConflict,             // the collection has other settings, or another count (HTTP 409)
   kAlreadyExists,        // a conditional insert found the word (HTTP 412)
+  kPreconditionFailed,   // the settings have changed since they were read (HTTP 412)
 };
 
 // "data damaged" and so on: the code in words.

@@ -85,6 +85,31 @@ TEST_CASE(
   }
 }
 
+TEST_CASE("the seal of a move whose coordinator is killed is named, and lifts within a minute") {
+  NightlyMove shop;
+  shop.Fill("tmp", "first");
+  auto moved = std::async(std::launch::async, [&] {
+    return CollectionClient(&shop.cluster, 2)
+        .Send(0,
+              {"POST", "/1/indexes/tmp/operation", R"({"operation":"move","destination":"shop"})"});
+  });
+  REQUIRE(Await([&] {
+    return shop.client.Send(1, {"GET", "/api/v1/collections"}).body.find("moving_to") !=
+           std::string::npos;
+  }));
+  shop.cluster.Kill(0);
+  moved.wait();
+  CHECK(Await([&] {
+    return shop.client.Send(1, {"GET", "/api/v1/cluster"}).body.find("'tmp' is sealed") !=
+           std::string::npos;
+  }));
+  const auto takes_writes = [&] {
+    return shop.client.Send(1, {"PUT", "/1/indexes/tmp/late", R"({"name":"late"})"}).ok();
+  };
+  CHECK(Await(takes_writes, std::chrono::minutes(1)));
+  CHECK(shop.Must({"GET", "tmp"}).json["count"].number() == NightlyMove::kRecords + 1);
+}
+
 TEST_CASE("a move loses no acknowledged write to its source", "[quick]") {
   NightlyMove shop;
   shop.Fill("tmp", "first");

@@ -7,6 +7,7 @@
 
 #include "daemon/algolia/browse_cursor.h"
 #include "daemon/algolia/request.h"
+#include "daemon/catalog/unpublished.h"
 #include "daemon/coordinator/copy_progress.h"
 #include "net/algolia_name.h"
 #include "net/record/order_weight.h"
@@ -22,16 +23,28 @@ void CheckSettings(std::string_view text) {
   net::Fields ordered;
   ordered.order = {"-a", "b.c"};
   if (net::OrderWeight(net::MembersOf(text), ordered, false) >> 52 != 1) std::abort();
-  net::IndexSetting index;
+  net::IndexSetting index, none;
   if (!index.Merge(*json).ok()) return;
   daemon::algolia::Query query;
   (void)daemon::algolia::ApplyDefaults(index.settings, &query);
   const net::JsonValue fields =
-      net::WithIndexSettings(*net::ParseJson(net::kIndexFields), {}, index.settings);
+      net::WithIndexSettings(*net::ParseJson(net::kIndexFields), {}, &index);
   // Resetting all settings must leave nothing of them.
   const auto reset = net::kFieldsSetting.Parse(
-      net::ReplacedFields({}, net::WithIndexSettings(fields, index.settings, {})));
+      net::ReplacedFields({}, net::WithIndexSettings(fields, index, &none)));
   if (!reset.ok() || *reset != net::kIndexFields) std::abort();
+}
+
+// A decided change may hold any history, and any list of generations.
+void CheckCatalogTexts(std::string_view text) {
+  constexpr std::string_view kFields = R"({"hidden":["a","b.c"],"text":"t"})";
+  if (const auto change = replication::DecodeChange(text.substr(0, kEntryValueBytesMax));
+      change.ok())
+    (void)replication::Unpublished::Of(*change);
+  net::FieldsHistory history(text);
+  if (history.Text().size() > net::kSettingBytesMax) std::abort();
+  history.Release(kFields);
+  (void)history.ReadsHiddenBy(kFields).Text();
 }
 
 void CheckKeys(std::string_view text) {
@@ -58,6 +71,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   if (cursor.ok() && cursor->Encode() != encoded) std::abort();
   (void)daemon::CopyProgress::Decode(
       Lookup(WordState::Added({1, 0}, kNoWeight, Value(text.substr(0, kEntryValueBytesMax)))));
+  CheckCatalogTexts(text);
   CheckSettings(text);
   CheckKeys(text);
   return 0;

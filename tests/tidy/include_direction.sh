@@ -32,18 +32,18 @@ net/file: storage/base net net/record net/table
 net/membership: storage/base net net/ring
 daemon/topology: storage/base net net/ring net/membership
 daemon/replication: $store net net/record net/ring daemon/topology
-daemon/catalog: $store net net/record net/ring daemon/topology daemon/replication
+daemon/catalog: $store net net/tls net/record net/ring daemon/topology daemon/replication
 daemon/search: $store net net/ring daemon/topology daemon/replication
 daemon/update: $store net net/record daemon/topology daemon/replication daemon/catalog
 daemon/repair: $store storage/log net net/ring daemon/topology daemon/replication daemon/catalog daemon/search
 daemon/upgrade: storage storage/base storage/log storage/tablet net net/ring
 daemon/config: storage/base net net/tls net/ring
-daemon/coordinator: $store storage/collect net net/ring net/peer $protocols
+daemon/coordinator: $store storage/collect net net/record net/ring net/peer $protocols
 daemon/admin: $store net net/ring net/membership net/peer daemon/config daemon/coordinator $protocols
 daemon/cluster: $store net net/tls net/ring net/membership net/peer daemon/config daemon/coordinator daemon/admin $protocols
 daemon/api: $store net net/record net/table net/file net/http net/ring daemon/coordinator daemon/admin daemon/cluster daemon/api/visitors
 daemon/api/visitors: $store net net/http daemon/coordinator daemon/api
-daemon/algolia: $store net net/tls net/http net/record net/table daemon/admin daemon/coordinator daemon/api daemon/api/visitors
+daemon/algolia: $store net net/tls net/http net/record net/table daemon/catalog daemon/admin daemon/coordinator daemon/api daemon/api/visitors
 daemon: $store storage/check net net/tls net/http net/client net/peer daemon/config daemon/coordinator daemon/admin daemon/cluster daemon/api daemon/api/visitors daemon/algolia daemon/upgrade
 cmd/cli: storage/base net net/tls net/client
 cmd/backup: storage/base net net/client

@@ -110,11 +110,14 @@ TEST_CASE("Every option is created, shown, changed, published and dropped where 
     return response.body.find(set.substr(1, set.size() - 2)) != std::string::npos;
   };
   for (const std::string& body : {whole, whole, plain}) CHECK(shows(api.In("PUT", "/c", body)));
-  CHECK(ProblemOf(api.In("PUT", "/c", BodyWith(setting, "", type))) == "409 conflict");
+  const std::string_view other = setting.default_text();
+  CHECK(ProblemOf(api.In("PUT", "/c", BodyWith(setting, other, type))) == "409 conflict");
   const net::Response bad = api.In("PATCH", "/c", StrCat("{\"", setting.name, "\":[]}"));
   CHECK(ProblemOf(bad) == "422 invalid_collection");
   CHECK(bad.body.find(setting.name) != std::string::npos);
-  CHECK_FALSE(shows(api.In("PATCH", "/c", BodyWith(setting, ""))));
+  CHECK(shows(api.In("PATCH", "/c", BodyWith(setting, ""))) ==
+        (setting.for_new == setting.example));
+  CHECK_FALSE(shows(api.In("PATCH", "/c", BodyWith(setting, other))));
   CHECK_FALSE(shows(api.In("GET", "/c")));
   CHECK(shows(api.In("PATCH", "/c", set)));
   REQUIRE(api.Publish("c", api.NewGeneration("c")).status == 200);
@@ -130,6 +133,8 @@ TEST_CASE("Before its protocol, every option names the old nodes and stores noth
     CollectionsApi api;
     api.AddOldNode(setting.protocol - 1);
     REQUIRE(api.In("PUT", "/c", BodyWith(setting, setting.default_text(), "items")).status == 200);
+    const std::string catalog = api.Words(kCatalogLead);
+    CHECK(catalog.find(OptionKey("c", replication::OptionOf(setting))) == std::string::npos);
     for (const net::Response& response :
          {api.In("PUT", "/d", BodyWith(setting, setting.example, "items")),
           api.In("PATCH", "/c", BodyWith(setting, setting.example)),
@@ -137,7 +142,7 @@ TEST_CASE("Before its protocol, every option names the old nodes and stores noth
       CHECK(ProblemOf(response) == "503 unavailable");
       CHECK(Json(response)["detail"].string().ends_with("old:1"));
     }
-    CHECK(api.Words(kCatalogLead) == replication::CatalogKey("c"));
+    CHECK(api.Words(kCatalogLead) == catalog);
   }
 }
 

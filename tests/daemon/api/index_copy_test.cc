@@ -2,6 +2,8 @@
 #include <atomic>
 #include <string>
 
+#include "daemon/catalog/unpublished.h"
+#include "daemon/coordinator/catalog_keeper.h"
 #include "daemon/coordinator/copy_progress.h"
 #include "tests/daemon/api/index_fixture.h"
 #include "tests/support/fake_client.h"
@@ -84,14 +86,14 @@ TEST_CASE_METHOD(MoveApi,
                  "a move that fails at any write leaves both indexes whole, and a retry finishes") {
   Must("POST", "tmp/synonyms/batch",
        R"([{"objectID":"s","type":"synonym","synonyms":["new","neu"]}])");
-  const int step = GENERATE(range(1, 24));
+  const int step = GENERATE(range(1, 31));
   MoveUntil(step);
   CAPTURE(step, status);
   const bool is_published = Hits("new") > 0;
   CHECK(Hits(is_published ? "new" : "old") == (is_published ? 40 : 3));
   CHECK((Fields().find("hidden") != std::string::npos) == is_published);
   if (!is_published) CHECK(Hits("new", "tmp") == 40);
-  if (step == 23) CHECK(status == 200);  // so the steps cover all writes
+  if (step == 30) CHECK(status == 200);  // so the steps cover all writes
   CHECK(Operate("move").status == 200);
   CheckMoved();
   CHECK(Hits("neu") == 40);
@@ -158,6 +160,77 @@ TEST_CASE_METHOD(MoveApi, "a sealed source refuses every change, until a retry h
   SaveNumbered(1, "next", "tmp");
 }
 
+TEST_CASE_METHOD(MoveApi, "a move takes an update that has kept its record's version") {
+  Must("POST", "tmp/1000/partial", R"({"stock":1})");
+  MoveUntil(GENERATE(range(1, 12)));
+  if (Send("POST", "tmp/1000/partial", R"({"stock":2})").status != 200) return;
+  CHECK(Operate("move").status == 200);
+  CHECK(Json(Send("GET", "Team-A/1000"))["stock"].number() == 2);
+}
+
+TEST_CASE_METHOD(MoveApi, "the seal of a move that has failed is named, and lifts in a minute") {
+  MoveUntilSealed();
+  CHECK(Admin("GET", "tmp")["moving_to"].string() == "team-a");
+  replication::Millis now = 0;
+  daemon::CatalogKeeper keeper(&store, coordinator.get(), &coordinator->collections(),
+                               [&now] { return now; });
+  for (; IsSealed(); now = keeper.Step()) {
+    REQUIRE(now < 45'000);
+    if (now > 0) CHECK(keeper.sealed() == std::vector<std::string>{"tmp"});
+  }
+  CHECK(now > 3 * daemon::kSealRenewal);
+  Must("PUT", "tmp/0999", R"({"name":"new"})");
+  CHECK(Operate("move").status == 200);
+  CHECK(Hits("new") == 41);
+}
+
+TEST_CASE_METHOD(MoveApi, "a move whose seal was lifted does not drop its source") {
+  daemon::Collections& collections = coordinator->collections();
+  Result<daemon::HeldSeal> seal = collections.Seal("tmp", 0, "team-a", {});
+  REQUIRE(collections.Unseal(*seal, {}).ok());
+  if (GENERATE(false, true)) REQUIRE(collections.Seal("tmp", 0, "team-a", {}).ok());
+  CHECK(collections.Retire(*seal, {}).code() == StatusCode::kConflict);
+  seal->renewed_at = 0;
+  CHECK(collections.KeepSeal(&*seal, {}).code() == StatusCode::kConflict);
+  CHECK(Hits("new", "tmp") == 40);
+}
+
+TEST_CASE_METHOD(MoveApi,
+                 "a move that is refused lifts its seal, so crossing moves can be repeated") {
+  REQUIRE(coordinator->collections().Seal("tmp", 0, "team-a", {}).ok());
+  REQUIRE(coordinator->collections().Seal("team-a", 0, "tmp", {}).ok());
+  CHECK(Operate("move").status == 409);
+  CHECK_FALSE(IsSealed());
+  CHECK(Operate("move", "Team-A", "tmp").status == 200);
+  CHECK(Hits("old", "tmp") == 3);
+}
+
+TEST_CASE_METHOD(MoveApi, "settings that change during a move do not show what the source hides") {
+  MoveUntil(GENERATE(range(1, 20)));
+  Set(R"("attributesForFaceting":["name"])");
+  CHECK(Query("")["hits"].array().at(0)["n"].is_null() == (Hits("new") > 0));
+  CHECK(Operate("move").status == 200);
+  CHECK(Query("")["hits"].array().at(0)["n"].is_null());
+}
+
+TEST_CASE_METHOD(MoveApi, "a copy and a move take the blocks of their source along") {
+  Admin("PUT", "tmp/items/1030", R"({"blocked":true})");
+  REQUIRE(Operate(GENERATE("copy", "move")).status == 200);
+  SaveNumbered(40, "new");
+  CHECK(Hits("new") == 39);
+  Admin("PUT", "team-a/items/1030", R"({"blocked":false})");
+  CHECK(Hits("new") == 40);
+}
+
+TEST_CASE_METHOD(MoveApi, "a copy that starts over abandons the generation of its last attempt") {
+  MoveUntil(5);
+  const Generation first = coordinator->collections().ReadCopy("team-a", {})->generation;
+  Must("DELETE", "tmp/1000");
+  MoveUntil(8);
+  CHECK(replication::Unpublished::Of(*replication::StoredRecord(store, "team-a"))
+            .abandoned.contains(first));
+}
+
 TEST_CASE_METHOD(MoveApi, "a drop ends the seal of a move that has failed") {
   MoveUntilSealed();
   Must("DELETE", "tmp");
@@ -169,11 +242,15 @@ TEST_CASE_METHOD(MoveApi, "a drop ends the seal of a move that has failed") {
 TEST_CASE_METHOD(MoveApi, "a change of the source that a move overtakes is not acknowledged") {
   const SourceChange change = kSourceChanges[GENERATE(range(size_t{0}, std::size(kSourceChanges)))];
   CAPTURE(change.method, change.path);
-  const auto record = replication::StoredRecord(store, "tmp");
+  replication::NamedRecord sealed{"tmp", *replication::StoredRecord(store, "tmp")};
+  sealed.record.SetAt(replication::Option::kSeal, 1, "", 1);
+  std::vector<std::string> keys;
+  const std::vector<Entry> seal = replication::EncodeRecords({&sealed, 1}, &keys);
   std::atomic<int> writes = 0;
   store.BeforeWrite([&] {
-    if (++writes == 1)
-      static_cast<void>(context.coordinator->collections().Seal("tmp", *record, {}));
+    if (++writes != 1) return;
+    static_cast<void>(store.Write(seal, {}));
+    static_cast<void>(coordinator->collections().Establish("tmp", {}, {}));  // ends its lease
   });
   const net::Response response = Change(change);
   store.BeforeWrite(nullptr);
@@ -200,7 +277,7 @@ TEST_CASE_METHOD(MoveApi,
 TEST_CASE_METHOD(MoveApi, "a move finishes if its client leaves after the seal") {
   FakeClient client;
   client_link = &client;
-  store.BeforeWrite([&] { client.has_gone = IsSealed(); });
+  store.BeforeWrite([&] { client.has_gone = client.has_gone || IsSealed(); });
   CHECK(Operate("move").status == 200);
   client_link = nullptr;
   store.BeforeWrite(nullptr);

@@ -14,6 +14,12 @@ struct OlderCliApi : ShopApi {
     headers.emplace_back("user-agent", agent);
     return Call("GET", StrCat("/api/v1/collections/c/export?", query), "", headers);
   }
+  void Load(std::string_view records) {
+    Headers headers = AsBearer("full");
+    headers.emplace_back("content-type", "application/json");
+    REQUIRE(Call("POST", "/api/v1/collections/c/bulk?records=true", records, headers).status ==
+            200);
+  }
   net::Response Dump(const char* agent) { return Export(agent, "weights=true"); }
   net::Response BackUp(const char* agent, std::string_view more = "") {
     const net::Response blocks = Export(agent, "weights=true&blocked=true");
@@ -51,7 +57,7 @@ TEST_CASE_METHOD(OlderCliApi, "an older CLI gets no backup without synonyms, the
 
 TEST_CASE_METHOD(OlderCliApi, "an older CLI gets no backup without a record, even if it resumes") {
   Admin("PUT", "c", R"({"type":"items","tolerance":"wide","fields":{"id":"id","text":"n"}})");
-  Admin("POST", "c/bulk?records=true", R"([{"id":"b","n":"Doughnut","note":"late payer"}])");
+  Load(R"([{"id":"b","n":"Doughnut","note":"late payer"}])");
   Admin("PATCH", "c", R"({"records":false})");
   CHECK(AsksForUpgrade(BackUp("trifecta/0.4.0")));
   CHECK(AsksForUpgrade(BackUp("trifecta/0.4.0", "&after=a")));
@@ -63,10 +69,17 @@ TEST_CASE_METHOD(OlderCliApi, "an older CLI gets no backup without a record, eve
 
 TEST_CASE_METHOD(OlderCliApi, "an older CLI is asked to upgrade instead of sent a later member") {
   Admin("PUT", "c", R"({"type":"items","fields":{"id":"id","text":"n","search":["supplier"]}})");
-  Admin("POST", "c/bulk?records=true", R"([{"id":"1","n":"Drill","supplier":"Acme"}])");
+  Load(R"([{"id":"1","n":"Drill","supplier":"Acme"}])");
   CHECK(AsksForUpgrade(Dump("trifecta/0.4.0")));
   for (const char* agent : {"trifecta/0.5.0", "curl/7.88.1"})
     CHECK(Streamed(Dump(agent)).find(R"("origin":)") != std::string::npos);
+}
+
+TEST_CASE_METHOD(OlderCliApi, "what the node withholds does not stop the backups of 0.5.0") {
+  Admin("PUT", "c", R"({"type":"items","fields":{"text":"n","value":"cost"}})");
+  REQUIRE_FALSE(
+      Admin("PATCH", "c", R"({"fields":{"text":"n","hidden":["cost"]}})")["withheld"].is_null());
+  CHECK(BackUp("trifecta/0.5.0").status == 200);
 }
 
 }  // namespace

@@ -142,17 +142,22 @@ TEST_CASE("Each variable of a path is a required parameter of its operations") {
   }
 }
 
-TEST_CASE("If-None-Match and its 412 are described for single adds and nothing else") {
-  std::set<std::string> conditional;
+TEST_CASE("If-None-Match is described for single adds, If-Match for settings, and 412 for both") {
+  std::set<std::string> conditional, comparing;
   for (const auto& [path, operations] : OpenApi()["paths"].object()) {
     for (const auto& [method, operation] : operations.object()) {
-      const bool has_header = std::ranges::any_of(
-          operation["parameters"].array(),
-          [](const JsonValue& parameter) { return parameter["name"].string() == "If-None-Match"; });
-      CHECK(has_header != operation["responses"]["412"].is_null());
-      if (has_header) conditional.insert(NameOf(method, path));
+      const auto has = [&parameters = operation["parameters"]](std::string_view header) {
+        return std::ranges::any_of(parameters.array(), [header](const JsonValue& parameter) {
+          return parameter["name"].string() == header;
+        });
+      };
+      CHECK((has("If-None-Match") || has("If-Match")) != operation["responses"]["412"].is_null());
+      if (has("If-None-Match")) conditional.insert(NameOf(method, path));
+      if (has("If-Match")) comparing.insert(NameOf(method, path));
     }
   }
+  CHECK(comparing ==
+        std::set<std::string>{"PATCH /api/v1/collections/*", "POST /api/v1/collections/*/publish"});
   CHECK(conditional == std::set<std::string>{
                            "POST /api/v1/words", "PUT /api/v1/words", "PUT /api/v1/words/*",
                            "POST /api/v1/collections/*/words", "PUT /api/v1/collections/*/words",

@@ -403,7 +403,7 @@ TEST_CASE("A write with an unsupported precondition is rejected and changes noth
       const auto response = api.Call(method, target, body, condition);
       INFO(method << " " << target);
       CHECK(ProblemOf(response) == "400 bad_request");
-      CHECK(response.body.find("Match: the only condition that is supported") != std::string::npos);
+      CHECK(response.body.find("Match: the only conditions that are") != std::string::npos);
     };
     rejects("PUT", "/api/v1/words/a?weight=9");
     rejects("PUT", "/api/v1/words?word=b");

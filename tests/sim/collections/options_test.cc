@@ -31,8 +31,9 @@ class SearchedCollection {
     }});
   }
   Change Enable(const net::SettingValues& values) const {
-    return
-        [this, values](Collections& node) { return node.Change("c", values, options()).status(); };
+    return [this, values](Collections& node) {
+      return node.Change("c", {values}, options()).status();
+    };
   }
   Change Replace(const std::string& member) const {
     return [this, member](Collections& node) {
@@ -151,6 +152,52 @@ TEST_CASE("concurrent settings, synonyms and a publish all hold on every node, u
     CHECK((scope.ranking == storage::Ranking::kWeight &&
            scope.record.Get(net::SettingNamed("clicks")) == "false" && !scope.synonyms()));
   }
+}
+
+TEST_CASE("concurrent changes of one setting take effect one after the other") {
+  const uint64_t seed = GENERATE(range(1, 31));
+  CAPTURE(seed);
+  SearchedCollection shop(seed);
+  std::vector<SearchedCollection::Change> changes;
+  for (const char* path : {"a", "b", "c", "d"}) {
+    const auto hide = [path](const daemon::CatalogRecord& record) {
+      const std::string own = StrCat(R"({"hidden":[")", path, R"("],"text":"name"})");
+      return net::SettingValues{{"fields", *net::WithLastingListsOf(own, record.mapping().fields)}};
+    };
+    changes.emplace_back([&shop, hide](Collections& node) {
+      return node.ChangeBy("c", hide, shop.options()).status();
+    });
+    changes.emplace_back([&shop, path](Collections& node) {
+      const auto add = [path](net::RuleGroups* groups) {
+        const std::vector<std::string> group = {path, "x"};
+        if (std::ranges::count(*groups, group) == 0) groups->push_back(group);
+      };
+      return node.EditRules("c", net::kPinList, add, shop.options());
+    });
+  }
+  shop.Race(changes);
+  for (const auto& [node, scope] : shop.Scopes()) {
+    CHECK(scope.record.mapping().Parse()->hidden.size() == 4);
+    CHECK(scope.pins()->groups().size() == 4);
+  }
+}
+
+TEST_CASE("a generation is never both published and abandoned") {
+  const uint64_t seed = GENERATE(range(1, 31));
+  CAPTURE(seed);
+  SearchedCollection shop(seed);
+  constexpr Generation kStaged = 7;
+  int refusals = 0;
+  const auto ends = [&refusals](const Status& status) {
+    const bool is_refused =
+        status.code() == StatusCode::kConflict || status.code() == StatusCode::kStaleGeneration;
+    refusals += is_refused ? 1 : 0;
+    return is_refused ? Status::Ok() : status;
+  };
+  shop.Race(
+      {[&](Collections& node) { return ends(node.Publish("c", kStaged, {}, shop.options())); },
+       [&](Collections& node) { return ends(node.Abandon("c", kStaged, shop.options())); }});
+  CHECK(refusals == 1);
 }
 
 }  // namespace

@@ -1,0 +1,58 @@
+// Ends what requests have left behind in the catalog. It stores the changes that a failed node has
+// decided, lifts the seals that no move renews, and clears the setting `withheld` once no item
+// needs it. Each replica of the catalog runs one; any number of them may do the same at once.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "daemon/coordinator/collections.h"
+#include "storage/base/mutex.h"
+
+namespace trifecta::daemon {
+
+// One caller at a time, apart from `sealed`.
+class CatalogKeeper {
+ public:
+  // The pointers must outlive this object. `now` is monotonic.
+  CatalogKeeper(const storage::Store* store, KeySpace* keys, Collections* collections,
+                std::function<replication::Millis()> now)
+      : store_(store), keys_(keys), collections_(collections), now_(std::move(now)) {}
+
+  // Does what is due, and returns when to call it again.
+  replication::Millis Step();
+
+  // The collections that were sealed at the last look into this node's store.
+  std::vector<std::string> sealed() const;
+
+ private:
+  // An option that has stayed the same, and when to act on it.
+  struct Watch {
+    OptionState state;
+    replication::Millis due = 0;
+    replication::Millis patience = 0;
+    std::string after{};  // the key up to which no item needs `withheld`
+  };
+  using Watches = std::map<std::string, Watch>;
+
+  Status Survey();
+  // Moves the collection's watch from `former` to `next`, or begins one if `state` is new.
+  void Observe(const std::string& name, const OptionState& state, Watches* former, Watches* next);
+  void LiftSeal(const std::string& name, const Watch& watch);
+  // Looks at one page of items. False if there is nothing more to do for now.
+  bool CheckWithheld(const std::string& name, Watch* watch);
+
+  const storage::Store* const store_;
+  KeySpace* const keys_;
+  Collections* const collections_;
+  const std::function<replication::Millis()> now_;
+  replication::Millis survey_at_ = 0;
+  Watches seals_, withheld_;
+  mutable Mutex mutex_;
+  std::vector<std::string> sealed_ TRIFECTA_GUARDED_BY(mutex_);
+};
+
+}  // namespace trifecta::daemon

@@ -1,0 +1,186 @@
+// What a search key gets of items that earlier fields have made.
+#include <string>
+#include <string_view>
+
+#include "daemon/coordinator/catalog_keeper.h"
+#include "net/json_source.h"
+#include "tests/daemon/api/index_fixture.h"
+
+namespace trifecta::test {
+namespace {
+
+struct FormerApi : IndexApi {
+  static constexpr std::string_view kLamp =
+      R"({"sku":"1","name":"Lamp","price":5,"cost":7654321,"home":"12.3456,7",)"
+      R"("maker":{"email":"marker@x","city":"Ulm"}})";
+
+  static std::string FieldsWith(std::string_view roles) {
+    return StrCat(R"({"id":"sku",)", roles.starts_with(R"("text")") ? "" : R"("text":"name",)",
+                  roles, '}');
+  }
+  void Create(std::string_view roles, std::string_view records = "true") {
+    Admin("PUT", "team-a",
+          StrCat(R"({"type":"items","ranking":"relevance","records":)", records, R"(,"fields":)",
+                 FieldsWith(roles), '}'));
+    Load();
+  }
+  void Load(std::string_view query = "") {
+    Headers headers = AsBearer("full");
+    headers.emplace_back("content-type", "application/x-ndjson");
+    REQUIRE(
+        Call("POST", StrCat("/api/v1/collections/team-a/bulk?records=true", query), kLamp, headers)
+            .status == 200);
+  }
+  void SetRoles(std::string_view roles) {
+    Admin("PATCH", "team-a", StrCat(R"({"fields":)", FieldsWith(roles), '}'));
+  }
+  std::string Visit(std::string_view target, std::string_view body = {}) {
+    const net::Response response = Call(body.empty() ? "GET" : "POST", target, body,
+                                        AsBearer(SignedKey(R"({"collection":["team-a"]})")));
+    INFO(response.body);
+    REQUIRE(response.status == 200);
+    return response.body;
+  }
+  std::string Found(std::string_view query, std::string_view member = "items") {
+    return std::string(
+        net::JsonMember(Visit(StrCat("/api/v1/collections/team-a/search?", query)), member));
+  }
+  std::string Withheld() { return std::string(net::JsonMember(Native("team-a"), "withheld")); }
+  void CheckShowsNoSecret() {
+    const std::string all =
+        Visit("/api/v1/collections/team-a/search?q=&weights=true&values=true&facet=c&limit=1") +
+        Visit("/api/v1/collections/team-a/search?q=lamp&explain=true") +
+        Visit("/api/v1/collections/team-a/tags?name=c") +
+        Visit("/1/indexes/team-a/query", R"({"query":"lamp","getRankingInfo":true})");
+    for (const char* secret : {"marker", "7654321", "12.3456"})
+      CHECK_THAT(all, !Catch::Contains(secret));
+  }
+  // Lets the keeper act on what it watches.
+  void Keep() {
+    for (int step = 0; step < 4; ++step, now += 700'000) keeper.Step();
+  }
+
+  const std::string_view hidden = R"("hidden":["cost","home","maker.email"])";
+  replication::Millis now = 0;
+  daemon::CatalogKeeper keeper{&store, coordinator.get(), &coordinator->collections(),
+                               [this] { return now; }};
+};
+
+constexpr const char* kFormerRoles[] = {
+    R"("value":"cost")",           R"("value":"maker")",
+    R"("value":["cost","price"])", R"("value":"*")",
+    R"("weight":"cost")",          R"("order":["-cost"])",
+    R"("location":"home")",        R"("aliases":["maker.email"])",
+    R"("text":["name","cost"])",   R"("tags":["c=cost"])",
+    R"("tags":["cost"])",          R"("details":["maker.email"])",
+    R"("search":["maker"])",       R"("search":"*")"};
+
+TEST_CASE_METHOD(FormerApi, "no response to a key depends on a hidden path that had a role") {
+  const std::string_view role = kFormerRoles[GENERATE(range(size_t{0}, std::size(kFormerRoles)))];
+  const std::string_view records = GENERATE("true", "false");
+  const bool in_two_steps = GENERATE(false, true);
+  CAPTURE(role, records, in_two_steps);
+  Create(role, records);
+  if (in_two_steps) SetRoles(R"("value":"price")");
+  SetRoles(StrCat(R"("value":"price",)", hidden));
+  Keep();
+  CheckShowsNoSecret();
+  for (const char* probe : {"q=marker", "q=7654321", "q=&tag=c%3D7654321", "q=&tag=cost%3D7654321",
+                            "q=&near=12.3456,7&within=10"})
+    CHECK(Found(probe) == "[]");
+}
+
+TEST_CASE_METHOD(FormerApi, "a key gets an older item without the part that may be hidden") {
+  Create(R"("value":"cost","aliases":["maker.city"],"tags":["c=cost","price"])");
+  SetRoles(StrCat(R"("value":"price","tags":["price"],)", hidden));
+  CHECK(Withheld() == R"({"tags":["c=cost"],"value":["cost"]})");
+  CHECK(Found("q=lamp&tag=price%3D5") ==
+        R"([{"id":"1","text":"Lamp","weight":0,"aliases":["Ulm"],"tags":["price=5"],)"
+        R"("matched":["","Lamp"]}])");
+}
+
+TEST_CASE_METHOD(FormerApi, "an older item stays whole if its former roles read nothing hidden") {
+  Create(R"("value":"price")");
+  SetRoles(R"("value":"maker.city")");
+  SetRoles(StrCat(R"("value":"maker.city",)", hidden));
+  CHECK(Withheld().empty());
+  CHECK_THAT(Found("q=lamp"), Catch::Contains(R"("value":5)"));
+}
+
+TEST_CASE_METHOD(FormerApi, "a former alias that search still names finds its item unseen") {
+  Create(R"("aliases":["maker.email"])");
+  SetRoles(StrCat(R"("search":["maker.email"],)", hidden));
+  CHECK(Found("q=marker", "results") == R"(["Lamp"])");
+  CheckShowsNoSecret();
+}
+
+TEST_CASE_METHOD(FormerApi, "an item that is written again returns, and withheld then clears") {
+  Create(R"("aliases":["maker.email"])");
+  SetRoles(hidden);
+  Keep();
+  CHECK(Withheld() == R"({"aliases":["maker.email"]})");
+  CHECK(Found("q=lamp", "results") == "[]");
+  Load();
+  for (int i = 0; i < 3; ++i) SetRoles(StrCat(R"("tags":["t)", i, R"("])"));
+  CHECK(Found("q=lamp", "results") == R"(["Lamp"])");
+  Keep();
+  CHECK(Withheld().empty());
+  CHECK(Found("q=lamp", "results") == R"(["Lamp"])");
+}
+
+TEST_CASE_METHOD(FormerApi, "a former role is remembered after any number of changes") {
+  Create(R"("value":"cost")", "false");
+  for (int i = 0; i < 40; ++i) SetRoles(StrCat(R"("value":")", std::string(300, 'v'), i, '"'));
+  SetRoles(hidden);
+  CheckShowsNoSecret();
+}
+
+TEST_CASE_METHOD(FormerApi, "a former weight stays hidden when a write has kept it") {
+  Create(R"("weight":"cost")");
+  SetRoles(hidden);
+  Load();
+  Keep();
+  CHECK(Found("q=lamp", "results") == R"(["Lamp"])");
+  CheckShowsNoSecret();
+}
+
+TEST_CASE_METHOD(FormerApi, "a replacement ends what is withheld of items without a record") {
+  Create(R"("value":"cost")", "false");
+  SetRoles(StrCat(R"("value":"price",)", hidden));
+  const std::string generation(
+      Admin("POST", "team-a/generations?temporary=true")["generation"].string());
+  Load("&generation=" + generation);
+  Admin("POST", "team-a/publish", StrCat(R"({"generation":")", generation, R"("})"));
+  CHECK(Withheld().empty());
+  CHECK_THAT(Found("q=lamp"), Catch::Contains(R"("value":5)"));
+}
+
+TEST_CASE_METHOD(FormerApi, "the owner can say what older items hold, and that they hold nothing") {
+  Create(StrCat(R"("value":"price",)", hidden), "false");
+  Admin("PATCH", "team-a", R"({"withheld":{"value":["cost"]}})");
+  CHECK_THAT(Found("q=lamp"), Catch::Contains("Lamp") && !Catch::Contains("value"));
+  Admin("PATCH", "team-a", R"({"withheld":null})");
+  CHECK_THAT(Found("q=lamp"), Catch::Contains(R"("value":5)"));
+}
+
+TEST_CASE_METHOD(FormerApi, "without a history, an item shows only what its record gives now") {
+  const std::string_view role = kFormerRoles[GENERATE(range(size_t{0}, std::size(kFormerRoles)))];
+  CAPTURE(role);
+  UseProtocol(5);
+  Create(role);
+  SetRoles(StrCat(R"("value":"price",)", hidden));
+  CHECK(Withheld().empty());
+  const std::string shown = Found("q=&explain=true");
+  CHECK_THAT(shown, Catch::Contains(R"("id":"1")"));
+  for (const char* secret : {"marker", "7654321", "12.3456"})
+    CHECK_THAT(shown, !Catch::Contains(secret));
+}
+
+TEST_CASE_METHOD(FormerApi, "an edited part is withheld if it repeats a hidden member") {
+  Create(hidden);
+  Admin("PATCH", "team-a/items/1", R"({"value":{"a":"marker@x"},"aliases":["Torch"]})");
+  CHECK_THAT(Found("q=lamp"), Catch::Contains("Torch") && !Catch::Contains("marker"));
+}
+
+}  // namespace
+}  // namespace trifecta::test
