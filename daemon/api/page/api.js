@@ -95,9 +95,10 @@ export const post = async (path, body, signal) => (await send(path, { method: 'P
  * @param {string} method
  * @param {string} path
  * @param {unknown} body
+ * @param {Record<string, string>} [headers]
  */
-export async function change(method, path, body) {
-  const response = await send(path, { method, body: JSON.stringify(body), headers: { 'Content-Type': 'application/json' } });
+export async function change(method, path, body, headers) {
+  const response = await send(path, { method, body: JSON.stringify(body), headers: { 'Content-Type': 'application/json', ...headers } });
   return response.json().catch(failRequest);
 }
 

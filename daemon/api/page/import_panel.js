@@ -38,6 +38,8 @@ export class ImportPanel {
   #sending = null;
   /** @type {(() => void) | null} Publishes a replacement that lacks rejected rows. */
   #replaceAnyway = null;
+  /** @type {Partial<Record<'abandon', () => void>> | null} That replacement, until the user publishes it or moves on. */
+  #unpublished = null;
   #wasInvited = false;
   /** @type {Map<string, Fields>} The user's roles for this file, which outlast another name or a failed upload. */
   #edits = new Map();
@@ -269,7 +271,12 @@ export class ImportPanel {
       if (!summary.publish || !(summary.rejected || isEmpty)) return await this.#finish(summary, mode);
       this.#showOutcome(new Error(`the collection is unchanged, because ${isEmpty ? 'the file has no usable row' : several(summary.rejected, 'row') + ' cannot be stored'}; correct the file, and choose it again`), summary);
       $('import-anyway').hidden = isEmpty;
-      this.#replaceAnyway = () => this.#finish(summary, mode);
+      this.#unpublished = summary;
+      this.#replaceAnyway = () => {
+        this.#unpublished = null;
+        return this.#finish(summary, mode);
+      };
+      if (isEmpty) summary.abandon?.();
     } catch (error) {
       const rest = mode === 'replace' ? 'the collection is unchanged' : 'rows that were sent may be stored; send the file again to complete them';
       const outcome = signal.aborted ? `Cancelled: ${rest}.` : new Error(`${failure('the upload failed', error).message}; ${rest}`);
@@ -281,7 +288,7 @@ export class ImportPanel {
   }
 
   /**
-   * @param {BulkSummary & { publish?: () => Promise<void> }} summary
+   * @param {BulkSummary & { publish?: () => Promise<void>, abandon?: () => void }} summary
    * @param {UploadMode} mode
    */
   async #finish(summary, mode) {
@@ -292,6 +299,7 @@ export class ImportPanel {
     try {
       await summary.publish?.();
     } catch (error) {
+      summary.abandon?.();
       this.#preview(true, { keepsOutcome: true });
       return this.#showOutcome(new Error(`${failure('cannot switch to the new items', error).message}; ${name} has either all old items or all new ones, so replace them again`));
     }
@@ -318,6 +326,8 @@ export class ImportPanel {
     write($('import-command'), '');
     $('import-anyway').hidden = true;
     this.#replaceAnyway = null;
+    this.#unpublished?.abandon?.();
+    this.#unpublished = null;
     const lines = [...errors.map(({ line, detail }) => `line ${line}: ${detail}`),
       ...rejected > errors.length ? [`and ${number(rejected - errors.length)} more rejected rows`] : [], ...notes];
     $('import-rejected').replaceChildren(...lines.map(line => make('li', { class: 'sentence' }, line)));

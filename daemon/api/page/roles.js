@@ -173,16 +173,6 @@ export function withRoleToggled(fields, columns, name, role) {
 }
 
 /**
- * What must hold while the items of `stored` are replaced by those of `next`: it hides what either hides.
- * @param {Fields} stored
- * @param {Fields} next
- * @returns {Fields}
- */
-export const interimFields = (stored, next) => namesIn(stored, 'hidden')
-  .filter(path => !isReadBy(next, path, 'hidden') && !pathsIn(next, 'id', 'text', 'aliases').some(shown => overlaps(shown, path)))
-  .reduce((fields, path) => withEntry(fields, 'hidden', path), next);
-
-/**
  * The setting as it is sent, which inherits no hidden or discarded path.
  * @param {Fields} fields
  * @param {boolean} rederives

@@ -92,8 +92,8 @@ export class SettingsPanel {
     $('settings-status').scrollIntoView({ block: 'nearest' });
     if (!this.#isSaving) return;
     try {
-      if (isEdited) await checkFieldsUnchanged(seen);
-      const saved = await change('PATCH', pathOf(seen.name), changes).finally(() => { this.#isSaving = false; });
+      const unchanged = isEdited ? await checkFieldsUnchanged(seen) : {};
+      const saved = await change('PATCH', pathOf(seen.name), changes, unchanged).finally(() => { this.#isSaving = false; });
       if (signal.aborted) return;
       this.#collection = { ...saved, count: seen.count, fields: isEdited ? saved.fields : seen.fields };
       if (isEdited) await this.#preview(true);
@@ -103,7 +103,7 @@ export class SettingsPanel {
     } catch (error) {
       this.#isSaving = false;
       if (signal.aborted) return;
-      if (codeOf(error) === 'conflict') await this.open(seen.name);
+      if (['conflict', 'precondition_failed'].includes(codeOf(error) ?? '')) await this.open(seen.name);
       report($('settings-status'), failure('cannot save', error));
     }
   }

@@ -1,6 +1,6 @@
 // Sends a file to a collection: as its first contents, as more rows, as a merge, or in place of all items.
-import { Gone, ask, change, credentials, pathOf, post, refusalOf, root } from './api.js';
-import { interimFields, settingOf, spelledOut } from './roles.js';
+import { Gone, ask, change, credentials, pathOf, post, refusalOf, root, send } from './api.js';
+import { settingOf, spelledOut } from './roles.js';
 /** @import { Collection } from './api.js' */
 /** @import { Preview, RejectedLine } from './fields_editor.js' */
 /** @import { Fields } from './roles.js' */
@@ -28,12 +28,16 @@ const shellWord = text => /^\w[\w.-]*$/.test(text) ? text : `'${text.replace(/^-
 export const pause = milliseconds => new Promise(resolve => setTimeout(resolve, milliseconds));
 
 /**
- * Fails if the collection has other fields by now, which a save would undo unseen.
+ * Fails if the collection has other fields by now, which a save would undo unseen. Otherwise it resolves with the
+ * headers that make a change fail if another comes first.
  * @param {Collection} seen
+ * @returns {Promise<Record<string, string>>}
  */
 export async function checkFieldsUnchanged(seen) {
-  if (JSON.stringify((await ask(pathOf(seen.name))).fields) !== JSON.stringify(seen.fields))
+  const response = await send(pathOf(seen.name), { cache: 'no-store' }), tag = response.headers.get('ETag')?.replace(/^W\//, '');
+  if (JSON.stringify((await response.json()).fields) !== JSON.stringify(seen.fields))
     throw Object.assign(new Error("someone else has changed the collection's columns; check them, and try again"), { code: 'conflict' });
+  return tag ? { 'If-Match': tag } : {};
 }
 
 // A file on the user's disk. The browser reads it as it sends it, so the page never holds more than its first bytes.
@@ -77,45 +81,50 @@ export class Upload {
   }
 
   /**
-   * Resolves with what was stored. A replacement stays hidden until its `publish` is called.
+   * Resolves with what was stored. A replacement stays hidden until its `publish` or `abandon` is called.
    * @param {UploadMode} mode
    * @param {Collection} collection As it was previewed.
    * @param {Fields} fields
    * @param {(sent: number) => void} onProgress In bytes.
    * @param {AbortSignal} signal
-   * @returns {Promise<BulkSummary & { publish?: () => Promise<void> }>}
+   * @returns {Promise<BulkSummary & { publish?: () => Promise<void>, abandon?: () => void }>}
    */
   async store(mode, collection, fields, onProgress, signal) {
     const path = pathOf(collection.name), setting = settingOf(fields, false);
     if (mode === 'create') await change('PUT', path, { type: 'items', ranking: 'relevance', fields: setting });
-    else await checkFieldsUnchanged(collection);
-    if (mode === 'add' && !collection.fields) await change('PATCH', path, { fields: setting });
-    const { generation } = mode === 'replace' ? await post(path + '/generations') : {};
-    signal.throwIfAborted();
-    const summary = await this.#send(this.#target(collection.name, 'bulk',
-      { records: 'true', op: mode === 'merge' ? 'update' : '', generation, fields: generation && JSON.stringify(setting) }), onProgress, signal);
-    for (const stored = performance.now(); !signal.aborted;) {
-      const age = performance.now() - stored, { lag_ms = 0 } = await ask(path + '/indexing').catch(() => ({}));
-      if (lag_ms <= age || age > INDEX_PATIENCE_MS) break;
-      await pause(Math.max(INDEX_POLL_MS, age / 10));
+    const unchanged = mode === 'create' ? {} : await checkFieldsUnchanged(collection);
+    if (mode === 'add' && !collection.fields) await change('PATCH', path, { fields: setting }, unchanged);
+    if (mode !== 'replace') return this.#fill(collection.name, { op: mode === 'merge' ? 'update' : '' }, onProgress, signal);
+    const { generation } = await change('POST', path + '/generations?temporary=true', { fields: setting });
+    // If this fails, the next replacement frees the space.
+    const abandon = () => void send(`${path}/generations/${generation}`, { method: 'DELETE', keepalive: true }).catch(() => {});
+    const publish = async () => void await change('POST', path + '/publish', { generation, fields: setting }, await checkFieldsUnchanged(collection));
+    try {
+      const summary = await this.#fill(collection.name, { generation, fields: JSON.stringify(setting) }, onProgress, signal);
+      signal.throwIfAborted();
+      return { ...summary, publish, abandon };
+    } catch (error) {
+      abandon();
+      throw error;
     }
-    if (!generation) return summary;
-    signal.throwIfAborted();
-    return { ...summary, publish: () => Upload.#publish(collection, setting, generation) };
   }
 
   /**
-   * Hidden paths are in force before their items are, and until the old items are gone.
-   * @param {Collection} collection
-   * @param {Fields} setting
-   * @param {string} generation
+   * Sends the rows, and waits until they are indexed.
+   * @param {string} name
+   * @param {Record<string, string>} parameters
+   * @param {(sent: number) => void} onProgress
+   * @param {AbortSignal} signal
    */
-  static async #publish(collection, setting, generation) {
-    const path = pathOf(collection.name), interim = interimFields(collection.fields ?? {}, setting);
-    await checkFieldsUnchanged(collection);
-    await change('PATCH', path, { fields: interim });
-    await change('POST', path + '/publish', { generation });
-    if (interim !== setting) await change('PATCH', path, { fields: setting });
+  async #fill(name, parameters, onProgress, signal) {
+    signal.throwIfAborted();
+    const summary = await this.#send(this.#target(name, 'bulk', { records: 'true', ...parameters }), onProgress, signal);
+    for (const stored = performance.now(); !signal.aborted;) {
+      const age = performance.now() - stored, { lag_ms = 0 } = await ask(pathOf(name) + '/indexing').catch(() => ({}));
+      if (lag_ms <= age || age > INDEX_PATIENCE_MS) break;
+      await pause(Math.max(INDEX_POLL_MS, age / 10));
+    }
+    return summary;
   }
 
   /**
