@@ -80,6 +80,7 @@ class Model:
     states: States = field(default_factory=lambda: {item_id: {State()} for item_id in IDS})
     policy: Policy = field(default_factory=Policy)
     current_ids: set[str] = field(default_factory=set)  # written under the present fields
+    flagged_paths: set[str] = field(default_factory=set)  # a load has asked to search by them
     backups: list[Backup] = field(default_factory=list)
     other_collections: list[str] = field(default_factory=list)
     # As read after the last step. Operations are chosen by them, as an owner would do.

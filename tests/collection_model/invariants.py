@@ -42,6 +42,7 @@ class Snapshot:
     index_settings: Json
     items: dict[str, Json]
     blocked_ids: set[str]
+    withholds: bool  # the collection has the setting `withheld`
 
     @staticmethod
     def read(caller: Caller, model: Model) -> "Snapshot":
@@ -51,7 +52,7 @@ class Snapshot:
 
         shown = json.loads(caller.insist("GET", model.route).body)
         return Snapshot(shown.get("fields") or {}, (shown.get("algolia") or {}).get("settings", {}),
-                        export("records=true"), set(export("blocked=true")))
+                        export("records=true"), set(export("blocked=true")), "withheld" in shown)
 
     def has(self, item_id: str, state: State) -> bool:
         item, content = self.items.get(item_id), state.content
@@ -142,7 +143,7 @@ def guesses(fields: Json, path: str) -> Iterator[tuple[str, Route]]:
 
 
 def check_guesses(caller: Caller, model: Model) -> None:
-    for path in model.policy.hidden():
+    for path in sorted(set(model.policy.hidden()) - model.flagged_paths):
         for check, route in guesses(model.fields, path):
             result = json.loads(route.ask(caller, model.name, search_key(model.name)).body)
             found = any(result.get(member) for member in ("items", "hits", "nbHits"))

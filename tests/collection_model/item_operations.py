@@ -90,7 +90,8 @@ class LoadWithRole(Load):
             ("--location-field", "geo"), ("--detail-field", "agent")])
         fields = self.model.fields
         needs(self.model.items and not self.model.is_index and "order" not in fields
-              and column not in names(fields, "hidden"))
+              and column not in names(fields, "hidden") and "*" not in names(fields, "discard"))
+        self.model.flagged_paths.add(column)
         return [flag, column]
 
     def effect(self, item_id: str, state: State) -> set[State]:

@@ -10,6 +10,7 @@ from deployment import Deployment, Failure
 from expectation import Model, States, states_after
 from invariants import Snapshot
 from item_operations import Bulk
+from marks import record_of
 from operation import NotApplicable, Operation, compact
 from setting_operations import Create
 
@@ -214,4 +215,7 @@ class Sequence:
         invariants.check_marks(reader, model.name, model.policy.hidden())
         invariants.check_guesses(reader, model)
         derived_ids = invariants.derived_ids(reader, model, derivation_seconds)
-        invariants.check_found(reader, model, model.current_ids | derived_ids)
+        # Nothing tells where the parts of an item without a record came from.
+        doubtful = {item_id for item_id, item in model.items.items()
+                    if snapshot.withholds and not record_of(item)}
+        invariants.check_found(reader, model, (model.current_ids | derived_ids) - doubtful)

@@ -22,7 +22,7 @@ from urllib.parse import urlencode
 from cluster import (Cluster, Failure, Node, Programs, RequestFailed, main, output_of, require,
                      require_same_lines, run, temporary_cluster, wait_until)
 from mixed_relevance import Spellings
-from new_features import (COLLECTIONS, DEFAULT_WORDS, require_features_kept,
+from new_features import (COLLECTIONS, DEFAULT_WORDS, expect, get, require_features_kept,
                           require_old_release_refuses, use_features)
 from updates import Updates
 
@@ -399,6 +399,23 @@ def verify(cluster: Cluster, old: Programs, new: Programs, states: States, items
                    f"the replica on {node.name} has every acknowledged write")
 
 
+def require_policy_refused(node: Node, programs: Programs) -> None:
+    """Before the switch, what needs protocol 6 gets 503, but the CLI can replace a collection."""
+    path = f"{COLLECTIONS}/policy"
+    for column in "cost", "margin":
+        output_of(node.command(programs, "-C", "policy", "load", "--items", "--replace",
+                               "--hide-field", column,
+                               stdin='{"id":"1","name":"Lamp","cost":7,"margin":2}\n'))
+    require(get(node, path)["fields"]["hidden"] == ["cost", "margin"], "a hidden path is lost")
+    generation = json.loads(expect(200, node, "POST", f"{path}/generations").body)["generation"]
+    expect(503, node, "PATCH", path, "{}", {"Content-Type": "application/json", "If-Match": "*"})
+    expect(503, node, "POST", f"{path}/generations?temporary=true")
+    expect(503, node, "DELETE", f"{path}/generations/{generation}")
+    expect(503, node, "POST", f"{path}/publish",
+           json.dumps({"generation": generation, "fields": {"text": "name"}}))
+    expect(200, node, "DELETE", path)
+
+
 def restart_each_node(cluster: Cluster, old: Programs, new: Programs, balancer: Balancer,
                       workload: Workload, folded: FoldedSearches, spellings: Spellings,
                       counters: list[SharedCounter], updates: Updates) -> None:
@@ -434,6 +451,8 @@ def restart_each_node(cluster: Cluster, old: Programs, new: Programs, balancer: 
                        f"the replica on {node.name} has every acknowledged update")
         if node is not third:
             check_not_switched()
+        if node is second:
+            require_policy_refused(node, new)
         require_features_kept(cluster)
         workload.run_phase(f"{node.name} runs {programs.name}")
 
