@@ -175,9 +175,17 @@ class Backup {
         return groups.status();
       }
     }
+    // A path may be hidden only after the restore, so the backup has all that items may hold.
+    net::SettingValues settings = info.settings;
+    if (!info.fields().empty() &&
+        protocol_.value_or(net::kPolicyProtocol) >= net::kPolicyProtocol) {
+      const Result<std::string> former = context_.client().FormerReads(info.name);
+      if (!former.ok() && context_.client().problem().http_status != 400) return former.status();
+      if (former.ok() && !former->empty()) settings["withheld"] = *former;
+    }
     // Until the cluster has switched protocols, 0.2.0 must be able to restore its backups.
     const bool is_raw = has_synonyms_ && net::HalfLifeSeconds(info.settings) != 0;
-    return BackupCollection{info.name, info.settings, std::move(rules),
+    return BackupCollection{info.name, settings, std::move(rules),
                             is_raw ? SystemClock()->WallMilliseconds() : 0};
   }
 

@@ -6,6 +6,7 @@
 
 #include "cmd/cli/command.h"
 #include "cmd/cli/table.h"
+#include "cmd/load/settings_change.h"
 #include "cmd/rederive.h"
 #include "net/fields_setting.h"
 #include "net/json.h"
@@ -138,6 +139,8 @@ int RunCollectionSet(Context& context) {
     out.Note(StrCat("collection '", name, "': ", key, " is ",
                     text.empty() ? "not set" : Escaped(sets_fields ? changed->fields() : text)));
   }
+  if (const std::string note = WithheldNote(*changed); sets_fields && !out.json() && !note.empty())
+    out.Note("note: " + note);
   if (rederives && !arguments.Has("no-wait"))
     return AwaitDerivation(context, name, CollectionJson(*changed));
   if (out.json()) {
@@ -151,7 +154,7 @@ int RunCollectionSet(Context& context) {
 int RunCollectionShow(Context& context) {
   if (const auto refused = RefuseCollectionName(context)) return *refused;
   Output& out = context.out();
-  const auto shown = context.client().ShowCollection(context.arguments().positional[0]);
+  auto shown = context.client().ShowCollection(context.arguments().positional[0]);
   if (!shown.ok()) {
     Error error = ExplainProblem(context.client().problem(), context.settings().nodes_named);
     if (error.code == "collection_not_found") {
@@ -160,11 +163,14 @@ int RunCollectionShow(Context& context) {
     }
     return out.Fail(error);
   }
+  shown->settings = net::EffectiveSettings(shown->settings);
   const std::vector<std::string> ignored =
       net::IndexSetting::Of(net::kIndexSetting.In(shown->settings))->Ignored();
   if (out.json()) {
     net::JsonWriter json = CollectionJson(*shown);
     if (!ignored.empty()) json.Key("ignored").Strings(ignored);
+    if (shown->is_sealed) json.Key("sealed").Bool(true);
+    if (!shown->moving_to.empty()) json.Key("moving_to").String(shown->moving_to);
     out.Data(json.Key("count").Number(shown->count).EndObject().Take() + "\n");
     return kExitDone;
   }
@@ -179,6 +185,8 @@ int RunCollectionShow(Context& context) {
       print(LabelOf(setting), setting.In(shown->settings));
   }
   if (!ignored.empty()) print("ignored", StrJoin(ignored, ", "));
+  if (shown->is_sealed)
+    print("sealed", shown->moving_to.empty() ? "by a move" : "by a move to " + shown->moving_to);
   print("count", StrCat(shown->count));
   return kExitDone;
 }

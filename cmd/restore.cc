@@ -32,9 +32,13 @@ class Restore {
     const bool replace = context_.arguments().Has("replace");
     if (merge && replace)
       return context_.FailUsage(InvalidArgument("--merge and --replace cannot be used together"));
-    const RestoreMode mode = merge     ? RestoreMode::kMerge
-                             : replace ? RestoreMode::kReplace
-                                       : RestoreMode::kIntoEmpty;
+    const bool replace_policy = context_.arguments().Has("replace-policy");
+    if (replace_policy && !replace)
+      return context_.FailUsage(InvalidArgument("--replace-policy requires --replace"));
+    const RestoreMode mode = merge            ? RestoreMode::kMerge
+                             : replace_policy ? RestoreMode::kReplacePolicy
+                             : replace        ? RestoreMode::kReplace
+                                              : RestoreMode::kIntoEmpty;
     if (context_.arguments().Has("dry-run")) {
       const auto refused = Verify();
       return refused ? out_.Fail(*refused) : Tell();

@@ -260,24 +260,6 @@ Result<std::string> WithLastingListsOf(std::string_view text, std::string_view o
   return kFieldsSetting.Parse(merged);
 }
 
-std::string InterimFields(std::string_view stored, std::string_view next) {
-  if (next.empty() || next == stored ||
-      !(Rederives(stored) || Rederives(next) || HasFilledMember(next, "hidden")))
-    return "";
-  std::string interim = WithMember(next, kRederiveName, "");
-  for (const std::string& path : ListInSetting(stored, "hidden")) {
-    std::vector<std::string> hidden = ListInSetting(interim, "hidden");
-    if (!FindName(hidden, path).empty()) continue;
-    hidden.push_back(path);
-    std::string list;
-    AppendJsonStrings(&list, hidden);
-    // The new items may have it as their text.
-    const std::string wider = WithMember(interim, "hidden", list);
-    if (CheckFieldsSetting(wider).ok()) interim = wider;
-  }
-  return interim;
-}
-
 std::vector<std::string> KeyFieldsOf(std::string_view text) {
   std::vector<std::string> id = ListInSetting(text, "id");
   return id.empty() ? ListInSetting(text, "text") : id;

@@ -48,10 +48,6 @@ std::vector<std::string> LastingPathsBeyond(std::string_view text, std::string_v
 // kInvalidCollection if one of its roles conflicts with them.
 Result<std::string> WithLastingListsOf(std::string_view text, std::string_view other);
 
-// What must hold while the items of `stored` are replaced by those of `next`: it rederives none,
-// and hides what either setting hides. Empty if `stored` can stay meanwhile.
-std::string InterimFields(std::string_view stored, std::string_view next);
-
 // What the valid setting `given` becomes where it replaces `stored`, which may be null. Unless it
 // names them, `hidden` and `discard` stay, and so do the exact tags, with their fields.
 JsonValue ReplacedFields(const JsonValue& stored, JsonValue given);

@@ -233,6 +233,8 @@ constexpr OptionSpec kBackupOptions[] = {kProgressOption};
 constexpr OptionSpec kRestoreOptions[] = {
     {"--merge", "", "add only the missing words to non-empty collections", ""},
     {"--replace", "", "replace named collections, each in one step, with their settings", ""},
+    {"--replace-policy", "",
+     "with --replace: forget hidden, discard and exact paths that the backup lacks", ""},
     {"--dry-run", "", "verify and describe the backup without contacting a node", ""},
     kProgressOption,
 };

@@ -19,27 +19,37 @@ LoadFields::LoadFields(Context* context, const LoadOptions& options, Note note)
       note_(std::move(note)),
       stored_(options.target.collection ? options.target.collection->fields() : "") {}
 
-// Unlike the flags of columns, those of the policy always change the collection.
-std::string LoadFields::WithPolicy(std::string setting) const {
+bool LoadFields::StopsDeriving(std::string_view stored) const {
   net::Fields policy = options_.fields;
-  const net::Fields stored = net::FieldsOfSetting(stored_);
-  policy.AdoptPolicyOf(stored);
-  const std::string lists = net::SettingOfFields(policy);
-  for (const std::string_view name : {"search", "hidden", "discard"})
-    setting = net::WithMember(setting, name, net::JsonMember(lists, name));
-  if (policy.discard == stored.discard || !stored.rederives || options_.replace) return setting;
-  note_("the stored records keep what is now discarded, until 'collection set' has --rederive");
-  return net::WithMember(setting, "rederive", "");
+  const net::Fields present = net::FieldsOfSetting(stored);
+  policy.AdoptPolicyOf(present);
+  return policy.discard != present.discard && present.rederives && !options_.replace;
+}
+
+// Unlike the flags of columns, those of the policy always change the collection.
+Result<std::string> LoadFields::SettingOver(std::string_view stored) const {
+  std::string setting = roles_.empty() ? std::string(stored) : roles_;
+  if (options_.fields.has_policy()) {
+    net::Fields policy = options_.fields;
+    policy.AdoptPolicyOf(net::FieldsOfSetting(stored));
+    const std::string lists = net::SettingOfFields(policy);
+    for (const std::string_view name : {"search", "hidden", "discard"})
+      setting = net::WithMember(setting, name, net::JsonMember(lists, name));
+    if (StopsDeriving(stored)) setting = net::WithMember(setting, "rederive", "");
+  }
+  const Result<net::JsonValue> json = net::ParseJson(setting);
+  return json.ok() ? net::kFieldsSetting.Parse(*json) : json.status();
 }
 
 std::optional<Error> LoadFields::Choose(const Inputs& inputs) {
   const bool has_policy = options_.fields.has_policy();
   unsearched_ = inputs.unsearched();
-  std::string setting = options_.target.history.is_first ? inputs.setting() : "";
-  if (has_policy && setting.empty()) setting = stored_.empty() ? inputs.setting() : stored_;
-  if (setting.empty() && !has_policy) return std::nullopt;
-  const Result<net::JsonValue> json = net::ParseJson(has_policy ? WithPolicy(setting) : setting);
-  const Result<std::string> text = json.ok() ? net::kFieldsSetting.Parse(*json) : json.status();
+  if (options_.target.history.is_first || (has_policy && stored_.empty()))
+    roles_ = inputs.setting();
+  if (roles_.empty() && !has_policy) return std::nullopt;
+  if (StopsDeriving(stored_))
+    note_("the stored records keep what is now discarded, until 'collection set' has --rederive");
+  const Result<std::string> text = SettingOver(stored_);
   if (text.ok()) {
     if (*text != stored_) chosen_ = *text;
   } else if (has_policy) {
@@ -59,6 +69,15 @@ std::optional<net::Fields> LoadFields::InForce() const {
   return net::FieldsOfSetting(setting, options_.target.splits_tags);
 }
 
+bool LoadFields::WithholdsItems() const {
+  const std::optional<net::CollectionInfo>& collection = options_.target.collection;
+  if (!collection || !options_.target.keeps_records || net::Rederives(stored_)) return false;
+  // The node also knows of earlier fields, but only tells once a path of those is hidden.
+  return collection->settings.contains(net::kWithheldSetting.name) ||
+         (!chosen_.empty() &&
+          net::JsonMember(chosen_, "hidden") != net::JsonMember(stored_, "hidden"));
+}
+
 bool LoadFields::Create() {
   net::CollectionInfo collection{context_.settings().collection, {{"type", "items"}}};
   if (options_.fields.items) collection.settings["ranking"] = "relevance";
@@ -73,16 +92,36 @@ bool LoadFields::Create() {
   return true;
 }
 
-bool LoadFields::Change(const std::string& setting) {
-  return setting.empty() || !options_.target.collection || options_.dry_run ||
-         context_.client()
-             .ChangeCollection(context_.settings().collection, {{"fields", setting}})
-             .ok();
+SettingsFor LoadFields::Changes() const {
+  if (chosen_.empty() || !options_.target.collection || options_.dry_run) return nullptr;
+  return [this](const net::CollectionInfo& present) {
+    const Result<std::string> setting = SettingOver(present.fields());
+    const std::string policy = options_.fields.clears_exact
+                                   ? net::WithMember(present.fields(), "exact", "")
+                                   : std::string(present.fields());
+    return net::SettingValues{{"fields", KeepingPolicy(setting.ok() ? *setting : chosen_, policy)}};
+  };
 }
 
-bool LoadFields::Prepare() { return Change(net::InterimFields(stored_, chosen_)); }
+SettingsFor LoadFields::ChangesForPublish() const {
+  if (stored_.empty()) return Changes();
+  return [this, changes = Changes()](const net::CollectionInfo& present) {
+    net::SettingValues values = changes ? changes(present) : net::SettingValues();
+    NoteFormerReads(chosen_.empty() ? stored_ : chosen_, present, &values);
+    return values;
+  };
+}
 
-bool LoadFields::Store() { return Change(chosen_); }
+bool LoadFields::Store() {
+  const SettingsFor changes = Changes();
+  if (!changes) return true;
+  const std::string& name = context_.settings().collection;
+  if (!ChangeSettings(&context_.client(), name, changes)) return false;
+  if (const auto changed = context_.client().FindCollection(name); changed.ok() && *changed) {
+    if (std::string note = WithheldNote(**changed); !note.empty()) note_(std::move(note));
+  }
+  return true;
+}
 
 void LoadFields::Describe(std::string_view item) const {
   constexpr size_t kListedMax = 30;

@@ -9,6 +9,7 @@
 #include "cmd/cli/command.h"
 #include "cmd/load/inputs.h"
 #include "cmd/load/load_job.h"
+#include "cmd/load/settings_change.h"
 
 namespace trifecta::cmd {
 
@@ -25,24 +26,32 @@ class LoadFields {
   // Those that the collection has after the load, if any.
   std::optional<net::Fields> InForce() const;
 
+  // Whether search keys would miss stored items, or parts of them, until those are written again.
+  bool WithholdsItems() const;
+
   // Creates the collection of items.
   bool Create();
-  // These two are for a collection that existed before. The first comes before a publish.
-  bool Prepare();
+  // For a collection that existed before.
   bool Store();
+  // Changes for a publish, which also tell what the load has derived its items by. May be null.
+  SettingsFor ChangesForPublish() const;
 
   // After a load that has created the collection, or a dry run of one. `item` is the first, as
   // JSON.
   void Describe(std::string_view item) const;
 
  private:
-  std::string WithPolicy(std::string setting) const;
-  bool Change(const std::string& setting);
+  // What the load makes of the fields `stored`.
+  Result<std::string> SettingOver(std::string_view stored) const;
+  // Null if nothing changes.
+  SettingsFor Changes() const;
+  bool StopsDeriving(std::string_view stored) const;
 
   Context& context_;
   const LoadOptions& options_;
   const Note note_;
   const std::string stored_;
+  std::string roles_;   // of the inputs; empty if the collection keeps its own
   std::string chosen_;  // empty if the load changes none
   std::string unsearched_;
 };

@@ -100,7 +100,8 @@ class LoadJob final : RecordParser::Sink {
     parser_.ExpectFields(fields_.InForce());
     if (const auto refused = ResolveType()) return *refused;
     if (Status begun = rejects_.Begin(options_.continues); !begun.ok()) return FailRejects(begun);
-    if (options_.atomic && !publication_.emplace(&context_, options_).Begin().ok()) {
+    if (options_.atomic &&
+        !publication_.emplace(&context_, options_, fields_.ChangesForPublish()).Begin()) {
       return context_.FailCall();
     }
     start_ = steady_clock::now();
@@ -207,25 +208,16 @@ class LoadJob final : RecordParser::Sink {
     }
   }
 
-  // After an atomic load. Hidden paths are in force before its items are.
+  // After an atomic load.
   std::optional<Error> Publish() {
     if (auto refusal = publication_->Refusal(rejected_)) return refusal;
-    const auto explain = [this](std::string_view hint) {
-      Error error = ExplainProblem(context_.client().problem(), context_.settings().nodes_named);
-      error.hint = StrCat(hint, " Run the same command again.");
-      return error;
-    };
-    if (!fields_.Prepare()) return explain("The list was not published.");
-    if (auto error = publication_->Publish(&totals_, [this](std::string_view line) { Note(line); }))
-      return error;
-    if (fields_.Store()) return std::nullopt;
-    return explain("The list was published, but its fields were not stored.");
+    return publication_->Publish(&totals_, [this](std::string_view line) { Note(line); });
   }
 
   void BeginSync() {
     const net::CollectionInfo collection{
         "", {{"type", totals_.of_items ? "items" : "words"}, {"half_life", half_life_}}};
-    sync_ = std::make_unique<Sync>(&context_, options_, collection,
+    sync_ = std::make_unique<Sync>(&context_, options_, collection, fields_.WithholdsItems(),
                                    [this](size_t input, const RejectedLine& line) {
                                      rejects_.Take(InputName(options_, input), line);
                                      ++rejected_;

@@ -37,6 +37,7 @@ struct SyncOptions {
   bool keep_weights = false;
   std::string tag;                 // empty: all entries are in scope
   std::optional<uint64_t> expect;  // rows
+  bool rewrites_all = false;       // equal entries too
 };
 
 struct LoadOptions {

@@ -6,17 +6,15 @@
 
 namespace trifecta::cmd {
 
-Status Publication::Begin() {
+bool Publication::Begin() {
   net::Client& client = context_.client();
   const auto keep = [this](const net::WordObject& block) {
     unlisted_blocks_.insert(block.word);
     return Status::Ok();
   };
   const Status read = client.ExportAll("", false, keep, true);
-  if (!read.ok() && client.problem().code != "collection_not_found") return read;
-  Result<net::Scope> scope = client.CreateGeneration(context_.settings().collection);
-  if (scope.ok()) scope_ = std::move(*scope);
-  return scope.status();
+  return (read.ok() || client.problem().code == "collection_not_found") &&
+         generation_.Begin(&client);
 }
 
 void Publication::Keep(std::string_view word) {
@@ -50,7 +48,7 @@ std::optional<Error> Publication::Publish(LoadTotals* totals,
   net::Client& client = context_.client();
   const auto patience = context_.switch_patience();
   const auto on_retry = [&] { note(RetryNote("publication", client.problem(), patience)); };
-  if (!client.Publish(scope_, patience, on_retry).ok()) {
+  if (!generation_.Publish(&client, patience, on_retry)) {
     Error error = ExplainProblem(client.problem(), context_.settings().nodes_named);
     error.hint += StrCat(error.hint.empty() ? "" : "\n",
                          client.unsure() ? "The list may or may not have been published."

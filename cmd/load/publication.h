@@ -8,23 +8,28 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "cmd/cli/command.h"
 #include "cmd/load/load_job.h"
 #include "cmd/load/load_summary.h"
+#include "cmd/load/settings_change.h"
 
 namespace trifecta::cmd {
 
 class Publication {
  public:
-  // Both outlive this.
-  Publication(Context* context, const LoadOptions& options)
-      : context_(*context), options_(options) {}
+  // `context` and `options` must outlive this object. `settings_for` may be null.
+  Publication(Context* context, const LoadOptions& options, SettingsFor settings_for)
+      : context_(*context),
+        options_(options),
+        generation_(context->settings().collection, std::move(settings_for)) {}
+  ~Publication() { generation_.Abandon(context_.client().options()); }
 
-  // A failure is that of the context's client.
-  Status Begin();
+  // False after a failure of the context's client.
+  bool Begin();
   // Where the list is to be stored.
-  const net::Scope& scope() const { return scope_; }
+  const net::Scope& scope() const { return generation_.scope(); }
 
   // Each word of the list.
   void Keep(std::string_view word);
@@ -38,7 +43,7 @@ class Publication {
  private:
   Context& context_;
   const LoadOptions& options_;
-  net::Scope scope_;
+  StagedGeneration generation_;
   bool empty_ = true;
   // Nodes apply the blocks only when they publish, so their bulk responses cannot count them.
   std::set<std::string, std::less<>> unlisted_blocks_;

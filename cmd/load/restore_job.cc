@@ -74,6 +74,9 @@ class RestoreJob {
     reading_ = backup.status();
     if (!problem_) problem_ = sender_->problem();
     if (reading_.ok() && !problem_ && !refusal_) Finish();
+    for (const Pending& one : pending_) {
+      if (one.generation) one.generation->Abandon(client_.options());
+    }
     progress_->Stop();
     return Report();
   }
@@ -82,12 +85,13 @@ class RestoreJob {
   // What remains to be done when all batches are stored.
   struct Pending {
     BackupCollection collection;
-    std::string generation;  // to publish; empty: the collection is only created
+    std::optional<StagedGeneration>
+        generation{};  // to publish; none: the collection is only created
   };
 
   struct Configured {
     BackupCollection collection;
-    bool keeps_settings;
+    bool has_settings;  // it keeps them, or its publish sets them
   };
 
   bool IsSelected(const BackupCollection& collection) const {
@@ -147,12 +151,7 @@ class RestoreJob {
                    "collection set ",
                    name, " query_log ", log, "'"));
       }
-      const auto lifted =
-          net::LiftedPaths(shown->fields(), net::kFieldsSetting.In(collection.settings));
-      if (replace_ && !lifted.empty() && !out_.json()) {
-        out_.Warn(Escaped(StrCat("the backup of '", name, "' neither hides nor discards '",
-                                 StrJoin(lifted, "', '"), "', unlike the present fields")));
-      }
+      if (!CheckPolicy(collection, shown->fields())) return false;
       words = shown->count;
     } else if (name.empty() && !merge_) {
       client_.Use({});
@@ -171,6 +170,30 @@ class RestoreJob {
                : replace_    ? " --replace applies only to named collections; select one with -C."
                              : "")};
     return false;
+  }
+
+  // Tells what becomes of the paths that only the `present` fields hide, discard or take exactly.
+  bool CheckPolicy(const BackupCollection& collection, std::string_view present) {
+    const std::string_view own = net::kFieldsSetting.In(collection.settings);
+    if (merge_ || (own.empty() && !replace_)) return true;
+    const Result<std::string> both = net::WithLastingListsOf(own, present);
+    if (both.ok() && *both == own) return true;
+    const std::string subject = StrCat("the backup of '", collection.name, "' ");
+    if (mode_ != RestoreMode::kReplacePolicy && !both.ok()) {
+      refusal_ = {kExitRefused, "conflict",
+                  Escaped(StrCat(subject, "cannot keep the present hidden, discard and exact: ",
+                                 own.empty() ? "it has no fields" : both.status().message())),
+                  "To use the backup's lists alone, use --replace --replace-policy."};
+      return false;
+    }
+    const std::string note = Escaped(StrCat(
+        subject, "lacks ", StrJoin(net::LastingPathsBeyond(present, own), ", "),
+        mode_ == RestoreMode::kReplacePolicy
+            ? ", which --replace-policy removes"
+            : ", which the collection keeps; --replace --replace-policy uses the backup's alone"));
+    if (!out_.json()) out_.Warn(note);
+    totals_.notes.push_back(note);
+    return true;
   }
 
   int FailEarly() {
@@ -259,10 +282,12 @@ class RestoreJob {
     const auto log = collection.settings.find(net::kQueryLogSetting.name);
     if (log != collection.settings.end() && !keeps_settings)
       logged_.push_back({collection.name, {*log}});
+    const bool is_replaced = exists && !keeps_settings && replace_;
     if (collection.has_items() || (exists && !keeps_settings))
-      configured_.push_back({collection, keeps_settings});
-    if (exists && !keeps_settings &&
-        !(replace_ ? BeginGeneration() : PrepareSettings(&client_, collection)))
+      configured_.push_back({collection, keeps_settings || is_replaced});
+    if (is_replaced && !BeginGeneration(SettingsToRestore(collection, mode_, false))) return false;
+    if (exists && !keeps_settings && !replace_ && collection.has_items() &&
+        !ChangeSettings(&client_, collection.name, SettingsToRestore(collection, mode_, true)))
       return FailCall();
     stored_words_ = merge_ && exists ? std::make_unique<StoredWords>(&client_) : nullptr;
     return true;
@@ -278,12 +303,13 @@ class RestoreJob {
     return true;
   }
 
-  bool BeginGeneration() {
+  bool BeginGeneration(SettingsFor settings_for = nullptr) {
     if (merge_ || written_ || collection_.name.empty() || !scope_.generation.empty()) return true;
-    Result<net::Scope> scope = client_.CreateGeneration(collection_.name);
-    if (!scope.ok()) return FailCall();
-    scope_.generation = std::move(scope->generation);
-    pending_.push_back({collection_, scope_.generation});
+    if (settings_for && !ClearPolicy(&client_, collection_, mode_)) return FailCall();
+    StagedGeneration generation(collection_.name, std::move(settings_for));
+    if (!generation.Begin(&client_)) return FailCall();
+    scope_.generation = generation.scope().generation;
+    pending_.push_back({collection_, std::move(generation)});
     return true;
   }
 
@@ -291,7 +317,7 @@ class RestoreJob {
     if (!Submit()) return false;
     const std::string& name = collection_.name;
     if (!written_ && !name.empty() && IsSelected(collection_) && !existing_.contains(name)) {
-      pending_.push_back({collection_, ""});
+      pending_.push_back({collection_});
     }
     return true;
   }
@@ -339,15 +365,14 @@ class RestoreJob {
       return;
     }
     const auto finish = [this](net::Client& client, size_t index) {
-      const auto& [collection, generation] = pending_[index];
-      if (generation.empty()) return client.CreateCollection(SettingsToCreate(collection)).ok();
-      return (!replace_ || PrepareSettings(&client, collection)) &&
-             client.Publish({collection.name, generation}, context_.switch_patience()).ok();
+      auto& [collection, generation] = pending_[index];
+      return generation ? generation->Publish(&client, context_.switch_patience())
+                        : client.CreateCollection(SettingsToCreate(collection)).ok();
     };
     problem_ = ClientPool(&context_, kPublishersMax).ForEach(pending_.size(), finish);
     const auto configure = [this](net::Client& client, size_t index) {
-      const auto& [collection, keeps_settings] = configured_[index];
-      return (keeps_settings || RestoreSettings(&client, collection, mode_)) &&
+      const auto& [collection, has_settings] = configured_[index];
+      return (has_settings || RestoreSettings(&client, collection, mode_)) &&
              RestoreRules(&client, collection, mode_);
     };
     const auto name_log = [this](net::Client& client, size_t index) {
@@ -387,7 +412,7 @@ class RestoreJob {
   const LoadOptions& options_;
   const std::string selected_;  // empty: all collections
   const RestoreMode mode_;
-  const bool merge_ = mode_ == RestoreMode::kMerge, replace_ = mode_ == RestoreMode::kReplace;
+  const bool merge_ = mode_ == RestoreMode::kMerge, replace_ = Replaces(mode_);
   const std::chrono::steady_clock::time_point start_ = std::chrono::steady_clock::now();
   std::unique_ptr<Input> input_;
   bool has_sections_ = false;       // the backup has format 2 or later

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <string>
+#include <utility>
 
 #include "net/fields_setting.h"
 
@@ -13,20 +14,34 @@ bool IsImplied(const net::Setting& setting) {
   return !setting.for_new.empty() || &setting == &net::kTagStringsSetting;
 }
 
-net::SettingValues DifferencesOf(const net::SettingValues& wanted, const net::SettingValues& stored,
-                                 RestoreMode mode) {
+net::SettingValues DifferencesOf(const net::SettingValues& wanted,
+                                 const net::CollectionInfo& present, RestoreMode mode) {
+  const net::SettingValues& stored = present.settings;
+  // A change of the fields may imply one of another setting.
+  const bool names_implied =
+      net::kFieldsSetting.In(wanted) != present.fields() && !present.etag.empty();
   net::SettingValues changes;
   for (const net::Setting& setting : net::kSettings) {
     const bool is_given = wanted.contains(setting.name);
-    if (!setting.can_change() || setting.In(wanted) == setting.In(stored) ||
+    if (!setting.can_change() || &setting == &net::kWithheldSetting ||
+        (setting.In(wanted) == setting.In(stored) && !(names_implied && IsImplied(setting))) ||
         (is_given && &setting == &net::kQueryLogSetting) ||
-        !(is_given || mode == RestoreMode::kReplace || IsImplied(setting)))
+        !(is_given || Replaces(mode) || IsImplied(setting)))
       continue;
     std::string text(setting.In(wanted));
-    if (&setting == &net::kFieldsSetting) text = net::NamingLastingLists(text, setting.In(stored));
+    if (&setting == &net::kFieldsSetting && mode == RestoreMode::kReplacePolicy)
+      text = net::NamingLastingLists(text, setting.In(stored));
     changes.emplace(setting.name, text);
   }
   return changes;
+}
+
+net::SettingValues WantedSettings(const BackupCollection& collection,
+                                  const net::CollectionInfo& present, RestoreMode mode) {
+  net::SettingValues wanted = collection.settings;
+  if (mode != RestoreMode::kReplacePolicy && wanted.contains("fields"))
+    wanted["fields"] = KeepingPolicy(wanted["fields"], present.fields());
+  return wanted;
 }
 
 }  // namespace
@@ -39,35 +54,47 @@ net::CollectionInfo SettingsToCreate(const BackupCollection& collection) {
   return info;
 }
 
-bool PrepareSettings(net::Client* client, const BackupCollection& collection) {
-  if (!collection.has_items()) return true;
-  const auto found = client->FindCollection(collection.name);
-  if (!found.ok() || !*found) return found.ok();
-  const std::string interim = net::NamingLastingLists(
-      net::InterimFields((*found)->fields(), net::kFieldsSetting.In(collection.settings)),
-      (*found)->fields());
-  return interim.empty() || client->ChangeCollection(collection.name, {{"fields", interim}}).ok();
+SettingsFor SettingsToRestore(BackupCollection collection, RestoreMode mode, bool items_follow) {
+  if (items_follow) collection.settings = SettingsToCreate(collection).settings;
+  return [collection = std::move(collection), mode](const net::CollectionInfo& present) {
+    net::SettingValues changes =
+        DifferencesOf(WantedSettings(collection, present, mode), present, mode);
+    // The backup's items may be as old as the present ones.
+    const std::string withheld = net::UnitedWithheld(net::kWithheldSetting.In(collection.settings),
+                                                     net::kWithheldSetting.In(present.settings));
+    if (!withheld.empty()) changes.emplace(net::kWithheldSetting.name, withheld);
+    NoteFormerReads(net::kFieldsSetting.In(collection.settings), present, &changes);
+    return changes;
+  };
+}
+
+bool ClearPolicy(net::Client* client, const BackupCollection& collection, RestoreMode mode) {
+  if (mode != RestoreMode::kReplacePolicy || collection.settings.contains("fields")) return true;
+  return ChangeSettings(client, collection.name, [](const net::CollectionInfo& present) {
+    std::string fields(present.fields());
+    if (!net::HasLastingLists(fields)) return net::SettingValues();
+    for (const std::string_view list : {"hidden", "discard", "exact"})
+      fields = net::WithMember(fields, list, "[]");
+    return net::SettingValues{{"fields", fields}};
+  });
 }
 
 bool RestoreSettings(net::Client* client, const BackupCollection& collection, RestoreMode mode) {
-  const auto found = client->FindCollection(collection.name);
-  if (!found.ok() || !*found) return found.ok();
-  net::SettingValues stored = (*found)->settings;
-  // A change of the fields may imply one of another setting.
-  for (int round = 0; round < 2; ++round) {
-    const net::SettingValues changes = DifferencesOf(collection.settings, stored, mode);
-    if (changes.empty()) break;
-    const Result<net::CollectionInfo> changed = client->ChangeCollection(collection.name, changes);
-    if (!changed.ok()) return false;
-    stored = changed->settings;
-  }
-  return true;
+  bool may_imply = false;
+  const auto differences = [&](const net::CollectionInfo& present) {
+    net::SettingValues changes =
+        DifferencesOf(WantedSettings(collection, present, mode), present, mode);
+    may_imply = changes.contains("fields") && present.etag.empty();
+    return changes;
+  };
+  return ChangeSettings(client, collection.name, differences) &&
+         (!may_imply || ChangeSettings(client, collection.name, differences));
 }
 
 bool RestoreRules(net::Client* client, const BackupCollection& collection, RestoreMode mode) {
   return std::ranges::all_of(net::kRuleLists, [&](const net::RuleList& list) {
     const net::RuleGroups& groups = collection.rules[list.index];
-    if (groups.empty() && (mode != RestoreMode::kReplace || !collection.has_items())) return true;
+    if (groups.empty() && (!Replaces(mode) || !collection.has_items())) return true;
     if (mode != RestoreMode::kIntoEmpty) {
       const Result<net::RuleGroups> stored = client->Rules(collection.name, list);
       if (!stored.ok()) return false;

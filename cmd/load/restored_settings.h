@@ -2,24 +2,33 @@
 #pragma once
 
 #include "cmd/backup/backup_format.h"
+#include "cmd/load/settings_change.h"
 #include "net/client/client.h"
 
 namespace trifecta::cmd {
 
 enum class RestoreMode {
   kIntoEmpty,
-  kMerge,    // an existing collection keeps its entries and settings
-  kReplace,  // what the backup lacks returns to its default
+  kMerge,          // an existing collection keeps its entries and settings
+  kReplace,        // what the backup lacks returns to its default, but for `hidden`, `discard` and
+                   // `exact`
+  kReplacePolicy,  // those lists too are the backup's alone
 };
+constexpr bool Replaces(RestoreMode mode) { return mode >= RestoreMode::kReplace; }
 
 // What to create it with. Items that are still to come must not count as derived.
 net::CollectionInfo SettingsToCreate(const BackupCollection& collection);
 
+// The changes that give an existing collection the backup's settings. They leave the query log to
+// the caller, unless the mode removes it. While `items_follow`, they derive no items.
+SettingsFor SettingsToRestore(BackupCollection collection, RestoreMode mode, bool items_follow);
+
 // These return false after a failure of `client`, and are safe to repeat.
 
-// For an existing collection, before the backup's items become visible: see net::InterimFields.
-bool PrepareSettings(net::Client* client, const BackupCollection& collection);
-// At the end. It leaves the query log to the caller, unless the mode removes it.
+// Before a replacement: if the backup is to remove all fields, clears the lists that would refuse
+// that.
+bool ClearPolicy(net::Client* client, const BackupCollection& collection, RestoreMode mode);
+// At the end, for a collection that was not replaced.
 bool RestoreSettings(net::Client* client, const BackupCollection& collection, RestoreMode mode);
 bool RestoreRules(net::Client* client, const BackupCollection& collection, RestoreMode mode);
 

@@ -27,15 +27,15 @@ net::ClientOptions SyncClientOptions(net::ClientOptions options, bool records) {
 }  // namespace
 
 Sync::Sync(Context* context, const LoadOptions& options, const net::CollectionInfo& collection,
-           Reject reject)
+           bool rewrites_all, Reject reject)
     : context_(*context),
       options_(options),
       of_items_(collection.has_items()),
       reject_(std::move(reject)),
       client_(SyncClientOptions(context->client().options(),
                                 options.target.keeps_records || !options.fields.search.empty())),
-      plan_(options.sync, net::HalfLifeSeconds(collection.settings),
-            TemporaryDirectory(context->process())),
+      plan_({options.sync.keep_weights, options.sync.tag, options.sync.expect, rewrites_all},
+            net::HalfLifeSeconds(collection.settings), TemporaryDirectory(context->process())),
       originals_(TemporaryDirectory(context->process())),
       phase_start_(std::chrono::steady_clock::now()),
       export_(std::async(std::launch::async, [this] { return Export(); })) {}

@@ -28,7 +28,7 @@ class Sync {
 
   // Starts the export. The first two outlive this.
   Sync(Context* context, const LoadOptions& options, const net::CollectionInfo& collection,
-       Reject reject);
+       bool rewrites_all, Reject reject);
   ~Sync() { abandoned_ = true; }
 
   Status Add(size_t input, const Line& line, const LoadEntry& entry);

@@ -200,7 +200,8 @@ Status SyncPlan::PlanExisting(SyncRow row) {
   const auto faded = static_cast<uint64_t>(std::round(static_cast<double>(row.weight) * fading_));
   const bool has_weight = stored.weight <= row.weight && row.weight - stored.weight <= faded;
   if (has_weight || options_.keep_weights) row.weight = kNoWeight;
-  if (row.weight != kNoWeight || !HaveSameContent(row.json, stored.json)) return Put(row, &changes);
+  if (row.weight != kNoWeight || options_.rewrites_all || !HaveSameContent(row.json, stored.json))
+    return Put(row, &changes);
   ++unchanged;
   return Status::Ok();
 }

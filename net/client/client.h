@@ -94,6 +94,9 @@ struct CollectionInfo {
   std::string name;
   SettingValues settings{};  // from a node, as ShownSettings
   uint64_t count = 0;
+  std::string etag{};  // only from ShowCollection, and under kPolicyProtocol
+  bool is_sealed = false;
+  std::string moving_to{};
 
   std::string_view type() const { return kTypeSetting.In(settings); }
   bool has_items() const { return HasItems(settings); }
@@ -266,22 +269,29 @@ class Client {
   Result<CollectionPage> ListCollections(std::string_view prefix, std::string_view after,
                                          uint64_t limit = kCollectionsLimitMax);
   Result<CollectionInfo> ShowCollection(std::string_view name);
+  // The paths that its earlier fields have read, in the form of the setting `withheld`.
+  Result<std::string> FormerReads(std::string_view name);
   // Without the count; nothing if it does not exist.
   Result<std::optional<CollectionInfo>> FindCollection(std::string_view name);
   // False if it already existed with these settings.
   Result<bool> CreateCollection(const CollectionInfo& collection);
-  // Changes the settings that are given. The result has no count.
-  Result<CollectionInfo> ChangeCollection(std::string_view name, const SettingValues& values);
+  // Changes the settings that are given. The result has no count. With an `etag`, it fails with
+  // the HTTP status 412 if a setting has changed since.
+  Result<CollectionInfo> ChangeCollection(std::string_view name, const SettingValues& values,
+                                          std::string_view etag = {});
   Result<RuleGroups> Rules(std::string_view name, const RuleList& list);
   Status ReplaceRules(std::string_view name, const RuleList& list, const RuleGroups& groups);
   // False if it did not exist. Repeated for `patience` until it is acknowledged, as is Publish.
   // `on_retry` is called before the first repetition, while problem() says why.
   Result<bool> DropCollection(std::string_view name, std::chrono::milliseconds patience,
                               std::function<void()> on_retry = {});
-  // An empty, hidden generation, which Publish makes the current one.
-  Result<Scope> CreateGeneration(std::string_view name);
-  Status Publish(const Scope& scope, std::chrono::milliseconds patience,
-                 std::function<void()> on_retry = {});
+  // An empty, hidden generation, which Publish makes the current one. With the `values` of that
+  // call, it is temporary.
+  Result<Scope> CreateGeneration(std::string_view name, const SettingValues* values = nullptr);
+  // `values` and `etag` are as for ChangeCollection.
+  Status Publish(const Scope& scope, const SettingValues& values, std::string_view etag,
+                 std::chrono::milliseconds patience, std::function<void()> on_retry = {});
+  Status Abandon(const Scope& scope);
   // These three return the JSON as the node sent it. The last previews the stored records.
   Result<std::string> Indexing(std::string_view name);
   Result<std::string> Derivation(std::string_view name);

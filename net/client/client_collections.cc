@@ -13,7 +13,19 @@ namespace {
 constexpr std::chrono::seconds kLeaseAllowance{5};
 
 CollectionInfo CollectionOfJson(const JsonValue& json) {
-  return {std::string(json["name"].string()), SettingsOfJson(json), json["count"].number()};
+  return {std::string(json["name"].string()),
+          SettingsOfJson(json),
+          json["count"].number(),
+          "",
+          json["sealed"].boolean(),
+          std::string(json["moving_to"].string())};
+}
+
+// For a call that changes a collection.
+HttpCall AsChange(HttpCall call, std::string_view etag = {}) {
+  call.timeout += kLeaseAllowance;
+  if (!etag.empty()) call.headers.emplace_back("If-Match", etag);
+  return call;
 }
 
 std::string SettingsBody(const SettingValues& values) {
@@ -44,9 +56,21 @@ Result<CollectionPage> Client::ListCollections(std::string_view prefix, std::str
 }
 
 Result<CollectionInfo> Client::ShowCollection(std::string_view name) {
-  const Result<JsonValue> json = CallForJson(MakeCall("GET", CollectionPath(name), {}), {});
-  if (!json.ok()) return json.status();
-  return CollectionOfJson(*json);
+  const Result<HttpReply> reply = Call(MakeCall("GET", CollectionPath(name), {}), {});
+  if (!reply.ok()) return reply.status();
+  const Result<JsonValue> json = ParseJson(reply->body);
+  if (!json.ok()) return InvalidResponse(json.status());
+  CollectionInfo collection = CollectionOfJson(*json);
+  // A proxy that compresses the response makes its tag weak.
+  const std::string_view etag = reply->Header("etag");
+  collection.etag = etag.substr(etag.starts_with("W/") ? 2 : 0);
+  return collection;
+}
+
+Result<std::string> Client::FormerReads(std::string_view name) {
+  const auto reply = Call(MakeCall("GET", CollectionPath(name), {{"former", "true"}}), {});
+  if (!reply.ok()) return reply.status();
+  return std::string(JsonMember(reply->body, "former"));
 }
 
 Result<std::optional<CollectionInfo>> Client::FindCollection(std::string_view name) {
@@ -64,11 +88,10 @@ Result<bool> Client::CreateCollection(const CollectionInfo& collection) {
   return (*json)["created"].boolean() || unsure_;
 }
 
-Result<CollectionInfo> Client::ChangeCollection(std::string_view name,
-                                                const SettingValues& values) {
+Result<CollectionInfo> Client::ChangeCollection(std::string_view name, const SettingValues& values,
+                                                std::string_view etag) {
   const std::string body = SettingsBody(values);
-  HttpCall call = MakeCall("PATCH", CollectionPath(name), {});
-  call.timeout += kLeaseAllowance;
+  HttpCall call = AsChange(MakeCall("PATCH", CollectionPath(name), {}), etag);
   const Result<JsonValue> json = CallForJson(WithJson(std::move(call), body), {});
   if (!json.ok()) return json.status();
   return CollectionOfJson(*json);
@@ -86,24 +109,28 @@ Result<RuleGroups> Client::Rules(std::string_view name, const RuleList& list) {
 
 Status Client::ReplaceRules(std::string_view name, const RuleList& list, const RuleGroups& groups) {
   const std::string body = list.Json(groups);
-  HttpCall call = MakeCall("PUT", StrCat(CollectionPath(name), '/', list.name), {});
-  call.timeout += kLeaseAllowance;
+  HttpCall call = AsChange(MakeCall("PUT", StrCat(CollectionPath(name), '/', list.name), {}));
   return Call(WithJson(std::move(call), body), {}).status();
 }
 
 Result<bool> Client::DropCollection(std::string_view name, std::chrono::milliseconds patience,
                                     std::function<void()> on_retry) {
-  HttpCall call = MakeCall("DELETE", CollectionPath(name), {});
-  call.timeout += kLeaseAllowance;
+  HttpCall call = AsChange(MakeCall("DELETE", CollectionPath(name), {}));
   const Result<JsonValue> json =
       CallForJson(std::move(call), {.patience = patience, .on_retry = std::move(on_retry)});
   if (!json.ok()) return json.status();
   return (*json)["existed"].boolean() || unsure_;
 }
 
-Result<Scope> Client::CreateGeneration(std::string_view name) {
-  const Result<JsonValue> json =
-      CallForJson(MakeCall("POST", CollectionPath(name) + "/generations", {}), {});
+Result<Scope> Client::CreateGeneration(std::string_view name, const SettingValues* values) {
+  HttpCall call = MakeCall("POST", CollectionPath(name) + "/generations", {});
+  const std::string body = values == nullptr ? "" : SettingsBody(*values);
+  if (values != nullptr) {
+    // The node may wait for an earlier generation's writes, and then for leases.
+    AddParameter(&call, "temporary", "true");
+    call = WithJson(AsChange(AsChange(std::move(call))), body);
+  }
+  const Result<JsonValue> json = CallForJson(std::move(call), {});
   if (!json.ok()) return json.status();
   // Without a generation, the caller's writes would go to the live collection.
   const std::string_view generation = (*json)["generation"].string();
@@ -111,12 +138,18 @@ Result<Scope> Client::CreateGeneration(std::string_view name) {
   return Scope{std::string(name), std::string(generation)};
 }
 
-Status Client::Publish(const Scope& scope, std::chrono::milliseconds patience,
-                       std::function<void()> on_retry) {
-  const std::string body =
-      JsonWriter().BeginObject().Key("generation").String(scope.generation).EndObject().Take();
-  HttpCall call = MakeCall("POST", CollectionPath(scope.collection) + "/publish", {});
-  call.timeout += kLeaseAllowance;
+Status Client::Abandon(const Scope& scope) {
+  const std::string path = CollectionPath(scope.collection) + "/generations/" + scope.generation;
+  return Call(MakeCall("DELETE", path, {}), {}).status();
+}
+
+Status Client::Publish(const Scope& scope, const SettingValues& values, std::string_view etag,
+                       std::chrono::milliseconds patience, std::function<void()> on_retry) {
+  JsonWriter json;
+  WriteSettings(values, json.BeginObject().Key("generation").String(scope.generation));
+  const std::string body = json.EndObject().Take();
+  HttpCall call =
+      AsChange(MakeCall("POST", CollectionPath(scope.collection) + "/publish", {}), etag);
   return Call(WithJson(std::move(call), body),
               {.patience = patience, .on_retry = std::move(on_retry)})
       .status();

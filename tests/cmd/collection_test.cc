@@ -29,7 +29,8 @@ TEST_CASE("collections are created, listed, shown and dropped, and stay apart") 
         "{\"collections\":[{\"name\":\"cities\",\"type\":\"words\"}]}\n");
   CHECK(Mentions(node.OnTerminal({"collection", "list"}).output, "cities  words      2"));
   CHECK(node.Ok({"collection", "show", "shop"}) ==
-        "name       shop\ntype       items\nhalf-life  7d\nrecords    true\ntolerance  "
+        "name       shop\ntype       items\nhalf-life  7d\nranking    weight\nclicks     false\n"
+        "tag-strings split\nrecords    true\ntolerance  "
         "normal\ncount      0\n");
 
   CHECK(node.OnTerminal({"collection", "drop", "cities"}, "no\n").status == 1);

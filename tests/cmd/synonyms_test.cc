@@ -154,7 +154,8 @@ TEST_CASE("settings and synonyms survive a replacement, a backup and a restore")
   node.Ok({"restore", "-"}, backup);
   CHECK(node.Ok({"-C", "c", "synonyms"}) == "sofa, couch\n");
   CHECK(node.Ok({"collection", "show", "c"})
-            .ends_with("ranking    relevance\nclicks     true\nrecords    true\ntolerance  "
+            .ends_with("ranking    relevance\nclicks     true\ntag-strings split\nrecords    "
+                       "true\ntolerance  "
                        "normal\ncount      1\n"));
 
   node.Ok({"collection", "set", "c", "ranking", "weight"});
@@ -175,7 +176,7 @@ TEST_CASE("every setting survives a load, a sync, a replacement, a backup and a 
   const auto shown = [&] {
     return net::SettingsOfJson(*net::ParseJson(node.Ok({"collection", "show", "c", "--json"})));
   };
-  const net::SettingValues expected = {{"type", type}, {name, example}};
+  const net::SettingValues expected = net::EffectiveSettings({{"type", type}, {name, example}});
   std::vector<std::string> create = {"collection",      "create",          "c", "--type", type,
                                      "--records=false", "--tolerance=wide"};
   if (!setting.can_change()) create.push_back(StrCat(setting.flag(), '=', example));

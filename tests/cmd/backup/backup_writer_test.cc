@@ -203,6 +203,26 @@ TEST_CASE("a backup with records is the golden file, and is read without loss") 
   CheckGoldenBackup("backup-8-records", text + EndLine({1, "", 0, 1}, Crc32c(text), 8));
 }
 
+TEST_CASE("a backup of format 9 is the golden file, and only it has withheld and own paths") {
+  BackupCollection shop{
+      "shop", {{"type", "items"}, {"algolia", R"({"name":"Shop","own":{"hidden":["cost"]}})"}}};
+  CHECK(shop.format() == 9);
+  const auto is_read_as_format_8 = [&shop] {
+    BackupHead older = kSomeHead;
+    older.format = 8;
+    const std::string text = HeadLine(older) + CollectionLine(shop);
+    return ReadPlainBackup(text + EndLine({0, "", 0, 1}, Crc32c(text), 8)).status.ok();
+  };
+  CHECK(is_read_as_format_8());  // as the CLI of 0.5.0 writes it
+  CHECK(BackupCollection{"shop", {{"withheld", R"({"value":["cost"]})"}}}.format() == 9);
+  shop.settings["withheld"] = R"({"value":["cost"]})";
+  CHECK_FALSE(is_read_as_format_8());
+  BackupHead head = kSomeHead;
+  head.format = 9;
+  const std::string text = HeadLine(head) + CollectionLine(shop);
+  CheckGoldenBackup("backup-9", text + EndLine({0, "", 0, 1}, Crc32c(text), 9));
+}
+
 TEST_CASE("a backup refuses an item that is invalid or not as it is written") {
   const auto read = [](const std::string& field) {
     return ReadPlainBackup(
@@ -288,8 +308,8 @@ TEST_CASE("a backup from which lines are missing, or that has others, is not who
 TEST_CASE("what is no backup, or one of a later format, is said to be that") {
   CHECK(ReadPlainBackup("trial\n").status.message() == "text: not a Trifecta backup");
   CHECK(ReadPlainBackup("").status.message() == "text: not a Trifecta backup");
-  CHECK(ReadPlainBackup("{\"trifecta_backup\":9}\n").status.message() ==
-        "text: the backup has format 9, but this version supports only formats 1 to 8; restore it "
+  CHECK(ReadPlainBackup("{\"trifecta_backup\":10}\n").status.message() ==
+        "text: the backup has format 10, but this version supports only formats 1 to 9; restore it "
         "with a "
         "newer trifecta");
 }

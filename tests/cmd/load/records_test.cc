@@ -247,7 +247,8 @@ TEST_CASE("whatever would show a hidden column again says so") {
   const std::string said = shop.Set(R"(,"value":"*","hidden":["cots"])").error;
   CHECK(Mentions(said, "'cost' is no longer hidden"));
   CHECK(Mentions(said, "lack 'cots'"));
-  CHECK(Mentions(shop.Run({"restore", "--replace", "-"}, backup).error, "discards 'cots'"));
+  CHECK(Mentions(shop.Run({"restore", "--replace", "--replace-policy", "-"}, backup).error,
+                 "hidden 'cots', which --replace-policy removes"));
 }
 
 TEST_CASE_METHOD(KeptShop, "what an update has shown can be discarded, and then stays out") {
@@ -289,7 +290,7 @@ TEST_CASE_METHOD(KeptShop, "an oversized record is not kept, and its item is") {
   CHECK(Ok({"dump", "--records", "S1"}) == DumpedItem("S1", "Saw"));
 }
 
-TEST_CASE_METHOD(KeptShop, "restore --replace gives a live collection all that its backup has") {
+TEST_CASE_METHOD(KeptShop, "--replace-policy gives a live collection all that its backup has") {
   CHECK(Set(R"(,"weight":"sales","hidden":["cost"])").status == 0);
   Ok({"update", "D1", "--add-tag", "team=red"});
   const std::string contents = node.Contents(), backup = Ok({"backup", "-"});
@@ -299,7 +300,7 @@ TEST_CASE_METHOD(KeptShop, "restore --replace gives a live collection all that i
   Ok({"add", "Saw"});
   CHECK(Run({"restore", "-"}, backup).status == 4);
   for (int i = 0; i < 2; ++i) {
-    Ok({"restore", "--replace", "-"}, backup);
+    Ok({"restore", "--replace", "--replace-policy", "-"}, backup);
     CHECK(node.Contents() == contents);
   }
 }

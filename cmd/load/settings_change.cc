@@ -1,0 +1,134 @@
+#include "cmd/load/settings_change.h"
+
+#include <optional>
+
+#include "cmd/cli/output.h"
+#include "net/fields_setting.h"
+#include "storage/base/text.h"
+
+namespace trifecta::cmd {
+namespace {
+
+using Present = std::optional<net::CollectionInfo>;
+
+Result<Present> ReadPresent(net::Client* client, const std::string& name) {
+  Result<net::CollectionInfo> shown = client->ShowCollection(name);
+  if (shown.ok()) return Present(std::move(*shown));
+  if (client->problem().code == "collection_not_found") return Present();
+  // A count needs every partition, and the change does not.
+  return client->FindCollection(name);
+}
+
+// Calls `send` with the present settings, until it fails for another reason than their change.
+bool SendWithPresent(net::Client* client, const std::string& name,
+                     const std::function<bool(const Present& present)>& send) {
+  // A node may show the former settings for as long as its lease lasts.
+  constexpr std::chrono::milliseconds kPause{250};
+  constexpr int kAttemptsMax = 60;
+  for (int attempts = 1;; ++attempts) {
+    const Result<Present> present = ReadPresent(client, name);
+    if (!present.ok()) return false;
+    if (send(*present)) return true;
+    if (client->problem().http_status != 412 || attempts == kAttemptsMax ||
+        net::WaitForInterrupt(client->options().cancel_fd, kPause))
+      return false;
+  }
+}
+
+}  // namespace
+
+std::string KeepingPolicy(std::string_view fields, std::string_view present) {
+  if (Result<std::string> both = net::WithLastingListsOf(fields, present); both.ok()) return *both;
+  // A list that is not named stays.
+  std::string unnamed(fields);
+  for (const std::string_view list : {"hidden", "discard", "exact"})
+    unnamed = fields.empty() ? "" : net::WithMember(unnamed, list, "");
+  return unnamed;
+}
+
+void NoteFormerReads(std::string_view fields_of_items, const net::CollectionInfo& present,
+                     net::SettingValues* values) {
+  const auto after = net::WithImpliedSettings(*values, present.settings, net::kProtocolVersion);
+  if (present.etag.empty() || !after.ok()) return;
+  net::FieldsHistory history("");
+  history.NoteChange(fields_of_items, 1,
+                     net::kFieldsSetting.In(after->contains("fields") ? *after : present.settings),
+                     2);
+  const std::string all =
+      net::UnitedWithheld(history.AllReads(), net::kWithheldSetting.In(*values));
+  if (!all.empty()) (*values)["withheld"] = all;
+}
+
+std::string WithheldNote(const net::CollectionInfo& collection) {
+  const std::string_view withheld = net::kWithheldSetting.In(collection.settings);
+  if (withheld.empty()) return "";
+  return Escaped(StrCat(
+      "items of earlier fields may hold the hidden paths ", withheld,
+      "; search keys get those items without these parts, or not at all, until they are derived "
+      "or loaded again. Items without a record need 'load --replace'"));
+}
+
+bool ChangeSettings(net::Client* client, const std::string& name, const SettingsFor& settings_for) {
+  return SendWithPresent(client, name, [&](const Present& present) {
+    const net::SettingValues values = present ? settings_for(*present) : net::SettingValues();
+    return values.empty() || client->ChangeCollection(name, values, present->etag).ok();
+  });
+}
+
+bool StagedGeneration::Begin(net::Client* client) {
+  const Result<Present> present = ReadPresent(client, scope_.collection);
+  if (!present.ok()) return false;
+  const bool is_temporary = *present && !(*present)->etag.empty();
+  const net::SettingValues values =
+      *present && settings_for_ ? settings_for_(**present) : net::SettingValues();
+  changes_settings_ = !values.empty();
+  Result<net::Scope> scope =
+      client->CreateGeneration(scope_.collection, is_temporary ? &values : nullptr);
+  if (scope.ok()) scope_ = std::move(*scope);
+  may_abandon_ = scope.ok() && (is_temporary || !*present);
+  return scope.ok();
+}
+
+bool StagedGeneration::Publish(net::Client* client, std::chrono::milliseconds patience,
+                               const std::function<void()>& on_retry) {
+  const auto publish = [&](const net::SettingValues& values = {}, std::string_view etag = {}) {
+    return client->Publish(scope_, values, etag, patience, on_retry).ok();
+  };
+  bool was_read = false;
+  const auto send = [&](const Present& present) {
+    was_read = true;
+    const net::SettingValues values = present ? settings_for_(*present) : net::SettingValues();
+    if (values.empty()) return publish();
+    return present->etag.empty() ? PublishInSteps(client, *present, publish)
+                                 : publish(values, present->etag);
+  };
+  bool is_published = settings_for_ && SendWithPresent(client, scope_.collection, send);
+  // Without settings to change, the publish waits for a cluster that cannot be read just now.
+  if (!was_read && !changes_settings_) is_published = publish();
+  may_abandon_ &= !is_published;
+  return is_published;
+}
+
+// No sweep may apply one setting to the other's items, and hidden paths must precede their items.
+bool StagedGeneration::PublishInSteps(net::Client* client, const net::CollectionInfo& present,
+                                      const std::function<bool()>& publish) const {
+  const std::string next(net::kFieldsSetting.In(settings_for_(present)));
+  if (!next.empty() &&
+      (net::Rederives(present.fields()) || net::Rederives(next) || net::HasLastingLists(next))) {
+    const std::string interim = net::WithMember(next, "rederive", "");
+    const Result<std::string> both = net::WithLastingListsOf(interim, present.fields());
+    if (!client->ChangeCollection(scope_.collection, {{"fields", both.ok() ? *both : interim}})
+             .ok())
+      return false;
+  }
+  return publish() && ChangeSettings(client, scope_.collection, settings_for_);
+}
+
+void StagedGeneration::Abandon(net::ClientOptions options) const {
+  if (!may_abandon_) return;
+  options.cancel_fd = -1;
+  options.refused_patience = {};
+  (void)net::Client(std::move(options)).Abandon(scope_);
+}
+
+}  // namespace trifecta::cmd

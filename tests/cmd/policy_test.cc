@@ -1,0 +1,99 @@
+// What loads and restores leave of a collection's `hidden`, `discard` and `exact`.
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "net/json_source.h"
+#include "storage/base/text.h"
+#include "tests/cmd/live_node.h"
+#include "tests/support/await.h"
+#include "tests/support/raw_client.h"
+
+namespace trifecta::cmd {
+namespace {
+
+struct PolicyNode : LiveNode {
+  static constexpr const char* kRows = "sku,ean,name,team,cost,html\n1,e1,Drill,red,77,big\n";
+
+  PolicyNode() {
+    Ok({"collection", "create", "shop", "--type", "items", "--fields",
+        R"({"id":"sku","text":"name","value":"cost"})"});
+    Ok({"-C", "shop", "load", "--items", "--format", "csv"}, kRows);
+    backup = Ok({"backup", "-"});
+  }
+  void SetFields(const std::string& json) { Ok({"collection", "set", "shop", "fields", json}); }
+  std::string Shown(std::string_view member) {
+    return std::string(net::JsonMember(Ok({"--json", "collection", "show", "shop"}), member));
+  }
+  ToolResult Restore(std::vector<std::string> flags) {
+    flags.insert(flags.begin(), {"--json", "restore", "-"});
+    return Run(flags, {.input = backup});
+  }
+
+  std::string backup;
+};
+
+TEST_CASE_METHOD(PolicyNode, "restore --replace keeps the present lists, and says so") {
+  SetFields(R"({"id":"sku","text":"name","tags":["team"],"exact":["team"],"hidden":["cost"],)"
+            R"("discard":["html"],"rederive":true})");
+  const ToolResult restored = Restore({"--replace"});
+  CHECK(restored.status == 0);
+  CHECK(Mentions(restored.output, "exact 'team', hidden 'cost', discard 'html'"));
+  CHECK(Shown("fields") == R"({"discard":["html"],"exact":["team"],"hidden":["cost"],"id":"sku",)"
+                           R"("tags":["team"],"text":"name","value":"cost"})");
+  CHECK_FALSE(Mentions(Ok({"-C", "shop", "search", "--values", "drill"}), "77"));
+  CHECK_FALSE(Mentions(Ok({"-C", "shop", "dump", "--records"}), "big"));
+  CHECK(Restore({"--replace", "--replace-policy"}).status == 0);
+  CHECK(Shown("fields") == R"({"id":"sku","text":"name","value":"cost"})");
+  CHECK(Restore({"--replace-policy"}).status == 2);
+}
+
+TEST_CASE_METHOD(PolicyNode, "a restore whose text is hidden now is refused before it writes") {
+  SetFields(R"({"id":"sku","text":"ean","hidden":["name"]})");
+  const std::string before = Contents();
+  const ToolResult refused = Restore({"--replace"});
+  CHECK(refused.status == 4);
+  CHECK(Mentions(refused.output + refused.error, "--replace-policy"));
+  CHECK(Contents() == before);
+}
+
+TEST_CASE_METHOD(PolicyNode, "a restored collection withholds what the original did") {
+  SetFields(R"({"id":"sku","text":"name","hidden":["cost"]})");
+  backup = Ok({"backup", "-"});
+  if (GENERATE(false, true)) Ok({"collection", "drop", "shop", "--yes"});
+  CHECK(Restore({"--replace"}).status == 0);
+  CHECK(Shown("withheld") == R"({"value":["cost"]})");
+  CHECK(Ok({"-C", "shop", "search", "--values", "drill"}) == "Drill\tnull\n");
+}
+
+TEST_CASE_METHOD(PolicyNode, "after a rollback to other fields, no item is stale") {
+  Ok({"collection", "set", "shop", "fields", R"({"id":"sku","text":"ean"})", "--rederive"});
+  CHECK(Restore({"--replace"}).status == 0);
+  test::RawClient client(port());
+  CHECK(Mentions(client.Get("/api/v1/collections/shop/derivation").body, R"("done":true)"));
+}
+
+TEST_CASE_METHOD(PolicyNode, "a replacement that fails changes no field, and its space returns") {
+  const std::string fields = Shown("fields");
+  const auto stored_words = [this] {
+    const auto cluster = net::ParseJson(Ok({"--json", "cluster-status"}));
+    return (*cluster)["nodes"].array().at(0)["words"].number() == 1;
+  };
+  const ToolResult failed =
+      Run({"-C", "shop", "load", "--items", "--replace", "--format", "csv", "--id-field", "ean"},
+          {.input = StrCat(kRows, "2,e2,Saw,red,1,x\n3,e3,\x01,red,1,x\n")});
+  CHECK(failed.status == 6);
+  CHECK(Shown("fields") == fields);
+  CHECK(test::Await(stored_words, std::chrono::minutes(2)));
+}
+
+TEST_CASE_METHOD(PolicyNode, "collection show prints every setting that is in effect") {
+  Ok({"collection", "set", "shop", "records", "false"});
+  const std::string shown = Ok({"collection", "show", "shop"});
+  for (const char* line : {"ranking    weight", "clicks     false", "records    false",
+                           "tolerance  normal", "tag-strings split"})
+    CHECK(Mentions(shown, line));
+}
+
+}  // namespace
+}  // namespace trifecta::cmd
