@@ -55,6 +55,8 @@ class Deadline {
     if (held_ > 0) budget_->Release(std::exchange(held_, 0));
   }
 
+  bool has_limited_budget() const { return budget_ != nullptr && budget_->is_limited(); }
+
   // While this is set, work is not charged to the budget. The other limits still hold.
   void set_free(bool is_free) { is_free_ = is_free; }
 

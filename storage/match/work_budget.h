@@ -47,7 +47,8 @@ class WorkBudget {
   }
 
   uint64_t spent() const { return spent_; }
-  bool is_exhausted() const { return steps_ != kUnlimited && spent_ > steps_; }
+  bool is_limited() const { return steps_ != kUnlimited; }
+  bool is_exhausted() const { return is_limited() && spent_ > steps_; }
   bool is_abandoned() const { return is_abandoned_; }
   bool is_out_of_memory() const { return memory_ != nullptr && memory_->is_refused(); }
 

@@ -54,8 +54,13 @@ class RowArena {
   void Hold(size_t bytes) {
     if ((held_bytes_ += bytes) > kUnheldBytes) deadline_.Hold(held_bytes_);
   }
-  // Raises the memory that the search may use by a few hundred sets of so many rows.
-  void Allow(uint32_t rows) { allowed_bytes_ += kAllowedBytesPerRow * rows; }
+  // Raises the memory that the search may use by a few hundred sets of so many rows. Anyone can
+  // send a search with a limited budget, so its memory stops growing with the collection.
+  void Allow(uint32_t rows) {
+    allowed_bytes_ += kAllowedBytesPerRow * rows;
+    if (deadline_.has_limited_budget())
+      allowed_bytes_ = std::min(allowed_bytes_, kBudgetedBytesMax);
+  }
   // Whether the search has used that up. It must then do without work that only tightens bounds.
   bool is_crowded() const { return held_bytes_ > allowed_bytes_; }
 
@@ -94,6 +99,7 @@ class RowArena {
 
  private:
   static constexpr size_t kUnheldBytes = 128 << 10, kAllowedBytesPerRow = 64, kBlocksPerStep = 2;
+  static constexpr size_t kBudgetedBytesMax = 48 << 20;
 
   bool SpendOnBlocks(size_t blocks) { return deadline_.Spend(2 + blocks / kBlocksPerStep); }
   // `combine(bits of a, bits of b)` for each block of `a`.

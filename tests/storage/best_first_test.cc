@@ -345,6 +345,18 @@ TEST_CASE("A search that has used up its memory leaves its rows to the matcher")
   CHECK(rows_of(PathSearch::Finds::kCertain, size_t{1} << 30) == 0);
 }
 
+TEST_CASE("A search with a limited budget holds at most 48 MiB, however many rows there are") {
+  const bool is_limited = GENERATE(false, true);
+  WorkBudget budget(is_limited ? 1'000'000 : WorkBudget::kUnlimited);
+  Deadline deadline(&budget);
+  RowArena arena(&deadline);
+  arena.Allow(10'000'000);
+  arena.Hold(48 << 20);
+  CHECK_FALSE(arena.is_crowded());
+  arena.Hold(1);
+  CHECK(arena.is_crowded() == is_limited);
+}
+
 TEST_CASE("A set that an operation leaves unchanged takes no more memory") {
   Deadline deadline;
   RowArena arena(&deadline);
