@@ -167,10 +167,16 @@ Result<CatalogRecord> Collections::Establish(const std::string& name,
                                              const net::SettingValues& values,
                                              const CallOptions& options) {
   TRIFECTA_RETURN_IF_ERROR(CheckProtocol(net::kMappingProtocol, "new indexes"));
-  Result<CatalogRecord> record = ReadRecord(name, options);
-  if (!record.ok()) return record;
-  record->Establish(values, runtime_->WallMilliseconds());
-  TRIFECTA_RETURN_IF_ERROR(catalog_.Write({name, *record}, options));
+  bool is_changed = false;
+  Result<CatalogRecord> record = Commit(name, options, [&](CatalogRecord* latest) {
+    const CatalogRecord former = *latest;
+    latest->Establish(values, runtime_->WallMilliseconds());
+    is_changed = *latest != former;
+    return Status::Ok();
+  });
+  // Only a write ends the lease on a former record.
+  if (record.ok() && !is_changed)
+    TRIFECTA_RETURN_IF_ERROR(catalog_.Write({name, *record}, options));
   return record;
 }
 
