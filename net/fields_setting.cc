@@ -157,6 +157,11 @@ bool ConcealsParts(std::string_view text) {
 
 bool DiscardsPaths(std::string_view text) { return HasFilledMember(text, "discard"); }
 
+bool SearchesAllButHidden(std::string_view text) {
+  return HasFilledMember(text, "hidden") &&
+         std::ranges::count(ListInSetting(text, "search"), kEveryPath) > 0;
+}
+
 std::vector<std::string> LiftedPaths(std::string_view stored, std::string_view next) {
   const auto private_paths = [](std::string_view text) {
     std::vector<std::string> paths = ListInSetting(text, "discard");

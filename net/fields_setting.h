@@ -32,6 +32,8 @@ bool Rederives(std::string_view text);
 // Whether it has `hidden`, `search` or `order`.
 bool ConcealsParts(std::string_view text);
 bool DiscardsPaths(std::string_view text);
+// Whether it has `hidden` beside "search":"*".
+bool SearchesAllButHidden(std::string_view text);
 // The paths that `stored` hides or discards, and `next` neither.
 std::vector<std::string> LiftedPaths(std::string_view stored, std::string_view next);
 // The fields that make the id.

@@ -85,8 +85,8 @@ class RestoreJob {
   // What remains to be done when all batches are stored.
   struct Pending {
     BackupCollection collection;
-    std::optional<StagedGeneration>
-        generation{};  // to publish; none: the collection is only created
+    // To publish. Without one, the collection is only created.
+    std::optional<StagedGeneration> generation{};
   };
 
   struct Configured {

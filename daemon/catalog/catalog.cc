@@ -219,7 +219,14 @@ void CatalogRecord::ChangeForGeneration(const net::SettingValues& values, Genera
   Change(values, revision, net::kMappingProtocol);
 }
 
-void CatalogRecord::SetHistory(const net::FieldsHistory& history, Generation revision) {
+bool CatalogRecord::MayMatchHiddenPaths() const {
+  return provenance().history.empty() && net::SearchesAllButHidden(Get(net::kFieldsSetting));
+}
+
+void CatalogRecord::SetHistory(net::FieldsHistory history, Generation revision) {
+  if (const std::string_view fields = Get(net::kFieldsSetting);
+      history.Text().empty() && net::SearchesAllButHidden(fields))
+    history.NoteChange(fields, revision, fields, revision);
   const std::string text = history.Text();
   if (text != provenance().history) SetAt(Option::kHistory, 0, text, revision);
   // Without fields, nothing tells yet which paths will be hidden.

@@ -139,7 +139,10 @@ struct CatalogRecord {
   // must not be stored.
   void ChangeForGeneration(const net::SettingValues& values, Generation revision);
   // Also updates the setting `withheld`.
-  void SetHistory(const net::FieldsHistory& history, Generation revision);
+  void SetHistory(net::FieldsHistory history, Generation revision);
+  // Before there were histories, "search":"*" also read hidden paths. Such fields have a history
+  // from their first change on.
+  bool MayMatchHiddenPaths() const;
   // Makes it exist, with what a new collection gets under that protocol.
   void Create(const CollectionSettings& fixed, net::ProtocolVersion protocol,
               uint64_t wall_milliseconds, uint64_t random);

@@ -56,6 +56,7 @@ Status CatalogKeeper::Survey() {
       const std::string name(key.substr(begin, key.rfind('/') - begin));
       if (key == Collections::DecisionKey(name) && !page.state(i).value.empty())
         (void)collections_->Commit(name, {}, [](CatalogRecord*) { return Status::Ok(); });
+      if (key == OptionKey(name, replication::OptionOf(net::kFieldsSetting))) RenewFields(name);
       const bool is_seal = key == OptionKey(name, Option::kSeal);
       if (!is_seal && key != OptionKey(name, kWithheldOption)) continue;
       const Result<CatalogRecord> record = replication::StoredRecord(*store_, name);
@@ -83,6 +84,22 @@ void CatalogKeeper::Observe(const std::string& name, const OptionState& state, W
   const auto known = former->find(name);
   const bool stays = known != former->end() && known->second.state == state;
   next->emplace(name, stays ? known->second : Watch{state, now_() + kSealPatience, kSealPatience});
+}
+
+void CatalogKeeper::RenewFields(const std::string& name) {
+  const auto needs_renewal = [](const CatalogRecord& record) {
+    return net::Rederives(record.Get(net::kFieldsSetting)) && record.MayMatchHiddenPaths();
+  };
+  if (collections_->protocol() < net::kPolicyProtocol) return;
+  const Result<CatalogRecord> stored = replication::StoredRecord(*store_, name);
+  if (!stored.ok() || !needs_renewal(*stored)) return;
+  (void)collections_->Commit(name, {}, [&](CatalogRecord* record) {
+    if (needs_renewal(*record)) {
+      record->Change({}, collections_->NextRevision(*record), net::kPolicyProtocol,
+                     record->Get(net::kFieldsSetting));
+    }
+    return Status::Ok();
+  });
 }
 
 void CatalogKeeper::LiftSeal(const std::string& name, const Watch& watch) {

@@ -52,7 +52,8 @@ Result<Collections::Replacement> Collections::BeginReplacement(const std::string
   const auto begin = [&](CatalogRecord* record) {
     TRIFECTA_RETURN_IF_ERROR(CheckUnsealed(name, *record));
     const Generation generation = GenerationAfter(*record, runtime_);
-    Unpublished all = Unpublished::Of(*record), staged{.staged = generation};
+    Unpublished all = Unpublished::Of(*record), staged;
+    staged.staged = generation;
     if (!values.empty() && record->exists) {
       Result<net::SettingValues> implied = ValuesOf(name, {values}, *record);
       if (!implied.ok()) return implied.status();

@@ -176,6 +176,28 @@ TEST_CASE_METHOD(FormerApi, "without a history, an item shows only what its reco
     CHECK_THAT(shown, !Catch::Contains(secret));
 }
 
+TEST_CASE_METHOD(FormerApi,
+                 "items that may match hidden paths become stale once, after an upgrade") {
+  const net::ProtocolVersion created_under = GENERATE(5, 6);
+  UseProtocol(created_under);
+  Create(StrCat(R"("search":"*","rederive":true,)", hidden));
+  UseProtocol(6);
+  const auto revision = [this] {
+    return coordinator->collections().ReadRecord("team-a", {})->mapping_revision();
+  };
+  const Generation first = revision();
+  Keep();
+  const Generation second = revision();
+  CHECK((second > first) == (created_under == 5));
+  const std::string generation(
+      Admin("POST", "team-a/generations?temporary=true")["generation"].string());
+  Load("&generation=" + generation);
+  Admin("POST", "team-a/publish", StrCat(R"({"generation":")", generation, R"("})"));
+  Keep();
+  CHECK(revision() == second);
+  CHECK_THAT(Found("q=lamp"), Catch::Contains(R"("id":"1")"));
+}
+
 TEST_CASE_METHOD(FormerApi, "an edited part is withheld if it repeats a hidden member") {
   Create(hidden);
   Admin("PATCH", "team-a/items/1", R"({"value":{"a":"marker@x"},"aliases":["Torch"]})");
