@@ -36,7 +36,7 @@ net::Response RespondTo(const ApiContext& context, const SingleWrite& write, con
                         std::span<const MutationResult> written) {
   const MutationKind kind = write.checked.kind;
   if (!status.ok()) return WriteProblem(status, IsIncrement(kind) || kind == MutationKind::kInsert);
-  const MutationResult& done = written[0];
+  const MutationResult& done = written[write.batch.all()[0].kind == MutationKind::kDerive ? 1 : 0];
   if (kind == MutationKind::kPatch && !done.existed) {
     return EntryNotFound(CollectionType::kItems, write.record.item.id, done.state.blocked);
   }

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "net/item_patch.h"
+#include "net/json_source.h"
 #include "net/record/rederive.h"
 #include "storage/base/decay.h"
 #include "storage/base/expiry.h"
@@ -92,6 +93,16 @@ void SetBody(const Item& item, const Scope& scope, const net::Mapping& mapping,
   if (!IsIncrement(mutation->kind)) mutation->weight = weight;
 }
 
+// A put without a weight keeps the stored one, which earlier fields may have read from a path that
+// is hidden now. With its new record, the item would then rank by that path for search keys.
+bool MayKeepHiddenWeight(const Mutation& mutation, const Item& item, const Scope& scope) {
+  const std::string_view withheld = scope.record.Get(net::kWithheldSetting);
+  return !withheld.empty() && mutation.kind == MutationKind::kPut && mutation.weight == kNoWeight &&
+         !RecordOf(item).empty() &&
+         !(net::JsonMember(withheld, "weight").empty() &&
+           net::JsonMember(withheld, "order").empty());
+}
+
 }  // namespace
 
 Result<CheckedWrite> CheckWrite(const net::ItemObject& record, const WriteCall& call,
@@ -133,13 +144,14 @@ void CompileWrite(std::string_view id, const net::ItemObject& record, const Chec
     mutation.value =
         WithExpiry(mutation.value.bytes(), ExpiryAfter(record.ttl, clock->WallMilliseconds()));
   }
+  const auto derive = [&](uint64_t weight) {
+    batch->Add(scope.lead, {MutationKind::kDerive, id, weight,
+                            replication::MergeSettings{half_life, mapping}.Encode()});
+  };
+  if (MayKeepHiddenWeight(mutation, record.item, scope)) derive(0);
   batch->Add(scope.lead, std::move(mutation));
   // The sweep may not have reached what the block remembered.
-  if (write.kind == MutationKind::kUnblockItem && net::Rederives(mapping.fields)) {
-    batch->Add(scope.lead, {.kind = MutationKind::kDerive,
-                            .key = id,
-                            .value = replication::MergeSettings{half_life, mapping}.Encode()});
-  }
+  if (write.kind == MutationKind::kUnblockItem && net::Rederives(mapping.fields)) derive(kNoWeight);
 }
 
 MutationBatch WithCurrentFields(Mutations mutations, const Scope& scope) {

@@ -156,10 +156,17 @@ bool MergeIntoEntry(const Mutation& update, Lookup* state, MutationResult* resul
 
 bool DeriveEntry(const Mutation& update, Lookup* state) {
   const net::Mapping mapping = MergeSettings::Decode(update.value).mapping;
-  if (!HasStaleItem(*state, mapping.revision)) return false;
+  const bool is_stale = HasStaleItem(*state, mapping.revision);
+  if (!state->live() || !IsItemBody(state->value.bytes())) return false;
+  const uint32_t half_life = HalfLifeOf(state->value.bytes());
+  // The update's weight is for an item whose own weight cannot follow a record.
+  const bool takes_weight =
+      update.weight != kNoWeight &&
+      (RecordOf(ItemView({}, state->value.bytes())).empty() || (is_stale && half_life != 0));
+  if (!is_stale && !takes_weight) return false;
   net::StoredItem stored = StoredItemOf(update, *state);
-  net::Rederive(*mapping.Parse(), &stored);
-  MakeLive(stored, kNoWeight, HalfLifeOf(state->value.bytes()), state);
+  if (is_stale) net::Rederive(*mapping.Parse(), &stored);
+  MakeLive(stored, takes_weight ? update.weight : kNoWeight, half_life, state);
   assert(!HasStaleItem(*state, mapping.revision));  // or else a sweep would never end
   return true;
 }
