@@ -21,6 +21,8 @@ constexpr auto kMatchedRoles = std::span(kReadingRoles).first<4>();
 constexpr auto kRankedRoles = std::span(kReadingRoles).subspan<4, 2>();
 // Beside a former "search":"*", the paths that it has skipped.
 constexpr std::string_view kSkippedPaths = "hidden";
+// Precedes a role whose paths only the items of a hidden generation may still hold.
+constexpr char kReleasedMark = '-';
 // Each clean revision is a list that a search reads.
 constexpr size_t kFieldsChangesMax = 16;
 
@@ -32,10 +34,19 @@ JsonValue ObjectIn(std::string_view text) {
 RoleReads RoleReadsIn(const JsonValue& object) {
   RoleReads reads;
   for (const auto& [role, paths] : object.object()) {
-    if (role != kSkippedPaths && std::ranges::count(kReadingRoles, role) == 0) continue;
+    const std::string_view name = std::string_view(role).substr(role.starts_with(kReleasedMark));
+    if (role != kSkippedPaths && std::ranges::count(kReadingRoles, name) == 0) continue;
     for (std::string& path : NamesInSetting(paths)) reads[role].insert(std::move(path));
   }
   return reads;
+}
+
+bool IsInForce(std::string_view role) {
+  return role != kSkippedPaths && !role.starts_with(kReleasedMark);
+}
+
+void WidenToEveryPath(RoleReads* reads) {
+  for (auto& [role, paths] : *reads) paths = {role.ends_with("tags") ? "=*" : "*"};
 }
 
 void WriteRoleReads(const RoleReads& reads, JsonWriter* json) {
@@ -122,7 +133,7 @@ std::string FormerReads::Text() const {
   std::string text = json.Take();
   if (text.size() <= kSettingBytesMax) return reads.empty() ? "" : text;
   FormerReads all = *this;
-  for (auto& [role, paths] : all.reads) paths = {role == "tags" ? "=*" : "*"};
+  WidenToEveryPath(&all.reads);
   return all.Text();
 }
 
@@ -146,7 +157,7 @@ std::string FieldsHistory::Text() const {
   } else {
     RoleReads& reads = shorter.changes_.begin()->second;
     reads.erase(std::string(kSkippedPaths));
-    for (auto& [role, paths] : reads) paths = {role == "tags" ? "=*" : "*"};
+    WidenToEveryPath(&reads);
   }
   return shorter.Text();
 }
@@ -196,6 +207,12 @@ void FieldsHistory::Add(std::string_view withheld, uint64_t revision) {
 
 void FieldsHistory::ForgetBefore(uint64_t revision) {
   changes_.erase(changes_.begin(), changes_.lower_bound(revision));
+  for (auto& [later, change] : changes_) {
+    for (const std::string_view role : kReadingRoles) {
+      if (auto released = change.extract(StrCat(kReleasedMark, role)))
+        change[std::string(role)].merge(released.mapped());
+    }
+  }
 }
 
 void FieldsHistory::Release(std::string_view fields) {
@@ -206,9 +223,11 @@ void FieldsHistory::Release(std::string_view fields) {
   while (changes_.begin()->first < first) MergeOldest();
   RoleReads& change = changes_.begin()->second;
   for (const auto& [role, hidden] : found.reads) {
-    std::erase_if(change[role], [&hidden = hidden](const std::string& read) {
-      return std::ranges::any_of(hidden, [&](const auto& one) { return PathCovers(read, one); });
-    });
+    for (const std::string& read : std::exchange(change[role], {})) {
+      const bool is_released =
+          std::ranges::any_of(hidden, [&](const auto& one) { return PathCovers(read, one); });
+      change[is_released ? kReleasedMark + role : role].insert(read);
+    }
   }
   std::erase_if(change, [](const auto& one) { return one.second.empty(); });
 }
@@ -217,7 +236,7 @@ std::string FieldsHistory::AllReads() const {
   FormerReads all;
   for (const auto& [revision, change] : changes_) {
     for (const auto& [role, paths] : change) {
-      if (role != kSkippedPaths) all.reads[role].insert(paths.begin(), paths.end());
+      if (IsInForce(role)) all.reads[role].insert(paths.begin(), paths.end());
     }
   }
   return all.Text();
@@ -231,7 +250,7 @@ FormerReads FieldsHistory::ReadsHiddenBy(std::string_view fields) const {
   for (const auto& [revision, change] : changes_) {
     for (const auto& [role, reads] : change) {
       for (const std::string& read : reads) {
-        if (role != kSkippedPaths && AddHiddenRead(role, read, change, present, hidden, &found))
+        if (IsInForce(role) && AddHiddenRead(role, read, change, present, hidden, &found))
           found.clean_revisions.clear();
       }
     }

@@ -135,8 +135,43 @@ TEST_CASE_METHOD(FormerApi, "a former role is remembered after any number of cha
   CheckShowsNoSecret();
 }
 
+TEST_CASE_METHOD(FormerApi, "a write without a weight keeps the clicks, but no hidden weight") {
+  const bool had_record = GENERATE(true, false), is_single = GENERATE(false, true);
+  Create(R"("weight":"cost")", had_record ? "true" : "false");
+  Admin("POST", "team-a/items", R"({"id":"1","increment":3})");
+  SetRoles(hidden);
+  Admin("PATCH", "team-a", R"({"records":true})");
+  for (int repeat = 0; repeat < 2; ++repeat) {
+    if (is_single) {
+      const net::JsonValue done =
+          Admin("POST", "team-a/items", StrCat(R"({"id":"1","text":"Lamp","record":)", kLamp, '}'));
+      CHECK(done["id"].string() == "1");
+    } else {
+      Load();
+    }
+    CHECK(Admin("GET", "team-a/items/1")["weight"].number() == (had_record ? 3 : 0));
+  }
+}
+
+TEST_CASE_METHOD(FormerApi, "a generation from before a path was hidden is withheld again") {
+  Create(R"("tags":["c=cost"],"aliases":["maker.email"])");
+  const std::string generation(Admin("POST", "team-a/generations")["generation"].string());
+  Load("&generation=" + generation);
+  SetRoles(hidden);
+  const std::string withheld = Withheld();
+  Load();
+  Keep();
+  REQUIRE(Withheld().empty());
+  Admin("POST", "team-a/publish", StrCat(R"({"generation":")", generation, R"("})"));
+  CHECK(Withheld() == withheld);
+  CHECK(Found("q=marker") == "[]");
+  CheckShowsNoSecret();
+}
+
 TEST_CASE_METHOD(FormerApi, "a former weight stays hidden when a write has kept it") {
   Create(R"("weight":"cost")");
+  SetRoles(R"("value":"price")");
+  Load();
   SetRoles(hidden);
   Load();
   Keep();
