@@ -186,11 +186,12 @@ class RestoreJob {
                   "To use the backup's lists alone, use --replace --replace-policy."};
       return false;
     }
-    const std::string note = Escaped(StrCat(
+    std::string note = Escaped(StrCat(
         subject, "lacks ", StrJoin(net::LastingPathsBeyond(present, own), ", "),
         mode_ == RestoreMode::kReplacePolicy
             ? ", which --replace-policy removes"
             : ", which the collection keeps; --replace --replace-policy uses the backup's alone"));
+    if (mode_ != RestoreMode::kReplacePolicy) note += Escaped(UsesOfHiddenPaths(own, *both));
     if (!out_.json()) out_.Warn(note);
     totals_.notes.push_back(note);
     return true;
@@ -289,6 +290,7 @@ class RestoreJob {
     if (exists && !keeps_settings && !replace_ && collection.has_items() &&
         !ChangeSettings(&client_, collection.name, SettingsToRestore(collection, mode_, true)))
       return FailCall();
+    merges_items_ = merge_ && exists && collection.has_items();
     stored_words_ = merge_ && exists ? std::make_unique<StoredWords>(&client_) : nullptr;
     return true;
   }
@@ -330,6 +332,10 @@ class RestoreJob {
 
   bool Submit() {
     if (batch_->words + batch_->kept == 0) return true;
+    // A merge that adds nothing must not make the present items stale.
+    if (batch_->words > 0 && std::exchange(merges_items_, false) &&
+        !ChangeSettings(&client_, collection_.name, SettingsToRestore(collection_, mode_, true)))
+      return FailCall();
     written_ = true;
     batch_->scope = scope_;
     const uint64_t next_line = batch_->end_line;
@@ -414,6 +420,7 @@ class RestoreJob {
   const RestoreMode mode_;
   const bool merge_ = mode_ == RestoreMode::kMerge, replace_ = Replaces(mode_);
   const std::chrono::steady_clock::time_point start_ = std::chrono::steady_clock::now();
+  bool merges_items_ = false;  // the collection has yet to learn what they may hold
   std::unique_ptr<Input> input_;
   bool has_sections_ = false;       // the backup has format 2 or later
   bool checked_ = false;            // all target collections were checked in advance

@@ -4,7 +4,9 @@
 #include <string>
 #include <utility>
 
+#include "net/field_path.h"
 #include "net/fields_setting.h"
+#include "storage/base/text.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -59,13 +61,35 @@ SettingsFor SettingsToRestore(BackupCollection collection, RestoreMode mode, boo
   return [collection = std::move(collection), mode](const net::CollectionInfo& present) {
     net::SettingValues changes =
         DifferencesOf(WantedSettings(collection, present, mode), present, mode);
+    if (mode == RestoreMode::kMerge) changes.clear();
     // The backup's items may be as old as the present ones.
     const std::string withheld = net::UnitedWithheld(net::kWithheldSetting.In(collection.settings),
                                                      net::kWithheldSetting.In(present.settings));
-    if (!withheld.empty()) changes.emplace(net::kWithheldSetting.name, withheld);
+    if (!withheld.empty() && (mode != RestoreMode::kMerge || !present.etag.empty()))
+      changes.emplace(net::kWithheldSetting.name, withheld);
     NoteFormerReads(net::kFieldsSetting.In(collection.settings), present, &changes);
     return changes;
   };
+}
+
+std::string UsesOfHiddenPaths(std::string_view own, std::string_view both) {
+  const Result<net::JsonValue> before = net::ParseJson(own), after = net::ParseJson(both);
+  if (!before.ok() || !after.ok()) return "";
+  std::vector<std::string> uses;
+  for (const std::string_view role : {"search", "details", "tags", "weight", "order"}) {
+    for (const std::string& name : net::NamesInSetting((*after)[role])) {
+      const std::string path =
+          name.substr(role == "tags" ? name.find('=') + 1 : role == "order" && name[0] == '-');
+      if (path != net::kEveryPath &&
+          net::AnyOverlaps(net::NamesInSetting((*after)["hidden"]), path) &&
+          !net::AnyOverlaps(net::NamesInSetting((*before)["hidden"]), path))
+        uses.push_back(StrCat(role, " '", path, '\''));
+    }
+  }
+  return uses.empty() ? ""
+                      : StrCat(". Its fields have ", StrJoin(uses, ", "),
+                               ", so the searches of keys depend on hidden paths; to end that, "
+                               "change the fields with --rederive");
 }
 
 bool ClearPolicy(net::Client* client, const BackupCollection& collection, RestoreMode mode) {

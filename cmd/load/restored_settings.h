@@ -20,8 +20,13 @@ constexpr bool Replaces(RestoreMode mode) { return mode >= RestoreMode::kReplace
 net::CollectionInfo SettingsToCreate(const BackupCollection& collection);
 
 // The changes that give an existing collection the backup's settings. They leave the query log to
-// the caller, unless the mode removes it. While `items_follow`, they derive no items.
+// the caller, unless the mode removes it. While `items_follow`, they derive no items. For a merge,
+// they only tell what the backup's items may hold.
 SettingsFor SettingsToRestore(BackupCollection collection, RestoreMode mode, bool items_follow);
+
+// The end of a warning about the roles of the fields `own` through which searches depend on a path
+// that only the fields `both` hide. Empty if there is none.
+std::string UsesOfHiddenPaths(std::string_view own, std::string_view both);
 
 // These return false after a failure of `client`, and are safe to repeat.
 

@@ -66,6 +66,24 @@ TEST_CASE_METHOD(PolicyNode, "a restored collection withholds what the original 
   CHECK(Ok({"-C", "shop", "search", "--values", "drill"}) == "Drill\tnull\n");
 }
 
+TEST_CASE_METHOD(PolicyNode, "restore --merge withholds what the backup's fields have read") {
+  SetFields(R"({"id":"sku","text":"name","hidden":["cost"]})");
+  Ok({"-C", "shop", "load", "--replace", "--format", "csv"}, kRows);
+  CHECK(Restore({"--merge"}).status == 0);
+  CHECK(Shown("withheld").empty());  // nothing was added
+  Ok({"-C", "shop", "del", "1"});
+  CHECK(Restore({"--merge"}).status == 0);
+  CHECK(Shown("withheld") == R"({"value":["cost"]})");
+  CHECK(Ok({"-C", "shop", "search", "--values", "drill"}) == "Drill\tnull\n");
+}
+
+TEST_CASE_METHOD(PolicyNode, "a restore warns if its fields search a path that stays hidden") {
+  SetFields(R"({"id":"sku","text":"name","details":["ean"],"tags":["t=team"]})");
+  backup = Ok({"backup", "-"});
+  SetFields(R"({"id":"sku","text":"name","hidden":["ean","team","cost"]})");
+  CHECK(Mentions(Restore({"--replace"}).output, "Its fields have details 'ean', tags 'team', so"));
+}
+
 TEST_CASE_METHOD(PolicyNode, "after a rollback to other fields, no item is stale") {
   Ok({"collection", "set", "shop", "fields", R"({"id":"sku","text":"ean"})", "--rederive"});
   CHECK(Restore({"--replace"}).status == 0);
