@@ -139,10 +139,12 @@ int RunCollectionSet(Context& context) {
     out.Note(StrCat("collection '", name, "': ", key, " is ",
                     text.empty() ? "not set" : Escaped(sets_fields ? changed->fields() : text)));
   }
+  if (rederives && !arguments.Has("no-wait")) {
+    return AwaitDerivation(context, name, changed->settings.contains(net::kWithheldSetting.name),
+                           CollectionJson(*changed));
+  }
   if (const std::string note = WithheldNote(*changed); sets_fields && !out.json() && !note.empty())
     out.Note("note: " + note);
-  if (rederives && !arguments.Has("no-wait"))
-    return AwaitDerivation(context, name, CollectionJson(*changed));
   if (out.json()) {
     out.Data(CollectionJson(*changed).EndObject().Take() + "\n");
   } else if (sets_fields && !net::Rederives(changed->fields())) {

@@ -105,7 +105,8 @@ void NoteOnFields(Context& context, const std::string& name, const std::string& 
     PrintNotesOf(*preview, &context.out());
 }
 
-int AwaitDerivation(Context& context, const std::string& name, net::JsonWriter summary) {
+int AwaitDerivation(Context& context, const std::string& name, bool withholds,
+                    net::JsonWriter summary) {
   Output& out = context.out();
   context.client().LearnNodes();
   const Result<std::string> text = PollDerivation(context, name);
@@ -126,9 +127,11 @@ int AwaitDerivation(Context& context, const std::string& name, net::JsonWriter s
   }
   WarnOfFailures((*report)["errors"], &out);
   if (bare > 0) {
-    out.Note(StrCat("note: ", CountOfItems(bare),
-                    " without a record stayed unchanged; to supply records, load the file again "
-                    "with --sync --keep-weights"));
+    out.Note(StrCat("note: ", CountOfItems(bare), " without a record stayed unchanged; ",
+                    withholds
+                        ? "they may hold hidden paths, so search keys get them in part or not "
+                          "at all, until you load the file again with --replace"
+                        : "to supply records, load the file again with --sync --keep-weights"));
   }
   if (failed == 0) {
     out.Note("all items with a record follow the fields");

@@ -14,7 +14,8 @@ int PreviewFields(Context& context, const std::string& name, const std::string& 
 void NoteOnFields(Context& context, const std::string& name, const std::string& fields);
 
 // Waits until no item is stale, and reports. Returns the exit status. `summary` is an open JSON
-// object, which is printed with --json.
-int AwaitDerivation(Context& context, const std::string& name, net::JsonWriter summary);
+// object, which is printed with --json. `withholds`: the collection has the setting `withheld`.
+int AwaitDerivation(Context& context, const std::string& name, bool withholds,
+                    net::JsonWriter summary);
 
 }  // namespace trifecta::cmd

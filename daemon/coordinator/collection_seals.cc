@@ -25,14 +25,17 @@ Status Collections::OutcomeOfWrite(std::string_view name, Generation origin,
   return {
       StatusCode::kUnavailable,
       StrCat("collection '", name, "' was being moved during this write, which the destination ",
-             "may lack; stop the source's writers before a move")};
+             "may lack; send the write to the destination, and stop the source's writers before a "
+             "move")};
 }
 
 Status Collections::CheckUnsealed(std::string_view name, const CatalogRecord& record) {
   if (!record.is_sealed()) return Status::Ok();
   return Status(StatusCode::kConflict,
-                StrCat("collection '", name, "' is being moved, and takes no writes; if the move ",
-                       "has failed, wait a minute, repeat it or drop the collection"))
+                StrCat("collection '", name, "' is being moved, and takes no writes; write to ",
+                       record.moving_to().empty() ? "its destination"
+                                                  : StrCat('\'', record.moving_to(), '\''),
+                       " after the move. If the move has failed, repeat it or drop the collection"))
       .WithNothingDone();
 }
 

@@ -18,7 +18,7 @@ import sys
 import time
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Callable, Iterator
+from typing import Any, Callable, Iterator
 
 from guarded_node import FACETS, LONG_TAGS, Json, Node, batch, cpu_seconds, searches, words
 
@@ -102,7 +102,8 @@ def all_data(books: list[Json]) -> list[Data]:
         "`1` 500 times, with facets": {**repeated("1 "), **FACETS},
     }
     last = {"page": 99, "hitsPerPage": 1}
-    veiled = {"the last page": last, "100 hits": {"attributesToHighlight": []}}
+    veiled: dict[str, dict[str, Any]] = {
+        "the last page": last, "100 hits": {"attributesToHighlight": []}}
     filters = {"facetFilters": [[f"labels:w{i:x}" for i in range(31)]],
                "optionalFilters": [f"labels:w{i + 32:x}" for i in range(32)]}
     prose = {"name": "w", "body": " ".join(words(2_500, 4_000))}

@@ -131,7 +131,7 @@ class Endpoint:
 
     def now(self) -> float:
         """The node's wall clock, in whole seconds since 1970."""
-        date = self.request("GET", "/live").headers["Date"]
+        date: str = self.request("GET", "/live").headers["Date"]
         return email.utils.parsedate_to_datetime(date).timestamp()
 
     def command(self, programs: Programs, *arguments: str, stdin: str = "") -> Completed:

@@ -235,8 +235,8 @@ struct MergedRow : KeptApi {
     Post("team-a/bulk?records=true", "sku,name,team,owner.city,also,price\nA,Lamp,red,Ulm,a;b,4\n",
          "text/csv");
   }
-  net::Response Merge(std::string_view members) {
-    return Post("team-a/bulk?records=true&op=update", StrCat(R"([{"sku":"A",)", members, "}]"),
+  net::Response Merge(std::string_view merged) {
+    return Post("team-a/bulk?records=true&op=update", StrCat(R"([{"sku":"A",)", merged, "}]"),
                 "application/json");
   }
   std::string Stored(std::string_view member) {

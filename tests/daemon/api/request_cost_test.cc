@@ -100,16 +100,16 @@ TEST_CASE("The facets of a page are charged to a key's budget") {
 
 // An index whose records have the name "x", for a key with a budget.
 struct CostlyIndex : IndexApi {
-  CostlyIndex(size_t count, std::string_view members, std::string_view settings = "") {
+  CostlyIndex(size_t count, std::string_view further, std::string_view settings = "") {
     Set(StrCat(R"("searchableAttributes":["name"])", settings), "large");
     std::vector<std::string> records;
     for (size_t i = 0; i < count; ++i)
-      records.push_back(StrCat(R"({"objectID":")", 1'000 + i, R"(","name":"x",)", members, '}'));
+      records.push_back(StrCat(R"({"objectID":")", 1'000 + i, R"(","name":"x",)", further, '}'));
     Save(records, "large");
     credential = SignedKey(R"({"collection":["large"]})");
   }
-  int StatusWithin(int milliseconds, std::string_view params) {
-    visitors.Configure(0, std::chrono::milliseconds(milliseconds), {});
+  int StatusWithin(int budget_ms, std::string_view params) {
+    visitors.Configure(0, std::chrono::milliseconds(budget_ms), {});
     return Send("POST", "large/query", StrCat("{", params, "}")).status;
   }
 };

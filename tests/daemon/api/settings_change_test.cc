@@ -195,8 +195,8 @@ TEST_CASE_METHOD(SettingsApi, "an abandoned generation takes no write or publish
   const auto dead = replication::FindDeadRanges(*replication::StoredCollections(store, "", 10),
                                                 daemon::NowMillis() + 60'000, stamper.get(),
                                                 daemon::RunOn(runner.get()));
-  const auto key_in = [](std::string_view token) {
-    return LeadOfWords("team-b", *replication::ParseGenerationToken("team-b", token)) + "1";
+  const auto key_in = [](std::string_view named) {
+    return LeadOfWords("team-b", *replication::ParseGenerationToken("team-b", named)) + "1";
   };
   CHECK(AnyContains(*dead, key_in(generation)));
   CHECK_FALSE(AnyContains(*dead, key_in(staged)));
