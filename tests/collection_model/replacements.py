@@ -258,3 +258,25 @@ class Restore(Operation):
     def effect(self, item_id: str, state: State) -> set[State]:
         return {replace(new, is_blocked=new.is_blocked or saved.is_blocked)
                 for saved in self.backup.states[item_id] for new in state.written(saved.content)}
+
+
+class RestoreMerge(Operation):
+    """Brings back items that earlier fields have made, so it makes the present ones stale."""
+
+    name = "restore-merge"
+    moments = ("/bulk", "^PATCH")
+    changes_fields = keeps_roles = runs_alone = True
+
+    def __init__(self, model: Model, random: Random) -> None:
+        super().__init__(model, random)
+        needs(model.backups and model.has_protocol_6)
+        self.backup = random.choice(model.backups)
+        self.description = self.backup.file.name
+
+    def run(self, caller: Caller) -> None:
+        caller.command("-C", self.model.name, "restore", "--merge", str(self.backup.file))
+
+    def effect(self, item_id: str, state: State) -> set[State]:
+        if state.content is not None or state.is_blocked:
+            return {state}
+        return set(self.backup.states[item_id])
