@@ -78,7 +78,7 @@ Status FormerWords::GiveAll() {
   store->reset();
   TRIFECTA_RETURN_IF_ERROR(RemoveFormer(parts_.data_dir));
   parts_.logger->Info(StrCat("merge complete: the cluster has the ", stored->words + stored->items,
-                             " entries that this node had before it joined; ", added,
+                             " words that this node had before it joined; ", added,
                              " of them were new to the cluster"));
   return Status::Ok();
 }

@@ -167,16 +167,15 @@ Result<CatalogRecord> Collections::Establish(const std::string& name,
                                              const net::SettingValues& values,
                                              const CallOptions& options) {
   TRIFECTA_RETURN_IF_ERROR(CheckProtocol(net::kMappingProtocol, "new indexes"));
-  bool is_changed = false;
-  Result<CatalogRecord> record = Commit(name, options, [&](CatalogRecord* latest) {
-    const CatalogRecord former = *latest;
+  const auto establish = [&](CatalogRecord* latest) {
     latest->Establish(values, runtime_->WallMilliseconds());
-    is_changed = *latest != former;
     return Status::Ok();
-  });
-  // Only a write ends the lease on a former record.
-  if (record.ok() && !is_changed)
-    TRIFECTA_RETURN_IF_ERROR(catalog_.Write({name, *record}, options));
+  };
+  Result<CatalogRecord> record = ReadRecord(name, options);
+  if (!record.ok()) return record;
+  if (record->mapping().fields.empty()) record = Commit(name, options, establish);
+  // Only a write ends the lease on a former record, and a commit may change nothing.
+  if (record.ok()) TRIFECTA_RETURN_IF_ERROR(catalog_.Write({name, *record}, options));
   return record;
 }
 

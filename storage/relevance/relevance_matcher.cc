@@ -71,7 +71,9 @@ std::optional<RelevanceMatcher::Price> RelevanceMatcher::FindSteps(Tolerance tol
   };
   places_.clear();
   steps_.clear();
-  work_ += query_.groups().size();
+  // The fixed charge for an item covers going through the terms of an ordinary query.
+  constexpr size_t kOrdinaryTerms = 16, kTermSteps = 13;
+  work_ += kTermSteps * (terms - std::min(terms, kOrdinaryTerms));
   by_group_.assign(query_.groups().size(), std::nullopt);
   cheapest_.assign(terms + 1, {{cost_max + 1}});
   cheapest_[0].price = {};
@@ -84,7 +86,7 @@ std::optional<RelevanceMatcher::Price> RelevanceMatcher::FindSteps(Tolerance tol
       continue;
     std::optional<Step>& found = by_group_[group.original];
     if (!found) found = StepOf(readings, tolerance, before.is_retyped);
-    work_ += 3 + found->places;
+    work_ += 1 + found->places;
     if (found->places == 0 && end > first + 1) continue;
     Step step = *found;
     step.cost = step.price.cost;
@@ -96,7 +98,6 @@ std::optional<RelevanceMatcher::Price> RelevanceMatcher::FindSteps(Tolerance tol
     if (step.price < cheapest_[end].price) cheapest_[end] = step;
   }
   if (!is_allowed(cheapest_[terms].price)) return std::nullopt;
-  work_ += 3 * terms;  // for all that goes through the steps
   steps_.reserve(terms);
   for (size_t end = terms; end > 0; end = cheapest_[end].first) steps_.push_back(cheapest_[end]);
   std::ranges::reverse(steps_);
@@ -300,7 +301,7 @@ Factors RelevanceMatcher::PhraseFactors() {
     if (step.in_details || IsInPieces(step)) return 0;
     if (step.places == 0) continue;
     best = 0;
-    work_ += 1 + step.places;
+    work_ += step.places - 1;
     next_phrases_.assign(parts.size(), 0);
     for (const Place& place : PlacesOf(step)) {
       Factors factors = phrases_[place.part - parts.data()] & (place.whole ? ~0U : ~exact);
