@@ -329,7 +329,7 @@ void PathSearch::Finish(Path path, bool is_traced) {
   path.first_edge = static_cast<uint32_t>(path_edges_.size());
   path.edges = is_traced ? static_cast<uint32_t>(trail_.size()) : 0;
   if (is_traced) path_edges_.insert(path_edges_.end(), trail_.rbegin(), trail_.rend());
-  arena_.Hold(path.edges * sizeof(Edge*));
+  arena_.Hold(path.edges * sizeof(void*));
   paths_.push_back(path);
 }
 

@@ -11,7 +11,7 @@
 namespace trifecta::cmd {
 namespace {
 
-test::CannedServer::Handler LaterNodeWith(std::string entry,
+test::CannedServer::Handler LaterNodeWith(const std::string& entry,
                                           unsigned protocol = net::kProtocolVersion) {
   return [=](const test::CannedRequest& request) {
     const auto answer = [](const std::string& body) { return test::Answer(200, body); };
