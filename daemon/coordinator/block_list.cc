@@ -232,10 +232,14 @@ Status BlockList::BlockAt(Version version, Mutations blocks, const WriteFlags& w
   return write(flags);
 }
 
-Status BlockList::CopyFrom(const std::string& other_lead, Version version,
-                           const WriteFlags& write) {
-  return VisitBlocksOf(other_lead,
-                       [&](Mutations blocks) { return BlockAt(version, blocks, write); });
+Status BlockList::CopyFrom(const std::string& other_lead, Version version, const WriteFlags& write,
+                           bool with_contents) {
+  return VisitBlocksOf(other_lead, [&](Mutations blocks) {
+    std::vector<Mutation> bare;
+    for (const Mutation& one : with_contents ? Mutations() : blocks)
+      bare.push_back({one.kind, one.key});
+    return BlockAt(version, with_contents ? blocks : Mutations(bare), write);
+  });
 }
 
 Result<uint64_t> BlockList::CountCopiesOf(const std::string& other_lead) {

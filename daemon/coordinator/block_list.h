@@ -55,7 +55,8 @@ class BlockList {
   // cannot undo what was written in between. `blocks` give the contents of absent words only.
   Status BlockAt(Version version, Mutations blocks, const WriteFlags& write);
   // The same for every word that is blocked under `other_lead`.
-  Status CopyFrom(const std::string& other_lead, Version version, const WriteFlags& write);
+  Status CopyFrom(const std::string& other_lead, Version version, const WriteFlags& write,
+                  bool with_contents = true);
   // How many of those are blocked here already.
   Result<uint64_t> CountCopiesOf(const std::string& other_lead);
 

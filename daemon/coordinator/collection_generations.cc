@@ -35,6 +35,17 @@ bool DerivesAlike(const CatalogRecord& a, const CatalogRecord& b) {
          a.mapping().splits_tags == b.mapping().splits_tags;
 }
 
+// Whether the present items may hold paths that nothing tells of after the publish.
+bool ForgetsReads(const CatalogRecord& record, const PublishIntent& intent) {
+  net::FieldsHistory history(record.provenance().history);
+  if (intent.settings.contains(net::kFieldsSetting.name)) {
+    history.NoteChange(record.mapping().fields, record.mapping_revision(),
+                       net::kFieldsSetting.In(intent.settings), record.mapping_revision() + 1);
+  }
+  history.ForgetBefore(0);  // released reads count too
+  return !history.AllReads().empty();
+}
+
 }  // namespace
 
 Result<Generation> Collections::NewGeneration(const std::string& name, const CallOptions& options) {
@@ -174,11 +185,12 @@ Result<CatalogRecord> Collections::CarryBlocks(const std::string& name, PublishI
       record = catalog_.Read(name, options);
       return !record.ok() || record->generation == source ? record.status() : StaleGeneration(name);
     };
-    Status copied = blocks.CopyFrom(
-        LeadOfWords(name, record->generation), intent.version(), [&](std::span<const Entry> flags) {
-          TRIFECTA_RETURN_IF_ERROR(confirm());
-          return runtime_->WriteEntries(flags, options.DeadlineMillis());
-        });
+    const auto write = [&](std::span<const Entry> flags) {
+      TRIFECTA_RETURN_IF_ERROR(confirm());
+      return runtime_->WriteEntries(flags, options.DeadlineMillis());
+    };
+    Status copied = blocks.CopyFrom(LeadOfWords(name, record->generation), intent.version(), write,
+                                    !ForgetsReads(*record, intent));
     if (copied.ok()) copied = confirm();
     if (copied.ok()) break;
     if (copied.code() != StatusCode::kStaleGeneration) return AfterPartStored(copied);

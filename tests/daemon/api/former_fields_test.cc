@@ -191,6 +191,20 @@ TEST_CASE_METHOD(FormerApi, "a replacement ends what is withheld of items withou
   CHECK_THAT(Found("q=lamp"), Catch::Contains(R"("value":5)"));
 }
 
+TEST_CASE_METHOD(FormerApi, "a block carries no item of earlier fields past a replacement") {
+  Create(R"("value":"cost")", "false");
+  Admin("POST", "team-a/items", R"({"id":"1","blocked":true})");
+  const std::string generation(Admin("POST", "team-a/generations")["generation"].string());
+  Admin("POST", "team-a/publish",
+        StrCat(R"({"generation":")", generation, R"(","fields":)",
+               FieldsWith(StrCat(R"("value":"price",)", hidden)), '}'));
+  CHECK_THAT(Native("team-a/export?blocked=true"), Catch::Contains(R"("id":"1")"));
+  Call("POST", "/api/v1/collections/team-a/items", R"({"id":"1","blocked":false})",
+       AsBearer("full"));
+  CHECK(Found("q=lamp") == "[]");
+  CheckShowsNoSecret();
+}
+
 TEST_CASE_METHOD(FormerApi, "the owner can say what older items hold, and that they hold nothing") {
   Create(StrCat(R"("value":"price",)", hidden), "false");
   Admin("PATCH", "team-a", R"({"withheld":{"value":["cost"]}})");
