@@ -13,6 +13,15 @@
 
 namespace trifecta::cmd {
 
+namespace {
+
+Result<std::string> CheckedFields(const std::string& setting) {
+  const Result<net::JsonValue> json = net::ParseJson(setting);
+  return json.ok() ? net::kFieldsSetting.Parse(*json) : json.status();
+}
+
+}  // namespace
+
 LoadFields::LoadFields(Context* context, const LoadOptions& options, Note note)
     : context_(*context),
       options_(options),
@@ -27,7 +36,7 @@ bool LoadFields::StopsDeriving(std::string_view stored) const {
 }
 
 // Unlike the flags of columns, those of the policy always change the collection.
-Result<std::string> LoadFields::SettingOver(std::string_view stored) const {
+std::string LoadFields::SettingOver(std::string_view stored) const {
   std::string setting = roles_.empty() ? std::string(stored) : roles_;
   if (options_.fields.has_policy()) {
     net::Fields policy = options_.fields;
@@ -37,8 +46,7 @@ Result<std::string> LoadFields::SettingOver(std::string_view stored) const {
       setting = net::WithMember(setting, name, net::JsonMember(lists, name));
     if (StopsDeriving(stored)) setting = net::WithMember(setting, "rederive", "");
   }
-  const Result<net::JsonValue> json = net::ParseJson(setting);
-  return json.ok() ? net::kFieldsSetting.Parse(*json) : json.status();
+  return setting;
 }
 
 std::optional<Error> LoadFields::Choose(const Inputs& inputs) {
@@ -49,7 +57,7 @@ std::optional<Error> LoadFields::Choose(const Inputs& inputs) {
   if (roles_.empty() && !has_policy) return std::nullopt;
   if (StopsDeriving(stored_))
     note_("the stored records keep what is now discarded, until 'collection set' has --rederive");
-  const Result<std::string> text = SettingOver(stored_);
+  const Result<std::string> text = CheckedFields(SettingOver(stored_));
   if (text.ok()) {
     if (*text != stored_) chosen_ = *text;
   } else if (has_policy) {
@@ -95,11 +103,14 @@ bool LoadFields::Create() {
 SettingsFor LoadFields::Changes() const {
   if (chosen_.empty() || !options_.target.collection || options_.dry_run) return nullptr;
   return [this](const net::CollectionInfo& present) {
-    const Result<std::string> setting = SettingOver(present.fields());
+    const std::string wanted = SettingOver(present.fields().empty() ? stored_ : present.fields());
+    const Result<std::string> setting = CheckedFields(wanted);
+    // The fields have changed meanwhile, and conflict with the flags. The node says how.
+    if (!setting.ok()) return net::SettingValues{{"fields", wanted}};
     const std::string policy = options_.fields.clears_exact
                                    ? net::WithMember(present.fields(), "exact", "")
                                    : std::string(present.fields());
-    return net::SettingValues{{"fields", KeepingPolicy(setting.ok() ? *setting : chosen_, policy)}};
+    return net::SettingValues{{"fields", KeepingPolicy(*setting, policy)}};
   };
 }
 

@@ -41,8 +41,8 @@ class LoadFields {
   void Describe(std::string_view item) const;
 
  private:
-  // What the load makes of the fields `stored`.
-  Result<std::string> SettingOver(std::string_view stored) const;
+  // What the load makes of the fields `stored`. It may be invalid.
+  std::string SettingOver(std::string_view stored) const;
   // Null if nothing changes.
   SettingsFor Changes() const;
   bool StopsDeriving(std::string_view stored) const;
