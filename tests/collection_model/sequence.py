@@ -1,5 +1,6 @@
 """The steps of one seed: which operations run, how they overlap, and what is checked."""
 import contextlib
+import itertools
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from random import Random
@@ -7,9 +8,9 @@ from random import Random
 import invariants
 from caller import Caller, Incident, Refused, Unknown
 from deployment import Deployment, Failure
-from expectation import Model, States, states_after
+from expectation import Model, State, States, states_after
 from invariants import Snapshot
-from item_operations import Bulk
+from item_operations import Block, Bulk, Load, Sync
 from marks import record_of
 from operation import NotApplicable, Operation, compact
 from setting_operations import Create
@@ -158,8 +159,16 @@ class Sequence:
             calls[-1].attempt(self.deployment)
 
     def _states_after(self, calls: list[Call]) -> States:
-        return states_after(self.model.states, [call.operation.effect for call in calls],
-                            [index for index, call in enumerate(calls) if call.is_acknowledged])
+        operations = [call.operation for call in calls]
+        states = states_after(self.model.states, [one.effect for one in operations],
+                              [index for index, call in enumerate(calls) if call.is_acknowledged])
+        # A load that is already running may replace a block (docs/reference/guarantees.md).
+        for block, load in itertools.permutations(operations, 2):
+            if type(block) is Block and isinstance(load, (Bulk, Load)) and not load.is_replacement:
+                loaded = load.effect(block.item_id, State())
+                if block.item_id in load.records or isinstance(load, Sync):
+                    states[block.item_id] |= loaded
+        return states
 
     def _acknowledge_policy(self, calls: list[Call]) -> None:
         policy = self.model.policy
@@ -202,7 +211,11 @@ class Sequence:
         setters = [call for call in calls
                    if call.operation.changes_fields and not call.operation.keeps_roles]
         if len(setters) == 1 and setters[0].is_acknowledged:
-            roles = setters[0].operation.roles
+            roles = dict(setters[0].operation.roles)
+            # A load that discards a further path turns rederive off, and it may have come second.
+            if any(rule[0] == "discard" for call in calls if call is not setters[0]
+                   for rule in call.operation.adds.owned):
+                roles.pop("rederive", None)
             invariants.expect("roles", invariants.has_roles(model.fields, roles),
                               f"the fields lack some of {compact(roles)}")
         model.current_ids &= set(model.items)
