@@ -114,7 +114,7 @@ SettingsFor LoadFields::Changes() const {
   };
 }
 
-SettingsFor LoadFields::ChangesForPublish() const {
+SettingsFor LoadFields::ChangesWithReads() const {
   if (stored_.empty()) return Changes();
   return [this, changes = Changes()](const net::CollectionInfo& present) {
     net::SettingValues values = changes ? changes(present) : net::SettingValues();
@@ -124,10 +124,9 @@ SettingsFor LoadFields::ChangesForPublish() const {
 }
 
 bool LoadFields::Store() {
-  const SettingsFor changes = Changes();
-  if (!changes) return true;
+  if (!Changes()) return true;
   const std::string& name = context_.settings().collection;
-  if (!ChangeSettings(&context_.client(), name, changes)) return false;
+  if (!ChangeSettings(&context_.client(), name, ChangesWithReads())) return false;
   if (const auto changed = context_.client().FindCollection(name); changed.ok() && *changed) {
     if (std::string note = WithheldNote(**changed); !note.empty()) note_(std::move(note));
   }

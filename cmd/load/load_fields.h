@@ -33,8 +33,8 @@ class LoadFields {
   bool Create();
   // For a collection that existed before.
   bool Store();
-  // Changes for a publish, which also tell what the load has derived its items by. May be null.
-  SettingsFor ChangesForPublish() const;
+  // The changes of settings, which also tell what the load has derived its items by. May be null.
+  SettingsFor ChangesWithReads() const;
 
   // After a load that has created the collection, or a dry run of one. `item` is the first, as
   // JSON.

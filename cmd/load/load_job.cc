@@ -101,7 +101,7 @@ class LoadJob final : RecordParser::Sink {
     if (const auto refused = ResolveType()) return *refused;
     if (Status begun = rejects_.Begin(options_.continues); !begun.ok()) return FailRejects(begun);
     if (options_.atomic &&
-        !publication_.emplace(&context_, options_, fields_.ChangesForPublish()).Begin()) {
+        !publication_.emplace(&context_, options_, fields_.ChangesWithReads()).Begin()) {
       return context_.FailCall();
     }
     start_ = steady_clock::now();
