@@ -121,6 +121,8 @@ class Merge(ItemChange):
         super().__init__(model, random)
         ids = [item_id for item_id, item in model.items.items() if record_of(item)]
         needs(ids)
+        # Otherwise those records are values that earlier fields have made.
+        needs("*" not in names(model.fields, "discard") or names(model.fields, "value") == ["*"])
         self.item_id = random.choice(ids)
         self.members: Json = {random.choice(["price", "stock"]): model.new_version()}
         if random.random() < 0.3:

@@ -198,7 +198,7 @@ TEST_CASE_METHOD(FormerApi, "a block carries no item of earlier fields past a re
   Admin("POST", "team-a/publish",
         StrCat(R"({"generation":")", generation, R"(","fields":)",
                FieldsWith(StrCat(R"("value":"price",)", hidden)), '}'));
-  CHECK_THAT(Native("team-a/export?blocked=true"), Catch::Contains(R"("id":"1")"));
+  CHECK_THAT(Native("team-a/items/1"), Catch::Contains(R"("blocked":true)"));
   Call("POST", "/api/v1/collections/team-a/items", R"({"id":"1","blocked":false})",
        AsBearer("full"));
   CHECK(Found("q=lamp") == "[]");

@@ -254,8 +254,12 @@ TEST_CASE_METHOD(MoveApi, "a change of the source that a move overtakes is not a
   });
   const net::Response response = Change(change);
   store.BeforeWrite(nullptr);
-  CHECK(response.status == 503);
-  CHECK_THAT(response.body, Catch::Contains("was being moved during this write"));
+  // The first write of these two only prepares the change, which then meets the seal.
+  const bool is_refused = std::string_view(change.path).ends_with("/synonyms/batch") ||
+                          std::string_view(change.path).ends_with("/clear");
+  CHECK(response.status == (is_refused ? 409 : 503));
+  CHECK_THAT(response.body,
+             Catch::Contains(is_refused ? "takes no writes" : "was being moved during this write"));
 }
 
 TEST_CASE_METHOD(MoveApi,
