@@ -199,6 +199,21 @@ void DropCollection(const ApiContext& context, const Request& /*request*/,
   RespondAfterLeases(context, json.EndObject().Take(), response);
 }
 
+// A publish forgets the changes of the fields whose revisions precede its generation. This gives a
+// greater one to every change that the generation's writes may miss, even one that is under way.
+Status OrderChangesAfter(Collections* collections, const std::string& name, Generation generation,
+                         const CallOptions& options) {
+  if (collections->protocol() < net::kPolicyProtocol) return Status::Ok();
+  const Result<CatalogRecord> record = collections->ReadRecord(name, options);
+  if (!record.ok() || record->mapping().fields.empty()) return record.status();
+  const auto raise = [generation](CatalogRecord* latest) {
+    constexpr Option kOption = Option::kUnpublished;
+    latest->SetAt(kOption, 0, std::string(latest->stored(kOption).text.bytes()), generation);
+    return Status::Ok();
+  };
+  return collections->Commit(name, options, raise).status();
+}
+
 void BeginGeneration(const ApiContext& context, const Request& request,
                      const CollectionRef& collection, const CallOptions& options,
                      Response& response) {
@@ -207,7 +222,9 @@ void BeginGeneration(const ApiContext& context, const Request& request,
   if (Refuses(&response, temporary.status())) return;
   if (*temporary == 0) {
     const Result<Generation> generation = collections.NewGeneration(collection.name, options);
-    if (Refuses(&response, generation.status())) return;
+    if (Refuses(&response, generation.status()) ||
+        Refuses(&response, OrderChangesAfter(&collections, collection.name, *generation, options)))
+      return;
     response.body = GenerationBody(collection.name, *generation);
     return;
   }

@@ -157,7 +157,6 @@ TEST_CASE_METHOD(FormerApi, "a generation from before a path was hidden is withh
   Create(R"("tags":["c=cost"],"aliases":["maker.email"])");
   const std::string generation(Admin("POST", "team-a/generations")["generation"].string());
   Load("&generation=" + generation);
-  wall.Advance(std::chrono::seconds(1));
   SetRoles(hidden);
   const std::string withheld = Withheld();
   Load();
