@@ -150,7 +150,7 @@ unsigned RelevanceMatcher::FindPlaces(const Reading& reading) {
     if (std::ssize(places_) > first) return reading.cost;
   }
   size_t strict = 0;
-  work_ += 2 + parts.size() / 4;
+  work_ += parts.size() / 4;
   for (size_t i = 0; i < parts.size(); ++i) {
     const TextPart& part = parts[i];
     if (!reading.initials.empty() && text_.letters()[part.begin] != words[0].letters[0]) continue;

@@ -91,6 +91,7 @@ TEST_CASE("A node that was alone merges its collections by name, and its drops c
   send(*tried, "PUT", "shop/words/rude", R"({"blocked":true})");
   net::SettingValues all;
   for (const net::Setting& setting : net::kSettings) all.emplace(setting.name, setting.example);
+  all["fields"] = R"({"hidden":["cost"],"text":"name"})";  // `withheld` has only hidden paths
   send(*tried, "PUT", "empty",
        WriteSettings(all, net::JsonWriter().BeginObject()).EndObject().Take());
   send(*tried, "PUT", "empty/synonyms", R"({"synonyms":[["a","b"]]})");
