@@ -200,7 +200,7 @@ void DropCollection(const ApiContext& context, const Request& /*request*/,
 }
 
 // A publish forgets the changes of the fields whose revisions precede its generation. This gives a
-// greater one to every change that the generation's writes may miss, even one that is under way.
+// greater one to every change that the generation's writes may miss, even one in progress.
 Status OrderChangesAfter(Collections* collections, const std::string& name, Generation generation,
                          const CallOptions& options) {
   if (collections->protocol() < net::kPolicyProtocol) return Status::Ok();

@@ -44,7 +44,7 @@ class CatalogKeeper {
   // Makes the items stale that may match hidden paths, if the nodes then derive them again.
   void RenewFields(const std::string& name);
   void LiftSeal(const std::string& name, const Watch& watch);
-  // Looks at one page of items. False if there is nothing more to do for now.
+  // Looks at one page of items. Returns whether the next page follows at once.
   bool CheckWithheld(const std::string& name, Watch* watch);
 
   const storage::Store* const store_;

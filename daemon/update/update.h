@@ -15,7 +15,7 @@ bool ApplyUpdate(const Mutation& update, uint64_t now, Lookup* state, MutationRe
                  net::ProtocolVersion protocol = net::kProtocolVersion);
 
 // Whether the entry is an item from before this revision of the fields, or a block that remembers
-// one. A kDerive changes exactly these.
+// one. A kDerive without a weight changes exactly these.
 bool HasStaleItem(const WordState& state, uint64_t revision);
 
 // The value that a block remembers or an unblock restores. An expiry alone keeps the earlier JSON.
