@@ -20,8 +20,6 @@ namespace {
 constexpr std::string_view kMappingLists[] = {"exact",  "split",   "search",
                                               "hidden", "discard", "order"};
 constexpr std::string_view kDecimalName = "decimal", kRederiveName = "rederive";
-// They stay unless a change names them.
-constexpr std::string_view kLastingLists[] = {"exact", "hidden", "discard"};
 
 // In the text of a setting, only a member's name precedes a colon.
 bool HasFilledMember(std::string_view text, std::string_view name) {

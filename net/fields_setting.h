@@ -16,6 +16,8 @@
 namespace trifecta::net {
 
 inline constexpr size_t kOrderKeysMax = 3;
+// They stay unless a change names them.
+inline constexpr std::string_view kLastingLists[] = {"exact", "hidden", "discard"};
 
 // `json` is a valid object. Fails with kInvalidArgument, and names the member.
 Status CheckFieldsSetting(std::string_view json);

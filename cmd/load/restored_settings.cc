@@ -59,9 +59,9 @@ net::CollectionInfo SettingsToCreate(const BackupCollection& collection) {
 SettingsFor SettingsToRestore(BackupCollection collection, RestoreMode mode, bool items_follow) {
   if (items_follow) collection.settings = SettingsToCreate(collection).settings;
   return [collection = std::move(collection), mode](const net::CollectionInfo& present) {
-    net::SettingValues changes =
-        DifferencesOf(WantedSettings(collection, present, mode), present, mode);
-    if (mode == RestoreMode::kMerge) changes.clear();
+    net::SettingValues changes;
+    if (mode != RestoreMode::kMerge)
+      changes = DifferencesOf(WantedSettings(collection, present, mode), present, mode);
     // The backup's items may be as old as the present ones.
     const std::string withheld = net::UnitedWithheld(net::kWithheldSetting.In(collection.settings),
                                                      net::kWithheldSetting.In(present.settings));
@@ -97,7 +97,7 @@ bool ClearPolicy(net::Client* client, const BackupCollection& collection, Restor
   return ChangeSettings(client, collection.name, [](const net::CollectionInfo& present) {
     std::string fields(present.fields());
     if (!net::HasLastingLists(fields)) return net::SettingValues();
-    for (const std::string_view list : {"hidden", "discard", "exact"})
+    for (const std::string_view list : net::kLastingLists)
       fields = net::WithMember(fields, list, "[]");
     return net::SettingValues{{"fields", fields}};
   });

@@ -41,7 +41,7 @@ std::string KeepingPolicy(std::string_view fields, std::string_view present) {
   if (Result<std::string> both = net::WithLastingListsOf(fields, present); both.ok()) return *both;
   // A list that is not named stays.
   std::string unnamed(fields);
-  for (const std::string_view list : {"hidden", "discard", "exact"})
+  for (const std::string_view list : net::kLastingLists)
     unnamed = fields.empty() ? "" : net::WithMember(unnamed, list, "");
   return unnamed;
 }

@@ -199,38 +199,20 @@ void DropCollection(const ApiContext& context, const Request& /*request*/,
   RespondAfterLeases(context, json.EndObject().Take(), response);
 }
 
-// A publish forgets the changes of the fields whose revisions precede its generation. This gives a
-// greater one to every change that the generation's writes may miss, even one in progress.
-Status OrderChangesAfter(Collections* collections, const std::string& name, Generation generation,
-                         const CallOptions& options) {
-  if (collections->protocol() < net::kPolicyProtocol) return Status::Ok();
-  const Result<CatalogRecord> record = collections->ReadRecord(name, options);
-  if (!record.ok() || record->mapping().fields.empty()) return record.status();
-  const auto raise = [generation](CatalogRecord* latest) {
-    constexpr Option kOption = Option::kUnpublished;
-    latest->SetAt(kOption, 0, std::string(latest->stored(kOption).text.bytes()), generation);
-    return Status::Ok();
-  };
-  return collections->Commit(name, options, raise).status();
-}
-
 void BeginGeneration(const ApiContext& context, const Request& request,
                      const CollectionRef& collection, const CallOptions& options,
                      Response& response) {
   Collections& collections = context.coordinator->collections();
   const Result<size_t> temporary = ChoiceParameter(request, "temporary", {"false", "true"});
   if (Refuses(&response, temporary.status())) return;
-  if (*temporary == 0) {
-    const Result<Generation> generation = collections.NewGeneration(collection.name, options);
-    if (Refuses(&response, generation.status()) ||
-        Refuses(&response, OrderChangesAfter(&collections, collection.name, *generation, options)))
-      return;
-    response.body = GenerationBody(collection.name, *generation);
-    return;
+  std::optional<net::SettingValues> values;
+  if (*temporary == 1) {
+    values = ReadSettings(request, false, &response);
+    if (!values || Refuses(&response, CheckTakesWords(context))) return;
   }
-  const auto values = ReadSettings(request, false, &response);
-  if (!values || Refuses(&response, CheckTakesWords(context))) return;
-  const auto begun = collections.BeginReplacement(collection.name, *values, options);
+  const auto begun = values ? collections.BeginReplacement(collection.name, *values, options)
+                            : collections.BeginGeneration(collection.name, options);
+  if (!values && Refuses(&response, begun.status())) return;
   if (!begun.ok()) {
     response = WriteProblem(begun.status(), false);
   } else if (begun->awaits_leases) {

@@ -54,7 +54,8 @@ class BlockList {
   // Blocks the words at `version`, or just above their own. So a repetition that arrives late
   // cannot undo what was written in between. `blocks` give the contents of absent words only.
   Status BlockAt(Version version, Mutations blocks, const WriteFlags& write);
-  // The same for every word that is blocked under `other_lead`.
+  // The same for every word that is blocked under `other_lead`. Unless `with_contents`, the copies
+  // remember no weight and no value.
   Status CopyFrom(const std::string& other_lead, Version version, const WriteFlags& write,
                   bool with_contents = true);
   // How many of those are blocked here already.

@@ -35,12 +35,12 @@ bool DerivesAlike(const CatalogRecord& a, const CatalogRecord& b) {
          a.mapping().splits_tags == b.mapping().splits_tags;
 }
 
-// Whether the present items may hold paths that nothing tells of after the publish.
-bool ForgetsReads(const CatalogRecord& record, const PublishIntent& intent) {
+// Whether the present items may hold paths that nothing tells of after a publish with `settings`.
+bool ForgetsReads(const CatalogRecord& record, const net::SettingValues& settings = {}) {
   net::FieldsHistory history(record.provenance().history);
-  if (intent.settings.contains(net::kFieldsSetting.name)) {
+  if (settings.contains(net::kFieldsSetting.name)) {
     history.NoteChange(record.mapping().fields, record.mapping_revision(),
-                       net::kFieldsSetting.In(intent.settings), record.mapping_revision() + 1);
+                       net::kFieldsSetting.In(settings), record.mapping_revision() + 1);
   }
   history.ForgetBefore(0);  // released reads count too
   return !history.AllReads().empty();
@@ -52,6 +52,24 @@ Result<Generation> Collections::NewGeneration(const std::string& name, const Cal
   const Result<CatalogRecord> record = ReadRecord(name, options);
   if (!record.ok()) return record.status();
   return GenerationAfter(*record, runtime_);
+}
+
+// A publish forgets the changes of the fields whose revisions precede its generation. So a change
+// in progress must get a greater one, and no node may still write by the fields of an earlier one.
+Result<Collections::Replacement> Collections::BeginGeneration(const std::string& name,
+                                                              const CallOptions& options) {
+  Result<CatalogRecord> record = ReadRecord(name, options);
+  if (!record.ok()) return record.status();
+  Replacement begun{GenerationAfter(*record, runtime_)};
+  if (protocol() < net::kPolicyProtocol || record->mapping().fields.empty()) return begun;
+  record = Commit(name, options, [&begun](CatalogRecord* latest) {
+    constexpr Option kOption = Option::kUnpublished;
+    latest->SetAt(kOption, 0, std::string(latest->stored(kOption).text.bytes()), begun.generation);
+    return Status::Ok();
+  });
+  if (!record.ok()) return record.status();
+  begun.awaits_leases = ForgetsReads(*record);
+  return begun;
 }
 
 Result<Collections::Replacement> Collections::BeginReplacement(const std::string& name,
@@ -78,7 +96,7 @@ Result<Collections::Replacement> Collections::BeginReplacement(const std::string
       all.staged = generation;
       all.staged_settings = std::move(staged.staged_settings);
     }
-    begun.awaits_leases |= net::DiscardsPaths(trial.mapping().fields);
+    begun.awaits_leases |= net::DiscardsPaths(trial.mapping().fields) || ForgetsReads(*record);
     all.temporary.insert(generation);
     all.StoreIn(record, generation);
     return Status::Ok();
@@ -168,11 +186,16 @@ Status Collections::CheckCount(const std::string& lead, const std::string& curre
                                         expected, "; nothing was published")};
 }
 
-Result<CatalogRecord> Collections::CarryBlocks(const std::string& name, PublishIntent intent,
-                                               const CallOptions& options) {
+Status Collections::Announce(const std::string& name, const PublishIntent& intent,
+                             const CallOptions& options) {
   const std::string key = PublishIntent::Key(name);
   const Entry entry(key, intent.Encode());
-  TRIFECTA_RETURN_IF_ERROR(runtime_->WriteEntries({&entry, 1}, options.DeadlineMillis()));
+  return runtime_->WriteEntries({&entry, 1}, options.DeadlineMillis());
+}
+
+Result<CatalogRecord> Collections::CarryBlocks(const std::string& name, PublishIntent intent,
+                                               const CallOptions& options) {
+  TRIFECTA_RETURN_IF_ERROR(Announce(name, intent, options));
   // A concurrent attempt may have announced another version.
   const Result<PublishIntent> merged = ReadIntent(name, options);
   if (!merged.ok()) return merged.status();
@@ -190,7 +213,7 @@ Result<CatalogRecord> Collections::CarryBlocks(const std::string& name, PublishI
       return runtime_->WriteEntries(flags, options.DeadlineMillis());
     };
     Status copied = blocks.CopyFrom(LeadOfWords(name, record->generation), intent.version(), write,
-                                    !ForgetsReads(*record, intent));
+                                    !ForgetsReads(*record, intent.settings));
     if (copied.ok()) copied = confirm();
     if (copied.ok()) break;
     if (copied.code() != StatusCode::kStaleGeneration) return AfterPartStored(copied);
@@ -322,6 +345,11 @@ Status Collections::Publish(const std::string& name, Generation generation,
   const Result<CatalogRecord> latest = CompletePublish(name, intent, options, copy);
   if (!latest.ok()) {
     const Status& status = latest.status();
+    if (status.code() == StatusCode::kConflict && protocol() >= net::kPolicyProtocol) {
+      // A seal has come first. Once it is lifted, a block must not complete what was refused.
+      const Status withdrawn = Announce(name, intent.Withdrawn(), options);
+      if (!withdrawn.ok()) return AfterPartStored(withdrawn);
+    }
     return status.nothing_done() && !IsRefusalOfPublish(status) ? AfterPartStored(status) : status;
   }
   if (latest->generation != generation) return StaleGeneration(name);

@@ -213,13 +213,15 @@ class Collections {
   // Drops a collection whose name may never be used again, and frees the room of its settings.
   // kConflict: the seal has been lifted.
   Status Retire(const HeldSeal& seal, const CallOptions& options);
-  // A generation for a hidden replacement. Nothing is stored.
+  // A hidden generation that this node fills by itself. Nothing is stored.
   Result<Generation> NewGeneration(const std::string& name, const CallOptions& options);
   struct Replacement {
     Generation generation = 0;
     bool awaits_leases = false;  // only after AfterLeases do its writes follow its fields
   };
-  // A temporary generation, whose items are to be published with `values`. It first calls
+  // A hidden generation that clients fill, through any node.
+  Result<Replacement> BeginGeneration(const std::string& name, const CallOptions& options);
+  // The same for a temporary one, whose items are to be published with `values`. It first calls
   // AbandonIdle.
   Result<Replacement> BeginReplacement(const std::string& name, const net::SettingValues& values,
                                        const CallOptions& options);
@@ -274,6 +276,7 @@ class Collections {
   std::optional<Result<Scope>> LastKnownScope(const CollectionRef& collection, Access access) const;
   void ResolveSearch(const std::shared_ptr<PendingSearch>& search);
   Result<PublishIntent> ReadIntent(const std::string& name, const CallOptions& options);
+  Status Announce(const std::string& name, const PublishIntent& intent, const CallOptions& options);
   Status CheckCount(const std::string& lead, const std::string& current_lead, uint64_t expected,
                     const CallOptions& options);
   // Any number of nodes may run these at once. Both return the latest record, which may be of a

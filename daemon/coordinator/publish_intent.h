@@ -28,6 +28,9 @@ struct PublishIntent {
   // The least version of a copied block, whichever node copies it and however late.
   Version version() const { return {milliseconds << 16, 0}; }
 
+  // A later version whose condition no record meets.
+  PublishIntent Withdrawn() const { return {generation, milliseconds + 1, {}, R"("")", floor}; }
+
   WordState Encode() const;
   // kDataDamaged if the state is malformed.
   static Result<PublishIntent> Decode(const Lookup& state);

@@ -168,6 +168,18 @@ TEST_CASE_METHOD(FormerApi, "a generation from before a path was hidden is withh
   CheckShowsNoSecret();
 }
 
+TEST_CASE_METHOD(FormerApi, "a generation waits until no node writes by fields that it forgets") {
+  daemon::Collections& collections = coordinator->collections();
+  const auto check_awaits_leases = [&](bool expected) {
+    CHECK(collections.BeginGeneration("team-a", {})->awaits_leases == expected);
+    CHECK(collections.BeginReplacement("team-a", {}, {})->awaits_leases == expected);
+  };
+  Create(R"("value":"cost")");
+  check_awaits_leases(false);
+  SetRoles(R"("value":"price")");
+  check_awaits_leases(true);
+}
+
 TEST_CASE_METHOD(FormerApi, "a former weight stays hidden when a write has kept it") {
   Create(R"("weight":"cost")");
   SetRoles(R"("value":"price")");

@@ -262,6 +262,29 @@ TEST_CASE_METHOD(MoveApi, "a change of the source that a move overtakes is not a
              Catch::Contains(is_refused ? "takes no writes" : "was being moved during this write"));
 }
 
+TEST_CASE_METHOD(MoveApi, "a clear that a seal refuses is not completed by a later block") {
+  replication::NamedRecord sealed{"tmp", *replication::StoredRecord(store, "tmp")};
+  const auto write_seal = [&](uint64_t seal, Generation revision) {
+    sealed.record.SetAt(replication::Option::kSeal, seal, "", revision);
+    std::vector<std::string> keys;
+    static_cast<void>(store.Write(replication::EncodeRecords({&sealed, 1}, &keys), {}));
+    static_cast<void>(coordinator->collections().Establish("tmp", {}, {}));  // ends its lease
+  };
+  const auto before = Hits("", "tmp");
+  std::atomic<int> writes = 0;
+  store.BeforeWrite([&] {
+    if (++writes == 1) write_seal(1, 1);
+  });
+  REQUIRE(Send("POST", "tmp/clear", "{}").status == 409);
+  store.BeforeWrite(nullptr);
+  write_seal(0, 2);
+  REQUIRE_FALSE(IsSealed());
+  Admin("POST", "tmp/items", R"({"id":"absent","blocked":true})");
+  CHECK(Hits("", "tmp") == before);
+  CHECK(Send("POST", "tmp/clear", "{}").status == 200);
+  CHECK(Hits("", "tmp") == 0);
+}
+
 TEST_CASE_METHOD(MoveApi,
                  "a move leaves alone a source that is dropped and filled during its copy") {
   const int step = GENERATE(range(1, 8));
