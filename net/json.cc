@@ -3,7 +3,9 @@
 #include <charconv>
 #include <cmath>
 #include <cstdlib>
+#include <deque>
 #include <exception>
+#include <memory>
 #include <utility>
 
 #include "net/json_document.h"
@@ -161,18 +163,23 @@ Status MalformedBy(simdjson::error_code error) {
 }  // namespace
 
 Status WithDocument(std::string_view text, const std::function<Status(dom::element)>& use) {
-  static thread_local ThreadParser thread;
+  // `use` may parse a part of the document again, which must leave its root valid.
+  static thread_local std::deque<ThreadParser> parsers;
+  static thread_local size_t depth = 0;
+  ThreadParser& thread = depth < parsers.size() ? parsers[depth] : parsers.emplace_back();
   // Windows tools write a byte order mark, which a parser may ignore (RFC 8259, section 8.1).
   if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
   try {
     dom::element root;
-    const auto parse = [&root](std::string_view json) {
+    const auto parse = [&root, &thread](std::string_view json) {
       thread.padded.reserve(json.size() + simdjson::SIMDJSON_PADDING);
       thread.padded.assign(json);
       return thread.parser.parse(thread.padded.data(), json.size(), false).get(root);
     };
     simdjson::error_code error = parse(text);
     if (IsNumberError(error)) error = parse(WithNumbersInRange(text));
+    ++depth;
+    const std::unique_ptr<size_t, void (*)(size_t*)> nested(&depth, [](size_t* own) { --*own; });
     Status result = error != simdjson::SUCCESS ? MalformedBy(error) : use(root);
     if (text.size() > kKeptBytesMax) thread = ThreadParser();
     return result;
