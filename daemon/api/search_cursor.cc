@@ -33,11 +33,9 @@ std::optional<std::string> FormatCursor(const SearchResult& result, size_t shown
   const auto& terms = std::get<storage::TermQuery>(plan.query);
   const auto key = storage::SortKey::Of(page.grading(shown - 1), last.word);
   const bool by_weight = terms.parsed->relevance() == nullptr;
-  const bool needs_costlier =
-      result.pinning ? result.pinning->needs_costlier_matches : plan.NeedsCostlierMatches(page);
   const unsigned attempt = by_weight        ? terms.typos.allowed
-                           : needs_costlier ? storage::kQueryErrorsMax
-                                            : terms.tier_max;
+                           : result.pinning ? result.pinning->tier_after
+                                            : storage::TierAfter(plan, page);
   std::string kind(plan.pins != nullptr && !result.pinning ? kDeclinedPin : "");
   if (!by_weight) {
     kind += kStrengthLetters[static_cast<size_t>(result.pinning ? result.pinning->strength_after

@@ -60,12 +60,18 @@ size_t PlaceInPage(const Page& page, std::string_view key) {
   return place;
 }
 
+unsigned TierAfter(const SearchPlan& plan, const Page& page) {
+  const std::optional<SearchPlan> longer =
+      plan.NeedsCostlierMatches(page) ? plan.After({}, SIZE_MAX).Relaxed(page) : std::nullopt;
+  return std::get<TermQuery>((longer ? *longer : plan).query).tier_max;
+}
+
 Pinning ApplyPins(const SearchPlan& plan, std::span<const Lookup> states, Page* page) {
   const std::vector<std::string>& keys = plan.pins->keys;
   const size_t passed = plan.pins->passed;
   const size_t limit = plan.limit - passed;
   const Page pinned = PinnedItems(plan, states, *page);
-  Pinning pinning{{}, plan.NeedsCostlierMatches(*page), plan.StrengthAfter(*page)};
+  Pinning pinning{{}, TierAfter(plan, *page), plan.StrengthAfter(*page)};
   Page joined;
   const size_t most = std::min(limit, pinned.size() + page->size());
   joined.Reserve(most, 2 * most * plan.prefix.size());

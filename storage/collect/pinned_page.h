@@ -29,11 +29,15 @@ struct PinRequest {
   }
 };
 
+// The highest tier of the pages that follow `page`. It is the one up to which a longer first page
+// would have gone, so that pages of any size list the same results.
+unsigned TierAfter(const SearchPlan& plan, const Page& page);
+
 // What a cursor needs to know of a page with pins.
 struct Pinning {
-  std::vector<size_t> places;           // in PinRequest::keys, of the items that lead the page
-  bool needs_costlier_matches = false;  // for both, see SearchPlan
-  Strength strength_after{};
+  std::vector<size_t> places;  // in PinRequest::keys, of the items that lead the page
+  unsigned tier_after = 0;
+  Strength strength_after{};  // see SearchPlan
 };
 
 // The page's size if it lacks the key.
