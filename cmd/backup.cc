@@ -141,7 +141,10 @@ class Backup {
     if (!collection.ok()) return collection.status();
     needed_format_ = std::max(needed_format_, collection->format());
     uint64_t highest = has_expiry_ ? kExpiryBackupFormat : 2;
-    if (listed.has_items()) highest = ItemFormat(kNeedOfOrigins);
+    if (listed.has_items()) {
+      const bool has_names = protocol_.value_or(net::kDetailsProtocol) >= net::kDetailsProtocol;
+      highest = ItemFormat(has_names ? kNeedOfNamedDetails : kNeedOfOrigins);
+    }
     if (!is_output() || needed_format_ >= highest) return Status::Ok();
     const auto look = [&](const net::WordObject& entry) {
       return RaiseFormat(WordFormat(entry), highest);
@@ -182,6 +185,7 @@ class Backup {
       const Result<std::string> former = context_.client().FormerReads(info.name);
       if (!former.ok() && context_.client().problem().http_status != 400) return former.status();
       if (former.ok() && !former->empty()) settings["withheld"] = *former;
+      if (former.ok() && !info.withheld_details.empty()) settings["private_details"] = "true";
     }
     // Until the cluster has switched protocols, 0.2.0 must be able to restore its backups.
     const bool is_raw = has_synonyms_ && net::HalfLifeSeconds(info.settings) != 0;

@@ -29,6 +29,11 @@ void PrintItem(Output* out, const net::WordLookup& entry, bool weights) {
   out->Data(StrCat(Escaped(item.text), "\n  id      ", Escaped(item.id), "\n  weight  ",
                    entry.weight, "\n"));
   for (const ItemMember& member : kItemMembers) {
+    if (member == kDetailsMember && !item.field(kDetailNamesField).empty()) {
+      for (const DetailView& one : DetailsOf(item))
+        out->Data(StrCat("  detail  ", Escaped(one.name), '=', Escaped(one.text), '\n'));
+      continue;
+    }
     std::string label = StrCat("  ", member.noun(), " ");
     if (label.size() < 10) label.resize(10, ' ');
     for (const std::string& string : item.Get(member)) {

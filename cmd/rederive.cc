@@ -8,6 +8,7 @@
 #include "cmd/load/progress.h"
 #include "net/fields_setting.h"
 #include "net/json_source.h"
+#include "net/record/veil.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {
@@ -97,9 +98,11 @@ void NoteOnFields(Context& context, const std::string& name, const std::string& 
   if (context.out().json() || context.out().quiet()) return;
   // Older nodes have no previews, and would take the whole timeout to say so.
   const auto found = context.client().FindCollection(name);
-  if (!found.ok() || !*found ||
-      (net::kRecordsSetting.In((*found)->settings) != "true" &&
-       net::LiftedPaths((*found)->fields(), "").empty()))
+  if (!found.ok() || !*found) return;
+  if (const auto note = net::ShownDetailsNote((*found)->withheld_details, fields); !note.empty())
+    context.out().Note("note: " + Escaped(note));
+  if (net::kRecordsSetting.In((*found)->settings) != "true" &&
+      net::LiftedPaths((*found)->fields(), "").empty())
     return;
   if (const auto preview = context.client().Preview(name, fields); preview.ok())
     PrintNotesOf(*preview, &context.out());
@@ -132,6 +135,11 @@ int AwaitDerivation(Context& context, const std::string& name, bool withholds,
                         ? "they may hold hidden paths, so search keys get them in part or not "
                           "at all, until you load the file again with --replace"
                         : "to supply records, load the file again with --sync --keep-weights"));
+  }
+  if (const uint64_t cut = (*report)["cut"].number(); cut > 0) {
+    out.Note(StrCat("note: ", CountOfItems(cut),
+                    " had no room for all searched words; search "
+                    "fewer columns, or divide long texts among several records"));
   }
   if (failed == 0) {
     out.Note("all items with a record follow the fields");

@@ -84,7 +84,8 @@ std::string Explanation(const net::JsonValue& explain) {
   for (const net::JsonValue& term : explain["terms"].array()) {
     StrAppend(&text, "  ", ExplainedValue(term["term"]), ": ", ExplainedValue(term["match"]));
     if (!term["text"].string().empty()) StrAppend(&text, " ", Quoted(term["text"].string()));
-    if (!term["in"].is_null()) StrAppend(&text, " in ", ExplainedValue(term["in"]));
+    if (!term["in"].is_null())
+      StrAppend(&text, " in ", ExplainedValue(term[term["field"].is_null() ? "in" : "field"]));
     StrAppend(&text, ", cost ", ExplainedCost(term), "\n");
   }
   StrAppend(&text, "  total cost ", ExplainedCost(explain));

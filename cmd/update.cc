@@ -3,6 +3,7 @@
 #include "cmd/words.h"
 #include "net/item_patch.h"
 #include "net/json_source.h"
+#include "net/named_details.h"
 #include "storage/base/nfc.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
@@ -29,6 +30,21 @@ Result<std::string> PatchOfArguments(const Arguments& arguments) {
     const std::string content(net::JsonMember(net::ItemJson(part), member.name));
     json.Key(member.name).Raw(content.empty() ? "null" : content);
   }
+  if (arguments.Has("detail")) {
+    const Result<std::vector<Detail>> details = DetailsOfArguments(arguments);
+    if (!details.ok()) return details.status();
+    std::vector<std::string_view> names;
+    json.Key(net::kNamedDetailsName).BeginObject();
+    for (const Detail& first : *details) {
+      if (std::ranges::count(names, first.name) > 0) continue;
+      json.Key(names.emplace_back(first.name)).BeginArray();
+      for (const Detail& one : *details) {
+        if (one.name == first.name) json.String(one.text);
+      }
+      json.EndArray();
+    }
+    json.EndObject();
+  }
   std::vector<std::string> added = arguments.Values("add-tag"), removed;
   for (const std::string& tag : arguments.Values("remove-tag")) {
     removed.push_back(tag);
@@ -43,7 +59,8 @@ Result<std::string> PatchOfArguments(const Arguments& arguments) {
   std::string patch = json.EndObject().Take();
   if (patch != "{}") return patch;
   return InvalidArgument(
-      "nothing to update; give --text, --weight, --details, --ttl, --expires, --value-json, "
+      "nothing to update; give --text, --weight, --details, --detail, --ttl, --expires, "
+      "--value-json, "
       "--add-tag or --remove-tag");
 }
 

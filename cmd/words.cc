@@ -102,6 +102,12 @@ Result<std::optional<Item>> ItemPartsOf(const Context& context) {
     TRIFECTA_RETURN_IF_ERROR(ReadMemberOption(arguments, member, &parts));
     is_item = true;
   }
+  if (arguments.Has("detail")) {
+    Result<std::vector<Detail>> details = DetailsOfArguments(arguments);
+    if (!details.ok()) return details.status();
+    SetDetails(std::move(*details), &parts);
+    if (!std::exchange(is_item, true)) flags.push_back("--detail");
+  }
   if (!is_item) return std::optional<Item>();
   if (context.settings().collection.empty()) {
     return InvalidArgument(
@@ -264,6 +270,21 @@ Status ReadMemberOption(const Arguments& arguments, const ItemMember& member, It
   }
   item->Set(member, std::move(strings));
   return Status::Ok();
+}
+
+Result<std::vector<Detail>> DetailsOfArguments(const Arguments& arguments) {
+  if (arguments.Has(kDetailsMember.option.key()))
+    return InvalidArgument("--detail and --details cannot be used together; name each detail");
+  std::vector<Detail> details;
+  for (const std::string& given : arguments.Values("detail")) {
+    const size_t sign = given.find('=');
+    if (sign == 0 || sign == std::string::npos || !IsValidUtf8(given)) {
+      return InvalidArgument(StrCat("option --detail: ", Quoted(given),
+                                    " is not NAME=TEXT in UTF-8, such as author=Tolkien"));
+    }
+    details.push_back({given.substr(0, sign), given.substr(sign + 1)});
+  }
+  return details;
 }
 
 int ChangeWords(Context& context, WordChange change) {

@@ -14,4 +14,7 @@ int ChangeWords(Context& context, WordChange change);
 // Sets the member as its option of `add` or `update` says. The option must be given.
 Status ReadMemberOption(const Arguments& arguments, const ItemMember& member, Item* item);
 
+// Those of the option --detail. A text may be empty.
+Result<std::vector<Detail>> DetailsOfArguments(const Arguments& arguments);
+
 }  // namespace trifecta::cmd

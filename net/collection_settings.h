@@ -106,6 +106,8 @@ inline constexpr Setting kSettings[] = {
     {"withheld", 'w', Setting::kObject, "", Setting::kItems, kPolicyProtocol, "--withheld JSON",
      "with --fields: hidden paths that older items may hold, by role", R"({"value":["cost"]})",
      CheckWithheldSetting},
+    {"private_details", 'd', Setting::kBoolean, "false|true", Setting::kItems, kDetailsProtocol,
+     "--private-details BOOL", "with --type items: true if searches show no details", "true"},
 };
 
 // An unknown name does not compile.
@@ -127,6 +129,7 @@ inline constexpr const Setting& kRecordsSetting = SettingNamed("records");
 inline constexpr const Setting& kIndexSetting = SettingNamed("algolia");
 // The node maintains this one, see net/fields_history.h.
 inline constexpr const Setting& kWithheldSetting = SettingNamed("withheld");
+inline constexpr const Setting& kPrivateDetailsSetting = SettingNamed("private_details");
 
 inline bool HasItems(const SettingValues& values) { return kTypeSetting.In(values) == "items"; }
 // 0: weights do not decay.

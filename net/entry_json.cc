@@ -31,6 +31,7 @@ Status ReadEntry(std::string_view text, bool is_item, ItemObject* record) {
     }
     uint64_t seen = 0;  // one bit per member
     size_t index = 0;
+    bool names_details = false;
     for (const dom::key_value_pair given : dom::object(root)) {
       const auto member = std::ranges::find(members, given.key);
       if (member == members.end()) return UnknownEntryMember(given.key, is_item);
@@ -41,8 +42,14 @@ Status ReadEntry(std::string_view text, bool is_item, ItemObject* record) {
       if (!is_item || !given.value.is_null()) {
         const EntryMember one{given.key, given.value, text, index, !is_item};
         TRIFECTA_RETURN_IF_ERROR(one.Read(record));
+        names_details |= given.key == kNamedDetailsName;
       }
       ++index;
+    }
+    if (names_details) {
+      Result<std::vector<Detail>> details = ParseNamedDetails(root);
+      if (!details.ok()) return details.status();
+      TakeNamedDetails(root, std::move(*details), &record->item);
     }
     if (is_item || (seen & 1) != 0 || !record->item.id.empty()) return Status::Ok();
     return InvalidArgument(R"(no member "word": expected {"word": "..."})");
@@ -57,7 +64,8 @@ void AppendLocation(std::string* to, std::string_view lat_comma_lon) {
 }
 
 // `item` is an Item or an ItemView. Each member follows a comma.
-void AppendMembersOf(std::string* to, const auto& item, std::optional<uint64_t> weight) {
+void AppendMembersOf(std::string* to, const auto& item, std::optional<uint64_t> weight,
+                     bool names_details = true) {
   if (weight) StrAppend(to, R"(,"weight":)", *weight);
 #pragma GCC unroll 16  // resolves the table at compile time: every search result passes here
   for (const ItemMember& member : kItemMembers) {
@@ -70,14 +78,29 @@ void AppendMembersOf(std::string* to, const auto& item, std::optional<uint64_t> 
       member.type == ItemMember::kJson ? StrAppend(to, string) : AppendJsonString(to, string);
     });
     if (is_list && count > 0) to->push_back(']');
+    if (member == kDetailsMember && names_details && count > 0 &&
+        !item.field(kDetailNamesField).empty())
+      AppendNamedDetails(to, DetailsOf(item));
   }
+}
+
+// Unless it `is_needed`, an origin without flags and private details is left out.
+void AppendOriginOf(std::string* to, const auto& item, const Origin& origin, bool is_needed) {
+  std::vector<std::string_view> names;
+  if (!item.field(kDetailNamesField).empty()) names = PrivateNamesOf(DetailsOf(item));
+  if (is_needed || origin.flags != 0 || !names.empty())
+    StrAppend(to, R"(,"origin":)", OriginJson(origin, names));
 }
 
 void AppendRecordOf(std::string* to, const auto& item) {
   const std::string_view record = item.field(kRecordField);
   if (!record.empty()) StrAppend(to, R"(,"record":)", record);
-  if (const Origin origin = Origin::Of(item); !record.empty() || origin.flags != 0)
-    StrAppend(to, R"(,"origin":)", OriginJson(origin));
+  AppendOriginOf(to, item, Origin::Of(item), !record.empty());
+}
+
+void AppendIdAndText(std::string* to, const ItemView& item) {
+  AppendJsonString(&to->append(R"("id":)"), item.id());
+  AppendJsonString(&to->append(R"(,"text":)"), item.text());
 }
 
 Status CheckGivenRecord(Item* item) {
@@ -188,16 +211,22 @@ void AppendWordMembers(std::string* to, const Value& stored) {
 }
 
 void AppendItemMembers(std::string* to, const ItemView& item, std::optional<uint64_t> weight) {
-  AppendJsonString(&to->append(R"("id":)"), item.id());
-  AppendJsonString(&to->append(R"(,"text":)"), item.text());
+  AppendIdAndText(to, item);
   AppendMembersOf(to, item, weight);
+}
+
+void AppendShownMembers(std::string* to, const ItemView& item, std::optional<uint64_t> weight) {
+  AppendIdAndText(to, item);
+  AppendMembersOf(to, item, weight, false);
 }
 
 void AppendRecordMembers(std::string* to, const ItemView& item) { AppendRecordOf(to, item); }
 
 void AppendSearchedOrigin(std::string* to, const ItemView& item) {
-  if (item.details().empty() || !Origin::Of(item).Has(Origin::kSearchedDetails)) return;
-  StrAppend(to, R"(,"origin":)", OriginJson({.flags = Origin::kSearchedDetails}));
+  if (item.details().empty()) return;
+  Origin origin{.flags = Origin::Of(item).flags};
+  origin.flags &= Origin::kSearchedDetails | Origin::kCutDetails;
+  AppendOriginOf(to, item, origin, false);
 }
 
 ItemObject ItemOfWord(WordObject word) {

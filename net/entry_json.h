@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "net/json.h"
-#include "storage/base/item.h"
+#include "storage/base/details.h"
 
 namespace trifecta::net {
 
@@ -56,6 +56,8 @@ struct ItemObject {
   std::shared_ptr<const ItemPatch> patch{};  // of a partial update (item_patch.h)
   uint64_t ttl = 0;
   std::vector<RecordFault> faults{};
+  // What a user's record has given, if the item had no room for it. See net/record/detail_fit.h.
+  std::vector<Detail> unfitted_details{};
 
   Lifetime lifetime() const { return {item.expiry(), ttl}; }
   void set_lifetime(const Lifetime& lifetime) {
@@ -93,9 +95,11 @@ void AppendWordMembers(std::string* to, const Value& stored);
 
 // Appends the members of a stored item, without braces. Empty ones are omitted.
 void AppendItemMembers(std::string* to, const ItemView& item, std::optional<uint64_t> weight);
+// The same as searches show them, which is without the names of its details.
+void AppendShownMembers(std::string* to, const ItemView& item, std::optional<uint64_t> weight);
 // Appends its record and its origin, each after a comma, if it has them.
 void AppendRecordMembers(std::string* to, const ItemView& item);
-// Appends only what keeps the details that `search` has filled private, wherever it is loaded.
+// Appends only what the origin says of the details, which keeps them private wherever it is loaded.
 void AppendSearchedOrigin(std::string* to, const ItemView& item);
 
 }  // namespace trifecta::net

@@ -130,6 +130,7 @@ Status EntryMember::Read(ItemObject* record) const {
   if (const ItemMember* member = FindItemMember(name))
     return ReadItemMember(*this, of_word ? kWordValueMember : *member, &item);
   if (name == "record" || name == "origin") return ReadRecordMember(*this, &item);
+  if (name == kNamedDetailsName) return Status::Ok();
   TRIFECTA_CHECK(name == "blocked");
   if (!value.is_bool()) return InvalidArgument("\"blocked\" is not true or false");
   record->blocked = bool(value);

@@ -13,16 +13,18 @@
 #include "net/entry_json.h"
 #include "net/json_document.h"
 #include "net/json_source.h"
+#include "net/named_details.h"
 
 namespace trifecta::net {
 
-// The names of the parts of an item in the order of output, followed by "ttl", two more, and those
-// of its record.
+// The names of the parts of an item in the order of output, followed by "ttl", two more, those
+// of its record, and that of its named details.
 constexpr auto ItemNamesAnd(std::string_view first, std::string_view second) {
-  std::array<std::string_view, std::size(kItemMembers) + 8> names{"id", "text", "weight"};
+  std::array<std::string_view, std::size(kItemMembers) + 9> names{"id", "text", "weight"};
   for (const ItemMember& member : kItemMembers) names[2 + member.number] = member.name;
-  std::ranges::copy(std::array<std::string_view, 5>{"ttl", first, second, "record", "origin"},
-                    names.end() - 5);
+  std::ranges::copy(
+      std::array<std::string_view, 6>{"ttl", first, second, "record", "origin", kNamedDetailsName},
+      names.end() - 6);
   return names;
 }
 
@@ -37,7 +39,8 @@ struct EntryMember {
   bool of_word = false;
 
   std::string_view source() const { return JsonMemberAt(object, index); }
-  // Stores it in the place that its name has in the record.
+  // Stores it in the place that its name has in the record. The caller reads named details, after
+  // all other members.
   Status Read(ItemObject* record) const;
   Status ReadStrings(std::vector<std::string>* strings) const;
 };

@@ -54,6 +54,21 @@ Status ReadChange(const EntryMember& given, ItemObject* record, ItemPatch* patch
                                           : CheckJsonSize(*member, MergePatch({}, json));
 }
 
+Status ReadDetailChanges(dom::object root, ItemPatch* patch, Item* parts) {
+  if (root[kNamedDetailsName].error() != simdjson::SUCCESS) return Status::Ok();
+  Result<std::vector<Detail>> details = ParseNamedDetails(root);
+  if (!details.ok()) return details.status();
+  const bool has_joined = std::exchange(patch->names[kDetailsMember], true);
+  patch->names_details = true;
+  TakeNamedDetails(root, *details, parts);
+  if (!root[kNamedDetailsName].is_object() ||
+      (has_joined && parts->field(kDetailNamesField).empty()))
+    return Status::Ok();
+  if (has_joined) details->emplace_back();  // which also replaces the details without a name
+  patch->detail_changes = std::move(*details);
+  return Status::Ok();
+}
+
 void ChangeTags(const ItemPatch& patch, std::vector<std::string>* tags) {
   for (const std::string& tag : patch.remove_tags) std::erase(*tags, tag);
   for (const std::string& tag : patch.add_tags) {
@@ -101,8 +116,11 @@ Result<ItemObject> ParseItemPatch(std::string_view text, std::string_view known_
     if (known_id.empty() && (root["id"].error() != simdjson::SUCCESS || root["id"].is_null())) {
       return {StatusCode::kInvalidItem, "the patch has no \"id\""};
     }
-    if (!root["record"].is_object() && (root["record"].error() == simdjson::SUCCESS ||
-                                        root["origin"].error() == simdjson::SUCCESS))
+    const auto has = [&root](std::string_view name) {
+      return root[name].error() == simdjson::SUCCESS;
+    };
+    if (!root["record"].is_object() &&
+        (has("record") || (has("origin") && !has(kNamedDetailsName))))
       return {StatusCode::kInvalidItem,
               R"(in a patch, "record" must be an object, and "origin" needs it)"};
     size_t index = 0;
@@ -110,6 +128,7 @@ Result<ItemObject> ParseItemPatch(std::string_view text, std::string_view known_
       TRIFECTA_RETURN_IF_ERROR(
           ReadChange({given.key, given.value, text, index++}, &record, patch.get()));
     }
+    TRIFECTA_RETURN_IF_ERROR(ReadDetailChanges(root, patch.get(), &item));
     TRIFECTA_RETURN_IF_ERROR(TakeKnownId(known_id, &item));
     patch->record = item.field(kRecordField);
     patch->is_row = Origin::Of(item).Has(Origin::kRow);
@@ -135,6 +154,11 @@ Result<Item> ApplyItemPatch(const ItemView& item, const ItemPatch& patch) {
   if (!patch.parts.text.empty()) patched.text = patch.parts.text;
   for (const ItemMember& member : kItemMembers) {
     if (!patch.names[member]) continue;
+    if (member == kDetailsMember) {
+      patch.detail_changes ? MergeNamedDetails(*patch.detail_changes, &patched)
+                           : patched.Copy(member, patch.parts);
+      continue;
+    }
     std::vector<std::string> strings = patch.parts.Get(member);
     if (member.type == ItemMember::kJson && !strings.empty()) {
       std::string_view stored;
@@ -151,8 +175,9 @@ Result<Item> ApplyItemPatch(const ItemView& item, const ItemPatch& patch) {
 }
 
 ProtocolNeed ProtocolNeedOf(const ItemPatch& patch) {
-  if (!patch.record.empty()) return kNeedOfOrigins;
+  if (patch.names_details) return kNeedOfNamedDetails;
   ProtocolNeed need{kUpdateProtocol, "partial updates"};
+  if (!patch.record.empty()) need = kNeedOfOrigins;
   for (const ItemMember& member : kItemMembers) {
     if (patch.names[member] && member.needs.protocol > need.protocol) need = member.needs;
   }

@@ -27,6 +27,9 @@ struct ItemPatch {
   std::string record{};
   bool is_row = false;           // their strings are cells
   bool has_only_record = false;  // so it is a merge
+  bool names_details = false;    // it has the member "named_details"
+  // Set if that is an object, unless "details" differs from it: see MergeNamedDetails.
+  std::optional<std::vector<Detail>> detail_changes{};
 };
 
 // Checks all that does not depend on the stored item. The record has the ID, the patch, and

@@ -6,6 +6,7 @@
 
 #include "net/json.h"
 #include "net/json_source.h"
+#include "net/named_details.h"
 #include "storage/base/entry.h"
 #include "storage/base/text.h"
 
@@ -17,7 +18,8 @@ constexpr OriginFlag kOriginFlags[] = {{"value", Origin::kValueIsRecord},
                                        {"row", Origin::kRow},
                                        {"searched_text", Origin::kSearchedText},
                                        {"searched_aliases", Origin::kSearchedAliases},
-                                       {"searched_details", Origin::kSearchedDetails}};
+                                       {"searched_details", Origin::kSearchedDetails},
+                                       {"cut", Origin::kCutDetails}};
 
 bool ReadOriginList(std::string_view json, bool has_edits, std::vector<std::string>* list) {
   const Result<JsonValue> given = ParseJson(json);
@@ -25,10 +27,11 @@ bool ReadOriginList(std::string_view json, bool has_edits, std::vector<std::stri
   size_t bytes = 0;
   for (const JsonValue& one : given->array()) {
     const std::string_view name = one.string();
-    const bool is_valid =
-        has_edits && name.find_first_of("+-") == 0
-            ? ValidateTag(name.substr(1)).ok()
-            : name == "text" || name == "weight" || FindItemMember(name) != nullptr;
+    const bool is_valid = has_edits && name.find_first_of("+-") == 0
+                              ? ValidateTag(name.substr(1)).ok()
+                              : (has_edits && name.starts_with('=') && name.size() > 1) ||
+                                    name == "text" || name == "weight" ||
+                                    FindItemMember(name) != nullptr;
     bytes += name.size();
     if (!is_valid || bytes > kEditBytesMax) return false;
     if (std::ranges::count(*list, name) == 0) list->emplace_back(name);
@@ -39,6 +42,12 @@ bool ReadOriginList(std::string_view json, bool has_edits, std::vector<std::stri
 bool ReadOriginMember(const MemberText& member, Origin* origin) {
   if (member.name == "edited") return ReadOriginList(member.value, true, &origin->edited);
   if (member.name == "failed") return ReadOriginList(member.value, false, &origin->failed);
+  if (member.name == kPrivateDetailsName) {  // the details themselves store it
+    const auto is_string = [](std::string_view one) {
+      return WithoutJsonSpace(one).starts_with('"');
+    };
+    return member.value.starts_with('[') && std::ranges::all_of(JsonParts(member.value), is_string);
+  }
   if (member.name == "weight") {
     origin->weight = ParseDecimal<uint64_t>(member.value).value_or(kNoWeight);
     return origin->weight <= kWeightMax;
@@ -51,10 +60,14 @@ bool ReadOriginMember(const MemberText& member, Origin* origin) {
 
 }  // namespace
 
-std::string OriginJson(const Origin& origin) {
+std::string OriginJson(const Origin& origin, std::span<const std::string_view> private_details) {
   std::string json;
   for (const auto& [name, flag] : kOriginFlags) {
     if (origin.Has(flag)) StrAppend(&json, ",\"", name, "\":true");
+  }
+  if (!private_details.empty()) {
+    StrAppend(&json, ",\"", kPrivateDetailsName, "\":");
+    AppendJsonStrings(&json, private_details);
   }
   if (origin.weight != 0) StrAppend(&json, R"(,"weight":)", origin.weight);
   if (!origin.edited.empty()) AppendJsonStrings(&json.append(R"(,"edited":)"), origin.edited);

@@ -1,6 +1,7 @@
 // The member "origin" of an item. It omits the revision, which means nothing elsewhere.
 #pragma once
 
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -10,7 +11,8 @@
 namespace trifecta::net {
 
 // Such as {"row":true,"weight":90,"edited":["text","+team=red"]}.
-std::string OriginJson(const Origin& origin);
+std::string OriginJson(const Origin& origin,
+                       std::span<const std::string_view> private_details = {});
 // `json` is a valid object. Fails with kInvalidItem.
 Result<Origin> ParseOrigin(std::string_view json);
 

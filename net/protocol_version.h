@@ -51,6 +51,8 @@ inline constexpr ProtocolVersion kMappingProtocol = 5;
 // The first version with conditional changes of settings, the provenance of items, and generations
 // that can be abandoned.
 inline constexpr ProtocolVersion kPolicyProtocol = 6;
+// The first version whose details have names and up to 8 KiB, and match as an item's names do.
+inline constexpr ProtocolVersion kDetailsProtocol = 6;
 
 // Whether a node whose version is `node` can read a ring of version `ring` and serve under it.
 constexpr bool Speaks(ProtocolVersion node, ProtocolVersion ring) { return ring <= node; }

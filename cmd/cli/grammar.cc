@@ -51,11 +51,15 @@ constexpr auto WithMembers(const OptionSpec (&own)[kOwn], std::string_view after
 constexpr OptionSpec kTtlOption = {
     "--ttl", "TIME", "delete the entry after this time, such as 90s, 15m, 1h or 7d", ""};
 
+constexpr OptionSpec kDetailOption = {
+    "--detail", "NAME=TEXT", "a detail with a name, such as author=Tolkien; may be repeated", ""};
+
 constexpr OptionSpec kOwnAddOptions[] = {
     {"--weight", "N", "weight of the words, such as how often they are searched for", ""},
     {"--value", "TEXT", "store this string with the words", ""},
     {"--if-absent", "", "leave an existing word unchanged, and exit with 1", ""},
     {"--id", "ID", "id of the item (default: its text)", ""},
+    kDetailOption,
     kTtlOption,
 };
 constexpr auto kAddOptions = WithMembers(kOwnAddOptions, "--id", std::span(kItemMembers));
@@ -68,6 +72,7 @@ constexpr OptionSpec kIncrementOptions[] = {
 constexpr OptionSpec kOwnUpdateOptions[] = {
     {"--text", "TEXT", "new text", ""},
     {"--weight", "N", "new weight", ""},
+    kDetailOption,
     kTtlOption,
     {"--value-json", "JSON", "members to set in the value; null removes one", ""},
     {"--add-tag", "TAG", "tag to add; may be repeated", ""},

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "net/json_source.h"
+#include "net/named_details.h"
 #include "net/record/column_names.h"
 #include "net/record/json_fields.h"
 #include "storage/base/item.h"
@@ -25,13 +26,16 @@ bool NamesMember(std::string_view object, std::string_view name) {
 }
 
 bool NamesTaggedMember(std::string_view object) {
-  return NamesMember(object, "ttl") ||
+  return NamesMember(object, "ttl") || NamesMember(object, net::kNamedDetailsName) ||
          std::ranges::any_of(kTaggedMembers, [object](const ItemMember& member) {
            return NamesMember(object, member.name);
          });
 }
 
 bool IsDumpOf(const net::ItemObject& object, std::string_view value) {
+  // No user's own record has this name, which came after loads had learned to read those.
+  if (!object.item.field(kDetailNamesField).empty() && NamesMember(value, net::kNamedDetailsName))
+    return true;
   return object.weight && !object.increment && object.ttl == 0 &&
          (object.item.field(kRecordField).empty() || NamesMember(value, "origin")) &&
          (!object.item.text.empty() || object.item.fields.empty()) && NamesMember(value, "id");
@@ -51,7 +55,8 @@ class ItemMembers {
  public:
   ItemMembers(std::string_view object, const net::Fields& fields,
               std::span<const std::string> named)
-      : fields_(fields),
+      : object_(object),
+        fields_(fields),
         members_(net::MembersOf(object)),
         named_(named),
         is_dumped_(HasDumpedMembers(object)) {}
@@ -78,6 +83,9 @@ class ItemMembers {
           parent.empty() ? Find("weight") : net::FindMember(parent, "weight"), &record_.weight));
     }
     TRIFECTA_RETURN_IF_ERROR(net::ConvertRecord(record_, fields_, note, entry));
+    if (has_own_details_ && !entry->item.text.empty()) {
+      if (const auto own = ParseApiItem(object_)) entry->item.Copy(kDetailsMember, own->item);
+    }
     if (is_native) TRIFECTA_RETURN_IF_ERROR(ReadOperation(entry));
     return repeated_;
   }
@@ -108,8 +116,12 @@ class ItemMembers {
     for (const ItemMember& member : kItemMembers) {
       // Named fields add to a list, and replace anything else.
       if (member.type != ItemMember::kStrings && !fields_.members[member].empty()) continue;
-      if (IsOwn(member) && !fields_.only_named[member])
+      if (!IsOwn(member) || fields_.only_named[member]) continue;
+      if (member == kDetailsMember) {
+        has_own_details_ = net::FindName(named_, member.name).empty();
+      } else {
         record_.members[member].push_back(Unnamed(member.name));
+      }
     }
   }
 
@@ -135,7 +147,8 @@ class ItemMembers {
   }
 
   void NoteForeignMembers(const net::NoteSink& note) const {
-    constexpr std::string_view kOwn[] = {"id", "text", "weight", "increment", "blocked"};
+    constexpr std::string_view kOwn[] = {"id",        "text",    "weight",
+                                         "increment", "blocked", net::kNamedDetailsName};
     for (const net::MemberText& member : members_) {
       if (std::ranges::count(named_, member.name) + std::ranges::count(kOwn, member.name) > 0)
         continue;
@@ -149,12 +162,14 @@ class ItemMembers {
     }
   }
 
+  const std::string_view object_;
   const net::Fields& fields_;
   const std::vector<net::MemberText> members_;
   const std::span<const std::string> named_;
   const bool is_dumped_;
   net::Record record_{.is_json = true, .is_item = true};
-  Status repeated_;  // a member that is read is given twice
+  bool has_own_details_ = false;  // which keep their names
+  Status repeated_;               // a member that is read is given twice
 };
 
 }  // namespace

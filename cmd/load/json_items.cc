@@ -9,6 +9,7 @@
 #include "cmd/load/item_line.h"
 #include "cmd/load/json_words.h"
 #include "net/file/json_reader.h"
+#include "net/named_details.h"
 #include "net/record/column_names.h"
 #include "net/record/derive.h"
 #include "net/record/json_fields.h"
@@ -69,7 +70,7 @@ bool LooksLikePatch(const std::string& value) {
     const std::string& name = member.name;
     if (name == "add_tags" || name == "remove_tags") return true;
     are_own &= name == "id" || name == "text" || name == "weight" || name == "ttl" ||
-               FindItemMember(name) != nullptr;
+               name == net::kNamedDetailsName || FindItemMember(name) != nullptr;
   }
   return are_own;
 }
@@ -85,7 +86,8 @@ std::vector<std::string> UnreadMembers(const net::RecordSample& sample, const ne
                                        bool is_native, bool is_dump = false) {
   std::vector<std::string> named = fields.Names(), unread;
   if (fields.whole_record) return unread;
-  if (is_native) named.insert(named.end(), {"id", "blocked", "increment"});
+  if (is_native)
+    named.insert(named.end(), {"id", "blocked", "increment", std::string(net::kNamedDetailsName)});
   if (is_dump) named.insert(named.end(), {"record", "origin"});
   for (const net::SampledColumn& column : sample.columns()) {
     const auto reads = [&column](const std::string& path) {

@@ -60,6 +60,11 @@ std::optional<Error> LoadFields::Choose(const Inputs& inputs) {
   const Result<std::string> text = CheckedFields(SettingOver(stored_));
   if (text.ok()) {
     if (*text != stored_) chosen_ = *text;
+    if (const auto& present = options_.target.collection;
+        present && !chosen_.empty() && options_.target.names_details) {
+      const std::string note = net::ShownDetailsNote(present->withheld_details, chosen_);
+      if (!note.empty()) note_(Escaped(note));
+    }
   } else if (has_policy) {
     return Error{kExitUsage, "usage",
                  "the collection cannot take these fields: " + Escaped(text.status().message()),
@@ -74,7 +79,9 @@ std::optional<Error> LoadFields::Choose(const Inputs& inputs) {
 std::optional<net::Fields> LoadFields::InForce() const {
   const std::string& setting = chosen_.empty() ? stored_ : chosen_;
   if (setting.empty()) return std::nullopt;
-  return net::FieldsOfSetting(setting, options_.target.splits_tags);
+  net::Fields fields = net::FieldsOfSetting(setting, options_.target.splits_tags);
+  fields.names_details = options_.target.names_details;
+  return fields;
 }
 
 bool LoadFields::WithholdsItems() const {
@@ -145,9 +152,11 @@ void LoadFields::Describe(std::string_view item) const {
   const Value body = EncodeItem(first->item);
   Item shown = veil.Cover(ItemView(first->item.id, body.bytes())).value_or(first->item);
   SetOrigin({}, "", &shown);
+  shown.set_field(kDetailNamesField, "");
   note_("visitors see the first item as " +
         Escaped(net::ItemJson({shown, veil.hides_weights() ? std::nullopt : first->weight})));
-  if (veil.hides_any() || !fields.search.empty()) fields.members[kDetailsMember].clear();
+  if (!options_.target.names_details && (veil.hides_any() || !fields.search.empty()))
+    fields.members[kDetailsMember].clear();
   std::vector<std::string> labels;
   for (const std::string& name : fields.Columns()) {
     std::string label =
@@ -164,8 +173,8 @@ void LoadFields::Describe(std::string_view item) const {
     std::string list;
     net::AppendJsonStrings(&list, std::vector{unsearched_});
     StrAppend(&note, "; to search '", Escaped(unsearched_),
-              "' or another column without the file (searches then omit the details, but visitors "
-              "can guess them), run:\n  trifecta collection set ",
+              "' or another column without the file (visitors do not see it, but can guess it), "
+              "run:\n  trifecta collection set ",
               context_.settings().collection, " fields ",
               PrintedShellWord(net::WithMember(chosen_, "search", list)), " --rederive",
               options_.cluster_options);

@@ -13,22 +13,6 @@ net::Problem ProbeMappingProtocol(net::Client& client, const std::string& name) 
   return client.problem();
 }
 
-// A higher one may count as kMappingProtocol, and a lower one as kUpdateProtocol.
-uint64_t ProtocolOfCluster(net::Client& client, const std::string& name) {
-  if (const Result<std::string> cluster = client.Cluster(); cluster.ok()) {
-    const Result<net::JsonValue> json = net::ParseJson(*cluster);
-    return json.ok() ? (*json)["protocol_version"].number() : 0;
-  }
-  // A scoped token cannot read that. A patch of an absent item tells as much, and changes nothing.
-  const auto is_too_new = [](const net::Problem& problem) {
-    return problem.http_status == 400 || problem.NeedsUpgrade();
-  };
-  if (!is_too_new(ProbeMappingProtocol(client, name))) return net::kMappingProtocol;
-  const bool patched =
-      client.UpdateItem("trifecta-probe-6f1d0c52b7a94e38", R"({"details":null})").ok();
-  return patched || !is_too_new(client.problem()) ? net::kRecordsProtocol : net::kUpdateProtocol;
-}
-
 // Without a response, values are patched as the input has them.
 ValueShape SampleValues(net::Client& client) {
   constexpr uint64_t kSampledValues = 200;
@@ -44,6 +28,24 @@ ValueShape SampleValues(net::Client& client) {
 }
 
 }  // namespace
+
+uint64_t ProtocolOfCluster(net::Client& client, const std::string& name) {
+  if (const Result<std::string> cluster = client.Cluster(); cluster.ok()) {
+    const Result<net::JsonValue> json = net::ParseJson(*cluster);
+    return json.ok() ? (*json)["protocol_version"].number() : 0;
+  }
+  // A scoped token cannot read that. A patch of an absent item tells as much, and changes nothing.
+  const auto is_too_new = [](const net::Problem& problem) {
+    return problem.http_status == 400 || problem.NeedsUpgrade();
+  };
+  const auto takes = [&](const std::string& patch) {
+    return client.UpdateItem("trifecta-probe-6f1d0c52b7a94e38", patch).ok() ||
+           !is_too_new(client.problem());
+  };
+  if (takes(R"({"named_details":null})")) return net::kDetailsProtocol;
+  if (!is_too_new(ProbeMappingProtocol(client, name))) return net::kMappingProtocol;
+  return takes(R"({"details":null})") ? net::kRecordsProtocol : net::kUpdateProtocol;
+}
 
 LoadTarget FindLoadTarget(net::Client& client, const std::string& name,
                           const LoadOptions& options) {
@@ -88,8 +90,11 @@ LoadTarget FindLoadTarget(net::Client& client, const std::string& name,
                                : !flags.hidden.empty()            ? "--hide-field"
                                : !flags.discarded_paths().empty() ? "--discard-field"
                                                                   : nullptr;
+  const uint64_t spoken =
+      options.op == net::BulkOp::kDelete ? net::kProtocolVersion : ProtocolOfCluster(client, name);
+  target.names_details = spoken >= net::kDetailsProtocol;
   const uint64_t protocol = adds && (!has_tags || !flags.exact.empty() || flags.has_policy())
-                                ? ProtocolOfCluster(client, name)
+                                ? spoken
                                 : net::kMappingProtocol;
   if (!has_tags) target.splits_tags = protocol < net::kMappingProtocol;
   target.has_mapping_protocol = protocol >= net::kMappingProtocol;

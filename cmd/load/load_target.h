@@ -19,11 +19,16 @@ struct LoadTarget {
   bool has_mapping_protocol = true;               // may be wrong unless the load has a policy
   bool splits_tags = false;                       // see net::Fields::splits_all
   bool keeps_records = false;                     // likewise
+  bool names_details = true;                      // likewise
   net::LoadHistory history;
   ValueShape values;  // with --update
 };
 
 // Changes nothing.
 LoadTarget FindLoadTarget(net::Client& client, const std::string& name, const LoadOptions& options);
+
+// A higher one may count as kDetailsProtocol, and a lower one as kUpdateProtocol. A token that is
+// limited to the collection `name` suffices.
+uint64_t ProtocolOfCluster(net::Client& client, const std::string& name);
 
 }  // namespace trifecta::cmd

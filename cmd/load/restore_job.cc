@@ -13,9 +13,11 @@
 #include "cmd/load/batch_sender.h"
 #include "cmd/load/load_failure.h"
 #include "cmd/load/load_summary.h"
+#include "cmd/load/load_target.h"
 #include "cmd/load/rejects.h"
 #include "cmd/load/stored_words.h"
 #include "net/fields_setting.h"
+#include "net/record/veil.h"
 #include "storage/base/clock.h"
 #include "storage/base/text.h"
 
@@ -60,6 +62,7 @@ class RestoreJob {
     BackupItem item;
     bool more = backup.Next(&item);
     has_sections_ = backup.head().format > 1;
+    precedes_names_ = backup.head().format < BackupFormatOf(net::kDetailsProtocol);
     if (backup.status().ok() && !Prepare(contents)) return FailEarly();
     if (!contents && !out_.json()) {
       out_.Note(
@@ -267,8 +270,17 @@ class RestoreJob {
     return entry->found || entry->blocked;
   }
 
-  bool BeginCollection(const BackupCollection& collection) {
+  // Visitors must not see the details that the backup's release has kept from them.
+  void KeepDetailsPrivate(BackupCollection* collection) {
+    if (!precedes_names_ || net::DetailsOnceConcealedBy(collection->info().fields()).empty() ||
+        ProtocolOfCluster(client_, collection->name) < net::kDetailsProtocol)
+      return;
+    collection->settings.emplace(net::kPrivateDetailsSetting.name, "true");
+  }
+
+  bool BeginCollection(BackupCollection collection) {
     begun_ = true;
+    if (IsSelected(collection)) KeepDetailsPrivate(&collection);
     collection_ = collection;
     scope_ = {collection.name, "", collection.has_items(), collection.raw_weights_at != 0};
     begun_at_ = SystemClock()->WallMilliseconds();
@@ -422,6 +434,7 @@ class RestoreJob {
   const std::chrono::steady_clock::time_point start_ = std::chrono::steady_clock::now();
   bool merges_items_ = false;  // the collection has yet to learn what they may hold
   std::unique_ptr<Input> input_;
+  bool precedes_names_ = false;     // it may be from a release whose details had no names
   bool has_sections_ = false;       // the backup has format 2 or later
   bool checked_ = false;            // all target collections were checked in advance
   std::set<std::string> existing_;  // named collections that the cluster is known to have

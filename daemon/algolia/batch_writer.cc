@@ -40,6 +40,7 @@ Result<WriteTarget> BatchWriter::Open(std::string_view name) {
   const net::Mapping mapping =
       *scope ? (*scope)->record.mapping() : net::Mapping{net::kIndexFields, false, true};
   net::Fields fields = *mapping.Parse();
+  fields.names_details = call_.collections().protocol() >= net::kDetailsProtocol;
   targets_.push_back({std::move(*index), std::move(*scope), std::move(fields)});
   return Open(name);
 }

@@ -187,6 +187,7 @@ class IndexCopy {
     record.ChangeForGeneration(progress_.settings, progress_.revision);
     net::Fields fields = *record.mapping().Parse();
     fields.keeps_records = true;
+    fields.names_details = call_.collections().protocol() >= net::kDetailsProtocol;
     CallOptions quorum = call_.options;
     quorum.consistency = Consistency::kQuorum;
     BulkWriter writer(context.coordinator, context.bulk_window, context.clock,

@@ -268,7 +268,7 @@ class Bulk {
       reader_.AddWholeItems(call_.stop_on_error ? net::Leniency::kNone : net::Leniency::kOptional);
     if (!call_.fields.empty()) return TakeGivenFields();
     const auto adopt = [this] {
-      const net::Mapping mapping = writer_.scope().record.mapping();
+      const net::Mapping mapping = writer_.scope().mapping();
       if (!mapping.fields.empty()) reader_.SetFields(fields_ = mapping.Parse());
     };
     adopt();
@@ -286,7 +286,8 @@ class Bulk {
     Result<std::string> setting = SettingIn(scope, call_.fields);
     if (!setting.ok()) return InvalidArgument(StrCat("fields: ", setting.status().message()));
     given_ = std::move(*setting);
-    const net::Mapping mapping{given_, WouldSplitTags(scope), scope.record.mapping().keeps_records};
+    const net::Mapping mapping{given_, WouldSplitTags(scope), scope.mapping().keeps_records, 0,
+                               scope.mapping().names_details};
     reader_.SetFields(fields_ = mapping.Parse());
     return Status::Ok();
   }

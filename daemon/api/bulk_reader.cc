@@ -106,6 +106,7 @@ Result<net::TablePlan> BulkReader::PlanRows(std::string_view lines, net::TableUs
     net::Fields& stored = history.stored.emplace(*(planned_ = fields_));
     given.keeps_records = stored.keeps_records;
     given.revision = stored.revision;
+    given.names_details = stored.names_details;
     // No usual name adds to what the fields would derive again.
     if (stored.has_records()) stored.only_named.fill(true);
     if (stored.has_records() && stored.weight.empty()) stored.weight = net::kNoWeightField;

@@ -29,6 +29,8 @@ JsonWriter& BeginCollection(std::string_view name, const CatalogRecord& record, 
   if (record.is_log()) json.Key("is_query_log").Bool(true);
   if (record.is_sealed()) json.Key("sealed").Bool(true);
   if (!record.moving_to().empty()) json.Key("moving_to").String(record.moving_to());
+  if (const auto paths = record.WithheldDetails(); !paths.empty())
+    json.Key("withheld_details").Strings(paths);
   return json;
 }
 
@@ -123,15 +125,23 @@ void ChangeCollection(const ApiContext& context, const Request& request,
                       Response& response) {
   const auto values = ReadSettings(request, false, &response);
   if (!values || Refuses(&response, CheckTakesWords(context))) return;
-  const auto record = context.coordinator->collections().Change(
-      collection.name, {*values, IfMatchOf(request)}, options);
+  Collections& collections = context.coordinator->collections();
+  const Result<CatalogRecord> before = values->contains(net::kFieldsSetting.name)
+                                           ? collections.ReadRecord(collection.name, options)
+                                           : CatalogRecord();
+  const auto record = collections.Change(collection.name, {*values, IfMatchOf(request)}, options);
   if (!record.ok()) {
     response = WriteProblem(record.status(), false);
     return;
   }
   JsonWriter json;
-  RespondAfterLeases(context, BeginCollection(collection.name, *record, json).EndObject().Take(),
-                     response);
+  BeginCollection(collection.name, *record, json);
+  if (before.ok() && record->provenance().shows_details) {
+    const std::string note =
+        net::ShownDetailsNote(before->WithheldDetails(), record->mapping().fields);
+    if (!note.empty()) json.Key("notes").Strings(std::span(&note, 1));
+  }
+  RespondAfterLeases(context, json.EndObject().Take(), response);
 }
 
 template <const net::RuleList& list>

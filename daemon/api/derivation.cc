@@ -20,10 +20,7 @@ namespace {
 class DerivationReport {
  public:
   DerivationReport(Coordinator* coordinator, const Scope& scope, const CallOptions& options)
-      : coordinator_(coordinator),
-        scope_(scope),
-        mapping_(scope.record.mapping()),
-        options_(options) {}
+      : coordinator_(coordinator), scope_(scope), mapping_(scope.mapping()), options_(options) {}
 
   Result<std::string> Write() {
     using storage::Clause;
@@ -43,6 +40,8 @@ class DerivationReport {
     TRIFECTA_RETURN_IF_ERROR(WriteCount("failed", failed, failures->page.size(),
                                         failures->page.size() < net::kBulkErrorsMax));
     TRIFECTA_RETURN_IF_ERROR(WriteCount("no_record", Clause::LacksMark(kRecordMark), 0, false));
+    const Clause cut = Clause::HasMark(kCutMark);
+    TRIFECTA_RETURN_IF_ERROR(WriteCount("cut", cut, 0, !mapping_.names_details));
     WriteErrors(failures->page);
     return json_.EndObject().Take();
   }

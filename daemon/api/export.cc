@@ -92,11 +92,11 @@ class Export {
     TRIFECTA_RETURN_IF_ERROR(
         cli.CheckBackup(&context_.coordinator->collections(), scope_, options_.ForPart(kPageTime)));
     for (std::string after;;) {
-      const Result<storage::Page> blocks =
+      Result<storage::Page> blocks =
           BlockList(context_.coordinator, scope_.lead, options_.ForPart(kPageTime))
               .List("", after, FirstPageSize(scope_));
       if (!blocks.ok() || blocks->empty()) return blocks.status();
-      TRIFECTA_RETURN_IF_ERROR(CheckForCli(*blocks));
+      TRIFECTA_RETURN_IF_ERROR(AdaptToCli(&*blocks));
       after = TextOf(blocks->word(blocks->size() - 1));
     }
   }
@@ -107,7 +107,7 @@ class Export {
     Result<storage::Page> page = blocked_ ? ReadBlocks(options) : ReadWords(options);
     if (!page.ok()) return page.status();
     TRIFECTA_RETURN_IF_ERROR(context_.coordinator->collections().Confirm(&scope_, options));
-    TRIFECTA_RETURN_IF_ERROR(CheckForCli(*page));
+    TRIFECTA_RETURN_IF_ERROR(AdaptToCli(&*page));
     page_ = std::move(*page);
     if (!page_.empty()) after_ = TextOf(page_.word(page_.size() - 1));
     return Status::Ok();
@@ -135,9 +135,12 @@ class Export {
   }
 
  private:
-  Status CheckForCli(const storage::Page& page) const {
-    for (size_t i = 0; cli_ && i < page.size(); ++i)
-      TRIFECTA_RETURN_IF_ERROR(cli_->CheckEntry(scope_, page.entry(i), records_ || may_be_backup_));
+  Status AdaptToCli(storage::Page* page) const {
+    for (size_t i = 0; cli_ && i < page->size(); ++i) {
+      page->state(i).value = cli_->WithEarlyDetails(scope_, page->state(i).value);
+      TRIFECTA_RETURN_IF_ERROR(
+          cli_->CheckEntry(scope_, page->entry(i), records_ || may_be_backup_));
+    }
     return Status::Ok();
   }
 

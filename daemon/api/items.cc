@@ -8,6 +8,7 @@
 #include "daemon/api/collection_request.h"
 #include "daemon/api/current_weight.h"
 #include "daemon/api/entry_write.h"
+#include "daemon/api/older_cli.h"
 #include "daemon/api/parameters.h"
 #include "net/item_patch.h"
 #include "storage/base/clock.h"
@@ -41,7 +42,11 @@ std::string StoredItemJson(std::string_view id, const WordState& state, trifecta
   std::string json = "{";
   const ItemView item(id, state.value.bytes());
   net::AppendItemMembers(&json, item, CurrentWeight(state, clock->WallMilliseconds()));
-  if (with_record) net::AppendRecordMembers(&json, item);
+  if (with_record) {
+    net::AppendRecordMembers(&json, item);
+  } else if (!item.field(kDetailNamesField).empty()) {
+    net::AppendSearchedOrigin(&json, item);  // a client may write the item back
+  }
   return json + '}';
 }
 
@@ -118,13 +123,15 @@ void GetItem(const ApiContext& context, const Request& request, ItemCall&& call,
              Response& response) {
   const Result<size_t> records = ChoiceParameter(request, "records", {"false", "true"});
   if (Refuses(&response, records.status())) return;
-  const Result<Lookup> found =
+  Result<Lookup> found =
       FindWord(context, call.collection, call.id, ForClientRead(request, call.options));
   if (Refuses(&response, found.status())) return;
   if (!found->live()) {
     response = EntryNotFound(CollectionType::kItems, call.id, found->blocked);
     return;
   }
+  if (const auto cli = OlderCli::Of(request.Header("user-agent")))
+    found->value = cli->WithEarlyDetails(found->value);
   response.body = StoredItemJson(call.id, *found, context.clock, *records == 1);
 }
 

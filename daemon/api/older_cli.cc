@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "net/entry_json.h"
+#include "net/record/detail_fit.h"
 #include "storage/base/expiry.h"
 #include "storage/base/group_id.h"
 #include "storage/base/origin.h"
@@ -25,8 +26,12 @@ Status OlderCli::CheckBackup(Collections* collections, const Scope& scope,
   for (const net::Setting& setting : net::kSettings) {
     if (!shown.contains(setting.name)) continue;
     const std::string feature = StrCat("the setting ", setting.name);
-    // No user has asked for what protocol 6 adds to these two, so it must not stop their backups.
-    if (&setting == &net::kWithheldSetting) continue;
+    // No user has asked for what protocol 6 adds to these, so it must not stop their backups. A
+    // restore infers that the details of such a backup are private.
+    if (&setting == &net::kWithheldSetting ||
+        (&setting == &net::kPrivateDetailsSetting &&
+         net::ConcealsParts(scope.record.Get(net::kFieldsSetting))))
+      continue;
     const net::ProtocolVersion needed =
         &setting == &net::kIndexSetting ? setting.protocol : setting.ProtocolOf(setting.In(shown));
     TRIFECTA_RETURN_IF_ERROR(Check(scope, {needed, feature}));
@@ -61,6 +66,25 @@ Status OlderCli::CheckEntry(const Scope& scope, const Entry& entry, bool is_whol
     for (const size_t number : {kRecordField, kOriginField}) item.set_field(number, "");
   }
   return Check(scope, ProtocolNeedOf(item));
+}
+
+Value OlderCli::WithEarlyDetails(const Value& body) const {
+  if (protocol_ >= net::kDetailsProtocol || !body.bytes().starts_with(kTaggedBodyMark)) return body;
+  Item item = ItemView({}, body.bytes()).ToItem();
+  std::vector<Detail> details = CopyOfDetails(item);
+  Origin origin = Origin::Of(item);
+  origin.Set(Origin::kCutDetails, false);
+  if (origin.HasEditedDetails()) origin.JoinDetailEdits();
+  if (std::ranges::any_of(details, &Detail::is_private)) origin.Set(Origin::kSearchedDetails, true);
+  item.set_field(kOriginField, origin.Encode());
+  net::SetEarlyDetails(std::move(details), &item);
+  return EncodeItem(item, HalfLifeOf(body.bytes()));
+}
+
+Value OlderCli::WithEarlyDetails(const Scope& scope, const Value& body) const {
+  const bool is_derived = !scope.record.mapping().fields.empty() &&
+                          !Origin::Of(ItemView({}, body.bytes())).HasEditedDetails();
+  return is_derived ? WithEarlyDetails(body) : body;
 }
 
 Status OlderCli::Check(const Scope& scope, const ProtocolNeed& need) const {

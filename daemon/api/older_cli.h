@@ -24,6 +24,12 @@ class OlderCli {
   // Whether it reads the entry's line. With `is_whole`, it must also keep the entry's record.
   Status CheckEntry(const Scope& scope, const Entry& entry, bool is_whole) const;
 
+  // The body as its release would have stored it: with details that have no names, and are cut. It
+  // is the same for any other entry.
+  Value WithEarlyDetails(const Value& body) const;
+  // The same if the collection's fields have made them, so that no user has asked for more.
+  Value WithEarlyDetails(const Scope& scope, const Value& body) const;
+
  private:
   explicit OlderCli(net::ProtocolVersion protocol) : protocol_(protocol) {}
 

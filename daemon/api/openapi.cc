@@ -265,6 +265,8 @@ std::vector<Property> WithSettings(std::vector<Property> properties) {
   properties.emplace_back("is_query_log", "boolean", false);
   properties.emplace_back("sealed", "boolean", false);
   properties.emplace_back("moving_to", "string", false);
+  properties.emplace_back("withheld_details", "string[]", false);
+  properties.emplace_back("notes", "string[]", false);
   return properties;
 }
 
@@ -281,13 +283,17 @@ std::vector<ObjectSchema> Schemas() {
   const auto item = ItemProperties({{"id", "string"}, {"text", "string"}, {"weight", "integer"}});
   std::vector<Property> matched_item = item, stored_item = item;
   matched_item[2].required = false;  // the weight may be hidden
-  const std::vector<Property> shown_item = matched_item;
   const Property record{"record", "Object", false}, origin{"origin", "Origin", false};
-  stored_item.insert(stored_item.end(), {record, origin});
+  const Property named{"named_details",
+                       R"({"type":"object","nullable":true,"additionalProperties":true})", false};
+  std::vector<Property> shown_item = matched_item;
+  shown_item.push_back(named);
+  stored_item.insert(stored_item.end(), {record, origin, named});
   matched_item.push_back({"distance", "integer", false});
   matched_item.push_back({"pinned", "boolean", false});
   matched_item.push_back({"matched", "string[]"});
   matched_item.push_back({"matched_details", "string[]", false});
+  matched_item.push_back({"matched_fields", "MatchedField[]", false});
   matched_item.push_back({"missing", "string[]", false});
   matched_item.push_back({"explain", "Explanation", false});
   // clang-format off
@@ -322,17 +328,19 @@ std::vector<ObjectSchema> Schemas() {
     {"ItemWrite", ItemProperties(
         {{"id", kStringOrInteger, false}, {"text", "string", false}, {"weight", "integer", false}},
         {{"ttl", "integer", false}, {"increment", "integer", false},
-         {"blocked", "boolean", false}, record, origin})},
+         {"blocked", "boolean", false}, record, origin, named})},
     {"ItemPatch", ItemProperties(
         {{"id", kStringOrInteger, false}, {"text", "string", false}, {"weight", "integer?", false}},
         {{"ttl", "integer?", false}, {"add_tags", "string[]", false},
-         {"remove_tags", "string[]", false}, record, origin}, true)},
+         {"remove_tags", "string[]", false}, record, origin, named}, true)},
     {"Origin", {{"value", "boolean", false}, {"row", "boolean", false},
                 {"searched_text", "boolean", false}, {"searched_aliases", "boolean", false},
-                {"searched_details", "boolean", false}, {"weight", "integer", false},
+                {"searched_details", "boolean", false}, {"cut", "boolean", false},
+                {"private_details", "string[]", false}, {"weight", "integer", false},
                 {"edited", "string[]", false}, {"failed", "string[]", false}}},
     {"Derivation", {{"done", "boolean"}, {"stale", "integer"}, {"failed", "integer"},
-                    {"no_record", "integer"}, {"errors", "DerivationError[]"}}},
+                    {"no_record", "integer"}, {"cut", "integer", false},
+                    {"errors", "DerivationError[]"}}},
     {"Indexing", {{"lag_ms", "integer"}}},
     {"DerivationError", {{"id", "string"}, {"member", "string"}, {"detail", "string", false}}},
     {"Preview", {{"fields", "Object"}, {"columns", "Column[]"}, {"items", "ShownItem[]"},
@@ -348,6 +356,7 @@ std::vector<ObjectSchema> Schemas() {
      true},
     {"Item", stored_item},
     {"MatchedItem", matched_item},
+    {"MatchedField", {{"name", "string", false}, {"matched", "string[]"}}},
     {"Explanation", {{"cost", "integer"}, {"exact_cost", "number", false},
                      {"strength", "string", false},
                      {"exact_name", "boolean"}, {"exact_code", "boolean", false},
@@ -355,7 +364,7 @@ std::vector<ObjectSchema> Schemas() {
                      {"factors",
                       R"({"type":"object","additionalProperties":{"type":"number"}})"}}},
     {"TermMatch", {{"term", "string"}, {"match", "string"}, {"text", "string", false},
-                   {"in", "string", false},
+                   {"in", "string", false}, {"field", "string", false},
                    {"cost", "integer"}, {"exact_cost", "number", false}}},
 
     {"Click", {{"id", kStringOrInteger}}},

@@ -17,6 +17,7 @@
 #include "net/fields_setting.h"
 #include "net/file/json_reader.h"
 #include "net/limits.h"
+#include "net/named_details.h"
 #include "net/record/rederive.h"
 #include "net/record/veil.h"
 #include "storage/base/decay.h"
@@ -283,8 +284,13 @@ class Preview {
     if (const std::optional<Item> shown = veil_.Cover(ItemView(item.id, body.bytes())))
       body = EncodeItem(*shown);
     std::string& json = items_.emplace_back("{");
-    net::AppendItemMembers(&json, ItemView(item.id, body.bytes()),
-                           veil_.hides_weights() ? std::nullopt : std::optional(weight));
+    net::AppendShownMembers(&json, ItemView(item.id, body.bytes()),
+                            veil_.hides_weights() ? std::nullopt : std::optional(weight));
+    if (!item.field(kDetailNamesField).empty()) {
+      const Value whole = EncodeItem(item);
+      const std::vector<DetailView> details = veil_.ShownDetails(ItemView(item.id, whole.bytes()));
+      if (!details.empty()) net::AppendNamedDetails(&json, details);
+    }
     json += '}';
   }
 

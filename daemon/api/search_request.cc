@@ -168,6 +168,7 @@ std::optional<storage::RelevanceOptions> RelevanceOf(const SearchRequest& reques
   if (scope.synonyms() != nullptr) options.synonyms = scope.synonyms()->For(request.text);
   options.language = storage::LanguageOf(scope.language);
   options.strength_min = LeastStrengthOf(request, scope, after);
+  options.has_former_rules = scope.protocol < net::kDetailsProtocol;
   return options;
 }
 

@@ -52,32 +52,57 @@ std::string ExplanationJson(const storage::Explanation& explanation, const stora
     json.BeginObject().Key("term").String(term.typed).Key("match").String(term.match);
     if (!term.found.empty()) json.Key("text").String(term.found);
     if (term.in_details) json.Key("in").String(kDetailsMember.name);
+    if (!term.field.empty()) json.Key("field").String(term.field);
     WriteCost(term.cost, &json);
     json.EndObject();
   }
   json.EndArray().Key("factors").BeginObject();
+  // Factors that share a name are neighbors.
+  unsigned doublings = 0;
   for (const storage::FactorRule& rule : storage::kFactorRules) {
-    if ((explanation.factors & rule.factor) != 0)
-      json.Key(rule.name).Number(uint64_t{1} << rule.doublings);
+    doublings += (explanation.factors & rule.factor) != 0 ? rule.doublings : 0;
+    const bool is_last = &rule == &storage::kFactorRules.back() || (&rule)[1].name != rule.name;
+    if (is_last && doublings > 0)
+      json.Key(rule.name).Number(uint64_t{1} << std::exchange(doublings, 0));
   }
   WriteFactor("boost", lift.boost, &json);
   WriteFactor("near", storage::LogOf(1) + lift.nearness, &json);
   return json.EndObject().EndObject().Take();
 }
 
-// The whole item has matched, but the words that it shows must be those of `shown`.
-std::string Explain(const SearchResult& result, size_t i, const ItemView& shown,
-                    storage::ItemMatcher* matcher) {
-  const bool is_veiled = i < result.unveiled.size() && !result.unveiled[i].empty();
-  const ItemView item(shown.id(),
-                      (is_veiled ? result.unveiled[i] : result.page.state(i).value).bytes());
-  storage::Explanation explanation = matcher->Explain(item);
+// The whole item has matched, but the words that it shows must be those of `shown`, and those of
+// the details that still have `marks`.
+std::string Explain(const ItemView& whole, const ItemView& shown,
+                    std::span<const storage::MatchMark> marks, storage::ItemMatcher* matcher) {
+  storage::Explanation explanation = matcher->Explain(whole);
+  const bool shows_names = std::ranges::equal(whole.texts(), shown.texts());
   for (storage::Explanation::Term& term : explanation.terms) {
-    if (is_veiled && (term.in_details || !std::ranges::equal(item.texts(), shown.texts())))
-      term.found = {};
+    const auto is_its_mark = [&](const storage::MatchMark& mark) {
+      return mark.kind == storage::MatchMark::kDetails &&
+             whole.details().data() + mark.begin == term.found.data();
+    };
+    if (term.in_details ? std::ranges::none_of(marks, is_its_mark) : !shows_names)
+      term.found = term.field = {};
   }
   return ExplanationJson(explanation,
-                         matcher->query().clauses().Judge(item).value_or(storage::Lift()));
+                         matcher->query().clauses().Judge(whole).value_or(storage::Lift()));
+}
+
+// Only the details that searches show have marks.
+void AppendMatchedFields(const ItemView& whole, std::span<const storage::MatchMark> marks,
+                         storage::ItemMatcher* matcher, std::string* to) {
+  const size_t before = to->size();
+  matcher->HighlightEachDetail(
+      whole, marks, [&](std::string_view name, std::span<const std::string_view> pieces) {
+        to->append(to->size() == before ? R"(,"matched_fields":[{)" : ",{");
+        if (!name.empty()) {
+          net::AppendJsonString(&to->append(R"("name":)"), name);
+          to->push_back(',');
+        }
+        net::AppendJsonStrings(&to->append(R"("matched":)"), pieces);
+        to->push_back('}');
+      });
+  if (to->size() > before) to->push_back(']');
 }
 
 // Appends the texts to the open array "results", and leaves the array "items" open.
@@ -97,7 +122,7 @@ Status AppendFoundItems(const SearchResult& result, size_t count, bool explain, 
     if (i > 0) body->push_back(',');
     net::AppendJsonString(body, item.text());
     items.append(i > 0 ? ",{" : "{");
-    net::AppendItemMembers(
+    net::AppendShownMembers(
         &items, item,
         result.hides_weights ? std::nullopt : std::optional(CurrentWeight(state, now)));
     if (const auto meters = clauses.MetersTo(item)) StrAppend(&items, R"(,"distance":)", *meters);
@@ -107,11 +132,17 @@ Status AppendFoundItems(const SearchResult& result, size_t count, bool explain, 
                            matcher.Highlight(item, result.page.grading(i), marks));
     if (const auto pieces = matcher.HighlightDetails(item, marks); !pieces.empty())
       net::AppendJsonStrings(&items.append(R"(,"matched_details":)"), pieces);
+    const auto whole = [&] {
+      const bool is_veiled = i < result.unveiled.size() && !result.unveiled[i].empty();
+      return ItemView(item.id(), (is_veiled ? result.unveiled[i] : state.value).bytes());
+    };
+    if (std::ranges::count(marks, storage::MatchMark::kDetails, &storage::MatchMark::kind) > 0)
+      AppendMatchedFields(whole(), marks, &matcher, &items);
     if (const auto missing = matcher.Missing(marks); !missing.empty())
       net::AppendJsonStrings(&items.append(R"(,"missing":)"), missing);
     if (explain && terms.parsed->relevance() != nullptr &&
         result.page.grading(i).tier != storage::SortKey::kNoMatch)
-      StrAppend(&items, R"(,"explain":)", Explain(result, i, item, &matcher));
+      StrAppend(&items, R"(,"explain":)", Explain(whole(), item, marks, &matcher));
     items.push_back('}');
   }
   StrAppend(body, R"(],"items":[)", items);
@@ -199,7 +230,7 @@ Status VeilSentHits(const SearchRequest& request, size_t begin, size_t end, Sear
     } else if (hides_any) {
       const ItemView item({}, body.bytes());
       steps += kVeiledItemSteps + item.value().size() / kBytesPerStep +
-               name_steps * (1 + item.tags().size());
+               name_steps * (1 + item.tags().size() + item.field(kDetailNamesField).size() / 8);
       constexpr size_t kDerivationSteps = 1'000, kRecordByteSteps = 4;
       if (request.veil.ReadsRecordOf(item))
         steps += kDerivationSteps + kRecordByteSteps * RecordOf(item).size();

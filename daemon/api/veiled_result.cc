@@ -12,15 +12,25 @@ namespace trifecta::daemon {
 namespace {
 
 // The entry must be graded. Its marks must not point into what is no longer there.
-void VeilGrading(const ItemView& item, const Item& shown, size_t i, storage::Page* page) {
+void VeilGrading(const net::Veil& veil, const ItemView& item, const Item& shown, size_t i,
+                 storage::Page* page) {
   storage::Grading grading = page->grading(i);
   const bool shows_match = grading.text == 0 ? shown.text == item.text() : !shown.aliases.empty();
   if (!shows_match) grading.text = 0;
   if (shown.text != item.text()) grading.length = 0;
   std::vector<storage::MatchMark> marks;
+  std::optional<std::vector<DetailView>> details;
+  const auto is_in_shown_detail = [&](const storage::MatchMark& mark) {
+    if (!details) details = veil.ShownDetails(item);
+    const std::string_view marked = item.details().substr(mark.begin, mark.end - mark.begin);
+    const auto one = std::ranges::partition_point(
+        *details, [marked](const DetailView& own) { return own.text.end() < marked.end(); });
+    return one != details->end() && one->text.begin() <= marked.begin();
+  };
   for (const storage::MatchMark& mark : page->marks(i)) {
-    if (mark.kind == storage::MatchMark::kMissing ||
-        (mark.kind == storage::MatchMark::kText && shows_match))
+    if (mark.kind == storage::MatchMark::kDetails
+            ? is_in_shown_detail(mark)
+            : mark.kind != storage::MatchMark::kText || shows_match)
       marks.push_back(mark);
   }
   page->SetGrading(i, grading, marks);
@@ -70,7 +80,7 @@ void DrawVeil(const net::Veil& veil, SearchResult* result) {
     const std::optional<Item> shown = veil.Cover(item, &hides_weight);
     if (hides_weight) HideWeight(i, &page);
     if (!shown) continue;
-    if (page.is_graded(i)) VeilGrading(item, *shown, i, &page);
+    if (page.is_graded(i)) VeilGrading(veil, item, *shown, i, &page);
     result->unveiled.resize(page.size());
     result->unveiled[i] = std::exchange(page.state(i).value, EncodeItem(*shown, HalfLifeOf(body)));
   }

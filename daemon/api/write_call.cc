@@ -127,7 +127,7 @@ void CompileWrite(std::string_view id, const net::ItemObject& record, const Chec
                           ? *record.weight
                           : Decay(half_life).WeightOf(*record.weight, clock->WallMilliseconds());
   }
-  const net::Mapping mapping = scope.record.mapping();
+  const net::Mapping mapping = scope.mapping();
   const bool patches_record =
       record.patch && !record.patch->record.empty() && !mapping.fields.empty();
   if (IsMerge(write.kind) || patches_record ||
@@ -155,7 +155,7 @@ void CompileWrite(std::string_view id, const net::ItemObject& record, const Chec
 }
 
 MutationBatch WithCurrentFields(Mutations mutations, const Scope& scope) {
-  const net::Mapping mapping = scope.record.mapping();
+  const net::Mapping mapping = scope.mapping();
   MutationBatch batch;
   for (Mutation one : mutations) {
     const bool has_settings = one.patch || one.kind == MutationKind::kDerive;

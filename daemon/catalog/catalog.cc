@@ -157,7 +157,9 @@ net::Mapping CatalogRecord::mapping() const {
 }
 
 net::Provenance CatalogRecord::provenance() const {
-  return {Get(Option::kHistory).text.bytes(), !Get(net::kWithheldSetting).empty()};
+  return {Get(Option::kHistory).text.bytes(), !Get(net::kWithheldSetting).empty(),
+          Get(net::kPrivateDetailsSetting) == "false" &&
+              (HasFieldsForNames() || !net::ConcealsParts(Get(net::kFieldsSetting)))};
 }
 
 Generation CatalogRecord::mapping_revision() const {
@@ -194,13 +196,18 @@ void CatalogRecord::Change(const net::SettingValues& values, Generation revision
   const std::string_view withheld = net::kWithheldSetting.In(values);
   const bool names_withheld =
       values.contains(net::kWithheldSetting.name) && withheld != Get(net::kWithheldSetting);
+  const bool sets_fields =
+      protocol >= net::kDetailsProtocol && values.contains(net::kFieldsSetting.name);
+  const bool awaited_names = sets_fields && AwaitsDetailNames();
+  if (sets_fields) ShowDetails(revision);
   net::FieldsHistory history(provenance().history);
   if (names_withheld) history.Release(Get(net::kFieldsSetting));
   for (const net::Setting& setting : kOptionSettings) {
     const std::string text(values.contains(setting.name) ? setting.In(values) : Get(setting));
     // What `withheld` names is in all present items, so they must become stale.
-    const bool is_renewed = &setting == &net::kFieldsSetting &&
-                            (fields_of_items || (names_withheld && !withheld.empty()));
+    const bool is_renewed =
+        &setting == &net::kFieldsSetting &&
+        (fields_of_items || awaited_names || (names_withheld && !withheld.empty()));
     if (text == Get(setting) && !is_renewed) continue;
     const std::vector<std::string> choices = setting.Choices();
     SetAt(OptionOf(setting),
@@ -223,12 +230,29 @@ bool CatalogRecord::MayMatchHiddenPaths() const {
   return provenance().history.empty() && net::SearchesAllButHidden(Get(net::kFieldsSetting));
 }
 
+bool CatalogRecord::AwaitsDetailNames() const {
+  if (Get(Option::kHistory).revision != 0 || !net::Rederives(Get(net::kFieldsSetting)))
+    return false;
+  const auto fields = mapping().Parse();
+  return !fields->search.empty() || !fields->members[kDetailsMember].empty();
+}
+
+std::vector<std::string> CatalogRecord::WithheldDetails() const {
+  if (HasFieldsForNames()) return {};
+  return net::DetailsOnceConcealedBy(Get(net::kFieldsSetting));
+}
+
+void CatalogRecord::ShowDetails(Generation revision) {
+  if (!HasFieldsForNames()) SetAt(Option::kHistory, 1, std::string(provenance().history), revision);
+}
+
 void CatalogRecord::SetHistory(net::FieldsHistory history, Generation revision) {
   if (const std::string_view fields = Get(net::kFieldsSetting);
       history.Text().empty() && net::SearchesAllButHidden(fields))
     history.NoteChange(fields, revision, fields, revision);
   const std::string text = history.Text();
-  if (text != provenance().history) SetAt(Option::kHistory, 0, text, revision);
+  if (text != provenance().history)
+    SetAt(Option::kHistory, Get(Option::kHistory).value, text, revision);
   // Without fields, nothing tells yet which paths will be hidden.
   if (Get(net::kFieldsSetting).empty()) return;
   const std::string withheld =

@@ -53,7 +53,7 @@ inline constexpr auto kOptionSettings = std::span(net::kSettings).subspan<2>();
 enum class Option : uint8_t {
   kIsLog = kOptionSettings.size() + net::kRuleLists.size(),  // the collection is a query log
   kSeal,         // of a move's source; its text is an id, and then the destination
-  kHistory,      // see net::FieldsHistory
+  kHistory,      // see net::FieldsHistory; its value is HasFieldsForNames
   kUnpublished,  // see Unpublished
 };
 inline constexpr size_t kOptionCount = static_cast<size_t>(Option::kUnpublished) + 1;
@@ -143,6 +143,16 @@ struct CatalogRecord {
   // Before there were histories, "search":"*" also read hidden paths. Such fields have a history
   // from their first change on.
   bool MayMatchHiddenPaths() const;
+  // Whether its items follow fields that have last changed before details had names, and so are to
+  // be derived once more.
+  bool AwaitsDetailNames() const;
+  // Whether its fields were set under kDetailsProtocol. If earlier ones conceal anything, their
+  // owner has relied on searches omitting all details.
+  bool HasFieldsForNames() const { return Get(Option::kHistory).value != 0; }
+  // The paths of the details that searches omit only until the fields are set again.
+  std::vector<std::string> WithheldDetails() const;
+  // Ends that.
+  void ShowDetails(Generation revision);
   // Makes it exist, with what a new collection gets under that protocol.
   void Create(const CollectionSettings& fixed, net::ProtocolVersion protocol,
               uint64_t wall_milliseconds, uint64_t random);

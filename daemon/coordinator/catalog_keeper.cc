@@ -88,7 +88,8 @@ void CatalogKeeper::Observe(const std::string& name, const OptionState& state, W
 
 void CatalogKeeper::RenewFields(const std::string& name) {
   const auto needs_renewal = [](const CatalogRecord& record) {
-    return net::Rederives(record.Get(net::kFieldsSetting)) && record.MayMatchHiddenPaths();
+    return net::Rederives(record.Get(net::kFieldsSetting)) &&
+           (record.MayMatchHiddenPaths() || record.AwaitsDetailNames());
   };
   if (collections_->protocol() < net::kPolicyProtocol) return;
   const Result<CatalogRecord> stored = replication::StoredRecord(*store_, name);

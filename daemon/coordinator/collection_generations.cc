@@ -385,7 +385,7 @@ Status Collections::WriteWithBlocks(const CollectionRef& collection, Scope scope
       return ConfirmUnsealed(scope.name, scope.record, options);
     if (!record.ok()) return AfterPartStored(record.status());
     if (!record->exists || record->settings != scope.settings) return Status::Ok();  // dropped
-    Result<Scope> next = ScopeOf(collection, Access::kChangeWords, {*record});
+    Result<Scope> next = ScopeOf(collection, Access::kChangeWords, {*record}, protocol());
     if (!next.ok()) return AfterPartStored(next.status());
     scope = std::move(*next);
     MutationBatch copies, changes;

@@ -22,7 +22,7 @@ Status Collections::AbandonedGeneration(std::string_view name) {
 }
 
 Result<Scope> Collections::ScopeOf(const CollectionRef& collection, Access access,
-                                   const LeasedRecord& leased) {
+                                   const LeasedRecord& leased, net::ProtocolVersion protocol) {
   const CatalogRecord& record = leased.record;
   const Generation generation = collection.generation.value_or(record.generation);
   if (generation < record.generation) return StaleGeneration(collection.name);
@@ -51,7 +51,8 @@ Result<Scope> Collections::ScopeOf(const CollectionRef& collection, Access acces
               record,
               {},
               collection.generation ? replication::kNever : leased.learned_at,
-              std::string(record.Get(net::SettingNamed("language")))};
+              std::string(record.Get(net::SettingNamed("language"))),
+              protocol};
   if (generation == record.generation) return scope;
   const replication::Unpublished unpublished = replication::Unpublished::Of(record);
   if (unpublished.abandoned.contains(generation)) return AbandonedGeneration(collection.name);
@@ -82,24 +83,24 @@ void Collections::Resolve(const CollectionRef& collection, Access access,
     if (auto scope = LastKnownScope(collection, access)) return done(std::move(*scope));
   }
   const bool create = access == Access::kAddWords && !collection.generation;
-  catalog_.Get(
-      collection.name, create ? std::optional(collection.type) : std::nullopt, options,
-      [this, collection, access, options, may_be_stale,
-       done = std::move(done)](const Result<LeasedRecord>& leased) {
-        // A hidden generation takes its type from the record, so items need one.
-        if (leased.ok() && !leased->record.exists && access == Access::kAddWords &&
-            collection.type == CollectionType::kItems &&
-            collection.generation >= leased->record.generation) {
-          return catalog_.Get(
-              collection.name, collection.type, options,
-              [collection, access, done](const Result<LeasedRecord>& created) {
-                done(created.ok() ? ScopeOf(collection, access, *created) : created.status());
-              });
-        }
-        if (leased.ok()) return done(ScopeOf(collection, access, *leased));
-        auto known = may_be_stale ? LastKnownScope(collection, access) : std::nullopt;
-        done(known ? std::move(*known) : leased.status());
-      });
+  catalog_.Get(collection.name, create ? std::optional(collection.type) : std::nullopt, options,
+               [this, collection, access, options, may_be_stale,
+                done = std::move(done)](const Result<LeasedRecord>& leased) {
+                 // A hidden generation takes its type from the record, so items need one.
+                 if (leased.ok() && !leased->record.exists && access == Access::kAddWords &&
+                     collection.type == CollectionType::kItems &&
+                     collection.generation >= leased->record.generation) {
+                   return catalog_.Get(
+                       collection.name, collection.type, options,
+                       [this, collection, access, done](const Result<LeasedRecord>& created) {
+                         done(created.ok() ? ScopeOf(collection, access, *created, protocol())
+                                           : created.status());
+                       });
+                 }
+                 if (leased.ok()) return done(ScopeOf(collection, access, *leased, protocol()));
+                 auto known = may_be_stale ? LastKnownScope(collection, access) : std::nullopt;
+                 done(known ? std::move(*known) : leased.status());
+               });
 }
 
 std::optional<Result<Scope>> Collections::LastKnownScope(const CollectionRef& collection,
@@ -108,7 +109,8 @@ std::optional<Result<Scope>> Collections::LastKnownScope(const CollectionRef& co
   if (!known) return std::nullopt;
   return ScopeOf(
       collection, access,
-      {known->record, runtime_->LeaseNow() + replication::kCatalogLease, known->learned_at});
+      {known->record, runtime_->LeaseNow() + replication::kCatalogLease, known->learned_at},
+      protocol());
 }
 
 Result<Scope> Collections::ResolveAndWait(const CollectionRef& collection, Access access,

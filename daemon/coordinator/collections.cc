@@ -168,7 +168,10 @@ Result<CatalogRecord> Collections::Establish(const std::string& name,
                                              const CallOptions& options) {
   TRIFECTA_RETURN_IF_ERROR(CheckProtocol(net::kMappingProtocol, "new indexes"));
   const auto establish = [&](CatalogRecord* latest) {
+    const bool had_fields = !latest->mapping().fields.empty();
     latest->Establish(values, runtime_->WallMilliseconds());
+    if (!had_fields && !latest->mapping().fields.empty() && protocol() >= net::kDetailsProtocol)
+      latest->ShowDetails(0);
     return Status::Ok();
   };
   Result<CatalogRecord> record = ReadRecord(name, options);
@@ -182,7 +185,7 @@ Result<CatalogRecord> Collections::Establish(const std::string& name,
 Status Collections::CheckCanChange(const std::string& name, const CatalogRecord& record,
                                    bool needs_items) {
   const CollectionType type = needs_items ? CollectionType::kItems : record.settings.type;
-  return ScopeOf({name, {}, type}, Access::kChangeWords, {record}).status();
+  return ScopeOf({name, {}, type}, Access::kChangeWords, {record}, net::kProtocolVersion).status();
 }
 
 Result<net::SettingValues> Collections::ValuesOf(const std::string& name,

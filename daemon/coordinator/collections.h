@@ -63,7 +63,7 @@ struct Scope {
   // See LeasedRecord. Never, for a generation that the request names: its load may not have ended.
   replication::Millis learned_at = 0;
   std::string language{};  // empty: none
-  // That of the cluster. Only Collections::Search sets it.
+  // That of the cluster. For the default collection, only Collections::Search sets it.
   net::ProtocolVersion protocol = net::kProtocolVersion;
   // The generation is hidden, and `record` has the fields that it is to be published with.
   bool is_temporary = false;
@@ -74,6 +74,13 @@ struct Scope {
   }
   const storage::Pins* pins() const {
     return static_cast<const storage::Pins*>(rules[net::kPinList.index].get());
+  }
+
+  // How records become items under that protocol.
+  net::Mapping mapping() const {
+    net::Mapping mapping = record.mapping();
+    mapping.names_details = protocol >= net::kDetailsProtocol;
+    return mapping;
   }
 
   CallOptions ForRead(CallOptions options) const {
@@ -268,7 +275,7 @@ class Collections {
   static Status StaleGeneration(std::string_view name);
   static Status AbandonedGeneration(std::string_view name);
   static Result<Scope> ScopeOf(const CollectionRef& collection, Access access,
-                               const LeasedRecord& leased);
+                               const LeasedRecord& leased, net::ProtocolVersion protocol);
   void SearchScope(const std::shared_ptr<PendingSearch>& search, Scope&& scope);
   // Gives the scope its lists from this index on, and searches it.
   void LoadRules(const std::shared_ptr<PendingSearch>& search, Scope&& scope, size_t first);

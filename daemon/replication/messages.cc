@@ -48,7 +48,10 @@ std::vector<Entry> ReadEntries(FieldReader* from) {
 storage::RelevanceOptions ReadRelevance(FieldReader* from, uint8_t flags, unsigned* tier_max) {
   storage::RelevanceOptions options;
   constexpr unsigned kRulesMax = 2 * static_cast<unsigned>(storage::Strength::kClose) + 1;
-  const uint64_t rules = from->Number(kRulesMax, "unknown strength");
+  constexpr unsigned kPresentRules = storage::SearchPlan::kPresentRules;
+  uint64_t rules = from->Number(kPresentRules + kRulesMax, "unknown rules of relevance");
+  options.has_former_rules = rules < kPresentRules;
+  if ((rules %= kPresentRules) > kRulesMax) from->Fail("unknown strength");
   options.match_all = rules % 2 == 1;
   options.strength_min = static_cast<storage::Strength>(rules / 2);
   options.half_life_seconds =

@@ -12,6 +12,7 @@ namespace {
 
 // These may precede the fields of MergeSettings, in this order, from kMappingProtocol on.
 constexpr char kWholeTagsMark = 'w', kKeptRecordsMark = 'k', kRowMark = 'c', kRevisionMark = 'r';
+constexpr char kNamedDetailsMark = 'n';
 
 }  // namespace
 
@@ -28,6 +29,7 @@ Value MergeSettings::Encode() const {
   if (!mapping.splits_tags) bytes.push_back(kWholeTagsMark);
   if (mapping.keeps_records) bytes.push_back(kKeptRecordsMark);
   if (is_row) bytes.push_back(kRowMark);
+  if (mapping.names_details) bytes.push_back(kNamedDetailsMark);
   if (mapping.revision != 0) PutVarint(&bytes.append(1, kRevisionMark), mapping.revision);
   return Value(bytes.append(mapping.fields));
 }
@@ -41,6 +43,7 @@ MergeSettings MergeSettings::Decode(const Value& value) {
   settings.mapping.splits_tags = !takes(kWholeTagsMark);
   settings.mapping.keeps_records = takes(kKeptRecordsMark);
   settings.is_row = takes(kRowMark);
+  settings.mapping.names_details = takes(kNamedDetailsMark);
   if (takes(kRevisionMark)) settings.mapping.revision = from.Varint();
   settings.mapping.fields = from.rest();
   return settings;

@@ -97,6 +97,8 @@ struct CollectionInfo {
   std::string etag{};  // only from ShowCollection, and under kPolicyProtocol
   bool is_sealed = false;
   std::string moving_to{};
+  // Details that searches omit until the fields are set again: see net::DetailsOnceConcealedBy.
+  std::vector<std::string> withheld_details{};
 
   std::string_view type() const { return kTypeSetting.In(settings); }
   bool has_items() const { return HasItems(settings); }

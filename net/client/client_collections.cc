@@ -18,7 +18,8 @@ CollectionInfo CollectionOfJson(const JsonValue& json) {
           json["count"].number(),
           "",
           json["sealed"].boolean(),
-          std::string(json["moving_to"].string())};
+          std::string(json["moving_to"].string()),
+          NamesInSetting(json["withheld_details"])};
 }
 
 // For a call that changes a collection.

@@ -9,6 +9,7 @@
 
 #include "net/entry_member.h"
 #include "net/item_patch.h"
+#include "net/record/detail_fit.h"
 #include "net/record/json_fields.h"
 #include "net/record/order_weight.h"
 #include "net/record/searched_strings.h"
@@ -23,11 +24,53 @@ std::string_view WithoutDiscarded(std::string_view json, const Fields& fields, s
   return *room = WithoutPaths(json, fields.discarded_paths());
 }
 
-// Adds what `search` and `order` give, and returns the flags of the origin.
-uint8_t ReadAnyMember(const std::vector<MemberText>& members, bool is_row, const Fields& fields,
-                      ItemObject* entry) {
-  if (!fields.order.empty()) entry->weight = OrderWeight(members, fields, is_row);
-  return AddSearchedStrings(members, fields, &entry->item);
+// What the item would need to keep the record beside its value. It does not depend on the setting
+// `records`, so that a change of that leaves the items current.
+size_t KeptBytesOf(RecordText record, const Fields& fields) {
+  if (fields.whole_record || fields.discards_all()) return 0;
+  const size_t bytes = CompactJson(WithoutJsonSpace(record.json)).size();
+  return bytes <= kRecordBytesMax ? bytes : 0;
+}
+
+// Adds the strings of `search` to the details, and fits them all beside the record. Returns the
+// flags of the origin.
+uint8_t CompleteDetails(RecordText record, const std::vector<MemberText>& members,
+                        const Fields& fields, const NoteSink& note, ItemObject* entry) {
+  Item& item = entry->item;
+  constexpr size_t kSmallItemBytes = kItemBodyBytesMax - 2 * kOriginSlackBytes;
+  if (fields.search.empty() && entry->unfitted_details.empty() &&
+      BodyBytesOf(item) + record.json.size() + kDetailNamesBytesMax <= kSmallItemBytes)
+    return 0;
+  const bool was_fitted = entry->unfitted_details.empty();
+  std::vector<Detail> details =
+      was_fitted ? CopyOfDetails(item) : std::exchange(entry->unfitted_details, {});
+  uint8_t flags = AddSearchedStrings(members, fields, &item, &details);
+  if (!fields.names_details) {
+    SetEarlyDetails(std::move(details), &item);
+    return flags;
+  }
+  item.Set(kDetailsMember, {});
+  // Most records need not be measured exactly.
+  size_t room = RoomForDetails(item, details);
+  if (room < record.json.size() || !DetailsFit(details, room - record.json.size()))
+    room = RoomForDetails(item, details, KeptBytesOf(record, fields));
+  if (FitDetails(room, &details)) {
+    flags |= Origin::kCutDetails;
+    if (was_fitted) {
+      note(StrCat("an item has room for at most ", kDetailsMember.bytes_max,
+                  " bytes of different words in its details, so some are not searched"));
+    }
+  }
+  SetDetails(std::move(details), &item);
+  return flags;
+}
+
+// Adds what `search` and `order` give, and returns the flags of the origin. `members` may be empty
+// if the fields have neither.
+uint8_t ReadAnyMember(RecordText record, const std::vector<MemberText>& members,
+                      const Fields& fields, const NoteSink& note, ItemObject* entry) {
+  if (!fields.order.empty()) entry->weight = OrderWeight(members, fields, record.is_row);
+  return CompleteDetails(record, members, fields, note, entry);
 }
 
 void SetOriginOf(RecordText record, uint8_t flags, const Fields& fields, const NoteSink& note,
@@ -110,7 +153,7 @@ Result<ItemObject> Derive(RecordText record, const Fields& fields, Leniency leni
                    {.is_json = !record.is_row, .leniency = leniency, .present_tags = present_tags});
   if (!entry.ok()) return entry;
   assert(leniency == Leniency::kAll || !entry->item.id.empty());
-  const uint8_t flags = ReadAnyMember(members, record.is_row, fields, &*entry);
+  const uint8_t flags = ReadAnyMember(record, members, fields, note, &*entry);
   // Whoever derives a stored item again has a record to keep, and sees to its size.
   if (leniency == Leniency::kAll) {
     SetOrigin({0, flags}, "", &entry->item);
@@ -124,9 +167,8 @@ Result<ItemObject> Derive(RecordText record, const Fields& fields, Leniency leni
 void KeepRecord(RecordText record, const Fields& fields, const NoteSink& note, ItemObject* entry) {
   std::string room;
   record.json = WithoutDiscarded(record.json, fields, &room);
-  const uint8_t flags = fields.reads_any_member()
-                            ? ReadAnyMember(MembersOf(record.json), record.is_row, fields, entry)
-                            : 0;
+  const uint8_t flags = ReadAnyMember(
+      record, MembersOf(fields.reads_any_member() ? record.json : ""), fields, note, entry);
   if (!entry->item.text.empty()) SetOriginOf(record, flags, fields, note, entry);
 }
 

@@ -34,6 +34,19 @@ bool Fields::IsExact(std::string_view tag) const {
   return std::ranges::count(exact, NameOfTag(tag)) > 0;
 }
 
+bool Fields::OnlySearches(std::string_view path) const {
+  if (!AnyCovers(search, path) || ValueShows(path)) return false;
+  // A role reads only some of an object, so it must name the very path.
+  const auto names_it = [path](const ItemMember* member, const std::vector<std::string>& fields) {
+    return std::ranges::any_of(
+        fields, [&](const auto& field) { return IsSameName(FieldPath(*member, field), path); });
+  };
+  for (const ItemMember* member : {&kAliasesMember, &kTagsMember, &kDetailsMember}) {
+    if (names_it(member, members[*member])) return false;
+  }
+  return !IsSameName(id, path) && !IsSameName(word, path);
+}
+
 void Fields::AdoptPolicyOf(const Fields& stored) {
   for (const auto list : {&Fields::search, &Fields::hidden, &Fields::discard}) {
     std::vector<std::string> all = stored.*list;
@@ -166,10 +179,12 @@ std::shared_ptr<const Fields> Mapping::Parse() const {
   thread_local std::string text;
   thread_local std::shared_ptr<const Fields> last;
   if (last == nullptr || text != fields || last->splits_all != splits_tags ||
-      last->keeps_records != keeps_records || last->revision != revision) {
+      last->keeps_records != keeps_records || last->revision != revision ||
+      last->names_details != names_details) {
     Fields parsed = FieldsOfSetting(text = fields, splits_tags);
     parsed.keeps_records = keeps_records;
     parsed.revision = revision;
+    parsed.names_details = names_details;
     last = std::make_shared<const Fields>(std::move(parsed));
   }
   return last;

@@ -56,6 +56,7 @@ struct Fields {
   bool keeps_records = false;  // the setting `records`; see also discards_all()
   uint64_t revision = 0;       // that items get, see Origin
   Leniency leniency = Leniency::kNone;
+  bool names_details = true;  // false before kDetailsProtocol
 
   bool discards_all() const { return discard.size() == 1 && discard[0] == kEveryPath; }
   // Whether a new item keeps its record.
@@ -67,6 +68,10 @@ struct Fields {
   // Takes a tag, or one of tags().
   bool IsExact(std::string_view tag) const;
   const std::vector<std::string>& values() const { return members[kValueMember]; }
+  // Whether the value has all of this path, unless it is hidden.
+  bool ValueShows(std::string_view path) const { return whole_record || AnyCovers(values(), path); }
+  // Whether `search` reads the path, and no role shows it.
+  bool OnlySearches(std::string_view path) const;
   bool has_weight() const { return !weight.empty() && weight != kNoWeightField; }
   bool has_word_members() const { return !values().empty() || !members[kExpiresMember].empty(); }
   bool has_item_parts() const;
@@ -104,6 +109,7 @@ struct Mapping {
   bool splits_tags = true;  // the setting `tag_strings`
   bool keeps_records = false;
   uint64_t revision = 0;
+  bool names_details = true;
 
   // FieldsOfSetting with the rest. A thread parses nothing while it asks for the same mapping.
   std::shared_ptr<const Fields> Parse() const;

@@ -1,12 +1,13 @@
 #include "net/record/record.h"
 
 #include <algorithm>
-#include <iterator>
+#include <cassert>
 #include <utility>
 
 #include "net/html.h"
 #include "net/json_source.h"
 #include "net/record/cell_list.h"
+#include "net/record/detail_fit.h"
 #include "net/record/location_cell.h"
 #include "net/record/record_tags.h"
 #include "net/record/time_cell.h"
@@ -41,7 +42,12 @@ class RecordConverter {
  public:
   RecordConverter(const Record& record, const Fields& fields, const NoteSink& note,
                   ItemObject* entry)
-      : record_(record), fields_(fields), note_(note), item_(entry->item), faults_(entry->faults) {}
+      : record_(record),
+        fields_(fields),
+        note_(note),
+        item_(entry->item),
+        faults_(entry->faults),
+        unfitted_details_(entry->unfitted_details) {}
 
   Status Convert() {
     TRIFECTA_RETURN_IF_ERROR(Excuse("weight", Leniency::kOptional, record_.weight_problem));
@@ -253,22 +259,45 @@ class RecordConverter {
       return Status::Ok();
     }
     if (member == kTagsMember) return SetTags(parts);
-    std::vector<std::string> strings;
+    if (member == kDetailsMember) return SetNamedDetails(parts);
+    assert(member == kAliasesMember);
+    std::vector<std::string> aliases;
     for (const RecordField& field : parts) {
       auto list = ReadLines(field, member);
       if (!list.ok()) return list.status();
-      if (member == kDetailsMember && record_.leniency != Leniency::kNone) {
-        if (!std::ranges::all_of(*list, IsValidUtf8)) return Invalid(field, "not valid UTF-8");
-        for (std::string& string : *list) std::ranges::replace_if(string, IsControl, ' ');
-      }
-      if (member == kAliasesMember) {
-        AddAliases(std::move(*list), &strings);
-      } else {
-        std::ranges::move(*list, std::back_inserter(strings));
+      AddAliases(std::move(*list), &aliases);
+    }
+    item_.Set(member, std::move(aliases));
+    return Status::Ok();
+  }
+
+  Status SetNamedDetails(const std::vector<RecordField>& parts) {
+    std::vector<Detail> details;
+    for (const RecordField& field : parts) {
+      auto list = ReadLines(field, kDetailsMember);
+      if (!list.ok()) return list.status();
+      if (record_.leniency != Leniency::kNone && !std::ranges::all_of(*list, IsValidUtf8))
+        return Invalid(field, "not valid UTF-8");
+      for (std::string& text : *list) {
+        if (record_.leniency != Leniency::kNone) std::ranges::replace_if(text, IsControl, ' ');
+        details.push_back(
+            {std::string(IsValidUtf8(field.name) ? field.name : ""), std::move(text)});
       }
     }
-    if (member.type == ItemMember::kString) strings = {CutToFit(member, StrJoin(strings, " "))};
-    item_.Set(member, std::move(strings));
+    bool is_cut = false;
+    if (fields_.names_details) {
+      const size_t room = RoomForDetails(item_, details);
+      if (!DetailsFit(details, room)) unfitted_details_ = details;
+      is_cut = FitDetails(room, &details);
+      SetDetails(std::move(details), &item_);
+    } else {
+      is_cut = SetEarlyDetails(std::move(details), &item_);
+    }
+    if (is_cut) {
+      note_(StrCat('"', kDetailsMember.name, "\" has at most ",
+                   fields_.names_details ? kDetailsMember.bytes_max : kEarlyDetailsBytesMax,
+                   " bytes; longer texts are cut"));
+    }
     return Status::Ok();
   }
 
@@ -380,13 +409,6 @@ class RecordConverter {
     }
   }
 
-  std::string CutToFit(const ItemMember& member, std::string text) const {
-    if (text.size() <= member.bytes_max || !IsValidUtf8(text)) return text;
-    note_(StrCat('"', member.name, "\" has at most ", member.bytes_max,
-                 " bytes; longer texts are cut"));
-    return std::string(FirstBytesOf(text, member.bytes_max));
-  }
-
   Status SetJson(const ItemMember& member) {
     const std::vector<RecordField>& values = record_.members[member];
     const bool is_object =
@@ -422,6 +444,7 @@ class RecordConverter {
   const NoteSink& note_;
   Item& item_;
   std::vector<RecordFault>& faults_;
+  std::vector<Detail>& unfitted_details_;
 };
 
 }  // namespace

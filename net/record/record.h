@@ -52,8 +52,8 @@ inline bool TellsOfLoss(std::string_view sentence) {
 }
 
 // A word becomes the entry's text. The id of an item defaults to its text, and an item without a
-// text has only an id, a weight and an expiry, unless `search` is to give it one. The fields of a
-// string member are joined by spaces. Only the limits of such strings, of JSON, of aliases and of
+// text has only an id, a weight and an expiry, unless `search` is to give it one. Each string of
+// the details has the name of its field. Only the limits of details, of JSON, of aliases and of
 // tags are applied. A part that the record's leniency lets fail is among the entry's faults.
 Status ConvertRecord(const Record& record, const Fields& fields, const NoteSink& note,
                      ItemObject* entry);

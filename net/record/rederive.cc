@@ -27,7 +27,20 @@ bool MapsTagName(const Fields& fields, std::string_view tag) {
 
 bool MapsMember(const Fields& fields, const ItemMember& member) {
   return !fields.members[member].empty() || (member == kValueMember && fields.whole_record) ||
-         ((member == kAliasesMember || member == kDetailsMember) && !fields.search.empty());
+         (member == kDetailsMember && !fields.search.empty());
+}
+
+// Gives `derived` the details of `stored` whose names are edited.
+void KeepEditedDetails(const Item& stored, const Origin& origin, Item* derived) {
+  if (!origin.HasEditedDetails()) return;
+  std::vector<Detail> details = CopyOfDetails(*derived);
+  for (Detail& one : details) {
+    if (origin.IsEdited('=' + one.name)) one.text.clear();
+  }
+  for (Detail& one : CopyOfDetails(stored)) {
+    if (origin.IsEdited('=' + one.name)) details.push_back(std::move(one));
+  }
+  SetDetails(std::move(details), derived);
 }
 
 // Whole items and patches may have put such members there.
@@ -71,15 +84,16 @@ Status CheckHasNoNestedExactTag(std::string_view row, const Fields& fields) {
 // record. Searches rely on that if the item has their revision.
 [[maybe_unused]] bool FollowsRecord(const Fields& fields, const Item& item) {
   const Origin origin = Origin::Of(item);
-  const Result<ItemObject> derived =
+  Result<ItemObject> derived =
       Derive(RecordText::Of(item), fields, Leniency::kAll, IgnoreNote, item.tags);
   if (RecordOf(item).empty() || !derived.ok()) return true;
+  KeepEditedDetails(item, origin, &derived->item);
   const auto is_exempt = [&origin](std::string_view part) {
     return origin.IsEdited(part) || std::ranges::count(origin.failed, part) > 0;
   };
   const auto follows = [&](const ItemMember& member) {
     if (member == kExpiresMember || is_exempt(member.name)) return true;
-    if (member != kTagsMember) return item.Get(member) == derived->item.Get(member);
+    if (member != kTagsMember) return item.HasSame(member, derived->item);
     return std::ranges::all_of(item.tags, [&](const std::string& tag) {
       return origin.IsEdited('+' + tag) || std::ranges::count(derived->item.tags, tag) > 0;
     });
@@ -148,6 +162,10 @@ class Rederivation {
   void ResetMappedEdits() {
     std::erase_if(origin_.edited, [this](std::string_view edit) {
       if (const ItemMember* member = FindItemMember(edit)) return MapsMember(fields_, *member);
+      if (edit.starts_with('=')) {
+        return AnyCovers(fields_.members[kDetailsMember], edit.substr(1)) ||
+               AnyCovers(fields_.search, edit.substr(1));
+      }
       return edit == "text" || (!TagOfEdit(edit).empty() && MapsTagName(fields_, TagOfEdit(edit)));
     });
   }
@@ -220,9 +238,9 @@ class Rederivation {
              origin_.IsEdited(fault.part);
     });
     const Origin searched = Origin::Of(derived.item);
-    const auto takes = [&](std::string_view part, std::optional<Origin::Flag> flag = {}) {
+    const auto takes = [&](std::string_view part, int flags = 0) {
       if (origin_.IsEdited(part) || HasFailed(part)) return false;
-      if (flag) origin_.Set(*flag, searched.Has(*flag));
+      origin_.flags = static_cast<uint8_t>((origin_.flags & ~flags) | (searched.flags & flags));
       return true;
     };
     Item wanted = item_;
@@ -230,10 +248,11 @@ class Rederivation {
     if (takes(kAliasesMember.name, Origin::kSearchedAliases)) wanted.aliases = derived.item.aliases;
     if (takes(kValueMember.name)) wanted.value = derived.item.value;
     for (const ItemMember& member : kTaggedMembers) {
-      const auto flag =
-          member == kDetailsMember ? std::optional(Origin::kSearchedDetails) : std::nullopt;
-      if (member != kExpiresMember && takes(member.name, flag))
-        wanted.set_field(member.number, derived.item.field(member.number));
+      const int flags =
+          member == kDetailsMember ? Origin::kSearchedDetails | Origin::kCutDetails : 0;
+      if (member == kExpiresMember || !takes(member.name, flags)) continue;
+      wanted.Copy(member, derived.item);
+      if (member == kDetailsMember) KeepEditedDetails(item_, origin_, &wanted);
     }
     wanted.tags = WantedTags(derived.item.tags);
     // No edit and no former content may give a tenant's tag.
@@ -307,7 +326,7 @@ class Rederivation {
     attempt("text", [&](Item* trial) { trial->text = wanted.text; });
     for (const ItemMember& member : kItemMembers) {
       if (member != kTagsMember && member != kValueMember)
-        attempt(member.name, [&](Item* trial) { trial->Set(member, wanted.Get(member)); });
+        attempt(member.name, [&](Item* trial) { trial->Copy(member, wanted); });
     }
   }
 
@@ -381,6 +400,8 @@ void StampIfDerived(const Fields& fields, Item* item) {
       fields.order.empty() || given.IsEdited("weight") ? kAnyWeight : given.weight;
   StoredItem derived{*item, weight};
   Rederive(fields, &derived);
+  // Earlier releases derive details without names, which searches treat with more care.
+  if (item->field(kDetailNamesField).empty()) derived.item.set_field(kDetailNamesField, "");
   const std::string origin(item->field(kOriginField));
   item->set_field(kOriginField, derived.item.field(kOriginField));
   if (*item != derived.item || derived.weight != weight) item->set_field(kOriginField, origin);

@@ -1,7 +1,7 @@
 #include "net/record/searched_strings.h"
 
 #include <algorithm>
-#include <set>
+#include <span>
 #include <string>
 #include <utility>
 
@@ -13,7 +13,7 @@
 namespace trifecta::net {
 namespace {
 
-constexpr size_t kSearchedTextBytesMax = 1024, kSearchedAliasBytesMax = 64;
+constexpr size_t kSearchedTextBytesMax = 1024;
 constexpr int kSearchedDepthMax = 16;
 
 struct SearchedString {
@@ -42,99 +42,69 @@ bool IsUrlString(std::string_view text) {
   return text.find("://") < text.find(' ') || text.starts_with("data:") || text.starts_with("//");
 }
 
-class SearchedParts {
- public:
-  SearchedParts(const Fields& fields, Item* item)
-      : fields_(fields), item_(*item), details_(item->field(kDetailsMember.number)) {
-    seen_.insert(item->text);
-    seen_.insert(item->aliases.begin(), item->aliases.end());
-  }
+// Whether the member of `search` adds the string to what the other roles give.
+bool IsSearchedBy(std::string_view path, const SearchedString& one, const Fields& fields) {
+  if (!PathCovers(path, one.path) || AnyCovers(fields.members[kDetailsMember], one.path) ||
+      AnyCovers(fields.joined, one.path) ||
+      (!fields.joined.empty() && PathCovers(fields.word, one.path)))
+    return false;
+  return path != kEveryPath ||
+         !(one.is_number || IsUrlString(one.text) || PathCovers(fields.id, one.path) ||
+           AnyCovers(fields.hidden, one.path));
+}
 
-  void AddPath(std::string_view path, const std::vector<SearchedString>& all) {
-    std::vector<const SearchedString*> strings;
-    for (const SearchedString& one : all) {
-      if (!PathCovers(path, one.path) || AnyCovers(fields_.members[kDetailsMember], one.path) ||
-          AnyCovers(fields_.joined, one.path) ||
-          (!fields_.joined.empty() && PathCovers(fields_.word, one.path)))
-        continue;
-      if (path != kEveryPath ||
-          !(one.is_number || IsUrlString(one.text) || PathCovers(fields_.id, one.path) ||
-            AnyCovers(fields_.hidden, one.path)))
-        strings.push_back(&one);
+// Null if the value shows none. For "*", the usual names come first.
+SearchedString* TextAmong(std::span<SearchedString> strings, bool is_every_path,
+                          const Fields& fields) {
+  for (const std::string_view usual : {"name", "title", "label", "*"}) {
+    if (!is_every_path && usual != kEveryPath) continue;
+    for (SearchedString& one : strings) {
+      if (PathCovers(usual, one.path) && fields.ValueShows(one.path) &&
+          !AnyCovers(fields.hidden, one.path))
+        return &one;
     }
-    if (path != kEveryPath) {
-      for (const SearchedString* one : strings) Add(*one, true);
-      return;
-    }
-    for (const std::string_view usual : {"name", "title", "label", "*"}) {
-      for (const SearchedString* one : strings) {
-        if (item_.text.empty() && PathCovers(usual, one->path) && IsShown(*one)) Add(*one, false);
-      }
-    }
-    std::ranges::stable_sort(strings, {}, [](const auto* one) { return one->text.size(); });
-    for (const SearchedString* one : strings) Add(*one, false);
   }
+  return nullptr;
+}
 
-  uint8_t Finish() {
-    if (item_.text.empty()) item_.text = item_.id;
-    item_.set_field(kDetailsMember.number, Trim(FirstBytesOf(details_, kDetailsMember.bytes_max)));
-    return flags_;
-  }
-
- private:
-  bool IsShown(const SearchedString& one) const {
-    return (fields_.whole_record || AnyCovers(fields_.values(), one.path)) &&
-           !AnyCovers(fields_.hidden, one.path);
-  }
-
-  // Leaves room for a text, in case the item has none yet.
-  bool HasRoomForAlias(const std::string& text) const {
-    size_t bytes = text.size() + (item_.text.empty() ? kSearchedTextBytesMax : item_.text.size());
-    for (const std::string& alias : item_.aliases) bytes += alias.size();
-    return text.size() <= kSearchedAliasBytesMax && item_.aliases.size() < kItemAliasesMax &&
-           bytes <= kItemTextBytesMax;
-  }
-
-  void Add(const SearchedString& one, bool may_be_alias) {
-    const bool is_shown = IsShown(one);
-    std::string_view rest = one.text;
-    if (is_shown && item_.text.empty()) {
-      size_t room = kItemTextBytesMax;
-      for (const std::string& alias : item_.aliases) room -= std::min(room, alias.size());
-      item_.text = FirstBytesOf(rest, std::min(room, kSearchedTextBytesMax));
-      rest.remove_prefix(item_.text.size());
-      seen_.insert(one.text);
-      flags_ |= Origin::kSearchedText;
-    } else if (!seen_.insert(one.text).second) {
-      return;
-    } else if (is_shown && may_be_alias && HasRoomForAlias(one.text)) {
-      item_.aliases.push_back(one.text);
-      flags_ |= Origin::kSearchedAliases;
-      return;
-    }
-    if (rest.empty() || details_.size() >= kDetailsMember.bytes_max) return;
-    StrAppend(&details_, details_.empty() ? "" : " ", rest);
-    flags_ |= Origin::kSearchedDetails;
-  }
-
-  const Fields& fields_;
-  Item& item_;
-  std::string details_;
-  std::set<std::string, std::less<>> seen_;
-  uint8_t flags_ = 0;
-};
+// Leaves in `text` what the item has no room for.
+void MoveToText(std::string* text, Item* item) {
+  size_t room = kItemTextBytesMax;
+  for (const std::string& alias : item->aliases) room -= std::min(room, alias.size());
+  item->text = FirstBytesOf(*text, std::min(room, kSearchedTextBytesMax));
+  *text = std::string(Trim(std::string_view(*text).substr(item->text.size())));
+}
 
 }  // namespace
 
-uint8_t AddSearchedStrings(const std::vector<MemberText>& record, const Fields& fields,
-                           Item* item) {
+uint8_t AddSearchedStrings(const std::vector<MemberText>& record, const Fields& fields, Item* item,
+                           std::vector<Detail>* details) {
   if (fields.search.empty()) return 0;
   std::vector<SearchedString> all;
   for (const MemberText& member : record)
     CollectStrings(member.value, member.name, fields, 0, &all);
-  SearchedParts parts(fields, item);
-  for (const std::string& path : fields.search) parts.AddPath(path, all);
-  return parts.Finish();
+  uint8_t flags = 0;
+  auto end = all.begin();  // the searched ones precede it, in the order of `search`
+  for (const std::string& path : fields.search) {
+    const auto first = std::exchange(
+        end, std::stable_partition(
+                 end, all.end(), [&](const auto& one) { return IsSearchedBy(path, one, fields); }));
+    SearchedString* const text =
+        item->text.empty() ? TextAmong({first, end}, path == kEveryPath, fields) : nullptr;
+    if (text == nullptr) continue;
+    MoveToText(&text->text, item);
+    flags |= Origin::kSearchedText;
+  }
+  if (item->text.empty()) item->text = item->id;
+  for (SearchedString& one : std::span(all.begin(), end)) {
+    if (one.text.empty() || one.text == item->text ||
+        std::ranges::count(item->aliases, one.text) > 0)
+      continue;
+    const bool is_private = fields.OnlySearches(one.path);
+    details->push_back({std::move(one.path), std::move(one.text), is_private});
+    flags |= Origin::kSearchedDetails;
+  }
+  return flags;
 }
 
 }  // namespace trifecta::net

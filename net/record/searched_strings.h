@@ -6,13 +6,13 @@
 
 #include "net/json_source.h"
 #include "net/record/fields.h"
-#include "storage/base/item.h"
+#include "storage/base/details.h"
 
 namespace trifecta::net {
 
-// Adds those strings to what the named fields have given the item, which then has a text. A string
-// that searches do not show anyway goes only to the details. Returns the Origin::Flag of each part
-// that it has changed.
-uint8_t AddSearchedStrings(const std::vector<MemberText>& record, const Fields& fields, Item* item);
+// Appends those strings to `details`, each with its path. An item without a text gets the first one
+// that its value shows, or else its id. Returns the Origin::Flag of each part that it has changed.
+uint8_t AddSearchedStrings(const std::vector<MemberText>& record, const Fields& fields, Item* item,
+                           std::vector<Detail>* details);
 
 }  // namespace trifecta::net

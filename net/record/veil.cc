@@ -5,12 +5,14 @@
 #include <cctype>
 #include <set>
 #include <string>
+#include <utility>
 
 #include "net/fields_setting.h"
 #include "net/http_text.h"
 #include "net/record/derive.h"
 #include "storage/base/nfc.h"
 #include "storage/base/tags.h"
+#include "storage/base/text.h"
 
 namespace trifecta::net {
 namespace {
@@ -45,11 +47,37 @@ bool HasWhole(std::string_view text, std::string_view part) {
   return false;
 }
 
+bool HasAnyWhole(std::string_view text, const std::set<std::string>& parts) {
+  return std::ranges::any_of(parts, [text](const auto& one) { return HasWhole(text, one); });
+}
+
 }  // namespace
+
+std::vector<std::string> DetailsOnceConcealedBy(std::string_view fields) {
+  if (!ConcealsParts(fields)) return {};
+  const Fields roles = FieldsOfSetting(fields);
+  std::vector<std::string> paths = roles.members[kDetailsMember];
+  std::erase_if(paths, [&roles](const std::string& path) {
+    return AnyOverlaps(roles.hidden, path) || roles.ValueShows(path);
+  });
+  return paths;
+}
+
+std::string ShownDetailsNote(std::vector<std::string> paths, std::string_view fields) {
+  const Fields roles = FieldsOfSetting(fields);
+  std::erase_if(paths, [&roles](const std::string& path) {
+    return AnyOverlaps(roles.hidden, path) || roles.OnlySearches(path);
+  });
+  if (paths.empty()) return "";
+  return StrCat("search results now show '", StrJoin(paths, "', '"),
+                "' where a query matches it, also to visitors; to keep such a detail private, add "
+                "it to \"hidden\"");
+}
 
 Veil::Veil(const Mapping& mapping, bool is_for_key, const Provenance& provenance)
     : fields_(ConcealsParts(mapping.fields) ? mapping.Parse() : nullptr),
       is_for_key_(is_for_key && fields_ != nullptr),
+      shows_details_(provenance.shows_details),
       known_from_(FieldsHistory::FirstRevision(provenance.history)) {
   if (!hides_any() || !provenance.withholds) return;
   former_ = FieldsHistory::ReadsHiddenBy(provenance.history, mapping.fields);
@@ -113,8 +141,12 @@ bool Veil::MayHoldFormerRead(const ItemView& item, const Origin& origin,
       origin.revision < former_->clean_revisions.front() || !origin.failed.empty())
     return true;
   // A patch may have kept some of a member.
-  if (role != kTagsMember.name) return FindItemMember(role) != nullptr && origin.IsEdited(role);
-  return std::ranges::any_of(origin.edited, [this](std::string_view edit) {
+  const bool has_names = !item.field(kDetailNamesField).empty();
+  if (role == "search" && has_names) role = kDetailsMember.name;
+  return std::ranges::any_of(origin.edited, [this, role](std::string_view edit) {
+    if (edit.starts_with('='))
+      return role == kDetailsMember.name && AnyOverlaps(fields_->hidden, edit.substr(1));
+    if (role != kTagsMember.name) return edit == role && FindItemMember(role) != nullptr;
     return edit.starts_with('+') && WasTagRead(edit.substr(1));
   });
 }
@@ -161,14 +193,17 @@ bool Veil::CoverDifferences(const ItemView& item, const Origin& origin, Item* sh
          !origin.IsEdited("weight");
 }
 
-bool Veil::CoverEdits(const ItemView& item, const Origin& origin, Item* shown) const {
+std::set<std::string> Veil::SecretsOf(const ItemView& item) const {
   std::set<std::string> secrets, others;
   AddScalarsOf(RecordOf(item), 0, &secrets);
   AddScalarsOf(WithoutPaths(RecordOf(item), fields_->hidden), 0, &others);
   std::erase_if(secrets, [&others](const std::string& one) { return others.contains(one); });
-  const auto is_secret = [&secrets](std::string_view text) {
-    return std::ranges::any_of(secrets, [text](const auto& one) { return HasWhole(text, one); });
-  };
+  return secrets;
+}
+
+bool Veil::CoverEdits(const ItemView& item, const Origin& origin, Item* shown) const {
+  const std::set<std::string> secrets = SecretsOf(item);
+  const auto is_secret = [&secrets](std::string_view text) { return HasAnyWhole(text, secrets); };
   if (origin.IsEdited("text") && is_secret(shown->text)) shown->text = shown->id;
   std::erase_if(shown->tags, [&](const std::string& tag) {
     return origin.IsEdited('+' + tag) && is_secret(tag);
@@ -192,10 +227,34 @@ bool Veil::ReadsRecordOf(const ItemView& item) const {
          (!origin.edited.empty() || (!IsCurrent(item, origin) && origin.revision < known_from_));
 }
 
+bool Veil::ConcealsDetails(const ItemView& item) const {
+  if (item.details().empty()) return false;
+  return fields_ != nullptr || !shows_details_ || Origin::Of(item).Has(Origin::kSearchedDetails) ||
+         (!item.field(kDetailNamesField).empty() &&
+          std::ranges::any_of(DetailsOf(item), &DetailView::is_private));
+}
+
+std::vector<DetailView> Veil::ShownDetails(const ItemView& item) const {
+  std::vector<DetailView> details = DetailsOf(item);
+  if (!ConcealsDetails(item)) return details;
+  if (!shows_details_) return {};
+  std::set<std::string> secrets;
+  if (hides_any() && !RecordOf(item).empty() && Origin::Of(item).HasEditedDetails())
+    secrets = SecretsOf(item);
+  std::string_view name;  // the details of a name are neighbors
+  bool is_shown = false;  // nothing tells where those without one are from
+  std::erase_if(details, [&](const DetailView& one) {
+    if (std::exchange(name, one.name) != one.name) {
+      is_shown = !name.empty() && (fields_ == nullptr || !(AnyOverlaps(fields_->hidden, name) ||
+                                                           fields_->OnlySearches(name)));
+    }
+    return !is_shown || one.is_private || HasAnyWhole(one.text, secrets);
+  });
+  return details;
+}
+
 std::optional<Item> Veil::Cover(const ItemView& item, bool* hides_weight) const {
-  if (!hides_any() && (item.details().empty() ||
-                       (fields_ == nullptr && !Origin::Of(item).Has(Origin::kSearchedDetails))))
-    return std::nullopt;
+  if (!hides_any() && !ConcealsDetails(item)) return std::nullopt;
   Item shown{std::string(item.id()),
              std::string(item.text()),
              {item.aliases().begin(), item.aliases().end()}};
@@ -203,7 +262,6 @@ std::optional<Item> Veil::Cover(const ItemView& item, bool* hides_weight) const 
     if (!HidesTag(tag)) shown.tags.emplace_back(tag);
   }
   shown.value = hides_any() ? ShownValue(item.value()) : std::string(item.value());
-  // The details are one string, so nothing tells which of their words are private.
   for (const ItemMember& member : kTaggedMembers) {
     if (member != kDetailsMember && !(hides_any() && Hides(fields_->members[member])))
       shown.set_field(member.number, item.field(member.number));

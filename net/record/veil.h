@@ -4,12 +4,14 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <set>
+#include <string>
 #include <string_view>
 #include <vector>
 
 #include "net/fields_history.h"
 #include "net/record/fields.h"
-#include "storage/base/item.h"
+#include "storage/base/details.h"
 #include "storage/base/origin.h"
 
 namespace trifecta::net {
@@ -18,7 +20,15 @@ namespace trifecta::net {
 struct Provenance {
   std::string_view history{};  // see FieldsHistory
   bool withholds = false;      // it has the setting `withheld`
+  bool shows_details = true;   // otherwise all of them are private
 };
+
+// The details of the setting `fields` that no search showed before kDetailsProtocol, although they
+// are not hidden.
+std::vector<std::string> DetailsOnceConcealedBy(std::string_view fields);
+// Tells the owner which of those `paths` searches show now that there are these `fields`. It is
+// empty if they show none.
+std::string ShownDetailsNote(std::vector<std::string> paths, std::string_view fields);
 
 // Immutable, and cheap to copy.
 class Veil {
@@ -39,6 +49,8 @@ class Veil {
   // The item as searches show it, without its record. Nothing if they show all of its members.
   // Sets `hides_weight` if they must not show this item's weight.
   std::optional<Item> Cover(const ItemView& item, bool* hides_weight = nullptr) const;
+  // If Cover returns an item, that has no details. A search may still show these, one by one.
+  std::vector<DetailView> ShownDetails(const ItemView& item) const;
   // Whether Cover reads the item's record, which costs as much as deriving it.
   bool ReadsRecordOf(const ItemView& item) const;
 
@@ -59,6 +71,9 @@ class Veil {
 
  private:
   bool Hides(std::span<const std::string> paths) const;
+  bool ConcealsDetails(const ItemView& item) const;
+  // The strings and numbers that only the hidden members of its record have.
+  std::set<std::string> SecretsOf(const ItemView& item) const;
   bool IsCurrent(const ItemView& item, const Origin& origin) const;
   std::string ShownValue(std::string_view value) const;
   bool WasRead(std::string_view role) const {
@@ -81,6 +96,7 @@ class Veil {
   std::shared_ptr<const Fields> fields_;       // null if they have no `hidden`, `search` or `order`
   bool is_for_key_ = false;                    // only with those
   std::shared_ptr<const FormerReads> former_;  // null if there are none
+  bool shows_details_ = true;                  // see Provenance
   uint64_t known_from_ = UINT64_MAX;           // see FieldsHistory::FirstRevision
 };
 

@@ -270,7 +270,8 @@ Status TableReader::Convert(ItemObject* entry, bool is_item) {
   }
   const NoteSink note = [this](std::string_view sentence) { Note(sentence); };
   TRIFECTA_RETURN_IF_ERROR(ConvertRecord(record, fields, note, entry));
-  if (is_item && !fields.patches && (fields.has_records() || fields.reads_any_member()))
+  if (is_item && !fields.patches &&
+      (fields.has_records() || fields.reads_any_member() || !entry->unfitted_details.empty()))
     KeepRow(note, entry);
   return Status::Ok();
 }

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "storage/base/coding.h"
+#include "storage/base/details.h"
 #include "storage/base/key.h"
 #include "storage/base/limits.h"
 #include "storage/base/origin.h"
@@ -13,11 +14,11 @@
 namespace trifecta {
 namespace {
 
-// An item with all of today's members at their limits fits. It has the mark, the half-life, two
-// counts, a length of at most two bytes per string, five bytes before the details, the expiry and
-// the location.
+// An item fits if it has all members at their limits, and details as early protocols allow. It has
+// the mark, the half-life, two counts, a length of at most two bytes per string, five bytes before
+// the details, the expiry and the location.
 static_assert(8 + 2 * (1 + kItemAliasesMax) + kItemTextBytesMax + 2 * kItemTagsMax +
-                  kItemTagBytesMax + 5 + kDetailsMember.bytes_max + 8 + 2 + Location::kBytes +
+                  kItemTagBytesMax + 5 + kEarlyDetailsBytesMax + 8 + 2 + Location::kBytes +
                   kItemValueBytesMax <=
               kItemBodyBytesMax);
 
@@ -65,6 +66,16 @@ Status ValidateMember(const Item& item, const ItemMember& member) {
   if (!valid.ok() || bytes <= member.bytes_max) return valid;
   return InvalidItem(StrCat(with_text ? "text and " : "the ", member.name, " have ", bytes,
                             " bytes together, and the limit is ", member.bytes_max));
+}
+
+Status ValidateDetailNames(const Item& item) {
+  const size_t bytes = item.field(kDetailNamesField).size();
+  if (bytes > kDetailNamesBytesMax) {
+    return InvalidItem(StrCat("the names and lengths of the details take ", bytes,
+                              " bytes, and the limit is ", kDetailNamesBytesMax,
+                              "; use fewer strings or shorter names"));
+  }
+  return Status::Ok();
 }
 
 // The end of `fields`, from the first one whose number is at least `number`.
@@ -142,6 +153,18 @@ void Item::Set(const ItemMember& member, std::vector<std::string> strings) {
   }
   if (member == kValueMember) return value.swap(bytes);
   SetTaggedField(member.number, bytes, &fields);
+  if (member == kDetailsMember) SetTaggedField(kDetailNamesField, {}, &fields);
+}
+
+void Item::Copy(const ItemMember& member, const Item& from) {
+  if (!member.is_tagged()) return Set(member, from.Get(member));
+  set_field(member.number, from.field(member.number));
+  if (member == kDetailsMember) set_field(kDetailNamesField, from.field(kDetailNamesField));
+}
+
+bool Item::HasSame(const ItemMember& member, const Item& other) const {
+  return Get(member) == other.Get(member) &&
+         (member != kDetailsMember || field(kDetailNamesField) == other.field(kDetailNamesField));
 }
 
 void Item::set_expiry(uint64_t seconds) {
@@ -177,7 +200,7 @@ Status ValidateItemParts(const Item& item) {
   for (const ItemMember& member : kItemMembers) {
     TRIFECTA_RETURN_IF_ERROR(ValidateMember(item, member));
   }
-  return Status::Ok();
+  return ValidateDetailNames(item);
 }
 
 Status ValidateItem(const Item& item) {
@@ -191,6 +214,13 @@ Status ValidateItem(const Item& item) {
 }
 
 ProtocolNeed ProtocolNeedOf(const Item& item) {
+  if (!item.field(kDetailNamesField).empty() ||
+      item.field(kDetailsMember.number).size() > kEarlyDetailsBytesMax)
+    return kNeedOfNamedDetails;
+  if (const Origin origin = Origin::Of(item);
+      origin.Has(Origin::kCutDetails) ||
+      (origin.HasEditedDetails() && !origin.IsEdited(kDetailsMember.name)))
+    return kNeedOfNamedDetails;
   if (!item.field(kOriginField).empty() || !item.field(kRecordField).empty()) return kNeedOfOrigins;
   ProtocolNeed need{1, ExcessOverProtocol3(item)};
   if (!need.feature.empty()) need.protocol = kTaggedFieldsProtocol;

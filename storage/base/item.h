@@ -61,7 +61,11 @@ struct Item {
   }
   std::vector<std::string> Get(const ItemMember& member) const;
   // Only a list takes several strings. An empty string is no alias, and removes what is no list.
+  // The details become one, without a name.
   void Set(const ItemMember& member, std::vector<std::string> strings);
+  // Unlike Get and Set, these two cover the names of the details.
+  void Copy(const ItemMember& member, const Item& from);
+  bool HasSame(const ItemMember& member, const Item& other) const;
 
   // In seconds since 1970; 0: none.
   uint64_t expiry() const { return fields.empty() ? 0 : ExpiryInFields(fields); }

@@ -83,7 +83,7 @@ inline constexpr ItemMember kItemMembers[] = {
      .load_option{"--value-field", "COLUMN",
                   "column or member with the value; repeat it for an object"}},
     {.number = 4, .name = "details", .type = ItemMember::kString, .one = "the details",
-     .bytes_max = 2048, .needs{4, "details of items"},
+     .bytes_max = 8192, .needs{4, "details of items"},
      .option{"--details", "TEXT", "brand, SKU or keywords, which rank below the text"},
      .load_option{"--detail-field", "COLUMN",
                   "column or member with details of an item; may be repeated"}},
@@ -108,6 +108,8 @@ inline constexpr const ItemMember& kDetailsMember = kItemMembers[3];
 inline constexpr const ItemMember& kExpiresMember = kItemMembers[4];
 inline constexpr const ItemMember& kLocationMember = kItemMembers[5];
 inline constexpr auto kTaggedMembers = std::span(kItemMembers).subspan<3>();
+// The tagged field that belongs to the details: see storage/base/details.h. DO NOT CHANGE.
+inline constexpr size_t kDetailNamesField = 66;
 
 constexpr bool IsMemberOfWords(const ItemMember& member) {
   return member == kValueMember || member == kExpiresMember;

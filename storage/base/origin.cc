@@ -1,9 +1,12 @@
 #include "storage/base/origin.h"
 
 #include <algorithm>
+#include <array>
+#include <map>
 #include <utility>
 
 #include "storage/base/coding.h"
+#include "storage/base/details.h"
 #include "storage/base/text.h"
 
 namespace trifecta {
@@ -15,6 +18,32 @@ void NoteTagEdits(const Item& lacking, const Item& having, char sign, Origin* or
     if (std::ranges::count(lacking.tags, tag) == 0 &&
         std::erase(origin->edited, (sign == '+' ? '-' : '+') + tag) == 0)
       origin->AddEdit(sign + tag);
+  }
+}
+
+bool IsEditOfDetail(std::string_view edit) { return edit.starts_with('='); }
+
+size_t BytesOfEdits(const Origin& origin) {
+  size_t bytes = 0;
+  for (const std::string& one : origin.edited) bytes += one.size();
+  return bytes;
+}
+
+// Details with names are edited name by name, as long as the origin has room for that.
+void NoteDetailEdits(const Item& from, const Item& to, Origin* origin) {
+  origin->Set(Origin::kCutDetails, false);
+  std::map<std::string_view, std::array<std::vector<DetailView>, 2>> by_name;
+  for (const DetailView& one : DetailsOf(from)) by_name[one.name][0].push_back(one);
+  for (const DetailView& one : DetailsOf(to)) by_name[one.name][1].push_back(one);
+  const auto& unnamed = by_name[""];
+  const bool has_new_unnamed = !unnamed[1].empty() && unnamed[0] != unnamed[1];
+  size_t bytes = BytesOfEdits(*origin);
+  for (const auto& [name, sides] : by_name) bytes += sides[0] == sides[1] ? 0 : 1 + name.size();
+  if (to.field(kDetailsMember.number).empty() || has_new_unnamed || bytes > kEditBytesMax / 2 ||
+      origin->IsEdited(kDetailsMember.name))
+    return origin->JoinDetailEdits();
+  for (const auto& [name, sides] : by_name) {
+    if (!name.empty() && sides[0] != sides[1]) origin->AddEdit(StrCat('=', name));
   }
 }
 
@@ -46,11 +75,23 @@ std::string Origin::Encode() const {
 
 bool Origin::IsEdited(std::string_view edit) const { return std::ranges::count(edited, edit) > 0; }
 
+bool Origin::HasEditedDetails() const {
+  return IsEdited(kDetailsMember.name) || std::ranges::any_of(edited, IsEditOfDetail);
+}
+
+void Origin::JoinDetailEdits() {
+  std::erase_if(edited, IsEditOfDetail);
+  AddEdit(kDetailsMember.name);
+}
+
 void Origin::AddEdit(std::string_view edit) {
   if (IsEdited(edit)) return;
   edited.emplace_back(edit);
-  size_t bytes = 0;
-  for (const std::string& one : edited) bytes += one.size();
+  size_t bytes = BytesOfEdits(*this);
+  if (bytes > kEditBytesMax && std::ranges::any_of(edited, IsEditOfDetail)) {
+    JoinDetailEdits();
+    bytes = BytesOfEdits(*this);
+  }
   // Only removals can pile up. The oldest go first.
   std::erase_if(edited, [&bytes](const std::string& one) {
     const bool goes = bytes > kEditBytesMax && one.starts_with('-');
@@ -84,10 +125,11 @@ void NoteEdits(const Item& from, Item* to) {
   NoteTagEdits(*to, from, '-', &origin);
   NoteTagEdits(from, *to, '+', &origin);
   for (const ItemMember& member : kItemMembers) {
-    if (member == kTagsMember || member == kExpiresMember || to->Get(member) == from.Get(member))
-      continue;
+    if (member == kTagsMember || member == kExpiresMember || to->HasSame(member, from)) continue;
     if (member == kValueMember && Origin::Of(from).Has(Origin::kValueIsRecord)) {
       origin.revision = 0;
+    } else if (member == kDetailsMember) {
+      NoteDetailEdits(from, *to, &origin);
     } else {
       origin.AddEdit(member.name);
     }
@@ -113,6 +155,7 @@ std::vector<std::string> MarksOf(const ItemView& item) {
   if (origin.Has(Origin::kValueIsRecord) || !item.field(kRecordField).empty())
     marks.emplace_back(kRecordMark);
   if (!origin.failed.empty()) marks.emplace_back(kFailedMark);
+  if (origin.Has(Origin::kCutDetails)) marks.emplace_back(kCutMark);
   return marks;
 }
 

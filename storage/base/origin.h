@@ -27,10 +27,12 @@ struct Origin {
   enum Flag : uint8_t {
     kValueIsRecord = 1,
     kRow = 2,  // the record's strings are cells of a table
-    // The member `search` of the setting `fields` has put strings into these.
+    // The member `search` of the setting `fields` has put strings into these. Only releases before
+    // protocol 6 have made aliases of them.
     kSearchedText = 4,
     kSearchedAliases = 8,
     kSearchedDetails = 16,
+    kCutDetails = 32,  // some of their words have found no room
   };
 
   // Of the setting `fields` that has made the item; 0 if that is unknown. The item is stale if the
@@ -38,7 +40,8 @@ struct Origin {
   uint64_t revision = 0;
   uint8_t flags = 0;
   uint64_t weight = 0;  // that the record gave
-  // What direct writes have changed: the names of parts, such as "text", and "+TAG" or "-TAG".
+  // What direct writes have changed: the names of parts, such as "text"; "+TAG" or "-TAG"; and
+  // "=NAME" for the details of that name.
   std::vector<std::string> edited{};
   // The names of the parts that the record could not give.
   std::vector<std::string> failed{};
@@ -51,7 +54,10 @@ struct Origin {
   bool Has(Flag flag) const { return (flags & flag) != 0; }
   void Set(Flag flag, bool is_set) { flags = is_set ? flags | flag : flags & ~flag; }
   bool IsEdited(std::string_view edit) const;
+  bool HasEditedDetails() const;  // all of them, or those of a name
   void AddEdit(std::string_view edit);
+  // Replaces the edits of single details by one of them all.
+  void JoinDetailEdits();
   bool operator==(const Origin&) const = default;
 };
 
@@ -78,8 +84,8 @@ void NoteEdits(const Item& from, Item* to);
 void NoteGivenWeight(uint64_t weight, Item* item);
 
 // Marks are tokens of the index that no request can name. An item has one for its revision, and
-// these if it keeps a record, and if a part has failed.
-inline constexpr std::string_view kRecordMark = "k", kFailedMark = "f";
+// these if it keeps a record, if a part has failed, and if its details were cut.
+inline constexpr std::string_view kRecordMark = "k", kFailedMark = "f", kCutMark = "c";
 std::string RevisionMark(uint64_t revision);
 std::vector<std::string> MarksOf(const ItemView& item);
 

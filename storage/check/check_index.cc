@@ -64,7 +64,7 @@ uint64_t SumOfPostings(const LiveSegment& segment) {
     for (uint32_t rank = 0; rank < part.rows; ++rank) {
       part.Row(rank, &stored);
       std::string words;
-      WordRecord::AppendRenumbered(stored, renumber, &words);
+      WordRecord::AppendRenumbered(stored, renumber, false, &words);
       add(HashOfRecord({words, part.PositionOf(rank)}), part.first_row + rank);
     }
   }

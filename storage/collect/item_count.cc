@@ -164,10 +164,17 @@ Status ItemCount::ScanWithRelevance(const QueryEdges& graph, const IndexSource& 
   constexpr size_t kDoubtfulPerMatch = 16;
   RowArena arena(&deadline_);
   SearchedPart part(&source.part, &graph, &query_.parsed->clauses(), cache_, &arena);
+  const bool has_details = part.has_details();
+  // No edges show the former rules, or whether the terms of a code are neighbors.
+  const bool proves_details =
+      has_details && !graph.query().options().has_former_rules && !graph.query().is_code();
   const auto find = [&](const Rows& among, PathSearch::Finds finds) {
     PathSearch search(&graph, &arena, finds);
+    search.Add({&part.edges}, among);
+    if (finds == PathSearch::Finds::kCertain ? proves_details : has_details)
+      search.Add({&part.EdgesWithDetails()}, among);
     Rows found;
-    for (search.Add({&part}, among); !search.empty() && GoesOn(0);) {
+    while (!search.empty() && GoesOn(0)) {
       for (const PathSearch::Path& path : search.Advance()) found = arena.Or(found, path.rows);
     }
     return found;
@@ -179,7 +186,8 @@ Status ItemCount::ScanWithRelevance(const QueryEdges& graph, const IndexSource& 
     });
     deadline_.Spend(kDoubtfulPerMatch + (ranks->size() - before) / 2);
   };
-  const Rows coded = part.edges.WithCode(), joined = part.edges.WithJoinedTerms();
+  const Rows coded = part.edges.WithCode(),
+             joined = (proves_details ? part.EdgesWithDetails() : part.edges).WithJoinedTerms();
   Rows rest = part.clauses.required();
   if (rows != nullptr) rest = arena.And(rest, part.rows.OfLists(rows->lists()));
   // The limit is often reached within the first ranks. Doubtful rows come last, since the others

@@ -28,6 +28,7 @@ enum WordFlag : uint8_t {
   kBeginsName = 2,
   kEndsName = 4,
   kMayHaveAccents = 8,
+  kInShortDetail = kBeginsText,  // in its place, for the words of details
 };
 inline constexpr unsigned kWordFlagBits = 4;
 constexpr size_t PostingBytes(uint32_t rows) {

@@ -153,7 +153,8 @@ Result<SegmentPtr> BuildSegment(std::span<const IndexedItem> items, IndexDirecto
     for (const Inversion::Row& row : part.rows) {
       words.clear();
       WordRecord::AppendRenumbered(
-          records.Bytes(row.record_bytes), [&](uint32_t own) { return part.numbers[own]; }, &words);
+          records.Bytes(row.record_bytes), [&](uint32_t own) { return part.numbers[own]; }, true,
+          &words);
       writer.AddRow({0, row.weight, row.length, row.item->key.substr(part.lead.size())},
                     {words, part.positions[&row - part.rows.data()]});
       if (places != nullptr) places->push_back(static_cast<uint32_t>(row.item->place));

@@ -20,6 +20,10 @@ namespace {
 
 bool HasSeparator(const TextPart& part) { return part.separator != 0 || part.follows_point; }
 
+unsigned EndFlagOf(const TextPart& part) {
+  return part.ends_name && part.source != TextPart::kProse ? kEndsName : kAnyWord;
+}
+
 // A combining mark may follow the last letter.
 unsigned AccentFlagOf(const TextParts& parts, const TextPart& part, std::string_view text) {
   const auto [begin, end] = parts.Source(part.begin, part.chunk_end);
@@ -33,8 +37,9 @@ std::string IdentityToken(std::string_view identity) {
   return {static_cast<char>('0' + hash % 64), static_cast<char>('0' + hash / 64 % 64)};
 }
 
-std::string RepeatToken(size_t parts, std::string_view letters) {
-  return std::string(1, static_cast<char>('0' + parts)).append(letters.substr(0, sizeof(uint64_t)));
+std::string RepeatToken(size_t parts, std::string_view letters, bool with_details) {
+  return std::string(1, static_cast<char>('0' + parts + (with_details ? kPlacesMax : 0)))
+      .append(letters.substr(0, sizeof(uint64_t)));
 }
 
 ForwardRecord ItemTokens::Visit(const ItemView& item) {
@@ -43,11 +48,15 @@ ForwardRecord ItemTokens::Visit(const ItemView& item) {
     for (size_t i = 0; i < terms_.size(); ++i) visit_list_(terms_[i]);
   }
   parts_.Assign(item.texts());
-  VisitTexts(item.texts());
   VisitIdentities();
   VisitGrams();
-  VisitRepeats();
-  if (const std::string_view details = item.details(); !details.empty()) VisitDetails(details);
+  const size_t plain_parts = ReadDetailsOf(item);
+  VisitWords(item, plain_parts);
+  name_repeats_.clear();
+  VisitRepeats(parts_.name_parts(), false);
+  if (plain_parts > parts_.name_parts().size())
+    VisitRepeats(parts_.parts().first(plain_parts), true);
+  if (plain_parts < parts_.parts().size()) VisitMarked(kRepeatTokenMark, kProseToken);
   for (const std::string_view tag : item.tags()) {
     if (tag.size() <= kTagBytesMax) VisitMarked(kTagTokenMark, tag);
   }
@@ -57,32 +66,59 @@ ForwardRecord ItemTokens::Visit(const ItemView& item) {
   return {record_, position};
 }
 
-void ItemTokens::VisitTexts(std::span<const std::string_view> texts) {
-  const std::span<const TextPart> parts = parts_.parts();
-  has_separators_ = std::ranges::any_of(parts, HasSeparator);
-  record_.clear();
-  is_recording_ = !parts.empty() && parts.size() <= WordRecord::kPartsMax;
-  if (is_recording_) WordRecord::AppendHead(parts_, &record_);
-  for (const TextPart& part : parts) {
-    is_at_next_place_ = &part != parts.data();
-    const unsigned flags = (is_at_next_place_ ? 0 : kBeginsText) |
-                           (part.begins_name ? kBeginsName : 0) |
-                           AccentFlagOf(parts_, part, texts[part.text]);
-    VisitPart(kTermMark, part, flags);
-    if (part.ampersand_end != 0) VisitWord(kTermMark, kAmpersand, kAnyWord);
-    if (IsAsciiDigit(parts_.letters()[part.begin])) VisitNumber(part, flags);
-  }
-  is_recording_ = false;
+size_t ItemTokens::ReadDetailsOf(const ItemView& item) {
+  const std::string_view joined = item.details();
+  if (joined.empty()) return parts_.parts().size();
+  ReadDetails(joined, item.field(kDetailNamesField), &details_);
+  const auto add = [&](TextPart::Source source) {
+    for (const DetailView& one : details_) {
+      if (one.is_prose() == (source == TextPart::kProse))
+        parts_.AddDetail(one.text, one.text.data() - joined.data(), source);
+    }
+    return parts_.parts().size();
+  };
+  const size_t plain_parts = add(TextPart::kShort);
+  add(TextPart::kProse);
+  return plain_parts;
 }
 
-void ItemTokens::VisitPart(char mark, const TextPart& part, unsigned flags) {
+void ItemTokens::VisitWords(const ItemView& item, size_t plain_parts) {
+  const std::span<const TextPart> parts = parts_.parts();
+  size_t recorded = parts_.name_parts().size();
+  if (recorded > 0 && plain_parts <= WordRecord::kPartsMax) recorded = plain_parts;
+  if (recorded > WordRecord::kPartsMax) recorded = 0;
+  record_.clear();
+  if (recorded > 0) WordRecord::AppendHead(parts_, recorded, &record_);
+  const std::string_view details = item.details();
+  for (const TextPart& part : parts) {
+    is_recording_ = &part < parts.data() + recorded;
+    is_at_next_place_ = &part != parts.data();
+    const bool is_name = part.source == TextPart::kName, is_prose = part.source == TextPart::kProse;
+    unsigned flags = AccentFlagOf(parts_, part, is_name ? item.texts()[part.text] : details);
+    if (is_name && !is_at_next_place_) flags |= kBeginsText;
+    if (part.source == TextPart::kShort) flags |= kInShortDetail;
+    if (part.begins_name && !is_prose) flags |= kBeginsName;
+    VisitPart(part, flags);
+    if (part.ampersand_end != 0 && !is_prose)
+      VisitWord(part, kTermMark, kAmpersand, is_name ? kAnyWord : kInShortDetail);
+    if (IsAsciiDigit(parts_.letters()[part.begin])) VisitNumber(part, flags);
+  }
+}
+
+void ItemTokens::VisitPart(const TextPart& part, unsigned flags) {
   const size_t end = part.begin + CutAsTerm(parts_.Letters(part, part.chunk_end)).size();
+  const TextPart* const last = &parts_.parts().back();
+  bool has_separators = false;
+  for (const TextPart* one = &part; one <= last && one->begin < end; ++one)
+    has_separators |= HasSeparator(*one);
   const auto visit = [&](size_t to, unsigned own_flags) {
-    if (!has_separators_) return VisitWord(mark, parts_.Letters(part, to), own_flags, to == end);
+    if (!has_separators)
+      return VisitWord(part, kTermMark, parts_.Letters(part, to), own_flags, to == end);
     const std::string_view point = part.follows_point ? kLeadingPoint : "";
-    VisitWord(mark, std::string(point) + parts_.Spelling(part, to), own_flags, to == end);
+    VisitWord(part, kTermMark, std::string(point) + parts_.Spelling(part, to), own_flags,
+              to == end);
   };
-  visit(end, flags | (part.ends_name ? kEndsName : 0));
+  visit(end, flags | EndFlagOf(part));
   if (part.word_end < end) visit(part.word_end, flags);
 }
 
@@ -98,10 +134,11 @@ void ItemTokens::VisitNumber(const TextPart& part, unsigned flags) {
   for (const TextPart* last = &part;;) {
     if (has_gap || zeros > 0) {
       const std::string spelled = parts_.Spelling(part, end_of(*last), false);
-      const unsigned own = flags | kMayHaveAccents | (last->ends_name ? kEndsName : 0);
+      const unsigned own = flags | kMayHaveAccents | EndFlagOf(*last);
       const std::string_view stripped = std::string_view(spelled).substr(zeros);
-      if (has_gap) VisitWord(kGapTokenMark, CutAsWord(spelled), own);
-      if (zeros > 0) VisitWord(has_gap ? kGapTokenMark : kZerosTokenMark, CutAsWord(stripped), own);
+      if (has_gap) VisitWord(part, kGapTokenMark, CutAsWord(spelled), own);
+      if (zeros > 0)
+        VisitWord(part, has_gap ? kGapTokenMark : kZerosTokenMark, CutAsWord(stripped), own);
       if (MayBeCutWord(stripped)) return;
     }
     last = parts_.Next(*last, 0);
@@ -111,8 +148,12 @@ void ItemTokens::VisitNumber(const TextPart& part, unsigned flags) {
   }
 }
 
-void ItemTokens::VisitWord(char mark, std::string_view spelled, unsigned flags, bool ends_chunk) {
-  if (mark != kTermMark) spelled = token_.assign(1, mark).append(spelled);
+void ItemTokens::VisitWord(const TextPart& part, char mark, std::string_view spelled,
+                           unsigned flags, bool ends_chunk) {
+  token_.clear();
+  if (part.source != TextPart::kName) token_ += kDetailsTokenMark;
+  if (mark != kTermMark) token_ += mark;
+  if (!token_.empty()) spelled = token_.append(spelled);
   const uint32_t number = visit_word_(spelled, flags);
   if (!is_recording_) return;
   uint32_t slot = number << WordRecord::kSlotFlagBits;
@@ -152,31 +193,27 @@ void ItemTokens::VisitGrams() {
 }
 
 // In sorted order, the parts with a common beginning are neighbors.
-void ItemTokens::VisitRepeats() {
+void ItemTokens::VisitRepeats(std::span<const TextPart> parts, bool with_details) {
   beginnings_.clear();
-  for (const TextPart& part : parts_.parts()) {
+  for (const TextPart& part : parts) {
     if (!part.unspaced) beginnings_.push_back(WordHead(parts_.Letters(part, part.chunk_end)));
   }
   std::ranges::sort(beginnings_);
+  if (with_details) std::ranges::sort(name_repeats_);
   for (std::span rest(beginnings_); !rest.empty(); rest = rest.subspan(1)) {
-    for (size_t parts = 2; parts <= std::min<size_t>(rest.size(), kPlacesMax); ++parts) {
-      const size_t shared = std::countl_zero(rest[0] ^ rest[parts - 1]) / 8;
+    for (size_t count = 2; count <= std::min<size_t>(rest.size(), kPlacesMax); ++count) {
+      const size_t shared = std::countl_zero(rest[0] ^ rest[count - 1]) / 8;
       if (shared == 0) break;
       std::string letters;
       for (uint64_t head = rest[0]; head != 0 && letters.size() < shared; head <<= 8)
         letters += static_cast<char>(head >> 56);
-      VisitMarked(kRepeatTokenMark, RepeatToken(parts, letters));
+      std::string token = RepeatToken(count, letters);
+      if (!with_details) {
+        VisitMarked(kRepeatTokenMark, name_repeats_.emplace_back(std::move(token)));
+      } else if (!std::ranges::binary_search(name_repeats_, token)) {
+        VisitMarked(kRepeatTokenMark, RepeatToken(count, letters, true));
+      }
     }
-  }
-}
-
-void ItemTokens::VisitDetails(std::string_view details) {
-  parts_.Assign({&details, 1});
-  has_separators_ = std::ranges::any_of(parts_.parts(), HasSeparator);
-  for (const TextPart& part : parts_.parts()) {
-    VisitPart(kDetailsTokenMark, part, AccentFlagOf(parts_, part, details));
-    if (parts_.BeginsCode(part))
-      VisitWord(kCodeTokenMark, CutAsTerm(parts_.Letters(part, part.chunk_end)), kAnyWord);
   }
 }
 

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "storage/base/item.h"
+#include "storage/base/details.h"
 #include "storage/index/forward_record.h"
 #include "storage/index/segment_format.h"
 #include "storage/index/word_record.h"
@@ -19,8 +19,11 @@ namespace trifecta::storage {
 
 // The token, after kIdentityTokenMark, of the texts with this TextParts::identity and some others.
 std::string IdentityToken(std::string_view identity);
-// What follows kRepeatTokenMark for an item with so many parts that begin with these letters.
-std::string RepeatToken(size_t parts, std::string_view letters);
+// What follows kRepeatTokenMark for an item whose names have so many parts that begin with these
+// letters, or which has them only `with_details` that are short.
+std::string RepeatToken(size_t parts, std::string_view letters, bool with_details = false);
+// The same for an item with prose, whose repeats have no tokens.
+inline constexpr std::string_view kProseToken = "p";
 
 // One thread. Reuses its memory from item to item.
 class ItemTokens {
@@ -37,26 +40,29 @@ class ItemTokens {
   ForwardRecord Visit(const ItemView& item);
 
  private:
-  // Of `parts_`, which has these texts.
-  void VisitTexts(std::span<const std::string_view> texts);
   void VisitIdentities();
-  void VisitNumber(const TextPart& part, unsigned flags);
   void VisitGrams();
-  void VisitRepeats();
-  void VisitDetails(std::string_view details);
+  // Of these parts. With details, it skips the tokens that the names alone have.
+  void VisitRepeats(std::span<const TextPart> parts, bool with_details);
+  // Adds them to `parts_`, the short ones first. Returns the number of parts without the prose.
+  size_t ReadDetailsOf(const ItemView& item);
+  void VisitWords(const ItemView& item, size_t plain_parts);
   // Visits the rest of the part's chunk, and that of its word.
-  void VisitPart(char mark, const TextPart& part, unsigned flags);
-  void VisitWord(char mark, std::string_view spelled, unsigned flags, bool ends_chunk = true);
+  void VisitPart(const TextPart& part, unsigned flags);
+  void VisitNumber(const TextPart& part, unsigned flags);
+  void VisitWord(const TextPart& part, char mark, std::string_view spelled, unsigned flags,
+                 bool ends_chunk = true);
   void VisitMarked(char mark, std::string_view text);
 
   const ListVisitor visit_list_;
   const WordVisitor visit_word_;
   ItemTerms terms_;
   TextParts parts_;
-  bool has_separators_ = false;  // in `parts_`
+  std::vector<DetailView> details_;
   std::string record_, token_;
   bool is_recording_ = false, is_at_next_place_ = false;
   std::vector<uint64_t> beginnings_;  // the WordHead of each part
+  std::vector<std::string> name_repeats_;
 };
 
 }  // namespace trifecta::storage

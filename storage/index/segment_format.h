@@ -10,7 +10,7 @@ namespace trifecta::storage {
 
 // Raise it with any change to the bytes of segments or their list, or to the tokens of an item
 // that a release can have stored. A node rebuilds an index of another version from its entries.
-inline constexpr uint32_t kIndexVersion = 6;
+inline constexpr uint32_t kIndexVersion = 7;
 inline constexpr std::string_view kSegmentMagic = "TRIFSEG\n";
 inline constexpr size_t kSegmentPageBytes = 4096;
 
@@ -19,7 +19,9 @@ inline constexpr size_t kRowOffsetBytes = 5, kChildOffsetBytes = 3;
 inline constexpr char kTermMark = 0;  // stands for no mark
 // The first byte of the tokens that are no terms or words of a text. None of those begins with one.
 inline constexpr char kTagTokenMark = 1, kIdentityTokenMark = 2, kGramTokenMark = 3;
-inline constexpr char kOriginTokenMark = 4, kDetailsTokenMark = 5, kCodeTokenMark = 6;
+inline constexpr char kOriginTokenMark = 4;
+// It precedes the words of details, and their own marks.
+inline constexpr char kDetailsTokenMark = 5;
 inline constexpr char kGapTokenMark = 7, kZerosTokenMark = 8;
 inline constexpr char kRepeatTokenMark = 9, kCellTokenMark = 10, kLastTokenMark = kCellTokenMark;
 // Whether the lists of tokens with this first byte are looked up by prefix.

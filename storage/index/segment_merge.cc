@@ -146,7 +146,7 @@ Status SegmentMerge::MergePart(std::span<const Source> sources, uint32_t first_r
       return at < numbers.size() ? LoadFixed<uint32_t>(&numbers[at]) : kDropped;
     };
     words.clear();
-    WordRecord::AppendRenumbered(record.words, renumber, &words);
+    WordRecord::AppendRenumbered(record.words, renumber, true, &words);
     writer_.AddRow(*row, {words, record.position});
   };
   TRIFECTA_RETURN_IF_ERROR(VisitRows(sources, add));

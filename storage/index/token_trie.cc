@@ -143,9 +143,15 @@ void TokenTrie::AppendMatches(TermAutomaton* automaton, PostingLists* lists) {
   Walk(automaton, lists, nullptr);
 }
 
-TokenTrie::NearWords TokenTrie::FindNearWords(TermAutomaton* automaton,
+TokenTrie::NearWords TokenTrie::FindNearWords(char mark, TermAutomaton* automaton,
                                               const std::string* earlier) {
-  if (earlier == nullptr) Enqueue({part_.root, 0, TermAutomaton::kStart});
+  if (earlier == nullptr && mark == kTermMark) {
+    Enqueue({part_.root, 0, TermAutomaton::kStart});
+  } else if (earlier == nullptr) {
+    const Node& root = Root(kTermMark);
+    if (const size_t child = root.first_bytes.find(mark); child != std::string_view::npos)
+      Enqueue({OffsetOf(root, child), 0, TermAutomaton::kStart});
+  }
   for (Decoder from(earlier == nullptr ? std::string_view() : *earlier); !from.empty();) {
     Reached node{from.Varint(), 0, TermAutomaton::kStart, from.LengthPrefixed()};
     node.depth = static_cast<uint32_t>(node.before.size());

@@ -71,7 +71,7 @@ class TokenTrie {
   bool Follow(std::string_view bytes, Spot* spot);
   // Looks only in the `earlier` branches, unless that is null. Whatever matches "lond" with a typo
   // also matches "lon" with one, so the next keystroke need not start at the root.
-  NearWords FindNearWords(TermAutomaton* automaton, const std::string* earlier);
+  NearWords FindNearWords(char mark, TermAutomaton* automaton, const std::string* earlier);
 
   // Visits the tokens that begin with `prefix` in byte order, without their mark. The list is not
   // started. Returns false as soon as the visitor does.

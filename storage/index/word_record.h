@@ -1,4 +1,5 @@
-// The record of a row: the numbers of the words of an item's text and aliases, in their order.
+// The record of a row: the numbers of the words of an item's names and short details, in their
+// order.
 //
 // Postings say which words an item has, but not where. The record tells that "york new" is no
 // phrase of "New York City" by comparing numbers, without reading the item.
@@ -23,7 +24,7 @@ using Places = uint64_t;
 
 class WordRecord {
  public:
-  // An item with more parts has an empty record.
+  // An item whose names have more parts has an empty record. The short details follow if all fit.
   static constexpr size_t kPartsMax = 63;
   // A slot is the number of a word, shifted left, with these flags.
   enum SlotFlag : uint32_t { kAtNextPlace = 1, kEndsChunk = 2, kAccented = 4 };
@@ -41,22 +42,32 @@ class WordRecord {
     inner_ = from.Varint();
     name_begins_ = from.Varint();
     name_ends_ = from.Varint();
+    if ((name_ends_ & kHasDetails) != 0) details_ = from.Varint();
     slots_ = from.rest();
+    slot_bytes_ -= inner_ & kIsNarrow;
+    inner_ &= ~kIsNarrow;
   }
 
-  // Begins the record of these parts. Their slots follow.
-  static void AppendHead(const TextParts& text, std::string* to);
+  // Begins the record of the first `parts` of the text. Their slots follow.
+  static void AppendHead(const TextParts& text, size_t parts, std::string* to);
   // Appends a record with `renumber(number)` for each number; nothing if one does not fit a slot.
-  static void AppendRenumbered(std::string_view bytes, const auto& renumber, std::string* to) {
+  // If it `may_narrow`, the slots get three bytes where all of them allow that.
+  static void AppendRenumbered(std::string_view bytes, const auto& renumber, bool may_narrow,
+                               std::string* to) {
+    const WordRecord record(bytes);
+    if (record.empty()) return;
     const size_t begin = to->size();
-    to->append(bytes);
-    for (size_t at = to->size() - WordRecord(bytes).slots_.size(); at + kSlotBytes <= to->size();
-         at += kSlotBytes) {
-      const auto slot = LoadFixed<uint32_t>(&(*to)[at]);
-      const uint32_t number = renumber(slot >> kSlotFlagBits);
+    to->append(bytes.substr(0, bytes.size() - record.slots_.size()));
+    (*to)[begin] = static_cast<char>((*to)[begin] & ~kIsNarrow);
+    const size_t first = to->size();
+    uint32_t bits = 0;
+    for (size_t at = 0; at + record.slot_bytes_ <= record.slots_.size(); at += record.slot_bytes_) {
+      const uint32_t slot = record.SlotAt(at), number = renumber(slot >> kSlotFlagBits);
       if (number > UINT32_MAX >> kSlotFlagBits) return to->resize(begin);
-      StoreFixed(&(*to)[at], number << kSlotFlagBits | slot % (1U << kSlotFlagBits));
+      bits |= number << kSlotFlagBits;
+      PutFixed(to, number << kSlotFlagBits | slot % (1U << kSlotFlagBits));
     }
+    if (may_narrow && bits >> 8 * (kSlotBytes - 1) == 0) Narrow(begin, first, to);
   }
 
   // Such a record says nothing about its item.
@@ -65,16 +76,20 @@ class WordRecord {
   Places inner() const { return inner_; }
   Places name_begins() const { return name_begins_; }
   // The places right after a name.
-  Places name_ends() const { return name_ends_; }
+  Places name_ends() const { return name_ends_ & ~kHasDetails; }
+  // The first part of each detail, with which no phrase goes on.
+  Places detail_begins() const { return details_ >> 1 & ~Places{1}; }
+  // The item has words that the record does not.
+  bool lacks_short_details() const { return (details_ & kLacksShortDetails) != 0; }
+  bool has_prose() const { return (details_ & kHasProse) != 0; }
 
   // `words` ascend, and are not empty.
   Found Find(std::span<const WordSpan> words) const {
     const uint32_t least = words.front().begin, width = words.back().end - least;
     Found found;
     unsigned place = 0;
-    for (size_t at = 0; at + kSlotBytes <= slots_.size(); at += kSlotBytes) {
-      const auto slot = LoadFixed<uint32_t>(slots_.data() + at);
-      const uint32_t number = slot >> kSlotFlagBits;
+    for (size_t at = 0; at + slot_bytes_ <= slots_.size(); at += slot_bytes_) {
+      const uint32_t slot = SlotAt(at), number = slot >> kSlotFlagBits;
       place += slot & kAtNextPlace;
       if (number - least >= width || (words.size() > 1 && !IsAmong(words, number))) continue;
       const Places bit = Places{1} << place % 64;
@@ -92,6 +107,19 @@ class WordRecord {
 
  private:
   static constexpr size_t kSlotBytes = sizeof(uint32_t);
+  // No chunk goes on, no name ends and no detail begins at the first place, which leaves room for
+  // these.
+  static constexpr Places kIsNarrow = 1;                          // in `inner_`
+  static constexpr Places kHasDetails = 1;                        // in `name_ends_`
+  static constexpr Places kHasProse = 1, kLacksShortDetails = 2;  // in `details_`
+
+  // A narrow slot is read with the byte before it, which the head provides for the first.
+  uint32_t SlotAt(size_t at) const {
+    const size_t lacking = kSlotBytes - slot_bytes_;
+    return LoadFixed<uint32_t>(slots_.data() + at - lacking) >> 8 * lacking;
+  }
+  // Of the record from `begin` to the end of `bytes`, whose slots begin at `first`.
+  static void Narrow(size_t begin, size_t first, std::string* bytes);
 
   static bool IsAmong(std::span<const WordSpan> words, uint32_t number) {
     const WordSpan* last = words.data();  // that does not begin after the number
@@ -100,8 +128,9 @@ class WordRecord {
     return number < last->end;
   }
 
-  Places inner_, name_begins_, name_ends_;
+  Places inner_, name_begins_, name_ends_, details_ = 0;
   std::string_view slots_;
+  size_t slot_bytes_ = kSlotBytes;
 };
 
 }  // namespace trifecta::storage

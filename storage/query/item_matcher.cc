@@ -176,7 +176,26 @@ std::span<const std::string_view> ItemMatcher::Highlight(const ItemView& item,
 std::span<const std::string_view> ItemMatcher::HighlightDetails(const ItemView& item,
                                                                 std::span<const MatchMark> marks) {
   SetExtents(marks, MatchMark::kDetails);
-  return extents_.empty() ? std::span<const std::string_view>() : Cut(item.details());
+  if (extents_.empty() || item.details().empty()) return {};
+  return Cut(item.details());
+}
+
+void ItemMatcher::HighlightEachDetail(const ItemView& item, std::span<const MatchMark> marks,
+                                      const DetailVisitor& visit) {
+  SetExtents(marks, MatchMark::kDetails);
+  if (extents_.empty()) return;
+  std::ranges::sort(extents_);
+  extents_.swap(other_extents_);
+  const char* const joined = item.details().data();
+  auto next = other_extents_.begin();
+  for (const DetailView& one : DetailsOf(item)) {
+    const size_t offset = one.text.data() - joined;
+    extents_.clear();
+    for (; next != other_extents_.end() && next->first < offset + one.text.size(); ++next)
+      extents_.emplace_back(next->first - offset, std::min(next->second - offset, one.text.size()));
+    ++steps_;
+    if (!extents_.empty()) visit(one.name, Cut(one.text));
+  }
 }
 
 std::span<const std::string_view> ItemMatcher::Missing(std::span<const MatchMark> marks) {
@@ -189,6 +208,8 @@ std::span<const std::string_view> ItemMatcher::Missing(std::span<const MatchMark
 }
 
 void ItemMatcher::MarkLike(const ItemView& hit, const Grading* grading) {
+  if (relevance_ && !query_->relevance()->options().has_former_rules)
+    marked_names_.assign(hit.texts().begin(), hit.texts().end());
   if (grading != nullptr && (relevance_ || grading->tier == 0)) {
     marked_ = {grading->typos, grading->is_partial};
   } else if (!patterns_.empty()) {
@@ -203,10 +224,16 @@ std::span<const std::string_view> ItemMatcher::Mark(std::string_view text) {
     extents_.clear();
     marked_all_terms_ = relevance_ ? query_->relevance()->terms().empty() : query_->terms().empty();
   } else if (relevance_) {
-    marked_all_terms_ = relevance_->MatchText(text, marked_);
+    // Several columns may have given one name, and a long column only its beginning.
+    const auto has_text = [text](std::string_view name) {
+      return name.find(text) != std::string_view::npos ||
+             (DetailView{{}, name}.is_prose() && text.starts_with(name));
+    };
+    const bool is_detail = !marked_names_.empty() && std::ranges::none_of(marked_names_, has_text);
+    marked_all_terms_ = relevance_->MatchText(text, is_detail, marked_);
     marks_.clear();
     Describe({}, &marks_);
-    SetExtents(marks_, MatchMark::kText);
+    SetExtents(marks_, is_detail ? MatchMark::kDetails : MatchMark::kText);
   } else {
     FindMatches(text, marked_.typos, &extents_);
   }

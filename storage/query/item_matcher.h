@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -52,9 +53,14 @@ class ItemMatcher {
   // Only the first piece may be empty. Valid until the next call.
   std::span<const std::string_view> Highlight(const ItemView& item, const Grading& grading,
                                               std::span<const MatchMark> marks);
-  // The same for the details; none if no term needs them.
+  // The same for the details as one string; none if no term needs them.
   std::span<const std::string_view> HighlightDetails(const ItemView& item,
                                                      std::span<const MatchMark> marks);
+  // The same for each detail that has a mark, in their order.
+  using DetailVisitor =
+      std::function<void(std::string_view name, std::span<const std::string_view> pieces)>;
+  void HighlightEachDetail(const ItemView& item, std::span<const MatchMark> marks,
+                           const DetailVisitor& visit);
   // The terms that an item lacks, as they were typed. Valid until the next call.
   std::span<const std::string_view> Missing(std::span<const MatchMark> marks);
 
@@ -64,8 +70,8 @@ class ItemMatcher {
   // Whether the text of the last Mark has every term.
   bool marked_all_terms() const { return marked_all_terms_; }
   // From now on Mark allows only the corrections that this result needs: a hit that has "cat" gets
-  // no mark on "car". Call it for each hit, since Mark is also far faster without typos. A word has
-  // no grading.
+  // no mark on "car". It treats any text but the hit's names as a detail. Call it for each hit,
+  // since Mark is also far faster without typos. A word has no grading.
   void MarkLike(const ItemView& hit, const Grading* grading);
 
  private:
@@ -86,6 +92,7 @@ class ItemMatcher {
 
   const ItemQuery* query_;
   Tolerance marked_;
+  std::vector<std::string_view> marked_names_;  // of the hit; empty: every text is a name
   bool marked_all_terms_ = false;
   std::optional<TextScreen> screen_;            // from the first Mark on
   std::vector<std::vector<Pattern>> patterns_;  // by term; empty without typos

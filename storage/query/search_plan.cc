@@ -174,7 +174,8 @@ void SearchPlan::Encode(std::string* to) const {
   if (relevance == nullptr) return;
   const RelevanceOptions& options = relevance->options();
   PutFixed(to, static_cast<uint8_t>((options.match_all ? 1 : 0) +
-                                    2 * static_cast<unsigned>(options.strength_min)));
+                                    2 * static_cast<unsigned>(options.strength_min) +
+                                    (options.has_former_rules ? 0 : kPresentRules)));
   PutVarint(to, options.half_life_seconds);
   PutVarint(to, options.synonyms.size());
   for (const auto& [first, end, text, cost] : options.synonyms) {

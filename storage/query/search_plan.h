@@ -70,6 +70,9 @@ struct SearchPlan {
     kClauses = 128,  // of other kinds than Clause::kAnyTag
   };
 
+  // Among the rules of relevance, unless it has the former ones. DO NOT CHANGE.
+  static constexpr uint8_t kPresentRules = 8;
+
   std::string prefix{};
   std::variant<ByteRange, PrefixQuery, TermQuery> query{};
   Cursor after{};     // the tier of a word follows from its key: see Ranker::Start

@@ -15,6 +15,7 @@ struct Explanation {
     std::string_view typed, match, found;  // `found` is empty if the term is missing
     unsigned cost;
     bool in_details = false;
+    std::string_view field{};  // the name of that detail
   };
   std::vector<Term> terms;
   unsigned cost = 0;

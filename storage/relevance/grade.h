@@ -18,10 +18,11 @@ namespace trifecta::storage {
 
 // Costs count in eighths.
 inline constexpr unsigned kCostUnit = 8;
+inline constexpr unsigned kDetailsCost = 1;  // once for a query that needs them
 inline constexpr unsigned kSpellingCost = 2;
-inline constexpr unsigned kDetailsCost = 4;
 inline constexpr unsigned kLooseCost = 5;  // see Reading::may_be_loose
 inline constexpr unsigned kPartialCostMin = kCostUnit + 1;
+inline constexpr unsigned kExtraTermCost = kCostUnit + 2;  // see Reading::kName
 inline constexpr unsigned kMissingCost = 2 * kCostUnit;
 inline constexpr unsigned kCostMax = 15 * kCostUnit;
 inline constexpr size_t kMissingTermsMax = 4;
@@ -53,7 +54,16 @@ enum Factor : Factors {
   kNoSynonym = 64,
   kLongTerm = 128,  // see RelevanceQuery::FactorFor
   kAccents = 256,   // the terms that were typed with accents match letters with the same ones
+  // Of a result that needs its details: only prose has none of the terms, at most one, or two.
+  kShortAll = 512,
+  kShortButOne = 1024,
+  kShortButTwo = 2048,
 };
+inline constexpr Factors kAnyShort = kShortAll | kShortButOne | kShortButTwo;
+// Those of them that remain if only prose has so many terms.
+constexpr Factors ShortFactorsOf(size_t prose_terms) {
+  return kAnyShort & kAnyShort << std::min<size_t>(prose_terms, std::popcount(kAnyShort));
+}
 
 struct FactorRule {
   Factor factor;
@@ -70,6 +80,9 @@ inline constexpr auto kFactorRules = std::to_array<FactorRule>({
     {kNoSynonym, "no_synonym", 1},
     {kLongTerm, "long_term", 5},
     {kAccents, "accents", 5},
+    {kShortAll, "short", 2},
+    {kShortButOne, "short", 2},
+    {kShortButTwo, "short", 2},
 });
 
 constexpr unsigned DoublingsOf(Factors factors) {
@@ -119,6 +132,9 @@ struct Grade {
   }
 };
 
+// These two are for RelevanceOptions::has_former_rules. The cost is that of each term in the
+// details.
+inline constexpr unsigned kFormerDetailsCost = 4;
 // Of an item whose details have the query as a code: it follows only the matches without a cost.
 inline constexpr Grade kCodeGrade{LevelOf(1)};
 

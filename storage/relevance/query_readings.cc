@@ -40,6 +40,13 @@ size_t LongTermOf(std::span<const QueryWord> terms) {
                                                              : terms.size();
 }
 
+// A script without spaces puts none around a number either.
+bool IsCode(std::string_view text, std::span<const QueryWord> terms) {
+  return terms.size() > 1 && std::ranges::any_of(terms, &QueryWord::has_digits) &&
+         std::ranges::none_of(terms, &QueryWord::unspaced) &&
+         text.find(' ', text.find_first_not_of(' ')) > text.find_last_not_of(' ');
+}
+
 class ReadingLister {
  public:
   ReadingLister(std::string_view text, const RelevanceOptions* options)
@@ -53,24 +60,26 @@ class ReadingLister {
       list_.optional_term = terms_.size() - 1;
     list_.long_term = LongTermOf(terms_);
     list_.terms = terms_.size();
+    list_.is_code = !options_.has_former_rules && IsCode(text, terms_);
     list_.readings.reserve(kUsualReadings * terms_.size() + 2 * options_.synonyms.size());
     list_.words.reserve(list_.readings.capacity());
     list_.words.assign(terms_.begin(), terms_.end());
   }
 
   QueryReadings List() && {
+    const bool needs_all = options_.match_all || list_.is_code;
     for (first_ = 0; first_ < terms_.size(); ++first_) {
       end_ = first_ + 1;
       const bool has_rivals = AddPrefix().places_min > 1;
       AddOtherForms(has_rivals ? kLooseCost : 0);
       AddCorrections();
-      if (!options_.match_all) AddPartial();
+      if (!needs_all) AddPartial();
       if (!has_rivals) AddSpellings(Ungrouped(first_));
       AddSpellingsOfSeveral();
     }
     for (const RelevanceOptions::Synonym& synonym : options_.synonyms) AddSynonym(synonym);
     if (!options_.language.layout.empty()) AddLayout();
-    if (!options_.match_all) AddNames();
+    if (!needs_all) AddNames();
     return std::move(list_);
   }
 
@@ -136,7 +145,7 @@ class ReadingLister {
       Add(kSign, kCostUnit, term().WithEnding(signs, ""), kWithWord);
     if (term().has_digits()) Add(kDigits, kMissingCost);
     // A word with typos must fit a token of the index.
-    if (term().has_digits() || signs > 0 || term().unspaced ||
+    if (term().has_digits() || list_.is_code || signs > 0 || term().unspaced ||
         length + Pattern::kErrorsMax >= kTermLettersMax)
       return;
     for (unsigned typos = 1; typos <= TyposWorthTrying(letters); ++typos) {
@@ -214,7 +223,8 @@ class ReadingLister {
       const std::span name = std::span(terms_).subspan(first, end_ - 1);
       size_t characters = 0;
       for (const QueryWord& word : name) characters += CountCharacters(word.letters);
-      if (characters >= kCharactersMin) Add(kName, kPartialCostMin, name, kWithWord);
+      if (characters >= kCharactersMin)
+        Add(kName, options_.has_former_rules ? kPartialCostMin : kExtraTermCost, name, kWithWord);
     }
   }
 
@@ -224,6 +234,7 @@ class ReadingLister {
     std::vector<QueryWord> words = WordsOf(synonym.text, options_.language.simplifies_han);
     if (synonym.text == kAmpersand && first_ > 0) words.push_back({synonym.text});
     if (first_ >= end_ || end_ > terms_.size() || words.empty()) return;
+    if (list_.is_code && synonym.cost >= kCostUnit) return;
     Add(kSynonym, synonym.cost, words, kWithWord);
     for (QueryWord& last : AllInflectionsOf(words.back())) {
       words.back() = std::move(last);

@@ -16,6 +16,7 @@ struct QueryReadings {
   size_t terms = 0;
   // See RelevanceQuery::FactorFor and IsOptional. Past the terms if there is none.
   size_t long_term = 0, optional_term = SIZE_MAX;
+  bool is_code = false;           // as CMC-003 is: it has a digit and several terms, but no space
   std::vector<QueryWord> words;   // the terms, then the other words of readings
   std::vector<Reading> readings;  // in no order
 };

@@ -25,7 +25,7 @@ struct Reading {
     kLayout,    // as typed on another keyboard layout; without a cost only after another such match
     kPartial,   // in pieces: its words are grams, and its cost is the least (grams.h)
     kDigits,    // but for any separators of numbers
-    kName,  // all terms but the first or last are a whole name, which no partial match displaces
+    kName,      // all terms but the first or last are a whole name
   };
   // Where a strict match ends.
   enum Ending : uint8_t { kAnywhere, kWithNumber, kWithWord };
@@ -43,6 +43,9 @@ struct Reading {
   // What an item needs: these letters but for the typos, and parts that begin with these bytes.
   LetterSet letters{}, initials{};
   size_t original = 0;  // the index of an earlier reading that looks for the same, or else its own
+  // It is one word, and has at most the one typo that prose allows. There, that word must be whole.
+  bool applies_to_prose = false;
+  bool is_of_code = false;  // of kPartial: the term has digits, so most such matches are faint
 
   // Where the match of one of its words ends. Text without spaces shows no ends of words.
   Ending EndingOf(const QueryWord& word) const { return word.unspaced ? kAnywhere : ending; }
@@ -56,7 +59,13 @@ struct Reading {
     if (kind == kName) return tolerance.extra_term;
     return kind == kPartial ? tolerance.partial : typo_count() <= tolerance.typos;
   }
-  bool applies_to_details() const { return kind == kPrefix || kind == kPlural || kind == kArticle; }
+  bool AppliesTo(TextPart::Source source) const {
+    if (source == TextPart::kProse) return applies_to_prose;
+    return source == TextPart::kName || (kind != kPartial && kind != kName);
+  }
+  bool applied_to_former_details() const {
+    return kind == kPrefix || kind == kPlural || kind == kArticle;
+  }
   // Whether a partial match, which is cheaper, takes its places and factors from this one.
   bool lends_places() const { return cost == kMissingCost && (kind == kTypo || kind == kDigits); }
 };

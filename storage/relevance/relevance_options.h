@@ -35,6 +35,10 @@ struct RelevanceOptions {
   bool puts_names_first = true;  // those that are the query; it follows from the clauses
   // Of a result. The tolerance `normal` begins with kWeak: see SearchPlan::StrengthAfter.
   Strength strength_min = Strength::kFaint;
+  // Those of protocols before 6, which all nodes of a cluster must apply alike while it is
+  // upgraded. They find only words and prefixes in the details, and correct a code like any other
+  // query.
+  bool has_former_rules = false;
 
   bool is_wide() const { return strength_min == Strength::kFaint; }
 };

@@ -19,6 +19,14 @@ bool IsOneLetter(std::string_view letters) {
   return CountCharacters(letters) == 1 && !BeginsUnspaced(letters);
 }
 
+bool AppliesToProse(const Reading& reading, std::span<const QueryWord> words) {
+  constexpr size_t kTypoLettersMin = 5;
+  if (!reading.AppliesTo(TextPart::kShort) || words.size() > 1 || words[0].letters == kAmpersand)
+    return false;
+  return reading.kind != Reading::kTypo ||
+         (reading.typo_count() == 1 && CountCharacters(words[0].letters) >= kTypoLettersMin);
+}
+
 }  // namespace
 
 RelevanceQuery::RelevanceQuery(std::string_view text, RelevanceOptions options)
@@ -29,6 +37,7 @@ RelevanceQuery::RelevanceQuery(std::string_view text, RelevanceOptions options)
   words_ = std::move(list.words);
   long_term_ = list.long_term;
   optional_term_ = list.optional_term;
+  is_code_ = list.is_code;
   SetReadings(std::move(list.readings));
   FindRepeatedReadings();
   GroupReadings();
@@ -51,7 +60,11 @@ void RelevanceQuery::SetReadings(std::vector<Reading> readings) {
     order.emplace_back(reading.end << 32 | (reading.end - reading.first) << 16 | reading.cost << 1 |
                            (reading.kind == Reading::kSynonym ? 1 : 0),
                        &reading);
-    if (reading.kind == Reading::kPartial) continue;
+    if (reading.kind == Reading::kPartial) {
+      reading.is_of_code = !options_.has_former_rules && words_[reading.first].has_digits();
+      continue;
+    }
+    reading.applies_to_prose = AppliesToProse(reading, WordsIn(reading));
     for (const QueryWord& word : WordsIn(reading)) {
       if (word.letters == kAmpersand) continue;
       reading.letters.Add(word.letters);
@@ -121,7 +134,7 @@ void RelevanceQuery::FindAccents(std::string_view text) {
 }
 
 size_t RelevanceQuery::missing_max() const {
-  return options_.match_all ? 0 : std::min(terms_ / 2, kMissingTermsMax);
+  return options_.match_all || is_code_ ? 0 : std::min(terms_ / 2, kMissingTermsMax);
 }
 
 bool RelevanceQuery::NeedsWholeDetails(const Reading& reading) const {

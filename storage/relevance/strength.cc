@@ -31,12 +31,13 @@ std::string ConsonantsOf(std::string_view letters) {
 }
 
 // As in compounds and inflections: the term is inside a word, or a word begins or ends the term.
-bool SharesWord(std::string_view term, const TextParts& text) {
+// A code shares much of itself with other codes, so only the first counts for it.
+bool SharesWord(std::string_view term, const TextParts& text, bool is_code) {
   return CountCharacters(term) >= kSharedLettersMin &&
-         std::ranges::any_of(text.parts(), [&](const TextPart& part) {
+         std::ranges::any_of(text.name_parts(), [&](const TextPart& part) {
            const std::string_view word = text.Letters(part, part.word_end);
            return word.find(term) != std::string_view::npos ||
-                  ((term.starts_with(word) || term.ends_with(word)) &&
+                  (!is_code && (term.starts_with(word) || term.ends_with(word)) &&
                    CountCharacters(word) >= kSharedLettersMin);
          });
 }
@@ -64,8 +65,9 @@ Strength LeastStrengthOfTypos(const QueryWord& term, size_t typos) {
   return typos == 1 ? Strength::kWeak : Strength::kFaint;
 }
 
-Strength LeastStrengthOfPieces(const QueryWord& term) {
+Strength LeastStrengthOfPieces(const QueryWord& term, const Reading& partial) {
   constexpr size_t kWeakLettersMin = 8;
+  if (partial.is_of_code) return Strength::kFaint;
   if (term.unspaced) return Strength::kClose;
   return CountCharacters(term.letters) >= kWeakLettersMin ? Strength::kWeak : Strength::kFaint;
 }
@@ -74,12 +76,12 @@ Strength StrengthOf(const QueryWord& term, const MatchPlace& place, const TextPa
   const Reading& reading = *place.reading;
   const bool is_typo = reading.kind == Reading::kTypo;
   if (!is_typo && reading.kind != Reading::kPartial) return Strength::kClose;
-  const Strength least =
-      is_typo ? LeastStrengthOfTypos(term, reading.typo_count()) : LeastStrengthOfPieces(term);
+  const Strength least = is_typo ? LeastStrengthOfTypos(term, reading.typo_count())
+                                 : LeastStrengthOfPieces(term, reading);
   const bool is_close =
       least == Strength::kClose ||
       (is_typo && IsCloseTypo(term.letters, CountCharacters(term.letters), place, text)) ||
-      SharesWord(term.letters, text);
+      SharesWord(term.letters, text, reading.is_of_code);
   return is_close ? Strength::kClose : least;
 }
 

@@ -19,10 +19,10 @@ Strength StrengthOf(const QueryWord& term, const MatchPlace& place, const TextPa
 
 // The strength of any match of the term with so many typos, and of any in pieces.
 Strength LeastStrengthOfTypos(const QueryWord& term, size_t typos);
-Strength LeastStrengthOfPieces(const QueryWord& term);
+Strength LeastStrengthOfPieces(const QueryWord& term, const Reading& partial);
 
-// Every correction is close in an item that has the term inside a word, or a word that begins or
-// ends the term, if the shorter of the two has so many letters.
+// A correction may be close in an item whose names have the term inside a word, or a word that
+// begins or ends the term, if the shorter of the two has so many letters.
 inline constexpr size_t kSharedLettersMin = 4;
 
 // Judges the beginnings of words by their consonants. It admits all that are a close typo of a

@@ -1,6 +1,7 @@
 #include "storage/relevance/text_parts.h"
 
 #include <algorithm>
+#include <cassert>
 
 #include "storage/match/letter_kinds.h"
 #include "storage/relevance/han_variants.h"
@@ -97,18 +98,38 @@ class PartFinder {
 
 void TextParts::Assign(std::span<const std::string_view> texts) {
   constexpr size_t kUsualParts = 16;
-  size_ = 0;
+  size_ = texts_ = 0;
   parts_.clear();
   parts_.reserve(kUsualParts);
-  Append(texts[0], 0);
+  Append(texts[0], TextPart::kName);
   const size_t first_size = size_;
-  for (size_t i = 1; i < texts.size(); ++i) Append(texts[i], static_cast<uint8_t>(i));
+  for (size_t i = 1; i < texts.size(); ++i) Append(texts[i], TextPart::kName);
   identity_ = first_size == 0 ? texts[0] : std::string_view(letters_.data(), first_size);
+  name_letters_ = size_;
+  name_parts_ = static_cast<uint32_t>(parts_.size());
 }
 
-void TextParts::Append(std::string_view text, uint8_t index) {
+void TextParts::AddDetail(std::string_view text, size_t offset, TextPart::Source source) {
+  assert(source != TextPart::kName && offset + text.size() <= UINT16_MAX);
+  const size_t first_part = parts_.size(), first_letter = size_;
+  identity_ = {};
+  Append(text, source);
+  const auto shift = static_cast<uint16_t>(offset);
+  for (size_t at = first_letter; at < size_; ++at) {
+    sources_[at].first += shift;
+    sources_[at].second += shift;
+  }
+  for (TextPart& part : std::span(parts_).subspan(first_part)) {
+    if (part.ampersand_end != 0) part.ampersand_end += shift;
+    if (source == TextPart::kProse && part.begins == TextPart::kChunk) ++texts_;
+    part.text = texts_ - 1;
+  }
+}
+
+void TextParts::Append(std::string_view text, TextPart::Source source) {
   using enum LetterKind;
   const size_t first = parts_.size();
+  const uint16_t index = texts_++;
   PartFinder finder;
   LetterKind previous = kSpace;
   size_t read = 0;
@@ -148,6 +169,7 @@ void TextParts::Append(std::string_view text, uint8_t index) {
         if (TextPart part = finder.Take(letter, kind); part.begins != TextPart::kNothing) {
           part.begin = size_;
           part.text = index;
+          part.source = source;
           part.ampersand_end = std::exchange(ampersand_end, 0);
           part.follows_point = IsAsciiDigit(letter) && ByteAt(text, begin - 1) == '.' &&
                                ByteAt(text, begin - 2) == ' ';

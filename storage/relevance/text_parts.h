@@ -21,10 +21,13 @@ namespace trifecta::storage {
 struct TextPart {
   // The largest unit that begins with the part. Spaces end chunks, and punctuation ends words.
   enum Begins : uint8_t { kNothing, kPart, kWord, kChunk, kText };
+  // The item's text or an alias, or one of its details (storage/base/details.h).
+  enum Source : uint8_t { kName, kShort, kProse };
 
   uint32_t begin = 0, word_end = 0, chunk_end = 0;  // in the letters
   uint16_t ampersand_end = 0;                       // in its text, of an & right before it
-  uint8_t text = 0;                                 // its index among the texts
+  uint16_t text = 0;  // its index among the texts; in prose, each chunk is a text
+  Source source = kName;
   Begins begins = kNothing;
   char separator = 0;  // between a digit and this one: '.' (also for a comma), '/', or else '-'
   bool is_grouping = false;    // that separator does not change the number, as in 10,000 or 205/55
@@ -41,9 +44,15 @@ class TextParts {
  public:
   explicit TextParts(bool simplifies_han = false) : simplifies_han_(simplifies_han) {}
 
+  // Starts again with these names.
   void Assign(std::span<const std::string_view> texts);
+  // Appends a text that lies at `offset` in the item's details, to which its sources then refer.
+  // Earlier views and pointers become invalid, and so does the identity.
+  void AddDetail(std::string_view text, size_t offset, TextPart::Source source);
 
   std::span<const TextPart> parts() const { return parts_; }
+  std::span<const TextPart> name_parts() const { return parts().first(name_parts_); }
+  std::string_view name_letters() const { return {letters_.data(), name_letters_}; }
   std::string_view letters() const { return {letters_.data(), size_}; }
   // From the beginning of `part` up to `end`.
   std::string_view Letters(const TextPart& part, size_t end) const {
@@ -67,14 +76,15 @@ class TextParts {
   bool HasIdentity(std::string_view identity) const;
 
  private:
-  void Append(std::string_view text, uint8_t index);
+  void Append(std::string_view text, TextPart::Source source);
   void SetEnds(size_t first, std::string_view text);
   void FindQualifiers(size_t first, std::string_view text);
   bool IsGrouping(size_t part) const;
 
   bool simplifies_han_;
   std::string letters_;  // then room for more
-  uint32_t size_ = 0;
+  uint32_t size_ = 0, name_letters_ = 0, name_parts_ = 0;
+  uint16_t texts_ = 0;
   std::vector<std::pair<uint16_t, uint16_t>> sources_;  // of a letter's first and last byte
   std::vector<TextPart> parts_;
   std::string_view identity_;

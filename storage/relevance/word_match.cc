@@ -140,7 +140,7 @@ unsigned MatchGrams(const Reading& reading, std::span<const QueryWord> grams, co
   uint64_t found = 0;
   for (size_t i = 0; i < grams.size(); ++i) {
     const std::string& gram = grams[i].letters;
-    for (size_t at = 0; (at = text.letters().find(gram, at)) != std::string_view::npos; ++at) {
+    for (size_t at = 0; (at = text.name_letters().find(gram, at)) != std::string_view::npos; ++at) {
       const TextPart& part = std::ranges::upper_bound(text.parts(), at, {}, &TextPart::begin)[-1];
       if (at + gram.size() > part.chunk_end || (at > part.begin && BeginsPart(grams, i))) continue;
       runs.reserve(2 * grams.size());

@@ -22,6 +22,7 @@ struct MatchPlace {
   bool whole = false;
   bool strict = true;  // it has the reading's ending, and a leading point only if one was typed
 
+  bool is_in_name() const { return part->source == TextPart::kName; }
   // In an explanation.
   std::string_view name() const;
 };
@@ -45,7 +46,7 @@ std::optional<MatchPlace> MatchSpelling(const Reading& reading, const QueryWord&
 std::optional<MatchPlace> MatchTypos(const Reading& reading, const QueryWord& word,
                                      const TextParts& text, const TextPart& part, size_t* work);
 
-// Returns the PartialCost, and appends the longest pieces of the text that have the grams found.
+// Returns the PartialCost, and appends the longest pieces of the names that have the grams found.
 unsigned MatchGrams(const Reading& reading, std::span<const QueryWord> grams, const TextParts& text,
                     std::vector<MatchPlace>* places);
 

@@ -18,6 +18,7 @@ constexpr size_t kQueueSteps = 10;
 
 // What is left of the factors without one of them.
 Factors WithoutFactor(Factors factors, Factors factor) {
+  if ((factor & kAnyShort) != 0) factor |= kPhrase | (kAnyShort & (factor - 1));
   const bool ends_phrase = (factor & (kPhrase | kNoSynonym)) != 0;
   return factors & ~(factor | (ends_phrase ? kOfPhrase : 0));
 }
@@ -41,17 +42,28 @@ BestFirst::BestFirst(const TermQuery& query, std::span<const IndexSource> source
         sources.first(std::ranges::count(sources, sources[0].part, &IndexSource::part));
     sources = sources.subspan(own.size());
     SearchedPart& part = parts_.emplace_back(own, &graph_, &clauses_, cache, &arena_).searched;
+    const auto root = static_cast<uint32_t>(roots_.size());
     const Rows& required = part.clauses.required();
     SortKey best{SortKey::kNoMatch};
     for (size_t i = 0; i < own.size() && !required.empty(); ++i)
       best = std::min(best, BestFrom(own[i], required.first()), ComesFirst);
-    paths_.Add({&part, best, clauses_.lifts() ? &part.clauses.greatest_lift() : nullptr}, required);
-    AddSets({static_cast<uint32_t>(parts_.size() - 1),
+    const Lift* const lift = clauses_.lifts() ? &part.clauses.greatest_lift() : nullptr;
+    AddRoot({&parts_.back(), {&part.edges, best, lift}});
+    if (required.empty() || !part.has_details()) continue;
+    const Progress start = graph_.Start(true);
+    set_queue_.Push(Bound(BoundOf(query_, best, start.cost, start.factors, lift)), sets_.size());
+    sets_.push_back({{root, {}, start, 0, 0}, nullptr, {}});
+    AddSets({root,
              arena_.And(required, part.edges.WithCode()),
              {.factors = 0, .cost = CostMaxOf(kCodeGrade.level)},
              0,
              0});
   }
+}
+
+void BestFirst::AddRoot(const Root& root) {
+  roots_.push_back(root);
+  paths_.Add(root.start, root.part->searched.clauses.required());
 }
 
 std::vector<Candidate>& BestFirst::Next(const SortKey& last, size_t wanted) {
@@ -109,8 +121,8 @@ SortKey BestFirst::BestFrom(const IndexSource& source, uint32_t rank) const {
 
 void BestFirst::AddSets(const PathSearch::Path& path) {
   if (path.rows.empty()) return;
-  const ClauseRows& clauses = PartOf(path).clauses;
-  for (const IndexSource& source : parts_[path.root].sources) {
+  const ClauseRows& clauses = PartOf(path).searched.clauses;
+  for (const IndexSource& source : PartOf(path).sources) {
     Set set{path, &source, clauses.greatest_lift(), clauses.excluded()};
     if (source.band != nullptr) set.path.rows = arena_.And(path.rows, source.band->rows());
     set.boosts = set.untested_boosts = clauses.raising_boosts();
@@ -130,6 +142,11 @@ void BestFirst::Push(const Set& set) {
 }
 
 void BestFirst::Refine(Set set) {
+  if (set.source == nullptr) {
+    Root root = roots_[set.path.root];
+    root.start.edges = &root.part->searched.EdgesWithDetails();
+    return AddRoot(root);
+  }
   Rows& rows = set.path.rows;
   if (rows.size() > kGradedBlocksMax && DivideByName(set)) return;
   // Later ranks have lower weights, and may never be needed.
@@ -162,7 +179,7 @@ bool BestFirst::DivideByName(const Set& set) {
 
 // The nearest rows come first, then those with the greatest boost, then those with each factor.
 bool BestFirst::Divide(Set set) {
-  ClauseRows& clauses = PartOf(set.path).clauses;
+  ClauseRows& clauses = PartOf(set.path).searched.clauses;
   Rows& rows = set.path.rows;
   Set rest = set;
   if (set.depth > 0) {
@@ -175,12 +192,14 @@ bool BestFirst::Divide(Set set) {
     rest.lift.boost = clauses_.BoostOf(rest.boosts ^= 1U << boost);
   } else {
     std::optional<Rows> with_factor;
-    for (const Factors factor : {kAccents, kPhrase, kNoSynonym, kStart, kWholeWords, kWholeLast}) {
+    for (const Factors factor : {kAccents, kShortAll, kShortButOne, kShortButTwo, kPhrase,
+                                 kNoSynonym, kStart, kWholeWords, kWholeLast}) {
       if ((set.path.at.factors & ~set.tested & factor) == 0) continue;
       rest.tested = set.tested |= factor;
       with_factor = WithFactor(set.path, rows, factor);
       if (!with_factor) continue;
       rest.path.at.factors = WithoutFactor(rest.path.at.factors, factor);
+      if ((factor & kAnyShort) != 0) set.tested |= kAnyShort;  // it implies the later ones
       break;
     }
     if (!with_factor) return false;
@@ -194,18 +213,20 @@ bool BestFirst::Divide(Set set) {
 
 std::optional<Rows> BestFirst::WithFactor(const PathSearch::Path& path, const Rows& rows,
                                           Factors factor) {
-  SearchedPart& part = PartOf(path);
   if (factor == kMayBeQuery) {
     const std::string token = IdentityToken(query_.identity());
-    return arena_.And(rows, part.rows.OfTokens(kIdentityTokenMark, {&token, 1}));
+    return arena_.And(rows, PartOf(path).searched.rows.OfTokens(kIdentityTokenMark, {&token, 1}));
   }
+  if ((factor & kAnyShort) != 0)
+    return WithFewInProse(path, rows, std::popcount(kAnyShort & (factor - 1)));
+  EdgeRows& edge_rows = EdgesOf(path);
   std::optional<Rows> kept;
   const std::span<const Edge* const> edges = paths_.EdgesOf(path);
   arena_.Spend(edges.size());
   for (const Edge* const& edge : edges) {
     const auto require = [&](bool applies, EdgeRows::Role role) {
       if (applies && (!kept || !kept->empty()))
-        kept = arena_.And(kept.value_or(rows), part.edges.RowsOf(*edge, role));
+        kept = arena_.And(kept.value_or(rows), edge_rows.RowsOf(*edge, role));
     };
     const bool is_first = &edge == &edges.front(), is_name = (factor & kAnyExact) != 0;
     const bool is_partial = edge->kind == Edge::kPartial;
@@ -213,15 +234,31 @@ std::optional<Rows> BestFirst::WithFactor(const PathSearch::Path& path, const Ro
     require(is_name && is_first, EdgeRows::kBeginningName);
     require(factor == kStart && is_first, EdgeRows::kBeginningText);
     require(factor == kPhrase && is_partial, EdgeRows::kAll);
-    require(factor == kNoSynonym && !is_partial && part.edges.HasSynonym(*edge), EdgeRows::kTyped);
+    require(factor == kPhrase && edge_rows.with_details(), EdgeRows::kInShort);
+    require(factor == kNoSynonym && !is_partial && edge_rows.HasSynonym(*edge), EdgeRows::kTyped);
     require(factor == kAccents && !is_partial && edge->has_accents, EdgeRows::kAccented);
     require(factor == graph_.WholeFactorOf(*edge), EdgeRows::kWhole);
   }
   return kept;
 }
 
+std::optional<Rows> BestFirst::WithFewInProse(const PathSearch::Path& path, const Rows& rows,
+                                              size_t most) {
+  if (path.edges <= most || EdgesOf(path).WithProse().empty()) return std::nullopt;
+  std::vector<Rows> within(most + 1, rows);  // by the number of edges so far that need prose
+  for (const Edge* const edge : paths_.EdgesOf(path)) {
+    if (edge->kind == Edge::kPartial || within.back().empty()) continue;
+    const Rows plain = EdgesOf(path).RowsOf(*edge, EdgeRows::kPlain);
+    for (size_t count = most + 1; count-- > 0;) {
+      within[count] = arena_.And(within[count], plain);
+      if (count > 0) within[count] = arena_.Or(within[count], within[count - 1]);
+    }
+  }
+  return within.back();
+}
+
 bool BestFirst::IsClicked(const Set& set, uint32_t rank) const {
-  for (const IndexSource& source : parts_[set.path.root].sources) {
+  for (const IndexSource& source : PartOf(set.path).sources) {
     if (set.source->band == nullptr && source.band != nullptr && source.band->rows().Contains(rank))
       return true;
   }
@@ -231,7 +268,7 @@ bool BestFirst::IsClicked(const Set& set, uint32_t rank) const {
 void BestFirst::GradeFront(Set set) {
   constexpr uint32_t kBatchMax = 96;
   const IndexSource& source = *set.source;
-  const ClauseRows& clauses = PartOf(set.path).clauses;
+  const ClauseRows& clauses = PartOf(set.path).searched.clauses;
   std::array<uint32_t, kBatchMax + 64> ranks;  // NOLINT: the first `count` are set
   size_t count = 0;
   while (count < set.batch && !set.path.rows.empty()) {
@@ -273,21 +310,27 @@ std::optional<Factors> BestFirst::FactorsOf(const Set& set, const WordRecord& re
     const std::optional<Rows> kept = WithFactor(set.path, Rows({&block, 1}), factor);
     if (kept && kept->empty()) factors = WithoutFactor(factors, factor);
   };
-  if (record.empty()) {
+  EdgeRows& edges = EdgesOf(set.path);
+  if (!edges.IsShownBy(record)) {
     for (const FactorRule& rule : kFactorRules) test_by_list(rule.factor);
   } else if (set.path.edges > 0) {
-    EdgeRows& edges = PartOf(set.path).edges;
     Phrases phrases{~Places{0}, record.name_begins(), 1};
     bool has_accents = false;
+    size_t prose_terms = 0;
+    Places detail_begins = 0;  // the first term may begin a detail
     for (const Edge* const edge : paths_.EdgesOf(set.path)) {
-      const EdgeMatch match = edges.Match(*edge, record, rank, phrases);
+      const Places open = ~std::exchange(detail_begins, record.detail_begins());
+      const EdgeMatch match = edges.Match(
+          *edge, record, rank, {phrases.any & open, phrases.of_names & open, phrases.of_start});
       if (!match.is_found) return std::nullopt;
       if (!match.is_whole) factors &= ~graph_.WholeFactorOf(*edge);
       if (!match.is_typed) factors &= ~kNoSynonym;
       if (edge->has_accents && !match.may_have_accents) factors &= ~kAccents;
       has_accents |= edge->has_accents;
+      if (match.needs_prose) prose_terms += edge->end - edge->first;
       phrases = match.next;
     }
+    factors &= ~kAnyShort | ShortFactorsOf(prose_terms);
     if (!has_accents) factors &= ~kAccents;
     if (phrases.any == 0) factors &= ~kPhrase;
     if (phrases.of_start == 0) factors &= ~kStart;

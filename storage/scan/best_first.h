@@ -20,6 +20,9 @@
 //
 // The plan ends below cost 2, so the typos of "new" are never looked up.
 //
+// A part with details has a second root of paths, whose edges also lead through the details. It
+// starts at their cost, so a page that the names fill never looks at it.
+//
 // Each unread item that could enter the page is in some entry whose bound is no worse than its key.
 // RelevanceMatcher grades every result, so a loose bound costs only time.
 #pragma once
@@ -58,17 +61,23 @@ class BestFirst {
     std::span<const IndexSource> sources;  // the bands of clicked rows share its paths
     SearchedPart searched;
   };
+  // Of paths, in the order of PathSearch::Add.
+  struct Root {
+    Part* part;
+    PathSearch::Root start;
+  };
   // Rows of a path, or those with a code.
   struct Set {
-    PathSearch::Path path;  // with the rows, and the factors that they may have
-    const IndexSource* source;
-    Lift lift;                                            // the greatest
-    Rows except{};                                        // still to be removed
-    Factors tested = 0;                                   // that have divided it
+    PathSearch::Path path;      // with the rows, and the factors that they may have
+    const IndexSource* source;  // null: the set stands for the second root of the path's part
+    Lift lift;                  // the greatest
+    Rows except{};              // still to be removed
+    Factors tested = 0;         // that have divided it
     uint32_t boosts = 0, untested_boosts = 0, depth = 0;  // see Divide
     uint32_t blocks = 512, batch = 12;                    // to take on at once
   };
 
+  void AddRoot(const Root& root);
   void AddSets(const PathSearch::Path& path);
   void Push(const Set& set);
   void Refine(Set set);
@@ -77,12 +86,15 @@ class BestFirst {
   bool Divide(Set set);
   // Those of `rows` that may have the factor; nothing if no list can tell.
   std::optional<Rows> WithFactor(const PathSearch::Path& path, const Rows& rows, Factors factor);
+  // The same for the factor of the items that have at most so many terms only in prose.
+  std::optional<Rows> WithFewInProse(const PathSearch::Path& path, const Rows& rows, size_t most);
   void GradeFront(Set set);
   // Nothing if the row lacks an edge of the path.
   std::optional<Factors> FactorsOf(const Set& set, const WordRecord& record, uint32_t rank);
   bool IsClicked(const Set& set, uint32_t rank) const;
 
-  SearchedPart& PartOf(const PathSearch::Path& path) { return parts_[path.root].searched; }
+  Part& PartOf(const PathSearch::Path& path) const { return *roots_[path.root].part; }
+  EdgeRows& EdgesOf(const PathSearch::Path& path) const { return *roots_[path.root].start.edges; }
   // A row whose keys are no worse than those of any row from this one on.
   SortKey BestFrom(const IndexSource& source, uint32_t rank) const;
   SortKey KeyOf(const SortKey& row, const Set& set, Factors factors, const Lift& lift) const {
@@ -97,6 +109,7 @@ class BestFirst {
   const QueryEdges graph_;
   RowArena arena_;
   std::deque<Part> parts_;
+  std::vector<Root> roots_;
   PathSearch paths_;
   BoundQueue set_queue_, row_queue_;
   std::vector<Set> sets_;

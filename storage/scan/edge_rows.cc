@@ -18,18 +18,17 @@ constexpr size_t kFormSteps = 5;  // to find one in a record
 
 }  // namespace
 
-EdgeRows::EdgeRows(const QueryEdges* edges, PartRows* rows)
+EdgeRows::EdgeRows(const QueryEdges* edges, PartRows* rows, bool with_details)
     : edges_(*edges),
       query_(edges->query()),
       rows_(*rows),
       arena_(rows->arena()),
+      with_details_(with_details),
       finder_(&query_, rows),
       found_(edges->edges().size()),
       is_empty_(found_.size()),
       least_costs_(edges->terms() + 1) {
-  const bool has_details = !rows_.trie().Start(kDetailsTokenMark).words().empty();
   for (const Edge& edge : edges_.edges()) {
-    if (edge.kind == Edge::kDetails && !has_details) is_empty_[edges_.IndexOf(edge)] = 1;
     // A term that is no word raises the bound of every path before it.
     if (edge.cost == 0 && edge.has_words()) LookUp(edge);
   }
@@ -38,12 +37,19 @@ EdgeRows::EdgeRows(const QueryEdges* edges, PartRows* rows)
 EdgeRows::Found& EdgeRows::LookUpFirst(const Edge& edge) {
   constexpr size_t kLookupSteps = 30;
   Found& found = *(found_[edges_.IndexOf(edge)] = std::make_unique<Found>());
+  const bool is_former = with_details_ && query_.options().has_former_rules;
   edges_.VisitReadings(edge, [&](const Reading& reading, bool is_loose) {
     if (!arena_.Spend(kLookupSteps)) return;
-    edge.kind == Edge::kDetails ? finder_.FindInDetails(reading, &found.forms)
-                                : finder_.FindInText(reading, is_loose, &found.forms);
+    finder_.Find(reading, is_loose, with_details_ && !is_former, &found.forms);
     rows_.ChargeLookups();
   });
+  if (is_former && edge.cost == 0) {
+    for (const Reading& reading : query_.ReadingsIn(*edge.group)) {
+      if (reading.applied_to_former_details() && arena_.Spend(kLookupSteps))
+        finder_.FindByFormerRules(reading, &found.forms);
+    }
+  }
+  found.may_be_in_prose = std::ranges::any_of(found.forms, &Form::may_be_in_prose);
   if (found.forms.empty() && edge.kind != Edge::kPartial) NoteEmpty(edge);
   return found;
 }
@@ -87,22 +93,22 @@ Rows EdgeRows::Filter(const Edge& edge, const Rows& rows, bool* is_exact) {
   Found& found = LookUp(edge);
   if (found.forms.empty()) return {};
   Rows kept = rows;
-  bool has_empty_records = false;
+  bool has_doubts = false;
   if (edge.kind == Edge::kWords && PrefersRecords(&found, rows)) {
-    kept = Check(found.forms, rows, &has_empty_records);
-    if (!has_empty_records) return kept;
+    kept = Check(found.forms, rows, &has_doubts);
+    if (!has_doubts) return kept;
   }
   kept = arena_.And(kept, RowsOf(edge, kAll));
   if (RowsOf(edge, kAll).empty()) NoteEmpty(edge);
   if (found.is_exact) return kept;
   *is_exact = kept.size() <= kCheckedBlocksMax / 2;
-  return *is_exact ? Check(found.forms, kept, &has_empty_records) : kept;
+  return *is_exact ? Check(found.forms, kept, &has_doubts) : kept;
 }
 
 Rows EdgeRows::FilterCertain(const Edge& edge, const Rows& rows) {
   bool is_exact = true;
-  const bool has_forms = edge.kind == Edge::kWords || edge.kind == Edge::kDetails;
-  return has_forms ? arena_.And(rows, RowsOf(edge, kCertain)) : Filter(edge, rows, &is_exact);
+  return edge.kind == Edge::kWords ? arena_.And(rows, RowsOf(edge, kCertain))
+                                   : Filter(edge, rows, &is_exact);
 }
 
 // Until checks of records have cost as much as the union of the postings would.
@@ -119,19 +125,25 @@ bool EdgeRows::PrefersRecords(Found* found, const Rows& rows) {
          kPostingsPerRecord * found->checked_rows < postings;
 }
 
-Rows EdgeRows::Check(std::span<const Form> forms, const Rows& rows, bool* has_empty_records) {
+Rows EdgeRows::Check(std::span<const Form> forms, const Rows& rows, bool* has_doubts) {
   const SegmentPart& part = rows_.part();
+  const bool may_be_in_prose = std::ranges::any_of(forms, &Form::may_be_in_prose);
+  const bool is_of_details =
+      std::ranges::any_of(forms, [](const Form& form) { return form.side != Form::kNames; });
   rows.Visit([&part](uint32_t rank) { part.Prefetch(rank); });
   return arena_.Filter(rows, [&](uint32_t rank) {
     if (!arena_.Spend(WordRecord::kSteps + kFormSteps * forms.size())) return false;
     std::string_view words;
     part.Row(rank, &words);
     const WordRecord record(words);
-    *has_empty_records |= record.empty();
-    EdgeMatch match{record.empty()};
+    EdgeMatch match;
     for (size_t i = 0; i < forms.size() && !match.is_found; ++i)
       Match(forms[i], record, {}, &match);
-    return match.is_found;
+    const bool is_in_doubt =
+        !match.is_found && (record.empty() || (is_of_details && record.lacks_short_details()) ||
+                            (may_be_in_prose && record.has_prose()));
+    *has_doubts |= is_in_doubt;
+    return match.is_found || is_in_doubt;
   });
 }
 
@@ -147,16 +159,25 @@ bool EdgeRows::HasSynonym(const Edge& edge) {
       LookUp(edge).forms, [](const Form& form) { return form.reading->kind == Reading::kSynonym; });
 }
 
+Rows EdgeRows::WithProse() {
+  const std::string token(kProseToken);
+  if (!with_prose_) with_prose_ = rows_.OfTokens(kRepeatTokenMark, {&token, 1});
+  return *with_prose_;
+}
+
 Rows EdgeRows::FindRows(Found* found, Role role) {
-  constexpr WordFlag kFlags[kRoles] = {kAnyWord,    kAnyWord,    kAnyWord,  kAnyWord,
-                                       kBeginsText, kBeginsName, kEndsName, kMayHaveAccents};
+  assert(role != kBeginningText || !with_details_);  // its flag has another meaning there
+  constexpr WordFlag kFlags[kRoles] = {kAnyWord,  kAnyWord,       kAnyWord,    kAnyWord,
+                                       kAnyWord,  kInShortDetail, kBeginsText, kBeginsName,
+                                       kEndsName, kMayHaveAccents};
   const bool needs_typed = role == kTyped || (role >= kBeginningText && role <= kEndingName);
   const auto applies = [&](const Form& form) {
-    return (role != kCertain || form.is_certain) &&
+    if (role == kInShort) return form.side != Form::kNames && form.side != Form::kProse;
+    return (role != kCertain || form.is_certain) && (role != kPlain || form.side != Form::kProse) &&
            (!needs_typed || form.reading->kind != Reading::kSynonym);
   };
   const auto needs_phrase = [role](const Form& form) {
-    return role <= kTyped ? !form.is_plain() : role == kAccented && form.pieces > 1;
+    return role <= kPlain ? !form.is_plain() : role == kAccented && form.pieces > 1;
   };
   Rows rows;
   for (const Form& form : found->forms) {
@@ -164,19 +185,32 @@ Rows EdgeRows::FindRows(Found* found, Role role) {
       rows = arena_.Or(rows, RowsOfPhrase(form, &found->is_exact));
   }
   words_.clear();
+  short_words_.clear();
   for (const Form& form : found->forms) {
     if (!applies(form) || needs_phrase(form)) continue;
     const bool is_whole =
         role == kWhole || role == kEndingName || (role == kBeginningName && form.pieces == 1);
     const auto own = is_whole ? finder_.WholeWordsOf(form) : finder_.WordsOf(form, 0);
-    words_.insert(words_.end(), own.begin(), own.end());
+    const bool needs_short =
+        kFlags[role] == kAnyWord &&
+        (form.side == Form::kShort || (form.side == Form::kDetails && role == kPlain));
+    std::vector<WordSpan>& to = needs_short ? short_words_ : words_;
+    to.insert(to.end(), own.begin(), own.end());
   }
   if (found->forms.size() > 1) NormalizeSpans(&words_);
+  if (!short_words_.empty()) {
+    NormalizeSpans(&short_words_);
+    rows = arena_.Or(rows, rows_.OfWords(short_words_, kInShortDetail));
+  }
   return arena_.Or(rows, rows_.OfWords(words_, kFlags[role]));
 }
 
 Rows EdgeRows::RowsOfPhrase(const Form& form, bool* is_exact) {
   constexpr uint32_t kFewBlocks = 4;
+  if (form.side == Form::kProse) {
+    if (WithProse().empty()) return {};
+    return arena_.And(WithProse(), rows_.OfWords(finder_.WordsOf(form, 0), kAnyWord));
+  }
   const std::span<const QueryWord> words = query_.WordsIn(*form.reading);
   const bool is_name = form.reading->kind == Reading::kName;
   // So many parts begin with the letters of the first word.
@@ -185,11 +219,13 @@ Rows EdgeRows::RowsOfPhrase(const Form& form, bool* is_exact) {
     places = std::min<size_t>(std::ranges::count(words, words[0].letters, &QueryWord::letters),
                               kPlacesMax);
   const auto of_repeats = [&] {
-    const std::string token = RepeatToken(places, words[0].letters);
-    return rows_.OfTokens(kRepeatTokenMark, {&token, 1});
+    const std::string tokens[] = {RepeatToken(places, words[0].letters),
+                                  RepeatToken(places, words[0].letters, true)};
+    return rows_.OfTokens(kRepeatTokenMark, {tokens, form.side == Form::kNames ? 1U : 2U});
   };
   if (form.is_certain) return of_repeats();
-  std::string key{static_cast<char>(places), static_cast<char>(is_name)};
+  std::string key{static_cast<char>(places), static_cast<char>(is_name),
+                  static_cast<char>(form.side)};
   if (places > 1) PutBytes(&key, words[0].letters);
   for (size_t i = 0; i <= form.pieces; ++i)
     PutBytes(&key, PartRows::BytesOf(finder_.WordsOf(form, i)));
@@ -198,7 +234,9 @@ Rows EdgeRows::RowsOfPhrase(const Form& form, bool* is_exact) {
     const auto of_piece = [&](size_t i) {
       if (is_name && i + 1 == form.pieces)
         return rows_.OfWords(finder_.WholeWordsOf(form), kEndsName);
-      return rows_.OfWords(finder_.WordsOf(form, i), is_name && i == 0 ? kBeginsName : kAnyWord);
+      return rows_.OfWords(finder_.WordsOf(form, i), form.side == Form::kShort ? kInShortDetail
+                                                     : is_name && i == 0       ? kBeginsName
+                                                                               : kAnyWord);
     };
     size_t rarest = 0;
     for (size_t i = 1; i < form.pieces; ++i) {
@@ -208,13 +246,13 @@ Rows EdgeRows::RowsOfPhrase(const Form& form, bool* is_exact) {
     Rows rows = of_piece(rarest);
     if (places > 1) rows = arena_.And(rows, of_repeats());
     // Without a record, only the postings can refuse a row.
-    bool has_empty_records = false, is_checked = false;
+    bool has_doubts = false, is_checked = false;
     for (size_t i = 0; i <= form.pieces && !rows.empty(); ++i) {
       if (!is_checked && rows.size() <= (i < form.pieces ? kFewBlocks : kCheckedBlocksMax)) {
-        rows = Check({&form, 1}, rows, &has_empty_records);
+        rows = Check({&form, 1}, rows, &has_doubts);
         is_checked = true;
       }
-      if (i < form.pieces && i != rarest && (!is_checked || has_empty_records))
+      if (i < form.pieces && i != rarest && (!is_checked || has_doubts))
         rows = arena_.And(rows, of_piece(i));
     }
     known = &rows_.Keep(PartRows::Kind::kPhrase, key,
@@ -232,10 +270,12 @@ Rows EdgeRows::CloseRows(const Edge& edge) {
       rows = arena_.Or(rows, RowsOf(edge, kAll));
       return;
     }
-    const std::string key = static_cast<char>(reading.typo_count()) + term.letters;
+    const std::string key =
+        static_cast<char>(2 * reading.typo_count() + (with_details_ ? 1 : 0)) + term.letters;
     rows = arena_.Or(rows, rows_.Remember(PartRows::Kind::kClose, key, [&] {
       words_.clear();
-      finder_.FindCloseTypos(reading, &words_);
+      finder_.FindCloseTypos(kTermMark, reading, &words_);
+      if (with_details_) finder_.FindCloseTypos(kDetailsTokenMark, reading, &words_);
       NormalizeSpans(&words_);
       return rows_.OfWords(words_, kAnyWord);
     }));
@@ -246,6 +286,7 @@ Rows EdgeRows::CloseRows(const Edge& edge) {
 
 void EdgeRows::Match(const Form& form, const WordRecord& record, Phrases before,
                      EdgeMatch* match) const {
+  if (form.side == Form::kProse) return;
   const Reading& reading = *form.reading;
   std::span<const WordSpan> words = finder_.WordsOf(form, 0);
   WordRecord::Found found = record.Find(words);
@@ -284,31 +325,36 @@ void EdgeRows::Match(const Form& form, const WordRecord& record, Phrases before,
 
 EdgeMatch EdgeRows::Match(const Edge& edge, const WordRecord& record, uint32_t rank,
                           const Phrases& before) {
-  assert(!record.empty() && edge.has_words());
-  if (edge.kind == Edge::kDetails) {
-    return {true, RowsOf(edge, kWhole).Contains(rank), true,
-            edge.has_accents && RowsOf(edge, kAccented).Contains(rank)};
-  }
+  assert(IsShownBy(record) && edge.has_words());
   const bool is_partial = edge.kind == Edge::kPartial;
   EdgeMatch match{is_partial, false, is_partial, is_partial};
-  const std::vector<Form>& forms = LookUp(edge).forms;
-  arena_.Spend(kFormSteps * forms.size());
-  for (const Form& form : forms) Match(form, record, before, &match);
+  const Found& found = LookUp(edge);
+  arena_.Spend(kFormSteps * found.forms.size());
+  for (const Form& form : found.forms) Match(form, record, before, &match);
+  if (!found.may_be_in_prose || !record.has_prose()) return match;
+  // A record may show a form that is no match, so the prose may be needed in any case.
+  match.needs_prose = !std::exchange(match.is_found, true);
+  match.is_whole = match.is_whole || RowsOf(edge, kWhole).Contains(rank);
+  match.is_typed = match.is_typed || !HasSynonym(edge) || RowsOf(edge, kTyped).Contains(rank);
+  match.may_have_accents |= edge.has_accents && RowsOf(edge, kAccented).Contains(rank);
   return match;
 }
 
 Rows EdgeRows::WithCode() {
   if (!query_.may_be_code() || edges_.cost_max() == 0) return {};
   words_.clear();
-  finder_.FindLetters(kCodeTokenMark, query_.identity(), true, &words_);
+  finder_.FindLetters(kDetailsTokenMark, query_.identity(), true, &words_);
   NormalizeSpans(&words_);
   return rows_.OfWords(words_, kAnyWord);
 }
 
 Rows EdgeRows::WithJoinedTerms() {
   words_.clear();
-  for (std::span terms = query_.terms(); terms.size() > 1; terms = terms.subspan(1))
-    finder_.FindLetters(kTermMark, terms[0].letters + terms[1].letters, true, &words_);
+  for (std::span terms = query_.terms(); terms.size() > 1; terms = terms.subspan(1)) {
+    const std::string joined = terms[0].letters + terms[1].letters;
+    finder_.FindLetters(kTermMark, joined, true, &words_);
+    if (with_details_) finder_.FindLetters(kDetailsTokenMark, joined, true, &words_);
+  }
   NormalizeSpans(&words_);
   return rows_.OfWords(words_, kAnyWord);
 }

@@ -1,5 +1,6 @@
 // The edges of a query as one segment part sees them: the rows that have an edge, and where the
-// record of a row has it. Nothing is looked up before it is needed.
+// record of a row has it. They lead through the names, or through the names and the details.
+// Nothing is looked up before it is needed.
 #pragma once
 
 #include <array>
@@ -25,6 +26,7 @@ struct Phrases {
 struct EdgeMatch {
   bool is_found = false, is_whole = false, is_typed = false, may_have_accents = false;
   Phrases next{};
+  bool needs_prose = false;
 };
 
 // One search.
@@ -35,7 +37,9 @@ class EdgeRows {
     kAll,
     kCertain,  // no row that has it lacks the match
     kTyped,    // no synonym
+    kPlain,    // not in prose
     kWhole,
+    kInShort,  // at least its first word is in a short detail
     kBeginningText,
     kBeginningName,
     kEndingName,
@@ -44,7 +48,17 @@ class EdgeRows {
   };
 
   // Both outlive it.
-  EdgeRows(const QueryEdges* edges, PartRows* rows);
+  EdgeRows(const QueryEdges* edges, PartRows* rows, bool with_details);
+
+  bool with_details() const { return with_details_; }
+  // Of its paths.
+  Progress Start() const { return edges_.Start(with_details_); }
+  // Whether the record shows all that an edge may match, apart from prose.
+  bool IsShownBy(const WordRecord& record) const {
+    return !record.empty() && !(with_details_ && record.lacks_short_details());
+  }
+  // The rows whose items have prose.
+  Rows WithProse();
 
   bool IsKnownEmpty(const Edge& edge) const { return is_empty_[edges_.IndexOf(edge)] != 0; }
   // No path from this term to the end is cheaper. It rises as edges turn out to be empty.
@@ -61,12 +75,12 @@ class EdgeRows {
   bool HasSynonym(const Edge& edge);
   // At least the rows in which a correction by the edge is close.
   Rows CloseRows(const Edge& edge);
-  // The record is not empty. The row has an edge that is partial or of the details.
+  // IsShownBy holds. The row has an edge that is partial, or that it may have in prose.
   EdgeMatch Match(const Edge& edge, const WordRecord& record, uint32_t rank, const Phrases& before);
 
-  // The rows whose details have the query as a code.
+  // At least the rows whose details have the query as a code. Only the former rules ask for that.
   Rows WithCode();
-  // The rows in which a certain edge may not hold: see RelevanceMatcher::IsHalfOfSplit.
+  // The rows in which a certain edge may not hold: see TextMatch::IsHalfOfSplit.
   Rows WithJoinedTerms();
 
  private:
@@ -74,6 +88,7 @@ class EdgeRows {
     std::vector<Form> forms;
     std::array<std::optional<Rows>, kRoles> rows;
     bool is_exact = true;  // of the role kAll
+    bool may_be_in_prose = false;
     uint64_t checked_rows = 0;
   };
 
@@ -88,20 +103,22 @@ class EdgeRows {
   // Of a form that is not plain.
   Rows RowsOfPhrase(const Form& form, bool* is_exact);
   bool PrefersRecords(Found* found, const Rows& rows);
-  // The rows whose records have any of the forms, or are empty.
-  Rows Check(std::span<const Form> forms, const Rows& rows, bool* has_empty_records);
+  // The rows whose records have any of the forms, or cannot tell.
+  Rows Check(std::span<const Form> forms, const Rows& rows, bool* has_doubts);
   void Match(const Form& form, const WordRecord& record, Phrases before, EdgeMatch* match) const;
 
   const QueryEdges& edges_;
   const RelevanceQuery& query_;
   PartRows& rows_;
   RowArena& arena_;
+  const bool with_details_;
+  std::optional<Rows> with_prose_;
   WordFinder finder_;
   std::vector<std::unique_ptr<Found>> found_;        // by edge
   std::vector<uint8_t> is_empty_;                    // by edge
   std::vector<unsigned> least_costs_;                // by term
   std::vector<std::unique_ptr<TermPieces>> pieces_;  // by term
-  std::vector<WordSpan> words_;
+  std::vector<WordSpan> words_, short_words_;
 };
 
 }  // namespace trifecta::storage

@@ -36,7 +36,7 @@ void PathSearch::Add(const Root& root, const Rows& rows) {
   Start start{root, added_roots_++, rows};
   uint64_t postings = 0;  // the last term is mostly judged by the records of few rows
   for (size_t term = 0; term + 1 < graph_.terms(); ++term)
-    postings += root.part->edges.PostingsOfTerm(term);
+    postings += root.edges->PostingsOfTerm(term);
   // A short query is mostly being typed, so the cache has its unions.
   const bool is_long = graph_.terms() >= kLongQueryTerms, needs_all = graph_.missing_max() == 0;
   if (postings >= kCommonPostingsMin && !rows.empty()) {
@@ -50,7 +50,7 @@ void PathSearch::AddStart(const Start& start) {
   if (start.rows.empty()) return;
   const auto root = static_cast<uint32_t>(roots_.size());
   roots_.push_back(start);
-  AddState({.at = graph_.Start(), .root = root, .rows = start.rows});
+  AddState({.at = start.edges->Start(), .root = root, .rows = start.rows});
 }
 
 void PathSearch::AddState(const State& state) {
@@ -64,14 +64,13 @@ void PathSearch::AddState(const State& state) {
 
 unsigned PathSearch::LeastCostOf(const State& state, const Edge& edge) const {
   const Start& root = roots_[state.root];
-  return std::max(root.least_cost,
-                  state.at.cost + edge.cost + root.part->edges.LeastCostFrom(edge.end));
+  return std::max(root.least_cost, state.at.cost + edge.cost + root.edges->LeastCostFrom(edge.end));
 }
 
 void PathSearch::Push(Attempt attempt) {
   const State& state = states_[attempt.state];
   const Root& root = roots_[state.root];
-  while (root.part->edges.IsKnownEmpty(*attempt.edge)) {
+  while (root.edges->IsKnownEmpty(*attempt.edge)) {
     if (attempt.edge++->closes_group) return;
   }
   attempt.least_cost = LeastCostOf(state, *attempt.edge);
@@ -96,7 +95,7 @@ Rows PathSearch::Unite(State* state) {
 
 void PathSearch::Sift(Start* root, uint64_t postings_max) {
   constexpr uint32_t kFewRows = 8;
-  EdgeRows& edges = root->part->edges;
+  EdgeRows& edges = *root->edges;
   std::vector<std::pair<uint64_t, size_t>> terms;
   for (size_t term = 0; term < graph_.terms(); ++term) {
     if (const uint64_t postings = edges.PostingsOfTerm(term); postings <= postings_max)
@@ -128,7 +127,7 @@ void PathSearch::SiftBySignificance(Start* root, uint64_t postings_max) {
   bool is_needed = false;
   for (size_t term = 0; term < graph_.terms(); ++term) {
     if (!query.IsSignificant(term, term + 1)) continue;
-    postings += root->part->edges.PostingsOfTerm(term);
+    postings += root->edges->PostingsOfTerm(term);
     is_needed |= !query.IsOptional(term);
   }
   if (!is_needed || postings > postings_max) return;
@@ -142,9 +141,9 @@ void PathSearch::SiftBySignificance(Start* root, uint64_t postings_max) {
 
 void PathSearch::AddMatching(const Start& root, const Edge& edge, const Rows& rows,
                              Rows* matching) {
-  if (root.part->edges.IsKnownEmpty(edge) || !arena_.Spend(kQueuedSteps)) return;
+  if (root.edges->IsKnownEmpty(edge) || !arena_.Spend(kQueuedSteps)) return;
   bool is_exact = true;
-  *matching = arena_.Or(*matching, root.part->edges.Filter(edge, rows, &is_exact));
+  *matching = arena_.Or(*matching, root.edges->Filter(edge, rows, &is_exact));
 }
 
 bool PathSearch::IsFutile(const Start& root) const {
@@ -183,8 +182,8 @@ bool PathSearch::NeedsGroups(const Start& root) const {
 void PathSearch::Regroup(uint32_t root) {
   has_groups_ = true;
   Start& start = roots_[root];
-  start.costlier = std::make_shared<LeastCosts>(graph_, &start.part->edges,
-                                                std::exchange(start.rows, {}), &arena_);
+  start.costlier =
+      std::make_shared<LeastCosts>(graph_, start.edges, std::exchange(start.rows, {}), &arena_);
   AddGroup(root);
 }
 
@@ -197,7 +196,7 @@ void PathSearch::AddGroup(uint32_t root) {
   next.rows = group.rows;
   next.row_count = group.rows.count();
   next.read_blocks = next.attempts = 0;
-  next.least_cost = group.cost;
+  next.least_cost = next.edges->Start().cost + group.cost;
   AddStart(next);
 }
 
@@ -218,7 +217,7 @@ std::span<const PathSearch::Path> PathSearch::Advance() {
   const Edge& edge = *attempt.edge;
   State& state = states_[attempt.state];
   Start& root = roots_[state.root];
-  EdgeRows& edges = root.part->edges;
+  EdgeRows& edges = *root.edges;
   if (root.rows.empty()) return {};
   ++root.attempts;
   const Progress best{.factors = state.at.factors,
@@ -318,7 +317,7 @@ void PathSearch::Finish(Path path, bool is_traced) {
       Rows close;
       for (const Edge* edge : trail_) {
         if (!edge->is_significant) continue;
-        const Rows own = roots_[path.root].part->edges.CloseRows(*edge);
+        const Rows own = roots_[path.root].edges->CloseRows(*edge);
         close = arena_.Or(close, arena_.And(path.rows, own));
       }
       path.rows = close;

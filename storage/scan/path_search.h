@@ -32,11 +32,25 @@ struct SearchedPart {
                RowCache* cache, RowArena* arena)
       : rows(part, graph->query().options().language.simplifies_han, cache, arena),
         clauses(all_clauses, &rows),
-        edges(graph, &rows) {}
+        edges(graph, &rows, false),
+        graph_(graph) {}
+
+  // Whether a path may need the details of its items.
+  bool has_details() {
+    return graph_->terms() > 0 && !rows.trie().Start(kDetailsTokenMark).words().empty();
+  }
+  // The edges of such paths. They are looked up at the first call.
+  EdgeRows& EdgesWithDetails() {
+    return with_details_ ? *with_details_ : with_details_.emplace(graph_, &rows, true);
+  }
 
   PartRows rows;
   ClauseRows clauses;
-  EdgeRows edges;
+  EdgeRows edges;  // through the names alone
+
+ private:
+  const QueryEdges* const graph_;
+  std::optional<EdgeRows> with_details_;
 };
 
 // The best key of a row with these factors and this lift. It is null if the search lifts no key.
@@ -47,7 +61,7 @@ SortKey BoundOf(const RelevanceQuery& query, SortKey row, unsigned cost, Factors
 class PathSearch {
  public:
   struct Root {
-    SearchedPart* part;
+    EdgeRows* edges;
     SortKey best{};              // no row is better
     const Lift* lift = nullptr;  // nor has a greater one; null if the search lifts no key
   };

@@ -41,15 +41,16 @@ void QueryEdges::AddGroup(const ReadingGroup& group) {
   const std::span<const Reading> readings = query_.ReadingsIn(group);
   const size_t first = readings[0].first, end = readings[0].end, from = edges_.size();
   const QueryWord& term = query_.terms()[first];
-  uint32_t of_words = 0, of_grams = 0, of_typos = 0, of_details = 0;  // a bit for each cost
+  uint32_t of_words = 0, of_grams = 0, of_typos = 0;  // a bit for each cost
+  Strength of_pieces = Strength::kClose;
   for (const Reading& reading : readings) {
     if (reading.cost > kMissingCost || !reading.IsAllowedBy(tolerance_)) continue;
-    if (reading.applies_to_details()) of_details = 1U << kDetailsCost;
     if (reading.typos) of_typos |= 1U << reading.cost;
     if (reading.kind != Reading::kPartial) {
       of_words |= 1U << reading.cost | (reading.may_be_loose ? 1U << kLooseCost : 0);
       continue;
     }
+    of_pieces = LeastStrengthOfPieces(term, reading);
     for (size_t found = 1; found <= reading.words && cost_max_ >= kPartialCostMin; ++found)
       of_grams |= (1U << PartialCost(query_.WordsIn(reading), found)) % (1U << kMissingCost);
   }
@@ -62,22 +63,19 @@ void QueryEdges::AddGroup(const ReadingGroup& group) {
     Edge& edge = edges_.emplace_back(common);
     edge.kind = kind;
     edge.cost = static_cast<uint16_t>(cost);
-    edge.lost = (cost > 0 ? kMayBeQuery : 0) | (kind == Edge::kDetails ? kPhrase | kOfPhrase : 0);
+    edge.lost = cost > 0 ? kMayBeQuery : 0;
     return edge;
   };
   const bool is_optional = end == first + 1 && query_.IsOptional(first);
   const unsigned most = std::min(cost_max_, is_optional ? kSpellingCost : kMissingCost);
-  for (uint32_t costs = (of_words | of_grams | of_details) % (2U << most); costs != 0;
-       costs &= costs - 1) {
+  for (uint32_t costs = (of_words | of_grams) % (2U << most); costs != 0; costs &= costs - 1) {
     const unsigned cost = std::countr_zero(costs);
     if ((of_words >> cost & 1) != 0) {
       add(Edge::kWords, cost).strength = (of_typos >> cost & 1) != 0
                                              ? LeastStrengthOfTypos(term, cost / kCostUnit)
                                              : Strength::kClose;
     }
-    if ((of_details >> cost & 1) != 0) add(Edge::kDetails, cost);
-    if ((of_grams >> cost & 1) != 0)
-      add(Edge::kPartial, cost).strength = LeastStrengthOfPieces(term);
+    if ((of_grams >> cost & 1) != 0) add(Edge::kPartial, cost).strength = of_pieces;
   }
   common.is_significant = common.has_accents = false;
   if (is_optional ? cost_max_ >= kSpellingCost
@@ -90,12 +88,20 @@ void QueryEdges::AddGroup(const ReadingGroup& group) {
   longest_ = std::max(longest_, end - first);
 }
 
-Progress QueryEdges::Start() const {
-  return {.factors = kPhrase | kStart | query_.exact_factor() | kWholeWords | kWholeLast |
-                     kNoSynonym | query_.FactorFor(0, terms()) |
-                     (query_.rewards_accents() ? Factors{kAccents} : 0) |
-                     (query_.puts_identity_first() ? kMayBeQuery : 0),
-          .strength = query_.options().is_wide() ? Strength::kClose : Strength::kFaint};
+Progress QueryEdges::Start(bool with_details) const {
+  Progress start{.factors = kWholeWords | kWholeLast | kNoSynonym | query_.FactorFor(0, terms()) |
+                            (query_.rewards_accents() ? Factors{kAccents} : 0),
+                 .strength = query_.options().is_wide() ? Strength::kClose : Strength::kFaint};
+  const Factors of_phrase = kPhrase | query_.exact_factor();
+  if (!with_details) {
+    start.factors |= of_phrase | kStart | (query_.puts_identity_first() ? kMayBeQuery : 0);
+  } else if (query_.options().has_former_rules) {
+    start.cost = kFormerDetailsCost;  // of one term; any further one only raises the true cost
+  } else {
+    start.factors |= of_phrase | kAnyShort;
+    start.cost = kDetailsCost;
+  }
+  return start;
 }
 
 bool QueryEdges::MayLeadToResult(const Progress& at) const {

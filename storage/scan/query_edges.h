@@ -22,7 +22,7 @@ inline constexpr Factors kAnyExact = kExact | kExactLetter;
 inline constexpr Factors kOfPhrase = kStart | kAnyExact | kMayBeQuery;
 
 struct Edge {
-  enum Kind : uint8_t { kWords, kDetails, kPartial, kOptional, kMissing };
+  enum Kind : uint8_t { kWords, kPartial, kOptional, kMissing };
 
   bool has_words() const { return kind < kOptional; }
 
@@ -83,9 +83,7 @@ class QueryEdges {
     const unsigned cost = edge.kind == Edge::kPartial ? kMissingCost : edge.cost;
     for (const Reading& reading : query_.ReadingsIn(*edge.group)) {
       if (reading.kind == Reading::kPartial || !reading.IsAllowedBy(tolerance_)) continue;
-      if (edge.kind == Edge::kDetails) {
-        if (reading.applies_to_details()) visit(reading, false);
-      } else if (reading.may_be_loose && cost == kLooseCost) {
+      if (reading.may_be_loose && cost == kLooseCost) {
         visit(reading, true);
       } else if (reading.cost == cost && (edge.kind == Edge::kWords || reading.lends_places())) {
         visit(reading, false);
@@ -93,7 +91,8 @@ class QueryEdges {
     }
   }
 
-  Progress Start() const;
+  // Of the paths through an item's names, or through those and its details.
+  Progress Start(bool with_details) const;
   // Whether a path that has come so far may end with a result.
   bool MayLeadToResult(const Progress& at) const;
   // Whether the tolerance admits every match of a whole path. Otherwise it admits only close ones.

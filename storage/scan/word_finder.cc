@@ -1,6 +1,7 @@
 #include "storage/scan/word_finder.h"
 
 #include <algorithm>
+#include <cassert>
 #include <utility>
 
 #include "storage/base/word.h"
@@ -38,16 +39,15 @@ void WordFinder::Descend(Spot spot, std::string_view text, bool skips_separators
 void WordFinder::Descend(char mark, const Piece& piece) {
   const std::string_view text = CutAsWord(piece.text);
   const auto is_in = [&piece](unsigned where) { return (piece.where & where) != 0; };
-  spots_.clear();
+  const auto descend_after = [&](std::string_view lead) {
+    if (Spot spot = trie_.Start(mark); trie_.Follow(lead, &spot)) Descend(spot, text, false);
+  };
   if (is_in(kAsSpelled | kAnySeparators))
     Descend(trie_.Start(mark), text,
             is_in(kAnySeparators) && std::ranges::any_of(text, IsAsciiDigit));
-  if (is_in(kAfterPoint)) {
-    if (Spot spot = trie_.Start(mark); trie_.Follow(kLeadingPoint, &spot))
-      Descend(spot, text, false);
-  }
-  if (is_in(kWithGaps)) Descend(trie_.Start(kGapTokenMark), text, false);
-  if (is_in(kWithZeros)) Descend(trie_.Start(kZerosTokenMark), text, false);
+  if (is_in(kAfterPoint)) descend_after(kLeadingPoint);
+  if (is_in(kWithGaps)) descend_after({&kGapTokenMark, 1});
+  if (is_in(kWithZeros)) descend_after({&kZerosTokenMark, 1});
 }
 
 void WordFinder::AppendWords(Reading::Ending ending, char last, std::vector<WordSpan>* words) {
@@ -68,14 +68,16 @@ bool WordFinder::EndPiece(size_t first) {
   return spans_.size() > first;
 }
 
-Form* WordFinder::AddForm(const Reading& reading, char mark, std::vector<Form>* forms) {
+Form* WordFinder::AddForm(const Reading& reading, Form::Side side, std::vector<Form>* forms) {
   constexpr size_t kUsualSpans = 64;
   spans_.reserve(kUsualSpans);
   pieces_.reserve(kUsualSpans / 2);
   const size_t first_span = spans_.size(), first_piece = pieces_.size();
   for (const Piece& piece : wanted_) {
     const size_t first = spans_.size();
-    Descend(mark, piece);
+    spots_.clear();
+    Descend(MarkOf(side), piece);
+    if (side == Form::kNamesOrShort) Descend(kTermMark, piece);
     AppendWords(piece.ending, piece.text.back(), &spans_);
     if (EndPiece(first)) continue;
     spans_.resize(first_span);
@@ -85,8 +87,8 @@ Form* WordFinder::AddForm(const Reading& reading, char mark, std::vector<Form>* 
   const size_t first = spans_.size();
   AppendWords(Reading::kWithWord, 0, &spans_);
   EndPiece(first);
-  return &forms->emplace_back(
-      Form{&reading, static_cast<uint32_t>(first_piece), static_cast<uint32_t>(wanted_.size())});
+  return &forms->emplace_back(Form{&reading, static_cast<uint32_t>(first_piece),
+                                   static_cast<uint32_t>(wanted_.size()), side});
 }
 
 unsigned WordFinder::WhereIs(const QueryWord& word, bool is_loose) {
@@ -94,9 +96,27 @@ unsigned WordFinder::WhereIs(const QueryWord& word, bool is_loose) {
   return word.follows_point ? kAfterPoint : kAsSpelled;
 }
 
-void WordFinder::FindInText(const Reading& reading, bool is_loose, std::vector<Form>* forms) {
-  if (reading.typos) return FindTypos(reading, forms);
-  if (reading.kind == Reading::kSpelling) return FindSpellings(reading, is_loose, forms);
+void WordFinder::Find(const Reading& reading, bool is_loose, bool with_details,
+                      std::vector<Form>* forms) {
+  const auto find = [&](Form::Side side) {
+    if (reading.typos) return FindTypos(reading, side, forms);
+    if (reading.kind == Reading::kSpelling) return FindSpellings(reading, is_loose, side, forms);
+    FindWords(reading, is_loose, side, forms);
+  };
+  if (!with_details) return find(Form::kNames);
+  // A match that needs the details has no extra term.
+  if (!reading.AppliesTo(TextPart::kShort)) return;
+  if (reading.places_min > 1 && !is_loose) {
+    assert(reading.kind == Reading::kPrefix);
+    find(Form::kNamesOrShort);
+    return find(Form::kProse);
+  }
+  find(Form::kNames);
+  find(reading.applies_to_prose ? Form::kDetails : Form::kShort);
+}
+
+void WordFinder::FindWords(const Reading& reading, bool is_loose, Form::Side side,
+                           std::vector<Form>* forms) {
   const std::span<const QueryWord> words = query_.WordsIn(reading);
   wanted_.clear();
   for (const QueryWord& word : words) {
@@ -105,8 +125,9 @@ void WordFinder::FindInText(const Reading& reading, bool is_loose, std::vector<F
                           ? Piece{word.letters, ending, kAnySeparators}
                           : Piece{word.spelled(), ending, WhereIs(word, is_loose)});
   }
-  Form* const form = AddForm(reading, kTermMark, forms);
-  if (form == nullptr) return;
+  Form* const form = AddForm(reading, side, forms);
+  // Nothing counts the places in prose.
+  if (form == nullptr || side == Form::kProse) return;
   form->places_min = is_loose ? 1 : reading.places_min;
   // The tokens of repeats have up to eight bytes, and no separators.
   const bool counts_places =
@@ -116,19 +137,19 @@ void WordFinder::FindInText(const Reading& reading, bool is_loose, std::vector<F
                      reading.kind != Reading::kLayout && !MayBeCutWord(wanted_[0].text);
 }
 
-void WordFinder::FindInDetails(const Reading& reading, std::vector<Form>* forms) {
+void WordFinder::FindByFormerRules(const Reading& reading, std::vector<Form>* forms) {
   const QueryWord& word = query_.WordsIn(reading)[0];
   wanted_.assign(1,
                  {word.spelled(),
                   query_.NeedsWholeDetails(reading) ? Reading::kWithWord : reading.EndingOf(word),
                   WhereIs(word, false)});
-  if (Form* const form = AddForm(reading, kDetailsTokenMark, forms))
-    form->is_certain = !MayBeCutWord(word.spelled());
+  AddForm(reading, Form::kDetails, forms);
 }
 
 // A part begins wherever letters and digits meet, and marked words run through the gaps among
 // digits. So only a space between letters has to be tried in each place.
-void WordFinder::FindSpellings(const Reading& reading, bool is_loose, std::vector<Form>* forms) {
+void WordFinder::FindSpellings(const Reading& reading, bool is_loose, Form::Side side,
+                               std::vector<Form>* forms) {
   const QueryWord& word = query_.WordsIn(reading)[0];
   const std::string_view text = word.spelled();
   wanted_.clear();
@@ -148,14 +169,15 @@ void WordFinder::FindSpellings(const Reading& reading, bool is_loose, std::vecto
   for (Piece& piece : wanted_) {
     if (IsOfNumber(piece.text[0]) && !IsTooShortForGaps(word)) piece.where |= kWithGaps;
   }
-  if (word.has_digits() || !reading.is_of_one_term()) AddForm(reading, kTermMark, forms);
+  if (word.has_digits() || !reading.is_of_one_term()) AddForm(reading, side, forms);
 
+  if (side == Form::kDetails) side = Form::kShort;  // nothing in prose spans a space
   for (ptrdiff_t i = 0; reading.is_of_one_term() && i < std::ssize(wanted_); ++i) {
     const Piece run = wanted_[i];
     if (IsOfNumber(run.text[0])) continue;
     wanted_.insert(wanted_.begin() + i, {{}, Reading::kWithWord});
     const bool has_variants = query_.options().language.simplifies_han;
-    Spot spot = trie_.Start(kTermMark);  // at the end of the left piece, unless it has variants
+    Spot spot = trie_.Start(MarkOf(side));  // at the end of the left piece, unless it has variants
     for (std::string_view& right = wanted_[i + 1].text;;) {
       const std::string_view before = right;
       TakeCharacter(&right);
@@ -166,18 +188,19 @@ void WordFinder::FindSpellings(const Reading& reading, bool is_loose, std::vecto
         if (!trie_.Follow(before.substr(0, before.size() - right.size()), &spot)) break;
         if (spot.word().empty()) continue;
       }
-      AddForm(reading, kTermMark, forms);
+      AddForm(reading, side, forms);
     }
     *wanted_.erase(wanted_.begin() + i) = run;
   }
 }
 
-void WordFinder::FindTypos(const Reading& reading, std::vector<Form>* forms) {
+void WordFinder::FindTypos(const Reading& reading, Form::Side side, std::vector<Form>* forms) {
   constexpr size_t kEarlierBytesMin = 4;
   constexpr auto kKind = PartRows::Kind::kNear;
   const std::string& letters = query_.WordsIn(reading)[0].letters;
   // The letters come last, so that the key of an earlier keystroke begins this one.
-  const auto rules = 2 * reading.typo_count() + (reading.typos->is_first_letter_fallible() ? 1 : 0);
+  const auto rules = 4 * reading.typo_count() + (side == Form::kNames ? 0 : 2) +
+                     (reading.typos->is_first_letter_fallible() ? 1 : 0);
   const std::string key = static_cast<char>(rules) + letters;
   const CachedRows* known = rows_.Recall(kKind, key);
   if (known == nullptr) {
@@ -185,22 +208,28 @@ void WordFinder::FindTypos(const Reading& reading, std::vector<Form>* forms) {
     for (size_t size = letters.size() - 1; earlier == nullptr && size >= kEarlierBytesMin; --size)
       earlier = rows_.Recall(kKind, std::string_view(key).substr(0, 1 + size));
     TermAutomaton automaton(letters, &*reading.typos);
-    TokenTrie::NearWords near =
-        trie_.FindNearWords(&automaton, earlier == nullptr ? nullptr : &earlier->near.branches);
+    TokenTrie::NearWords near = trie_.FindNearWords(
+        MarkOf(side), &automaton, earlier == nullptr ? nullptr : &earlier->near.branches);
     NormalizeSpans(&near.begun);
     NormalizeSpans(&near.whole);
     known = &rows_.Keep(kKind, key, {.near = std::move(near)});
   }
-  if (known->near.begun.empty()) return;
-  forms->push_back({&reading, static_cast<uint32_t>(pieces_.size()), 1, 1, true});
-  for (const std::vector<WordSpan>* words : {&known->near.begun, &known->near.whole}) {
-    pieces_.emplace_back(spans_.size(), spans_.size() + words->size());
-    spans_.insert(spans_.end(), words->begin(), words->end());
-  }
+  const TokenTrie::NearWords& near = known->near;
+  const auto add = [&](Form::Side own, const std::vector<WordSpan>& words) {
+    if (words.empty()) return;
+    forms->push_back({&reading, static_cast<uint32_t>(pieces_.size()), 1, own, 1, true});
+    for (const std::vector<WordSpan>* piece : {&words, &near.whole}) {
+      pieces_.emplace_back(spans_.size(), spans_.size() + piece->size());
+      spans_.insert(spans_.end(), piece->begin(), piece->end());
+    }
+  };
+  add(side == Form::kNames ? side : Form::kShort, near.begun);
+  if (side == Form::kDetails) add(Form::kProse, near.whole);
 }
 
 void WordFinder::FindLetters(char mark, std::string_view letters, bool is_whole,
                              std::vector<WordSpan>* words) {
+  spots_.clear();
   Descend(mark, {letters, Reading::kAnywhere, kAnySeparators});
   AppendWords(is_whole ? Reading::kWithWord : Reading::kAnywhere, 0, words);
 }
@@ -251,9 +280,9 @@ class WordFinder::CloseWalk {
   std::string path_;
 };
 
-void WordFinder::FindCloseTypos(const Reading& reading, std::vector<WordSpan>* words) {
+void WordFinder::FindCloseTypos(char mark, const Reading& reading, std::vector<WordSpan>* words) {
   CloseWalk(&trie_, query_.WordsIn(reading)[0].letters, reading, words)
-      .Visit(trie_.Start(kTermMark), TermAutomaton::kStart, false);
+      .Visit(trie_.Start(mark), TermAutomaton::kStart, false);
 }
 
 }  // namespace trifecta::storage

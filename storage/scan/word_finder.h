@@ -18,15 +18,25 @@ namespace trifecta::storage {
 // "newyork" has one form with a piece, and one with two for each word that begins it, such as
 // "new".
 struct Form {
+  // Where an item must have its words.
+  enum Side : uint8_t {
+    kNames,
+    kShort,         // in a short detail
+    kDetails,       // in any
+    kProse,         // beside another form, which covers all but the prose
+    kNamesOrShort,  // for its places together
+  };
+
   const Reading* reading;
   uint32_t first_piece, pieces;  // see WordFinder
+  Side side = kNames;
   uint8_t places_min = 1;
-  bool is_certain =
-      false;  // every item that has it matches, but see RelevanceMatcher::IsHalfOfSplit
+  bool is_certain = false;  // every item that has it matches, but see TextMatch::IsHalfOfSplit
 
-  // Whether the postings of its words are its rows.
+  bool may_be_in_prose() const { return side == kDetails || side == kProse; }
+  // Whether the postings of its words are its rows. For kShort, only those with that flag are.
   bool is_plain() const {
-    return pieces == 1 && places_min == 1 && reading->kind != Reading::kName;
+    return pieces == 1 && places_min == 1 && reading->kind != Reading::kName && side != kProse;
   }
 };
 
@@ -37,9 +47,9 @@ class WordFinder {
   WordFinder(const RelevanceQuery* query, PartRows* rows)
       : query_(*query), rows_(*rows), trie_(rows->trie()) {}
 
-  // These append the forms that the part has.
-  void FindInText(const Reading& reading, bool is_loose, std::vector<Form>* forms);
-  void FindInDetails(const Reading& reading, std::vector<Form>* forms);
+  // These append the forms that the part has: in the names, and in the details if asked.
+  void Find(const Reading& reading, bool is_loose, bool with_details, std::vector<Form>* forms);
+  void FindByFormerRules(const Reading& reading, std::vector<Form>* forms);
 
   // These ascend, and are valid until the next lookup.
   std::span<const WordSpan> WordsOf(const Form& form, size_t piece) const {
@@ -56,7 +66,7 @@ class WordFinder {
   void FindLetters(char mark, std::string_view letters, bool is_whole,
                    std::vector<WordSpan>* words);
   // Appends at least the words that are a close typo by this reading.
-  void FindCloseTypos(const Reading& reading, std::vector<WordSpan>* words);
+  void FindCloseTypos(char mark, const Reading& reading, std::vector<WordSpan>* words);
 
  private:
   using Spot = TokenTrie::Spot;
@@ -76,11 +86,17 @@ class WordFinder {
   class CloseWalk;
 
   static unsigned WhereIs(const QueryWord& word, bool is_loose);
-  void FindSpellings(const Reading& reading, bool is_loose, std::vector<Form>* forms);
-  void FindTypos(const Reading& reading, std::vector<Form>* forms);
+  static char MarkOf(Form::Side side) {
+    return side == Form::kNames ? kTermMark : kDetailsTokenMark;
+  }
+  // These three take kNames, kShort or kDetails, and the last also the other sides.
+  void FindSpellings(const Reading& reading, bool is_loose, Form::Side side,
+                     std::vector<Form>* forms);
+  void FindTypos(const Reading& reading, Form::Side side, std::vector<Form>* forms);
+  void FindWords(const Reading& reading, bool is_loose, Form::Side side, std::vector<Form>* forms);
   // Of `wanted_`. Returns null if the part lacks a piece.
-  Form* AddForm(const Reading& reading, char mark, std::vector<Form>* forms);
-  // Sets `spots_` to where the piece ends.
+  Form* AddForm(const Reading& reading, Form::Side side, std::vector<Form>* forms);
+  // Adds to `spots_` where the piece ends among the words of names, or those of details.
   void Descend(char mark, const Piece& piece);
   void Descend(Spot spot, std::string_view text, bool skips_separators);
   // Appends the words that go on from `spots_` as the ending allows, after `last`.

@@ -462,6 +462,19 @@ test('a match in the details or in a long alias is shown with a few words around
   await browser.screenshot('component-excerpts');
 });
 
+test('a row shows the columns that matched, each apart, and a label before those that have one', async () => {
+  await call('PUT', 'collections/films', { type: 'items', ranking: 'relevance' });
+  await load('collections/films/bulk', [{ text: 'Inception', named_details: {
+    Director: 'Christopher Nolan', genres: ['Action', 'Science Fiction'], genre: 'Action', '<b>': 'Warner' } }]);
+  await open({ url: node + '/api/v1/collections/films', key: keyFor('-C', 'films'), labels: 'director=Directed by <b>=<i>' });
+  await find('nolna');
+  await browser.shows('[role=option]', ['Inception | Directed by: Christopher Nolan']);
+  await find('action warner nolan');
+  await browser.shows('.trifecta-excerpt', ['Directed by: Christopher Nolan \u00b7 Action \u00b7 <i>: Warner']);
+  await browser.shows('.trifecta-field[data-field=genres] mark', ['Action']);
+  assert.deepEqual(await browser.accessibilityFaults(), []);
+});
+
 test('a choice is counted only with clicks, even if it leaves the page', async () => {
   const weight = async id => (await call('GET', 'collections/tools/items?id=' + encodeURIComponent(id))).weight;
   for (const [typed, clicks] of [['lamp', null], ['fan', '']]) {

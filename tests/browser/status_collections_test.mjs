@@ -109,7 +109,7 @@ test('choosing a result shows its other members until the text is edited', async
   await create('shirts', { type: 'items', ranking: 'relevance' },
     [{ text: 'Shirt', aliases: ['Tee'], tags: ['size=M', '<b>'], details: 'Acme TS-100', value: { price: 9 } }]);
   await explain('shirts', 'acme');
-  await browser.shows('.reasons > :first-child', ['Cost 0.5: “acme” → Acme (word in details +0.5)']);
+  await browser.shows('.reasons > :first-child', ['Cost 0.125: “acme” → Acme (word in details)']);
   await browser.type('#search', DOWN + ENTER);
   await browser.shows('#chosen dd', ['Shirt', '0', 'size=M · <b>', 'Tee', 'Acme TS-100', '{ |   "price": 9 | }']);
   assert.deepEqual(await browser.accessibilityFaults(), []);

@@ -31,7 +31,7 @@ TEST_CASE("collections are created, listed, shown and dropped, and stay apart") 
   CHECK(node.Ok({"collection", "show", "shop"}) ==
         "name       shop\ntype       items\nhalf-life  7d\nranking    weight\nclicks     false\n"
         "tag-strings split\nrecords    true\ntolerance  "
-        "normal\ncount      0\n");
+        "normal\nprivate-details false\ncount      0\n");
 
   CHECK(node.OnTerminal({"collection", "drop", "cities"}, "no\n").status == 1);
   CHECK(node.Ok({"-C", "cities", "count"}) == "2\n");

@@ -30,6 +30,12 @@ struct MemberCollection {
   std::string Line(std::string_view text) const {
     return StrCat(kBareLamp, ",", test::MemberJson(member, text), "}\n");
   }
+  // The same if it comes from the column x.
+  std::string LineOfColumn(std::string_view text) const {
+    if (member != kDetailsMember) return Line(text);
+    return StrCat(kBareLamp, ",", test::MemberJson(member, text), R"(,"named_details":{"x":")",
+                  text, "\"}}\n");
+  }
   std::string Option(std::string_view text) const {
     const std::string_view quote = member.type == ItemMember::kJson ? "\"" : "";
     return StrCat(member.option.flag, "=", quote, Text(text), quote);
@@ -75,15 +81,17 @@ TEST_CASE("every item member is loaded and synced from a dump, and by its flag")
       CAPTURE(mode);
       CHECK(c.After({"load", mode}, c.Line("b")) == c.Line("b"));
       CHECK(c.After({"load", mode, c.ColumnX()},
-                    StrCat("id,text,x\n1,lamp,\"", c.Text("c"), "\"\n")) == c.Line("c"));
+                    StrCat("id,text,x\n1,lamp,\"", c.Text("c"), "\"\n")) == c.LineOfColumn("c"));
       CHECK(c.After({"load", mode, c.ColumnX()},
-                    StrCat(R"({"id":1,"name":"lamp","x":")", c.Text("d"), "\"}")) == c.Line("d"));
+                    StrCat(R"({"id":1,"name":"lamp","x":")", c.Text("d"), "\"}")) ==
+            c.LineOfColumn("d"));
     }
     if (member.type != ItemMember::kString) continue;
-    // Columns are joined, and cut between characters.
-    const std::string fits(member.bytes_max - 2, 'e');
-    CHECK(c.After({"load", "--items", c.ColumnX(), StrCat(member.load_option.flag, "=y")},
-                  StrCat("id,text,x,y\n1,lamp,", fits, ",é\n")) == c.Line(fits + " "));
+    // Columns are joined, and a long one is cut between characters.
+    const std::string fits(member.bytes_max - 3, 'e');
+    CHECK(Mentions(c.After({"load", "--items", c.ColumnX(), StrCat(member.load_option.flag, "=y")},
+                           StrCat("id,text,x,y\n1,lamp,", fits, "é,z\n")),
+                   test::MemberJson(member, fits + " z")));
   }
 }
 
@@ -126,12 +134,80 @@ TEST_CASE("a match in the details is marked, explained and paged") {
   const auto page = net::ParseJson(node.Ok({"-C", "c", "search", "battery", "-n2", "--json"}));
   CHECK(node.Ok({"-C", "c", "search", "battery", "--after",
                  std::string((*page)["next"].string())}) == "Buttery\n");
-  CHECK(Mentions(
-      node.Ok({"-C", "c", "search", "life", "--explain", "--json"}),
-      R"("matched_details":["long battery ","life"],"explain":{"cost":1,"exact_cost":0.5,)"));
+  CHECK(Mentions(node.Ok({"-C", "c", "search", "life", "--explain", "--json"}),
+                 R"("matched_details":["long battery ","life"],)"
+                 R"("matched_fields":[{"name":"x","matched":["long battery ","life"]}],)"
+                 R"("explain":{"cost":1,"exact_cost":0.125,)"));
   CHECK(node.Ok({"-C", "c", "search", "ts100", "--explain"}) ==
-        "Buttery\n  ts100: word 'TS-100' in details, cost 0.5\n  total cost 0.5, close, exact "
-        "code\n");
+        "Buttery\n  ts100: word 'TS-100' in x, cost 0\n  total cost 0.125, close, exact x32, "
+        "no_synonym x2, phrase x4, short x64, whole_last x2, whole_words x4\n");
+}
+
+TEST_CASE("named details survive add, update, get, a dump, a sync, backup and restore") {
+  LiveNode node, restored;
+  const std::string line =
+      R"({"id":"1","text":"Dune","weight":0,"details":"Herbert epic saga a=b",)"
+      R"("named_details":{"author":"Herbert","genre":["epic","saga"],"note":"a=b"}})"
+      "\n";
+  node.Ok({"-C", "c", "add", "Dune", "--id=1", "--detail=author=Herbret", "--detail=genre=epic",
+           "--detail=year=1965", "--detail=genre=saga"});
+  node.Ok(
+      {"-C", "c", "update", "1", "--detail=author=Herbert", "--detail=year=", "--detail=note=a=b"});
+  CHECK(node.Ok({"-C", "c", "dump"}) == line);
+  CHECK(Mentions(node.OnTerminal({"-C", "c", "get", "1"}).output, "detail  genre=saga"));
+  for (const char* mode : {"--format=auto", "--items", "--sync", "--replace"}) {
+    node.Ok({"-C", "copy", "add", "Dune", "--id=1", "--detail=other=x"});
+    node.Ok({"-C", "copy", "load", mode}, line);
+    CHECK(node.Ok({"-C", "copy", "dump"}) == line);
+  }
+  const test::TempDir directory;
+  node.Ok({"backup", directory.File("backup")});
+  restored.Ok({"restore", directory.File("backup")});
+  CHECK(restored.Ok({"-C", "c", "dump"}) == line);
+}
+
+TEST_CASE("an update of one detail keeps the others, also through a backup") {
+  LiveNode node, restored;
+  node.Ok({"-C", "c", "load", "--items", "--format=csv", "--detail-field=sku", "--detail-field=by"},
+          "id,name,sku,by\n1,Drill,DX18,Acme\n");
+  node.Ok({"-C", "c", "update", "1", "--detail=color=red"});
+  node.Ok({"-C", "c", "load", "--update", "--format=csv", "--detail-field=by"}, "id,by\n1,Bolt\n");
+  restored.Ok({"restore", "-"}, node.Ok({"backup", "-"}));
+  CHECK(Mentions(restored.Ok({"-C", "c", "dump", "--records"}),
+                 R"("named_details":{"sku":"DX18","by":"Bolt","color":"red"})"));
+}
+
+TEST_CASE("a restored backup of 0.5.0 shows no detail that its release kept private") {
+  LiveNode node;
+  const BackupCollection shop{
+      "shop",
+      {{"type", "items"},
+       {"ranking", "relevance"},
+       {"fields", R"({"details":["by"],"hidden":["cost"],"rederive":true,"text":"name"})"},
+       {"records", "true"}}};
+  const std::string backup = SealedBackup(
+      CollectionLine(shop) + "Dune\t0\t" +
+          R"({"text":"Dune","details":"Herbert","record":{"name":"Dune","by":"Herbert"},"origin":{}})"
+          "\n",
+      8);
+  for (const char* mode : {"--merge", "--replace"}) {
+    node.Ok({"restore", mode, "-"}, backup);
+    node.Ok({"-C", "shop", "load"}, R"({"name":"Dune","by":"Herbert"})");
+    const std::string found = node.Ok({"-C", "shop", "search", "herbret", "--json"});
+    CHECK((Mentions(found, "Dune") && !Mentions(found, "Herbert")));
+    node.Ok({"collection", "set", "shop", "private_details", "false"});
+    CHECK(Mentions(node.Ok({"-C", "shop", "search", "herbret", "--json"}), "Herbert"));
+  }
+}
+
+TEST_CASE("a detail without a name, or beside --details, is a usage error") {
+  LiveNode node;
+  for (const char* command : {"add", "update"}) {
+    for (const char* other : {"--detail=Tolkien", "--detail==Tolkien", "--details=x"}) {
+      const ToolResult result = node.Run({"-C", "c", command, "1", "--detail=a=b", other});
+      CHECK((result.status == 2 && Mentions(result.error, "--detail")));
+    }
+  }
 }
 
 TEST_CASE("a decomposed tag selects the items that have it, or else those with its composed form") {

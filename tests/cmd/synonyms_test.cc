@@ -156,7 +156,7 @@ TEST_CASE("settings and synonyms survive a replacement, a backup and a restore")
   CHECK(node.Ok({"collection", "show", "c"})
             .ends_with("ranking    relevance\nclicks     true\ntag-strings split\nrecords    "
                        "true\ntolerance  "
-                       "normal\ncount      1\n"));
+                       "normal\nprivate-details false\ncount      1\n"));
 
   node.Ok({"collection", "set", "c", "ranking", "weight"});
   node.Ok({"-C", "c", "synonyms", "-"}, "tv,television\n");

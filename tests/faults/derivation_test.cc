@@ -162,7 +162,7 @@ TEST_CASE(
   shop.StopClients();
   CollectionResponse report;
   Await([&] { return (report = shop.client.Read(2, "shop/derivation")).json["done"].boolean(); });
-  CHECK(report.body == R"({"done":true,"stale":0,"failed":0,"no_record":0,"errors":[]})");
+  CHECK(report.body == R"({"done":true,"stale":0,"failed":0,"no_record":0,"cut":0,"errors":[]})");
   INFO(shop.violations.Text());
   CHECK(shop.violations.Text().empty());
   for (size_t i = 0; i < ChangingShop::kItems; ++i) shop.CheckItem(i);

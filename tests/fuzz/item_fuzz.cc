@@ -42,6 +42,17 @@ void CheckHighlight(const ItemView& item, ItemMatcher* matcher, const Grading& g
   TRIFECTA_CHECK(std::ranges::count(item.texts(), joined) > 0);
 }
 
+// Each detail that has a mark is shown whole.
+void CheckDetailHighlights(const ItemView& item, ItemMatcher* matcher,
+                           std::span<const MatchMark> marks) {
+  const std::vector<DetailView> details = DetailsOf(item);
+  matcher->HighlightEachDetail(item, marks, [&](std::string_view name, auto pieces) {
+    const std::string text = StrJoin(pieces, "");
+    TRIFECTA_CHECK(std::ranges::any_of(
+        details, [&](const DetailView& one) { return one.name == name && one.text == text; }));
+  });
+}
+
 // The screen hides no mark: a text beyond ASCII bypasses it.
 void CheckMarks(std::string_view text, ItemMatcher* matcher) {
   const std::string unscreened = StrCat(text, "\u3000");
@@ -55,7 +66,8 @@ SortKey CheckRelevance(const IndexedItem& item, std::string_view typed) {
   const auto query = *ItemQuery::Parse(
       typed, {},
       RelevanceOptions{.language = kLanguageRows[typed.size() % kLanguageRows.size()],
-                       .strength_min = static_cast<Strength>(item.body.size() % 3)});
+                       .strength_min = static_cast<Strength>(item.body.size() % 3),
+                       .has_former_rules = item.body.size() % 5 == 0});
   ItemMatcher matcher(query.get(), 2);
   const SortKey key = matcher.KeyOf(item.key, item.weight, item.body);
   if (!key.matches()) return key;
@@ -65,6 +77,7 @@ SortKey CheckRelevance(const IndexedItem& item, std::string_view typed) {
   matcher.MarkLike(view, &grading);
   CheckMarks(view.text(), &matcher);
   CheckHighlight(view, &matcher, grading, marks);
+  CheckDetailHighlights(view, &matcher, marks);
   const SegmentPtr segment = *BuildSegment({&item, 1}, nullptr);
   const IndexSource source{segment->Part(0)};
   RowCache cache(0);
@@ -81,6 +94,7 @@ void CheckValidItem(const Item& item, std::string_view lead, ItemMatcher* matche
   const ItemView view(item.id, body.bytes());
   std::string json = "{";
   net::AppendItemMembers(&json, view, 0);
+  net::AppendRecordMembers(&json, view);
   const Result<net::ItemObject> again = net::ParseItemObject(json + "}");
   TRIFECTA_CHECK(again.ok() && again->item.id == item.id && EncodeItem(again->item) == body);
 
@@ -110,6 +124,16 @@ void CheckTaggedFields(std::string_view fields) {
   TRIFECTA_CHECK(strings.empty() || item.Get(list) == strings);
 }
 
+// Any bytes can be read as the names of details, and name all of them.
+void CheckDetailNames(std::string_view joined, std::string_view names) {
+  std::vector<DetailView> details;
+  ReadDetails(joined, names, &details);
+  std::vector<std::string_view> texts;
+  texts.reserve(details.size());
+  for (const DetailView& one : details) texts.push_back(one.text);
+  TRIFECTA_CHECK(StrJoin(texts, " ") == joined);
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
@@ -129,6 +153,8 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     Item detailed{"id", "text"};
     detailed.Set(kDetailsMember, {item.text});
     CheckValidItem(detailed, lead, &matcher);
+    SetDetails({{"a", "text b"}, {"b", item.text}}, &detailed);
+    CheckValidItem(detailed, lead, &matcher);
   }
 
   // As a patch.
@@ -147,6 +173,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     TRIFECTA_CHECK(ItemView("id", EncodeItem(view.ToItem()).bytes()).ToItem() == view.ToItem());
   }
   CheckTaggedFields(rest);
+  CheckDetailNames(typed, rest);
 
   // As the value of a word, and as a time.
   const std::string word = kTaggedWordMark + std::string(rest);

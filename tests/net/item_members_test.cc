@@ -125,6 +125,30 @@ TEST_CASE("A body with a record has the golden bytes, and they are read") {
   CHECK(Origin::Of(item) == Origin{0, Origin::kRow, 90, {"text", "-a=b"}, {"tags"}});
 }
 
+TEST_CASE("A body with named details has the golden bytes, and they are read") {
+  const std::string members =
+      R"("id":"7","text":"Dune","details":"Herbert epic saga 4","named_details":)"
+      R"({"author":"Herbert","genres":["epic","saga"],"cost":"4"},)"
+      R"("origin":{"cut":true,"private_details":["cost"]})";
+  const auto object = ParseItemObject('{' + members + '}');
+  REQUIRE(object.ok());
+  std::ifstream file(TRIFECTA_SOURCE "/tests/golden/item-body-3-details", std::ios::binary);
+  const std::string golden(std::istreambuf_iterator<char>(file), {});
+  CHECK(EncodeItem(object->item).bytes() == golden);
+  std::string written;
+  AppendItemMembers(&written, {"7", golden}, std::nullopt);
+  AppendRecordMembers(&written, {"7", golden});
+  CHECK(written == members);
+}
+
+TEST_CASE("The members of an item may follow an origin that has a list") {
+  const auto object = ParseItemObject(
+      R"({"origin":{"edited":["=a"]},"record":{},"named_details":{"a":"b"},"text":"Dune"})");
+  REQUIRE(object.ok());
+  CHECK(object->item.text == "Dune");
+  CHECK(CopyOfDetails(object->item) == std::vector<Detail>{{"a", "b"}});
+}
+
 TEST_CASE("A body with a location has the golden bytes, and they are read") {
   std::ifstream file(TRIFECTA_SOURCE "/tests/golden/item-body-3-location", std::ios::binary);
   const std::string golden(std::istreambuf_iterator<char>(file), {});

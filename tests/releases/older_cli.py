@@ -4,6 +4,7 @@ Its backup must be whole, or fail and ask for the upgrade of the CLI. A dump or 
 an entry has a member that the CLI cannot read.
 """
 import json
+import re
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -33,6 +34,8 @@ CASES = [
     Case("synonyms", 3, 2, PLAIN, (("PUT", "synonyms", {"synonyms": [["sofa", "couch"]]}),)),
     Case("pins", 4, 2, PLAIN, (("PUT", "pins", {"pins": [{"query": "gift", "ids": ["1"]}]}),)),
     Case("details", 4, 4, PLAIN, (("POST", "items", {"id": "z", "text": "a", "details": "b"}),)),
+    Case("named-details", 6, 6, PLAIN,
+         (("POST", "items", {"id": "z", "text": "a", "named_details": {"b": "c"}}),)),
     Case("synonym-ids", 5, 2, PLAIN,
          (("PUT", "synonyms", {"synonyms": [["sofa", "couch"]], "ids": ["s"]}),)),
     Case("new", 5, 2, {"type": "items"}),
@@ -50,6 +53,12 @@ FILLER = "\n".join(json.dumps({"id": str(i), "text": "filler", "weight": i}) for
 
 def entries_of(backup: Path) -> list[str]:
     return output_of(run(["zstd", "-dc", backup])).splitlines()[1:-1]
+
+
+def without_names(lines: list[str]) -> list[str]:
+    """An older CLI gets the details that `fields` have derived as its own release derived them."""
+    return [re.sub(r',"(named_details":\{[^}]*\}|private_details":\[[^]]*\])', "", line)
+            for line in lines]
 
 
 def require_upgrade_asked(result: Completed, what: str) -> None:
@@ -70,15 +79,16 @@ def check(case: Case, node: Node, old: Programs, new: Programs, protocol: int) -
     backup = node.command(old, "backup", str(taken))
     if protocol >= case.backup_from:
         output_of(backup)
-        require(entries_of(taken) == entries_of(whole), f"the backup of {case.name} differs")
+        require(entries_of(taken) == without_names(entries_of(whole)),
+                f"the backup of {case.name} differs")
     else:
         require_upgrade_asked(backup, f"the backup of {case.name}")
         require(not taken.exists(), f"the failed backup of {case.name} left a file")
 
     dump = ("-C", case.name, "dump", "--ndjson")
     if protocol >= case.dump_from:
-        require(output_of(node.command(old, *dump)) == output_of(node.command(new, *dump)),
-                f"the dump of {case.name} differs")
+        by_old, by_new = (output_of(node.command(cli, *dump)).splitlines() for cli in (old, new))
+        require(by_old == without_names(by_new), f"the dump of {case.name} differs")
         if protocol >= SYNC_PROTOCOL and "fields" not in case.settings:
             output_of(node.command(old, "-C", case.name, "load", "--sync", "-", stdin=FILLER))
     else:

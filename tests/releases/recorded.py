@@ -50,6 +50,31 @@ def require_match(actual: Any, recorded: Any, fade: float | None, where: str) ->
         require(json.dumps(actual) == json.dumps(recorded), f"{where} is {actual}, not {recorded}")
 
 
+def remove_names(entry: Any, recorded: Any) -> None:
+    """Undoes what deriving an item under protocol 6 changes, so that all else can be compared.
+
+    Its details get names, and the strings that `search` had made aliases become details.
+    """
+    entry.pop("named_details", None)
+    origin = entry.pop("origin", {})
+    origin.pop("private_details", None)
+    if "aliases" in recorded and "aliases" not in entry:
+        details = f" {entry.pop('details', '')} "
+        entry["aliases"] = [alias for alias in recorded["aliases"] if f" {alias} " in details]
+        for alias in entry["aliases"]:
+            details = details.replace(f" {alias} ", " ", 1)
+        if details.strip():
+            entry["details"] = details.strip()
+        else:
+            origin.pop("searched_details", None)
+        if "searched_aliases" in recorded.get("origin", {}):
+            origin["searched_aliases"] = True
+    if sorted(entry.get("details", "").split()) == sorted(recorded.get("details", "?").split()):
+        entry["details"] = recorded["details"]  # "*" had sorted them by length
+    if origin or "origin" in recorded:
+        entry["origin"] = origin
+
+
 def write_to_sealed(node: Endpoint, exchange: Any) -> None:
     """The source of an interrupted move refuses the record, unless its seal has been lifted."""
     target = exchange["target"]
@@ -77,10 +102,15 @@ class Recording:
         dumps = [(collection, kind) for collection in self._state["collections"]
                  for kind in ("", "blocked")]
         dumps += [(collection, "records") for collection in self._state.get("records", [])]
+        rederived = {one["name"] for one in json.loads(node.send("GET", COLLECTIONS))["collections"]
+                     if one.get("fields", {}).get("rederive")}
         for collection, kind in dumps:
             name = ".".join(filter(None, (collection, kind, "ndjson")))
             entries, now = self._dump(node, programs, collection, kind)
             recorded = unexpired(parse_lines(self._read(name)), now)
+            if collection in rederived:
+                for entry, former in zip(entries, recorded):
+                    remove_names(entry, former)
             require_match(entries, recorded, self._fade(node, collection),
                           f"{node.address}: {name}")
             require(list(map(set, entries)) == list(map(set, recorded)),
@@ -106,7 +136,10 @@ class Recording:
         before, _ = self._dump(node, programs, "sheet")
         output_of(node.command(programs, "-C", "sheet", "load", "--sync",
                                str(self._directory / "sheet.csv")))
-        require(self._dump(node, programs, "sheet")[0] == before, "a sync of sheet.csv changed it")
+        after, _ = self._dump(node, programs, "sheet")
+        for entry in before + after:
+            remove_names(entry, {})
+        require(after == before, "a sync of sheet.csv changed more than the names of its details")
 
         collection, log, query = map(self._state["query_log"].get, ("collection", "log", "query"))
 
@@ -165,6 +198,13 @@ class Recording:
             response = node.request("POST", target, json.dumps(exchange["request"]), JSON)
         else:
             response = node.request("GET", target)
+        if target.endswith("/derivation"):  # the nodes may begin to name the details at any time
+            def is_done() -> bool:
+                nonlocal response
+                response = node.request("GET", target)
+                return bool(json.loads(response.body).get("done"))
+
+            wait_until(is_done, f"{target} is done")
         where = f"{node.address}{target}"
         require(response.status == exchange["status"],
                 f"{where} returned {response.status}: {response.body}")

@@ -17,12 +17,25 @@
 namespace trifecta::storage {
 namespace {
 
+// Each bar begins a detail.
+Item ItemOfColumns(std::string id, std::string_view columns) {
+  std::vector<Detail> details;
+  for (size_t bar = 0; (bar = columns.rfind('|')) != std::string_view::npos;) {
+    details.insert(details.begin(), {StrCat(bar), std::string(columns.substr(bar + 1))});
+    columns = columns.substr(0, bar);
+  }
+  Item item{std::move(id), std::string(columns)};
+  SetDetails(std::move(details), &item);
+  return item;
+}
+
 // The texts have their positions as ranks.
 struct ScannedTexts {
   explicit ScannedTexts(const std::vector<std::string>& texts) {
     test::EntryMap entries;
     for (size_t i = 0; i < texts.size(); ++i)
-      entries[StrCat(ItemLead(), i)] = ItemState(1, texts.size() - i, {StrCat(i), texts[i]});
+      entries[StrCat(ItemLead(), i)] =
+          ItemState(1, texts.size() - i, ItemOfColumns(StrCat(i), texts[i]));
     segment = SegmentOf(entries).segment();
   }
 
@@ -63,7 +76,7 @@ size_t CheckBounds(ScannedTexts* texts, const std::vector<std::string>& titles,
   RelevanceMatcher matcher(&query, 2);
   size_t matches = 0;
   for (uint32_t rank = 0; rank < titles.size(); ++rank) {
-    const Value body = EncodeItem({"id", titles[rank]});
+    const Value body = EncodeItem(ItemOfColumns("id", titles[rank]));
     const SortKey key = matcher.KeyOf({"id", body.bytes()}, {});
     if (!key.matches()) continue;
     ++matches;
@@ -119,6 +132,50 @@ TEST_CASE("In every script and spelling, no item has a better grade than its bou
     compared += CheckBounds(&texts, titles, typed, options);
   }
   CHECK(compared >= (is_pasted ? titles.size() / 4 : titles.size()));
+}
+
+TEST_CASE("With short details and prose, no item has a better grade than its bound") {
+  test::Twister random(Catch::rngSeed());
+  std::vector<std::string> rows(test::kSanitized ? 40 : 200);
+  for (std::string& row : rows) {
+    row = RandomItemText(&random, 3);
+    for (size_t left = 1 + test::Below(&random, 3); left > 0; --left)
+      StrAppend(&row, '|', RandomItemText(&random, test::Below(&random, 3) == 0 ? 30 : 3));
+  }
+  ScannedTexts texts(rows);
+  size_t compared = 0;
+  for (const std::string& row : rows) {
+    const Item item = ItemOfColumns("id", row);
+    std::string wanted = test::Below(&random, 3) == 0 ? item.text + " " : "", typed;
+    for (size_t left = 1 + test::Below(&random, 2); left > 0; --left)
+      StrAppend(&wanted, RandomWordsOfDetails(&random, item), left > 1 ? " " : "");
+    for (const char byte : wanted) {
+      if (!isascii(byte) || test::Below(&random, std::isalnum(byte) != 0 ? 16 : 4) > 0)
+        typed += byte;
+      if (isascii(byte) && test::Below(&random, 16) == 0) typed += ' ';
+    }
+    const RelevanceOptions options{
+        .language = kLanguageRows[test::Below(&random, kLanguageRows.size())],
+        .strength_min = static_cast<Strength>(test::Below(&random, 3)),
+        .has_former_rules = test::Below(&random, 5) == 0};
+    compared += CheckBounds(&texts, rows, typed, options);
+  }
+  CHECK(compared >= rows.size() / 2);
+}
+
+TEST_CASE("A search bounds the phrases of details, and their prose, without reading items") {
+  const std::string prose = "A tale" + std::string(kShortDetailBytesMax, '.');
+  ScannedTexts texts({"It|Stephen King", "It|King, Stephen", "It|Stephen|King",
+                      "It|Stephen|" + prose + " king", "It|" + prose + " Stephen King"});
+  const auto bounds = texts.Bounds("stephen king", {.match_all = true});
+  const auto grade = [](Factors factors) {
+    return Grade::Of(kDetailsCost, kWholeWords | kWholeLast | kNoSynonym | factors, false);
+  };
+  CHECK(bounds.at(0) == grade(kAnyShort | kPhrase | kExact));
+  CHECK(bounds.at(1) == grade(kAnyShort));
+  CHECK(bounds.at(2) == grade(kAnyShort));
+  CHECK(bounds.at(3) == grade(ShortFactorsOf(1)));
+  CHECK(bounds.at(4) == grade(ShortFactorsOf(2)));
 }
 
 TEST_CASE("Matches that the tolerance rejects are no candidates") {
@@ -335,7 +392,7 @@ TEST_CASE("A search that has used up its memory leaves its rows to the matcher")
     arena.Hold(used_bytes);
     PathSearch search(&graph, &arena, finds);
     Rows found;
-    for (search.Add({&searched}, searched.rows.All()); !search.empty();) {
+    for (search.Add({&searched.edges}, searched.rows.All()); !search.empty();) {
       for (const PathSearch::Path& path : search.Advance()) found = arena.Or(found, path.rows);
     }
     return found.count();

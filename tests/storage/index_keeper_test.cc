@@ -1,6 +1,6 @@
 // The item index of a store through upgrades, crashes, corruption and merges.
 //
-// `TRIFECTA_WRITE_GOLDEN=1 storage_tests "[write-golden-index]"` writes tests/golden/index-6, until
+// `TRIFECTA_WRITE_GOLDEN=1 storage_tests "[write-golden-index]"` writes tests/golden/index-7, until
 // it is released.
 #include <algorithm>
 #include <chrono>
@@ -272,10 +272,10 @@ TEST_CASE_METHOD(IndexedStore, "Segments merge in the background beside checkpoi
   CHECK(IndexedStoreFaults(dir.path()).empty());
 }
 
-constexpr const char* kIndex6Directory = TRIFECTA_SOURCE "/tests/golden/index-6";
+constexpr const char* kIndex7Directory = TRIFECTA_SOURCE "/tests/golden/index-7";
 
 // Two segments and collections; dead rows; inline lists, skips, bitmaps, unions and positions.
-test::FolderImage WriteIndex6() {
+test::FolderImage WriteIndex7() {
   IndexedStore made;
   test::EntryMap entries = NumberedItems(1'200);
   entries[ItemLead(1) + "x"] =
@@ -288,6 +288,12 @@ test::FolderImage WriteIndex6() {
   located.Set(kDetailsMember, {"Harbour AU-2000"});
   located.Set(kLocationMember, {"-33.87,151.21"});
   entries[ItemLead(1) + "y"] = ItemState(1, 0, located);
+  Item book{"z", "The Hobbit"};
+  SetDetails({{"author", "J.R.R. Tolkien & Théo"},
+              {"sku", "HB-007 10 000"},
+              {"plot", "A hobbit leaves his comfortable hole to win back a dwarf kingdom's gold"}},
+             &book);
+  entries[ItemLead(1) + "z"] = ItemState(1, 0, book);
   // A prefix that is common enough for stored unions.
   for (size_t i = 0; i < 1'200; ++i) {
     entries[StrCat(ItemLead(2), i)] =
@@ -300,9 +306,9 @@ test::FolderImage WriteIndex6() {
 
 TEST_CASE_METHOD(
     IndexedStore,
-    "The files of index version 6 are written byte for byte, and searched as they are") {
-  const test::FolderImage golden = test::ReadFolder(kIndex6Directory);
-  CHECK((WriteIndex6() == golden));
+    "The files of index version 7 are written byte for byte, and searched as they are") {
+  const test::FolderImage golden = test::ReadFolder(kIndex7Directory);
+  CHECK((WriteIndex7() == golden));
   test::WriteFolder(dir.path(), golden);
   CHECK(IndexedStoreFaults(dir.path()).empty());
   Open();
@@ -310,20 +316,21 @@ TEST_CASE_METHOD(
   CHECK(stats().indexed_tablets == 0);
 }
 
-TEST_CASE_METHOD(IndexedStore, "An index of version 1 to 5 is rebuilt from its base file") {
-  const char* const name = GENERATE("format-5", "index-2", "index-3", "index-4", "index-5");
+TEST_CASE_METHOD(IndexedStore, "An index of version 1 to 6 is rebuilt from its base file") {
+  const char* const name =
+      GENERATE("format-5", "index-2", "index-3", "index-4", "index-5", "index-6");
   test::WriteFolder(dir.path(), test::ReadFolder(StrCat(TRIFECTA_SOURCE "/tests/golden/", name)));
   Open();
   CHECK(FoundIds(*store, "1 ite") == "1198 1197 1196");
-  CHECK(stats().indexed_tablets == 1);
+  CHECK(stats().indexed_tablets == (std::string_view(name) == "index-6" ? 2 : 1));
   Close();
   CHECK(IndexedStoreFaults(dir.path()).empty());
 }
 
-TEST_CASE("Writes the golden files of index version 6", "[.][write-golden-index]") {
+TEST_CASE("Writes the golden files of index version 7", "[.][write-golden-index]") {
   if (std::getenv("TRIFECTA_WRITE_GOLDEN") == nullptr) return;
-  REQUIRE(PosixFileSystem()->CreateFolder(kIndex6Directory).ok());
-  test::WriteFolder(kIndex6Directory, WriteIndex6());
+  REQUIRE(PosixFileSystem()->CreateFolder(kIndex7Directory).ok());
+  test::WriteFolder(kIndex7Directory, WriteIndex7());
 }
 
 TEST_CASE_METHOD(IndexedStore, "A store has indexed the items of its log when it opens",

@@ -10,6 +10,7 @@
 #include <tuple>
 #include <vector>
 
+#include "storage/base/details.h"
 #include "storage/base/key.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
@@ -62,6 +63,28 @@ inline std::string RandomItemText(test::Twister* random, size_t words_max) {
     if (words > 1) text += ' ';
   }
   return text;
+}
+
+// One without a name, or some with names. A third of those are mostly prose.
+inline void AddRandomDetails(test::Twister* random, Item* item) {
+  std::vector<Detail> details(test::Below(random, 5));
+  for (Detail& one : details) {
+    one.name = StrCat("d", test::Below(random, 3));
+    one.text = RandomItemText(random, test::Below(random, 3) == 0 ? 30 : 3);
+  }
+  if (details.empty()) details.push_back({"", RandomItemText(random, 3)});
+  SetDetails(std::move(details), item);
+}
+
+// Up to three consecutive words of one of the item's details, which it must have.
+inline std::string RandomWordsOfDetails(test::Twister* random, const auto& item) {
+  const std::vector<DetailView> details = DetailsOf(item);
+  const std::string_view text = details[test::Below(random, details.size())].text;
+  const size_t begin = text.rfind(' ', test::Below(random, text.size())) + 1;
+  size_t end = begin;
+  for (size_t words = 1 + test::Below(random, 3); words > 0 && end < text.size(); --words)
+    end = std::min(text.find(' ', end + 1), text.size());
+  return std::string(text.substr(begin, end - begin));
 }
 
 inline std::vector<std::string> RandomItemTags(test::Twister* random) {
@@ -147,7 +170,7 @@ class ItemModel {
         batch[key].weight += 1 + test::Below(&random_, weights_);
       } else {
         if (test::Below(&random_, 4) == 0) item.aliases.push_back(RandomItemText(&random_, 2));
-        if (test::Below(&random_, 3) == 0) item.Set(kDetailsMember, {RandomItemText(&random_, 3)});
+        if (test::Below(&random_, 3) == 0) AddRandomDetails(&random_, &item);
         item.tags = RandomItemTags(&random_);
         if (kind > 9) item.Set(kLocationMember, {RandomLocation(&random_).ToString()});
         batch[key] = ItemState(++time_, test::Below(&random_, weights_), item);
@@ -198,7 +221,9 @@ class ItemModel {
     }
     const ItemView item(TextOf(near->first), near->second.value.bytes());
     std::string wanted(item.texts().back()), text;
-    if (!item.details().empty()) wanted = StrCat(one_in(2) ? "" : wanted + " ", item.details());
+    if (!item.details().empty() && one_in(2)) wanted.clear();
+    for (bool goes_on = !item.details().empty(); goes_on; goes_on = one_in(3))
+      StrAppend(&wanted, wanted.empty() ? "" : " ", RandomWordsOfDetails(&random_, item));
     for (size_t copies = one_in(8) ? 5 : 1; copies > 0; --copies) {
       for (const char byte : wanted + " ") {
         if (!isascii(byte) || !one_in(12)) text += byte;
@@ -219,6 +244,7 @@ class ItemModel {
     if (test::Below(&random_, 2) == 0)
       options.language = kLanguageRows[test::Below(&random_, kLanguageRows.size())];
     options.strength_min = static_cast<Strength>(test::Below(&random_, 3));
+    options.has_former_rules = test::Below(&random_, 5) == 0;
     return options;
   }
 

@@ -31,6 +31,7 @@ class RelevanceCatalog {
     uint64_t weight = 0;
     std::vector<std::string> aliases{}, tags{};
     std::string details{};
+    std::vector<Detail> named{};
   };
 
   RelevanceCatalog(std::initializer_list<Row> rows) {
@@ -39,6 +40,7 @@ class RelevanceCatalog {
       const std::string id = StrCat(entries.size());
       Item item{id, row.text, row.aliases, row.tags};
       item.Set(kDetailsMember, {row.details});
+      if (!row.named.empty()) SetDetails(row.named, &item);
       entries[ItemLead() + id] = ItemState(1, row.weight, item);
     }
     REQUIRE(test::WriteAll(&model_.store(), entries).ok());
@@ -59,8 +61,13 @@ class RelevanceCatalog {
       shown += i > 0 ? "; " : "";
       const ItemView item(TextOf(page.word(i)), page.state(i).value.bytes());
       shown += Bracketed(matcher.Highlight(item, page.grading(i), page.marks(i)));
-      if (const auto details = matcher.HighlightDetails(item, page.marks(i)); !details.empty())
-        StrAppend(&shown, " / ", Bracketed(details));
+      if (!item.field(kDetailNamesField).empty()) {
+        matcher.HighlightEachDetail(item, page.marks(i), [&](std::string_view name, auto pieces) {
+          StrAppend(&shown, " / ", name, "=", Bracketed(pieces));
+        });
+      } else if (const auto all = matcher.HighlightDetails(item, page.marks(i)); !all.empty()) {
+        StrAppend(&shown, " / ", Bracketed(all));
+      }
       for (const std::string_view term : matcher.Missing(page.marks(i)))
         StrAppend(&shown, " -", term);
     }
@@ -356,7 +363,8 @@ RelevanceCatalog::Row Detailed(const char* text, const char* details, uint64_t w
 TEST_CASE("a match in the details ranks after one in the text and before a typo, at any weight") {
   RelevanceCatalog catalog{
       {"Spare Battery"}, Detailed("Phone", "long battery life", 999), {"Buttery", kWeightMax}};
-  catalog.options = RelevanceOptions{.half_life_seconds = GENERATE(0U, 60U)};
+  catalog.options = RelevanceOptions{.half_life_seconds = GENERATE(0U, 60U),
+                                     .has_former_rules = GENERATE(false, true)};
   CHECK(catalog.Find("battery") == "Spare [Battery]; Phone / long [battery] life; [Buttery]");
   catalog.tier_max = TierOf(0);
   CHECK(catalog.Find("phone battery") == "[Phone] / long [battery] life");
@@ -364,8 +372,9 @@ TEST_CASE("a match in the details ranks after one in the text and before a typo,
   CHECK(catalog.Find("life").empty());
 }
 
-TEST_CASE("details match whole words, plurals and longer prefixes, but no typos") {
+TEST_CASE("by the former rules, details match words, plurals and longer prefixes, but no typos") {
   RelevanceCatalog catalog{Detailed("TV", "LG remote 无线耳机")};
+  catalog.options->has_former_rules = true;
   CHECK(catalog.Find("lg") == "TV / [LG] remote 无线耳机");
   CHECK(catalog.Find("rem") == "TV / LG [rem]ote 无线耳机");
   CHECK(catalog.Find("remotes") == "TV / LG [remote] 无线耳机");
@@ -373,7 +382,7 @@ TEST_CASE("details match whole words, plurals and longer prefixes, but no typos"
   for (const char* typed : {"re", "rimote", "lgremote", "线"}) CHECK(catalog.Find(typed).empty());
 }
 
-TEST_CASE("a SKU in the details finds its product before all others but those named so") {
+TEST_CASE("by the former rules, a SKU finds its product before all but those named so") {
   RelevanceCatalog catalog{Detailed("Cotton Shirt", "Acme TS-100"),
                            Detailed("Trail Shoes 100", "SH-300", 999),
                            Detailed("Shirt 100", "TS-101", 999),
@@ -381,9 +390,169 @@ TEST_CASE("a SKU in the details finds its product before all others but those na
                            Detailed("Small Shirt", "TS-100-S", 999),
                            Detailed("Case", "for WH-5", 999),
                            {"Sony WH-5"}};
+  catalog.options->has_former_rules = true;
   CHECK(catalog.Find("TS-100", 1) == "Cotton Shirt / Acme [TS]-[100]");
   CHECK(catalog.Find("ts100", 1) == "Cotton Shirt / Acme [TS-100]");
   CHECK(catalog.Find("wh-5") == "Sony [WH]-[5]; Case / for [WH]-[5]");
+}
+
+RelevanceCatalog::Row Book(const char* text, const char* author, uint64_t weight = 0) {
+  return {.text = text, .weight = weight, .named = {{"author", author}}};
+}
+
+// Its dots make prose of any words.
+std::string AsProse(std::string_view words) {
+  return StrCat(words, ' ', std::string(kShortDetailBytesMax, '.'));
+}
+
+TEST_CASE("a short detail is found as a name is, and names its column") {
+  const auto [typed, shown] = GENERATE(table<std::string, std::string>({
+      {"tolkein", "J.R.R. [Tolkien]"},
+      {"tolkjem", "[Tolkien]"},
+      {"stephen ki", "[Stephen] [Ki]ng"},
+      {"le", "Ursula K. [Le] Guin"},
+      {"leguin", "Ursula K. [Le Guin]"},
+      {"mc carthy", "Cormac [McCarthy]"},
+      {"thrillers", "[Thriller]"},
+      {"10000", "[10,000] Maniacs"},
+      {"scifi", "[Science Fiction]"},
+  }));
+  RelevanceCatalog catalog{
+      {.text = "Book", .named = {{"year", "1954"}, {"by", WithoutBrackets(shown)}}}, {"zzz"}};
+  if (typed == "scifi") catalog.options->synonyms.push_back({0, 1, "science fiction"});
+  CHECK(catalog.Find(typed) == "Book / by=" + shown);
+}
+
+TEST_CASE("a result that needs its details comes right after those that match as well by name") {
+  RelevanceCatalog catalog{{"Tolkien: A Biography"},
+                           Book("The Hobbit", "Tolkien", 9),
+                           {"Tolkein Street", 99},
+                           Book("Poems", "Tolkein", kWeightMax)};
+  CHECK(catalog.Find("tolkien") ==
+        "[Tolkien]: A Biography; The Hobbit / author=[Tolkien]; [Tolkein] Street; "
+        "Poems / author=[Tolkein]");
+}
+
+TEST_CASE("the details cost the same for any number of terms, and any number of columns") {
+  Item item{"id", "Inception"};
+  SetDetails({{"genre", "Action"}, {"genre", "Thriller"}, {"director", "Christopher Nolan"}},
+             &item);
+  const Value body = EncodeItem(item);
+  const auto query =
+      *ItemQuery::Parse("inception christopher nolan thriller", {}, RelevanceOptions());
+  const Explanation explained = ItemMatcher(query.get(), 2).Explain({"id", body.bytes()});
+  CHECK(explained.cost == kDetailsCost);
+  std::string fields;
+  for (const Explanation::Term& term : explained.terms) StrAppend(&fields, term.field, ',');
+  CHECK(fields == ",director,director,genre,");
+}
+
+TEST_CASE("a phrase lies within one detail, and a whole detail outranks heavier items") {
+  RelevanceCatalog catalog{
+      {.text = "A", .weight = 2, .named = {{"star", "Stephen"}, {"star", "King"}}},
+      Book("B", "Stephen King and Peter Straub", 1),
+      Book("C", "Stephen King")};
+  CHECK(catalog.Find("stephen king") ==
+        "C / author=[Stephen] [King]; B / author=[Stephen] [King] and Peter Straub; "
+        "A / star=[Stephen] / star=[King]");
+  CHECK(catalog.Find("stephenking").find("A /") == std::string::npos);
+}
+
+TEST_CASE("details give no partial match, and no name for an extra term") {
+  RelevanceCatalog catalog{Book("Nike", "Laufschuhe"), Book("Guide", "Gare du Nord")};
+  CHECK(catalog.Find("schuhe").empty());
+  CHECK(catalog.Find("zzz nord zzzz zzzzz").empty());
+  catalog.tier_max = TierOf(kCostUnit);
+  CHECK(catalog.Find("paris gare du nord").empty());
+}
+
+TEST_CASE("a misspelled author and a title outrank that title by another author") {
+  RelevanceCatalog catalog{Book("Hobbit", "Chuck Dixon", kWeightMax), Book("Hobbit", "Tolkien")};
+  CHECK(catalog.Find("tolkein hobbit") == "[Hobbit] / author=[Tolkien]; [Hobbit] -tolkein");
+}
+
+TEST_CASE("prose allows one typo in a whole word of five letters, and nothing across a space") {
+  RelevanceCatalog catalog{
+      {.text = "Film", .named = {{"plot", AsProse("A thief steals from the New York subway")}}}};
+  for (const char* typed : {"theif", "subwya", "sub", "thiefs", "steal", "ne"})
+    CHECK_THAT(catalog.Find(typed), Catch::StartsWith("Film / plot="));
+  for (const char* typed : {"yrok", "sbuwya", "subvw", "sibwa", "newyork", "ubwa"})
+    CHECK(catalog.Find(typed) == "");
+}
+
+TEST_CASE("each term that only prose has divides the factor short by four") {
+  Item item{"id", "Film"};
+  SetDetails({{"genre", "Crime"}, {"plot", AsProse("red green blue pink crime film")}}, &item);
+  const Value body = EncodeItem(item);
+  const auto short_of = [&](const char* typed) {
+    const auto query = *ItemQuery::Parse(typed, {}, RelevanceOptions());
+    const Factors all = ItemMatcher(query.get(), 2).Explain({"id", body.bytes()}).factors;
+    return StrCat(1U << DoublingsOf(all & kAnyShort), (all & kPhrase) != 0 ? " phrase" : "");
+  };
+  CHECK(short_of("film") == "1 phrase");
+  CHECK(short_of("crime") == "64 phrase");
+  CHECK(short_of("film crime red") == "16");
+  CHECK(short_of("red green") == "4");
+  CHECK(short_of("red green blue") == "1");
+  CHECK(short_of("red green blue pink") == "1");
+}
+
+TEST_CASE("the last word of 8 KiB of prose is found") {
+  std::string prose;
+  while (prose.size() + 20 < kDetailsMember.bytes_max) prose += "filler ";
+  RelevanceCatalog catalog{{.text = "Manual", .named = {{"body", prose + "torque"}}}};
+  CHECK_THAT(catalog.Find("torqeu"), Catch::EndsWith("filler [torque]"));
+}
+
+TEST_CASE("a whole SKU finds its product before somewhat heavier ones whose SKU goes on") {
+  RelevanceCatalog catalog{Book("Cotton Shirt", "TS-100"), Book("Vest", "TS-1000", 30),
+                           Book("Small Shirt", "TS-100-S", 30), Book("Shirt 100", "TS-101", 999)};
+  CHECK(catalog.Find("TS-100", 1) == "Cotton Shirt / author=[TS]-[100]");
+  CHECK(catalog.Find("ts100", 1) == "Cotton Shirt / author=[TS-100]");
+}
+
+TEST_CASE("an absent code finds no other code, in names or in details") {
+  const auto row = [in_name = GENERATE(true, false)](const char* code) {
+    return in_name ? RelevanceCatalog::Row{code} : Book("Part", code);
+  };
+  RelevanceCatalog catalog{row("CMC-001"), row("CMD-003"), row("LM358N"), row("1N4148")};
+  catalog.options->strength_min = Strength::kWeak;
+  for (const char* typed : {"CMC-003", "cmc003", "CMX-001", "LM359N", "1N4149", "LM358-X1"})
+    CHECK(catalog.Find(typed) == "");
+  for (const char* typed : {"CMC-001", "cmc001", "cmc-00", "lm358", "4148", "cmc 003"})
+    CHECK(catalog.Find(typed) != "");
+}
+
+TEST_CASE("the terms of a code must be neighbors in one detail, be it short or prose") {
+  RelevanceCatalog catalog{
+      {.text = "Fast screw", .named = {{"id", "FAST-007"}, {"size", "8-32"}, {"ipn", "R-01-02"}}},
+      {.text = "CMC board", .named = {{"notes", AsProse("It replaces CMC-003 and XY-004")}}}};
+  for (const char* typed : {"FAST-032", "screw-32", "R-02-01", "CMC-004"})
+    CHECK(catalog.Find(typed) == "");
+  for (const char* typed : {"FAST-007", "fast-7", "8-32", "R-01", "CMC-003", "xy-00"})
+    CHECK(catalog.Find(typed) != "");
+}
+
+TEST_CASE("a partial match of a term with digits is faint, unless it is inside a word") {
+  RelevanceCatalog catalog{{"Bearing 62052RSH"}, {"UN55NU7100FXZA"}};
+  catalog.options->strength_min = Strength::kWeak;
+  CHECK(catalog.Find("u7100") == "UN55N[U7100]FXZA");
+  CHECK(catalog.Find("62062rsh").empty());
+  catalog.options->has_former_rules = true;
+  CHECK_FALSE(catalog.Find("62062rsh").empty());
+}
+
+TEST_CASE("a text that is no name of the hit is marked as a detail") {
+  const auto query = *ItemQuery::Parse("tolkein schuhe", {}, RelevanceOptions());
+  ItemMatcher matcher(query.get(), 2);
+  Item item{"id", "Laufschuhe"};
+  SetDetails({{"by", "Tolkien"}}, &item);
+  const Value body = EncodeItem(item);
+  const GradedItem hit(&matcher, "id", body.bytes());
+  matcher.MarkLike({"id", body.bytes()}, &hit.grading);
+  CHECK(Bracketed(matcher.Mark("Laufschuhe")) == "Lauf[schuhe]");
+  CHECK(Bracketed(matcher.Mark("Tolkien, Hausschuhe")) == "[Tolkien], Hausschuhe");
+  CHECK(Bracketed(matcher.Mark(AsProse("Tolkienesque"))) == AsProse("Tolkienesque"));
 }
 
 TEST_CASE("whole costs have the sort keys of release 0.3.0, and fractions lie between them") {

@@ -9,12 +9,33 @@
 
 #include "storage/index/inversion.h"
 #include "storage/index/segment_merge.h"
+#include "storage/index/word_record.h"
 #include "tests/storage/item_model.h"
 #include "tests/storage/segment_of.h"
 #include "tests/support/folder_image.h"
 
 namespace trifecta::storage {
 namespace {
+
+TEST_CASE("a word record has three bytes for each word, unless a number needs four") {
+  TextParts parts;
+  const std::string_view text = "new york";
+  parts.Assign({&text, 1});
+  std::string wide;
+  WordRecord::AppendHead(parts, 2, &wide);
+  PutFixed(&wide, uint32_t{0});
+  PutFixed(&wide, uint32_t{1} << WordRecord::kSlotFlagBits | WordRecord::kAtNextPlace);
+  const uint32_t last = GENERATE((1U << 21) - 1, 1U << 21);
+  std::string stored, again;
+  WordRecord::AppendRenumbered(
+      wide, [last](uint32_t own) { return own * last; }, true, &stored);
+  CHECK(stored.size() == wide.size() - (last < 1U << 21 ? 2 : 0));
+  const WordSpan second{last, last + 1};
+  CHECK(WordRecord(stored).Find({&second, 1}).all == 2);
+  WordRecord::AppendRenumbered(
+      stored, [last](uint32_t own) { return own / last; }, false, &again);
+  CHECK(again == wide);
+}
 
 TEST_CASE("A posting list gives back its ranks, in order and by seeking, at any density") {
   test::Twister random(1);

@@ -31,12 +31,12 @@ export const inFormTerms = message => message.replace('the parameter sheet choos
   .replace(/add encoding=(\S+)$/, 'enter $1 under Encoding');
 
 /**
- * @param {Item} item
+ * @param {Item & {named_details?: Record<string, string | string[]>}} item
  * @param {string} valueName The column of a value that is no object.
  */
-function previewOfItem({ id, text, aliases = [], details, tags = [], location, weight, value }, valueName) {
+function previewOfItem({ id, text, aliases = [], details, named_details: named, tags = [], location, weight, value }, valueName) {
   const shown = value !== null && typeof value === 'object' && !Array.isArray(value) ? Object.entries(value) : [[valueName, value]];
-  const parts = [['id', id === text ? undefined : id], ['also named', aliases.join(', ')], ['also found by', details],
+  const parts = [['id', id === text ? undefined : id], ['also named', aliases.join(', ')], ['also found by', named ? Object.values(named).flat().join(' \u00b7 ') : details],
     ['place', location && `${location.lat}, ${location.lon}`], ['rank', weight ? number(weight) : ''], ...shown]
     .filter(([, part]) => part !== undefined && part !== '')
     .map(([name, part]) => `${name}: ${shortened(typeof part === 'string' ? part : JSON.stringify(part), 2 * EXAMPLE_CHARACTERS)}`);

@@ -44,9 +44,9 @@ export const spelledOut = fields => ({ ...Object.fromEntries(FIELD_LISTS.map(mem
  * @returns {'all' | 'part' | 'none'}
  */
 export function visibilityOf(fields, name) {
-  const hidden = namesIn(fields, 'hidden'), showsDetails = !hidden.length && !namesIn(fields, 'search').length;
+  const hidden = namesIn(fields, 'hidden');
   const withheld = [...hidden, ...namesIn(fields, 'discard').filter(path => path !== '*')];
-  const shown = pathsIn(fields, 'id', 'text', 'aliases', 'tags', 'value', 'weight', 'location', 'expires', ...showsDetails ? ['details'] : [])
+  const shown = pathsIn(fields, 'id', 'text', 'aliases', 'tags', 'value', 'weight', 'location', 'expires', 'details')
     .filter(path => overlaps(path, name) && !withheld.some(one => covers(one, path) || covers(one, name)));
   if (!shown.length) return 'none';
   return shown.some(path => covers(path, name)) && !withheld.some(path => covers(name, path)) ? 'all' : 'part';
@@ -168,8 +168,7 @@ export function withRoleToggled(fields, columns, name, role) {
     const isOwn = !had && overlaps(name, other);
     if (!isOwn && visibilityOf(fields, other) === 'none') changed = concealed(changed, other);
   }
-  // Hiding another column takes the details from visitors, so this one may need a place in the value.
-  return role === 'show' && !had ? granted(changed, name, role) : changed;
+  return changed;
 }
 
 /**

@@ -177,7 +177,7 @@ const WORD_MATCHES = ['equals the query', 'equals the query, ignoring case, acce
   '1 typo from the query', 'begins 1 typo from the query', '2 typos from the query', 'begins 2 typos from the query'];
 
 function relevanceReasons({ cost, exact_cost = cost, strength, exact_name, exact_code, terms, factors }, weight) {
-  const matches = terms.map(({ term, match, text, in: member, cost, exact_cost = cost }) =>
+  const matches = terms.map(({ term, match, text, in: part, field: member = part, cost, exact_cost = cost }) =>
     `${quoted(term)}${text ? ' \u2192 ' + text : ''} (${match}${member ? ' in ' + member : ''}${cost ? ' +' + exact_cost : ''})`);
   const product = Object.values(factors).reduce((a, b) => a * b, 1);
   const named = Object.entries(factors).map(([name, factor]) => ` \u00d7\u00a0${+factor.toFixed(3)}\u00a0${name}`).join('');

@@ -122,12 +122,13 @@ export class SettingsPanel {
         report($('settings-status'), state);
         continue;
       }
-      const { done, stale, failed, no_record: unrecorded, errors } = state;
+      const { done, stale, failed, no_record: unrecorded, cut, errors } = state;
       $('derivation').hidden = done;
       /** @type {HTMLProgressElement} */ ($('derivation')).value = 1 - stale / Math.max(count, stale, 1);
       $('derivation-errors').replaceChildren(...errors.map((/** @type {Record<string, string>} */ { id, member, detail }) =>
         make('li', {}, `Item ${id}: ${detail ?? `its ${member} stays as it was`}`)));
       const rest = [failed && `${several(failed, 'item')} could not follow in full.`,
+        cut && `${several(cut, 'item')} had no room for all searched words.`,
         unrecorded && `${several(unrecorded, 'item')} kept no record, and stay as they are, with all that they show. Load them again.`].filter(Boolean).join(' ');
       report($('settings-status'), !done ? `Updating the items: ${number(stale)} left. Searches go on meanwhile.`
         : rest ? new Error(lead + rest) : lead && lead + 'All items are up to date.');

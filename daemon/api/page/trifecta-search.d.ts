@@ -18,6 +18,8 @@ export interface Item {
   matched?: string[];
   /** The details in such pieces, if a typed term was found there. */
   matched_details?: string[];
+  /** Each detail that matched and may be shown, with the name of its column. */
+  matched_fields?: { name?: string; matched: string[] }[];
   /** The typed terms that the item lacks. */
   missing?: string[];
   /** With `?explain=true` in `url`, under relevance ranking. */
@@ -28,7 +30,7 @@ export interface Item {
     strength?: 'close' | 'weak' | 'faint';
     exact_code?: boolean;
     exact_name: boolean;
-    terms: { term: string; match: string; text?: string; in?: 'details'; cost: number; exact_cost?: number }[];
+    terms: { term: string; match: string; text?: string; in?: 'details'; field?: string; cost: number; exact_cost?: number }[];
     factors: Record<string, number>;
   };
   /** With `?explain=true` in `url`, under other rankings. Lower tiers come first. */

@@ -12,8 +12,10 @@
   // The visitor's place is sent to about 100 m, and may be this old.
   const PLACE_DECIMALS = 3, PLACE_AGE_MS = 300_000;
   const METERS_PER_MILE = 1609.344;
-  // An alias or details of more characters are cut to this many matches, and the words around them.
+  // An alias or a detail of more characters are cut to this many matches, and the words around them.
   const UNCUT_LENGTH = 60, EXCERPT_MATCHES = 4;
+  // A row shows no more of the details that matched.
+  const EXCERPT_FIELDS = 4;
   const FIRST_WORDS = /^.{0,24}(?=\s|$)|^.{0,12}\p{M}*/u;
   const LAST_WORDS = /(?<=^|\s).{0,24}$|(?!\p{M})\S{0,12}$/u;
   // A mention that ends like this is finished, and a choice would erase the ending.
@@ -214,6 +216,42 @@
   }
 
   /**
+   * The details that matched, each after its label, with dots between them.
+   * @param {Element} box
+   * @param {Item} item A node of release 0.5.0 has only `matched_details`.
+   */
+  function matchedFields(box, { matched_details: joined, matched_fields: fields = joined ? [{ matched: joined }] : [] }) {
+    const labels = labelsIn(box), texts = new Set();
+    // A list and one of its elements often stand in two columns.
+    const distinct = fields.filter(({ matched }) => texts.size < texts.add(matched.join('')).size);
+    return distinct.slice(0, EXCERPT_FIELDS).flatMap(({ name, matched }, i, all) => {
+      const label = name === all[i - 1]?.name ? undefined : labels.get(name?.toLowerCase());
+      const field = element('span', { class: 'trifecta-field', dir: 'auto', ...name && { 'data-field': name } },
+        ...label ? [element('span', { class: 'trifecta-field-label' }, `${label}:`), ' '] : [], ...marked(excerpt(matched)));
+      return i > 0 ? [' \u00b7 ', field] : [field];
+    });
+  }
+
+  /**
+   * Reads the attribute `labels`, by names in lower case. A faulty one gives no labels.
+   * @param {Element} box
+   * @returns {Map<string | undefined, string>}
+   */
+  function labelsIn(box) {
+    const text = box.getAttribute('labels')?.trim() ?? '';
+    try {
+      // Without JSON, a label may have spaces, and ends before the next NAME=.
+      /** @type {string[]} */
+      const pairs = text.startsWith('[') ? JSON.parse(text) : text.split(/[\s,]+(?=[^\s,=]+=)/);
+      return new Map(pairs.filter(pair => pair.includes('=')).map(pair =>
+        [pair.slice(0, pair.indexOf('=')).toLowerCase(), pair.slice(pair.indexOf('=') + 1)]));
+    } catch {
+      console.warn('trifecta-search: the labels attribute is not a JSON array of strings');
+      return new Map();
+    }
+  }
+
+  /**
    * Such as "850 m" or "3.2 km", in the box's language and units.
    * @param {Element} box
    * @param {number | undefined} meters
@@ -235,7 +273,7 @@
   class TrifectaSearch extends HTMLElement {
     static formAssociated = true;
     static observedAttributes = ['url', 'key', 'search-key', 'tags', 'near', 'within', 'boost', 'miles', 'limit',
-      'distinct', 'distinct-tag', 'label', 'placeholder', 'id', 'required', 'required-text'];
+      'distinct', 'distinct-tag', 'label', 'labels', 'placeholder', 'id', 'required', 'required-text'];
 
     /** @type {TrifectaSearchElement['headers']} */
     headers = {};
@@ -629,10 +667,8 @@
       option.toggleAttribute('data-pinned', Boolean(item.pinned));
       if (pinnedText) option.append(element('span', { class: 'trifecta-pinned' }, pinnedText));
       if (detail) option.append(element('span', { class: 'trifecta-detail', dir: 'auto' }, detail));
-      if (item.matched_details) {
-        const pieces = marked(excerpt(item.matched_details));
-        option.append(element('span', { class: 'trifecta-excerpt', dir: 'auto' }, ...pieces));
-      }
+      const fields = matchedFields(this, item);
+      if (fields.length) option.append(element('span', { class: 'trifecta-excerpt', dir: 'auto' }, ...fields));
       if (item.missing?.length) {
         option.append(element('span', { class: 'trifecta-missing' }, this.getAttribute('missing-text') ?? 'Missing:',
           ...item.missing.flatMap(term => [' ', element('s', { dir: 'auto' }, term)])));

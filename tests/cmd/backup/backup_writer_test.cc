@@ -223,6 +223,18 @@ TEST_CASE("a backup of format 9 is the golden file, and only it has withheld and
   CheckGoldenBackup("backup-9", text + EndLine({0, "", 0, 1}, Crc32c(text), 9));
 }
 
+TEST_CASE("a backup with named details is the golden file, and is read without loss") {
+  const std::string lines =
+      CollectionLine({"books", {{"type", "items"}}}) + "1\t0\t" +
+      R"({"text":"Dune","details":"Herbert epic saga 4","named_details":{"author":"Herbert",)"
+      R"("genres":["epic","saga"],"cost":"4"},"origin":{"private_details":["cost"]}})"
+      "\n";
+  BackupHead head = kSomeHead;
+  head.format = 9;
+  const std::string text = HeadLine(head) + lines;
+  CheckGoldenBackup("backup-9-details", text + EndLine({1, "", 0, 1}, Crc32c(text), 9));
+}
+
 TEST_CASE("a backup refuses an item that is invalid or not as it is written") {
   const auto read = [](const std::string& field) {
     return ReadPlainBackup(

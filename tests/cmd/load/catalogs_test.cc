@@ -79,7 +79,7 @@ TEST_CASE("--items finds the id by its usual names, also to increment and to del
   CatalogLoader loader;
   for (const char* name : {"id", "_id", "objectID", "SKU", "Handle", "book_id", "movieId"}) {
     INFO(name);
-    const char* const rest = std::string_view(name) == "SKU" ? R"("details":"a")" : "";
+    const std::string rest = std::string_view(name) == "SKU" ? DumpedDetails({{name, "a"}}) : "";
     CHECK(loader.Items(StrCat(name, ",product\na,Lamp\n")).dump == DumpedItem("a", "Lamp", rest));
     const std::string object = StrCat("{\"", name, R"(":"a")");
     CHECK(loader.Items(object + R"(,"name":"Lamp"})").dump == DumpedItem("a", "Lamp", rest));
@@ -228,7 +228,7 @@ TEST_CASE("--items needs no flags for GeoJSON, Algolia's tags and Shopify's newe
   CHECK(loader.Items(R"({"hits":[{"name":"Lamp","_tags":["x"],"objectID":"1"}]})").dump ==
         DumpedItem("1", "Lamp", R"("tags":["x"])"));
   CHECK(loader.Items("Title,URL handle,SKU\nRing,ring,R-1\n,ring,R-2\n").dump ==
-        DumpedItem("ring", "Ring", R"("details":"R-1")"));
+        DumpedItem("ring", "Ring", DumpedDetails({{"SKU", "R-1"}})));
   CHECK(loader.Items("zip_code,city,state\n00501,Holtsville,NY\n00601,Adjuntas,PR\n")
             .Says("text: 'city'"));
 }
@@ -354,7 +354,7 @@ TEST_CASE("--sheet chooses a sheet by name or number, and a refusal lists the sh
   CatalogLoader loader;
   for (const char* sheet : {"other", "2"}) {
     CHECK(loader.Items(workbook, {"--sheet", sheet}).dump ==
-          DumpedItem("a", "Sofa", R"("details":"a")"));
+          DumpedItem("a", "Sofa", DumpedDetails({{"sku", "a"}})));
   }
   for (const char* flag : {"--id-field", "--sheet"}) {
     const auto refused = loader.Load("", workbook, {flag, "sku"});

@@ -45,8 +45,8 @@ TEST_CASE("an id that would merge different records loses to one that is unique"
       {R"([{"id":10,"objectID":"a","name":"Hammer"},{"id":11,"objectID":"b","name":"Saw"}])",
        tools},
       {"name,country,geonameid\nParis,FR,7\nParis,US,9\n",
-       DumpedItem("7", "Paris", R"("details":"FR")") +
-           DumpedItem("9", "Paris", R"("details":"US")")},
+       DumpedItem("7", "Paris", DumpedDetails({{"country", "FR"}})) +
+           DumpedItem("9", "Paris", DumpedDetails({{"country", "US"}}))},
   });
 }
 
@@ -105,21 +105,24 @@ TEST_CASE("a doubtful catalog is refused with flags that lose nothing and are re
 }
 
 TEST_CASE("the exports of shops load with their SKUs, and without drafts or shipping weights") {
-  const std::string sku = R"("details":"R-1")", tagged = R"("tags":["sale","new"],)" + sku;
+  const std::string sku = DumpedDetails({{"sku", "R-1"}});
+  const auto tagged = [](std::string_view column) {
+    return R"("tags":["sale","new"],)" + DumpedDetails({{column, "R-1"}});
+  };
   CheckItemLoadsAndSyncs({
       {"sku,name,weight\nR-1,Ring,9\n", DumpedItem("R-1", "Ring", sku, 9)},
       {"sku,product_type,name,weight,price\nR-1,simple,Ring,1,5\n", DumpedItem("R-1", "Ring", sku)},
       {"Handle,Title,Tags,Variant SKU,Status\nring,Ring,\"sale, new\",R-1,active\n"
        "hat,Hat,,H-1,draft\nhat,,,H-2,\n",
-       DumpedItem("ring", "Ring", tagged)},
+       DumpedItem("ring", "Ring", tagged("Variant SKU"))},
       {"ID,Type,SKU,Name,Published,Tags\n1,simple,R-1,Ring,1,\"sale, new\"\n2,simple,H,Hat,-1,\n",
-       DumpedItem("1", "Ring", tagged)},
+       DumpedItem("1", "Ring", tagged("SKU"))},
       {"ID,SKU,Name,Published,Regular price,Parent\n1,R-1,Ring,1,5,\n2,,Hat,0,,\n3,C,Cap,0,,\n"
        "4,,Hat - Red,1,5,id:2\n5,,Cap - Red,1,5,C\n",
-       DumpedItem("1", "Ring", sku)},
+       DumpedItem("1", "Ring", DumpedDetails({{"SKU", "R-1"}}))},
       {"name,slug,optionValues,sku\nRing,ring,S,R-1\n,,M,R-2\n", DumpedItem("R-1", "Ring", sku)},
       {"Product ID;Active (0/1);Name *;Reference #;Weight\n1;1;Ring;R-1;2\n",
-       DumpedItem("1", "Ring", sku)},
+       DumpedItem("1", "Ring", DumpedDetails({{"Reference #", "R-1"}}))},
   });
 }
 

@@ -355,25 +355,28 @@ TEST_CASE("a first load searches public columns, and no others") {
   };
   CHECK(first("Title,Author Name,Genres,blood_type,Publisher\nA,Orwell,Satire,0,x@y.org\n"
               "B,Austen,Satire,B,y@y.org\nC,Mann,Drama,A,z@y.org\nD,Zola,Drama,0,w@y.org\n") ==
-        DumpedItem("A", "A", R"("tags":["Genres=Satire"],"details":"Orwell Satire")"));
+        DumpedItem("A", "A",
+                   R"("tags":["Genres=Satire"],)" +
+                       DumpedDetails({{"Author Name", "Orwell"}, {"Genres", "Satire"}})));
   CHECK(first("Künstler;Titel;Produktkategorie;Einkauf\nKlee;Engel;Bild;teuer\n"
               "Arp;Wolke;Plastik;billig\n") ==
-        DumpedItem("Engel", "Engel", R"("details":"Klee Bild")"));
+        DumpedItem("Engel", "Engel",
+                   DumpedDetails({{"Künstler", "Klee"}, {"Produktkategorie", "Bild"}})));
   CHECK(first("Nom du produit,Catégorie,País\nBrie,Fromage,FR\nCidre,Boisson,ES\n") ==
-        DumpedItem("Brie", "Brie", R"("details":"Fromage FR")"));
+        DumpedItem("Brie", "Brie", DumpedDetails({{"Catégorie", "Fromage"}, {"País", "FR"}})));
   CHECK(first("nombre,estado\r\r\nAda,activo\r\r\nBo,anulado\r\r\nCy,activo\r\r\n") ==
         DumpedItem("Ada", "Ada"));
   CHECK(first("name,state\nA,OR\nB,WA\nC,CA\nD,NV\nE,UT\nF,ID\n") ==
-        DumpedItem("A", "A", R"("details":"OR")"));
+        DumpedItem("A", "A", DumpedDetails({{"state", "OR"}})));
   CHECK(first("name,lat,lng\nLima,-12,-77\n") ==
         DumpedItem("Lima", "Lima", R"("location":{"lat":-12,"lon":-77})"));
   CHECK(
       first(
           "first_name,last_name,city,team,lat,lon\nAda,King,York,Red,1,2\nBo,Li,Rome,Blue,3,4\n") ==
-      DumpedItem("Ada King", "Ada King", R"("details":"Red")"));
+      DumpedItem("Ada King", "Ada King", DumpedDetails({{"team", "Red"}})));
   CHECK(first(R"([{"film":"Alien","cast":["Weaver"],"note":"x","votes":9},)"
               R"({"film":"Heat","cast":["Pacino"],"note":"x","votes":7}])") ==
-        DumpedItem("Alien", "Alien", R"("details":"Weaver")", 9));
+        DumpedItem("Alien", "Alien", DumpedDetails({{"cast", "Weaver"}}), 9));
 }
 
 TEST_CASE("a load with column flags, or into a collection that exists, takes no public columns") {

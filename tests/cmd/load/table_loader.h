@@ -63,6 +63,18 @@ inline std::string DumpedItem(std::string_view id, std::string_view text,
                 rest.empty() ? "" : ",", rest, "}\n");
 }
 
+// The members of a dumped item with these names and texts, one for each.
+inline std::string DumpedDetails(
+    std::initializer_list<std::pair<std::string_view, std::string_view>> details) {
+  std::vector<std::string> texts, members;
+  for (const auto& [name, text] : details) {
+    texts.emplace_back(text);
+    members.push_back(StrCat('"', name, R"(":")", text, '"'));
+  }
+  return StrCat(R"("details":")", StrJoin(texts, " "), R"(","named_details":{)",
+                StrJoin(members, ","), '}');
+}
+
 // A cell is text, unless it is XML.
 inline std::string SheetRows(const std::vector<std::vector<const char*>>& rows) {
   std::string xml;

@@ -400,7 +400,7 @@ TEST_CASE_METHOD(MoveApi, "a temporary name leaves a few hundred bytes in the ca
     REQUIRE(Operate("move", name).status == 200);
     if (night == 1) before = catalog_bytes();
   }
-  CHECK(catalog_bytes() - before < size_t{9} * 400);
+  CHECK(catalog_bytes() - before < size_t{9} * 450);
 }
 
 TEST_CASE("The progress of a copy has its documented bytes, and merges to the furthest") {

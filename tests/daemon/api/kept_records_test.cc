@@ -88,7 +88,8 @@ TEST_CASE_METHOD(KeptApi, "a preview chooses fields, shows what visitors see, an
       "team-new/preview?fields=" + net::PercentEncode(R"({"value":"*","hidden":["cost"]})"), table);
   CHECK(Part(fixed, "items")
             .starts_with(R"([{"id":"1","text":"Drill","weight":0,)"
-                         R"("value":{"sku":"1","name":"Drill","brand":"Acme"}})"));
+                         R"("value":{"sku":"1","name":"Drill","brand":"Acme"},)"
+                         R"("named_details":{"sku":"1"}})"));
   CHECK(Part(Post("team-new/preview", "name,cost\nBolt,1\nBolt,2\n"), "doubt") != "null");
   CHECK(Post("team-new/preview?fields=%7B%22txt%22:%22a%22%7D", table).status == 400);
   CHECK(Get("team-new").find("collection_not_found") != std::string::npos);
@@ -272,7 +273,7 @@ TEST_CASE_METHOD(KeptApi, "a merge without a text gets the notes of a whole reco
   SetFields(R"({"id":"sku","text":"name","tags":["org"],"details":["about"],"aliases":["also"]})");
   const std::string member =
       GENERATE(as<std::string>(), R"("org":{"code":"east"})", R"("also":{"code":"east"})",
-               StrCat(R"("about":")", std::string(5000, 'a'), '"'));
+               StrCat(R"("about":")", std::string(9000, 'a'), '"'));
   const std::string notes = Part(
       Post("team-a/bulk?records=true", StrCat(R"({"sku":"1","name":"A",)", member, '}')), "notes");
   REQUIRE_FALSE(notes.empty());

@@ -44,7 +44,7 @@ struct RecordsApi : Api {
       R"({"objectID":"1","name":"Drill","sales":7,"brand":"Acme","sku":"D-1","size":{"w":1.50}})";
   const std::string drill_item =
       StrCat(R"({"id":"1","text":"Drill","weight":7,"tags":["brand=Acme"],"value":)", kDrill,
-             R"(,"details":"D-1"})");
+             R"(,"details":"D-1","named_details":{"sku":"D-1"}})");
 };
 
 TEST_CASE_METHOD(RecordsApi, "fields are shown, changed and removed like any setting") {
@@ -109,7 +109,7 @@ TEST_CASE_METHOD(RecordsApi, "bulk adds, merges, increments and deletes records"
   CHECK(Send("POST", "r/bulk?records=true", kDrill, "text/plain").status == 415);
   CHECK(Count() == 0);
   const std::string wordy =
-      StrCat(R"({"objectID":1,"name":"a","sku":")", std::string(3000, 'x'), "\"}");
+      StrCat(R"({"objectID":1,"name":"a","sku":")", std::string(9000, 'x'), "\"}");
   CHECK(bulk("add", wordy)["notes"].array().size() == 1);
 }
 

@@ -247,7 +247,7 @@ TEST_CASE("A decided change, a history and the list of generations have their do
         "---------11i\n"
         R"(f-------------------300{"id":"a","text":"b"})"
         "\n"
-        R"(y-------------------300{"---------2":{},"---------3":{"text":["a"]}})"
+        R"(y-------------------301{"---------2":{},"---------3":{"text":["a"]}})"
         "\n"
         R"(u-------------------600a---------4t---------5s---------5{"records":true})");
   CHECK(MergedRecord(before, *replication::DecodeChange(change.bytes())) == after);

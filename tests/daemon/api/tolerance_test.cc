@@ -39,6 +39,18 @@ TEST_CASE_METHOD(LightingShop,
   CHECK(Ids("lamp" + limit) == "eabd");
 }
 
+TEST_CASE_METHOD(LightingShop,
+                 "No item with a missing term follows a phrase, on pages of any size") {
+  AddProduct(R"({"id":"f","text":"It","weight":2,"details":"Stephen King"})");
+  AddProduct(R"({"id":"g","text":"Carrie","weight":1,"details":"Stephen King"})");
+  AddProduct(R"({"id":"h","text":"Stephen Kong"})");
+  AddProduct(R"({"id":"i","text":"Stephen Hero"})");
+  const std::string query = StrCat("stephen+king&limit=", GENERATE(range(1, 6)));
+  CHECK(Ids(query) == "fgh");
+  Admin("PUT", "shop/pins", R"({"pins":[{"query":"stephen king","ids":["a"]}]})");
+  CHECK(Ids(query) == "afgh");
+}
+
 TEST_CASE_METHOD(LightingShop, "A cursor keeps its tolerance, whatever changes between the pages") {
   const std::string close(Search("lamp&limit=1")["next"].string());
   const std::string wide(Search("lamp&limit=1&tolerance=wide")["next"].string());

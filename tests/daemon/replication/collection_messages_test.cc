@@ -119,7 +119,7 @@ TEST_CASE("A merge has the form of protocol 4, with its half-life and fields") {
   Mutation merge{MutationKind::kMerge,
                  "c",
                  7,
-                 MergeSettings{60, {R"({"text":"a"})"}}.Encode(),
+                 MergeSettings{60, {.fields = R"({"text":"a"})", .names_details = false}}.Encode(),
                  1,
                  net::ParseItemPatch("{}", "c")->patch};
   const std::string operands = "0163 08 10 3c000000 7b2274657874223a2261227d 027b7d";
@@ -135,7 +135,7 @@ TEST_CASE("A merge has the form of protocol 4, with its half-life and fields") {
 TEST_CASE("From protocol 5 on, a merge marks whole strings, and a patch may bring the fields") {
   Mutation update{.kind = MutationKind::kMerge,
                   .key = "c",
-                  .value = MergeSettings{60, {R"({"text":"a"})", false}}.Encode(),
+                  .value = MergeSettings{60, {R"({"text":"a"})", false, false, 0, false}}.Encode(),
                   .patch = net::ParseItemPatch("{}", "c")->patch};
   const std::string operands = "11 3c000000 77 7b2274657874223a2261227d 027b7d";
   CheckGolden(UpdateRequest{{update}, false, false, 1, 2, 3},
@@ -150,9 +150,12 @@ TEST_CASE("From protocol 5 on, a merge marks whole strings, and a patch may brin
 TEST_CASE("A derive has the fields with their revision, and is malformed without valid ones") {
   Mutation derive{.kind = MutationKind::kDerive,
                   .key = "c",
-                  .value = MergeSettings{60, {R"({"text":"a"})", true, true, 9}}.Encode()};
+                  .value = MergeSettings{60, {R"({"text":"a"})", true, true, 9, false}}.Encode()};
   CheckGolden(UpdateRequest{{derive}, false, false, 1, 2, 3},
               "01 11 40 00 01 02 03 01 0c 0163 00 13 3c000000 6b 7209 7b2274657874223a2261227d");
+  derive.value = MergeSettings{60, {R"({"text":"a"})", true, true, 9}}.Encode();
+  CheckGolden(UpdateRequest{{derive}, false, false, 1, 2, 3},
+              "01 11 40 00 01 02 03 01 0c 0163 00 14 3c000000 6b 6e 7209 7b2274657874223a2261227d");
   derive.value = MergeSettings{60, {"{}"}}.Encode();
   CHECK(IsMalformed(UpdateRequest{{derive}}));
 }
@@ -219,7 +222,12 @@ TEST_CASE("The bytes of item searches are fixed") {
 
 TEST_CASE("The bytes of a search by relevance are fixed") {
   ScanRequest scan = ItemScanRequest();
-  const storage::RelevanceOptions options{true, 60, {{0, 1, "Hi"}}};
+  storage::RelevanceOptions options{true, 60, {{0, 1, "Hi"}}};
+  scan.plan.query = storage::TermQuery{*storage::ItemQuery::Parse("Yo", {}, options), {2}, 1};
+  CheckGolden(
+      scan,
+      "01 03 01 fd01 ac02 020173 00 0a 1e 00 00 02 02596f 02 ac02 00 09 3c 01 00 01 024869 01");
+  options.has_former_rules = true;
   scan.plan.query = storage::TermQuery{*storage::ItemQuery::Parse("Yo", {}, options), {2}, 1};
   CheckGolden(
       scan,
@@ -228,15 +236,16 @@ TEST_CASE("The bytes of a search by relevance are fixed") {
 
 TEST_CASE("The bytes of a search for close results are fixed") {
   ScanRequest scan = ItemScanRequest();
-  const storage::RelevanceOptions options{.match_all = true,
-                                          .strength_min = storage::Strength::kClose};
+  const storage::RelevanceOptions options{
+      .match_all = true, .strength_min = storage::Strength::kClose, .has_former_rules = true};
   scan.plan.query = storage::TermQuery{*storage::ItemQuery::Parse("Yo", {}, options), {2}, 1};
   CheckGolden(scan, "01 03 01 fd01 ac02 020173 00 0a 1e 00 00 02 02596f 02 ac02 00 05 00 00 01");
 }
 
 TEST_CASE("The bytes of a language and of a synonym's cost are fixed") {
   ScanRequest scan = ItemScanRequest();
-  const storage::RelevanceOptions options{true, 60, {{0, 1, "Hi", 5}}, storage::LanguageOf("ru")};
+  storage::RelevanceOptions options{true, 60, {{0, 1, "Hi", 5}}, storage::LanguageOf("ru")};
+  options.has_former_rules = true;
   scan.plan.query = storage::TermQuery{*storage::ItemQuery::Parse("Yo", {}, options), {2}, 1};
   CheckGolden(scan,
               "01 03 01 fd01 ac02 020173 00 0a 5e 00 00 02 02596f 02 ac02 00 01 3c 01 00 01 024869 "

@@ -349,7 +349,7 @@ TEST_CASE("Clauses and counts have the bytes that the wire protocol describes") 
                                    "\x06\0\x01\x01t\x01\x01\x01u\x02\x01\x01i"s,
                                    "\x03\x01\x01v\x80\x80\x80\x80\x80\x80\x80\x80\x40", "\x04\0"s,
                                    place, "\x05\0"s, place, "\xac\x02",
-                                   "\0\0\0\x10"s,  // relevance
+                                   "\x08\0\0\x10"s,  // relevance
                                    "\x01\x02n=\x64\x05\x09\x01\x01x");
   CHECK(Encode(request) == bytes);
   SearchRequest decoded;

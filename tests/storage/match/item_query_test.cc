@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "storage/base/decay.h"
+#include "storage/base/details.h"
 #include "storage/base/entry.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
@@ -109,7 +110,7 @@ TEST_CASE("the largest item fits an entry and reads back whole") {
   item.aliases.assign(kItemAliasesMax, std::string(127, 'a'));
   item.tags.assign(kItemTagsMax, std::string(kItemTagBytesMax / kItemTagsMax, 'g'));
   item.value.assign(kItemValueBytesMax, '1');
-  item.Set(kDetailsMember, {std::string(kDetailsMember.bytes_max, 'd')});
+  item.Set(kDetailsMember, {std::string(kEarlyDetailsBytesMax, 'd')});
   REQUIRE(ValidateItem(item).ok());
   const Value body = EncodeItem(item, UINT32_MAX);
   CHECK(body.size() <= kEntryValueBytesMax);
