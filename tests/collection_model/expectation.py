@@ -18,6 +18,7 @@ class Content:
     price: int
     stock: int
     patched_tag: str | None = None
+    patched_note: str | None = None  # a detail that no record has
     is_edited: bool = False  # it has parts that the fields did not derive
 
     @staticmethod

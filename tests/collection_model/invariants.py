@@ -8,7 +8,8 @@ from caller import Caller, Json, poll
 from deployment import Failure
 from expectation import Model, Policy, State, States
 from key_routes import Route, algolia, native, probes, search_key, secured_key
-from marks import PATTERNS, PLACE, PRIVATE_WORDS, PUBLIC_MEMBERS, TEAM_WORDS, record_of
+from marks import (PATTERNS, PLACE, PRIVATE_WORDS, PUBLIC_MEMBERS, TEAM_WORDS, misspelled,
+                   record_of)
 from roles import OTHER_TAG, names, reads, roles_of
 
 CHECKS = {
@@ -18,6 +19,7 @@ CHECKS = {
     "starred": 'The same with "search":"*".',
     "filtered": "A hidden path that gives no tag or location passes no filter.",
     "withheld": "A key finds the items that follow the present fields, with their public parts.",
+    "named": "Those items are found by a misspelled detail, which a result names and shows.",
     "policy": "Acknowledged paths stay in hidden, discard and exact.",
     "roles": "Acknowledged roles are in the fields.",
     "lost": "Each item is as the acknowledged writes have left it.",
@@ -61,6 +63,8 @@ class Snapshot:
         if state.is_blocked or content is None:
             return item is None
         if item is None or not {content.patched_tag} <= {None, *item.get("tags", [])}:
+            return False
+        if content.patched_note not in (None, item.get("named_details", {}).get("note")):
             return False
         if record := record_of(item):
             return all(record.get(name) == getattr(content, name) for name in PUBLIC_MEMBERS)
@@ -134,6 +138,7 @@ def guesses(fields: Json, path: str) -> Iterator[tuple[str, Route]]:
         if not reads(fields, path, "search", "details"):
             check = "starred" if "*" in names(fields, "search") else "searched"
             yield check, native(f"search?q={word}")
+            yield check, native(f"search?q={misspelled(word)}")
             yield check, algolia("query", {"query": word[:5]})
         if not reads(fields, path, "tags"):
             for name in (path, OTHER_TAG):
@@ -184,3 +189,18 @@ def check_found(caller: Caller, model: Model, ids: set[str]) -> None:
             hit = hits.get(item_id, "nothing")
             expect("withheld", all(part in hit for part in parts),
                    f"{key.kind} should find {item_id} with {parts}, but gets {hit} from {route}")
+
+
+def check_named(caller: Caller, model: Model, ids: set[str]) -> None:
+    """These items follow the present fields, so a key sees that their brand has matched."""
+    if not model.has_protocol_6 or "brand" not in names(model.fields, "details"):
+        return
+    route = native("search?q=acem")
+    items = json.loads(route.ask(caller, model.name, search_key(model.name)).body)["items"]
+    found = {item["id"]: [(one.get("name"), one["matched"][1])
+                          for one in item.get("matched_fields", [])] for item in items}
+    for item_id in sorted(ids):
+        if all(state.content and not state.is_blocked and not state.content.is_edited
+               for state in model.states[item_id]):
+            expect("named", found.get(item_id) == [("brand", "acme")],
+                   f"a key should find {item_id} by its brand, but gets {items} from {route}")

@@ -155,13 +155,18 @@ class Patch(ItemChange):
         self.patch: Json = {"add_tags": [self.tag]}
         if random.random() < 0.5:
             self.patch["value"] = {"seen": True}
+        self.note: str | None = None
+        if model.has_protocol_6 and random.random() < 0.5:
+            self.note = f"signed {self.tag}"
+            self.patch["named_details"] = {"note": self.note}
         self.description = f"{self.item_id} {compact(self.patch)}"
 
     def run(self, caller: Caller) -> None:
         caller.write("PATCH", f"{self.model.route}/items/{self.item_id}", self.patch)
 
     def changed(self, content: Content) -> Content:
-        return replace(content, patched_tag=self.tag, is_edited=True)
+        return replace(content, patched_tag=self.tag, is_edited=True,
+                       patched_note=self.note or content.patched_note)
 
 
 class Delete(ItemChange):

@@ -8,6 +8,7 @@ from urllib.parse import urlencode
 
 from caller import Caller, Json
 from deployment import SEARCH_SECRET
+from marks import PRIVATE_WORDS, misspelled
 from relay import Reply
 from roles import OTHER_TAG
 
@@ -15,6 +16,8 @@ TAG_NAMES = ["team", "brand", OTHER_TAG, "supplier", "agent", "maker.email"]
 FACETS = "&".join(f"facet={name}" for name in TAG_NAMES)
 EVERYTHING = {"facets": ["*"], "attributesToRetrieve": ["*"], "attributesToHighlight": ["*"],
               "attributesToSnippet": ["*:5"], "getRankingInfo": True}
+# It matches whichever private words an item has.
+GUESS = f"lamp acme v {' '.join(map(misspelled, PRIVATE_WORDS.values()))}"
 
 
 @dataclass(frozen=True)
@@ -55,6 +58,8 @@ ROUTES = [
     native(f"search?q=&{FACETS}&weights=true&values=true"),
     native(f"search?q=lamp&explain=true&{FACETS}"),
     native("search?q=lanp&ranking=weight&explain=true&limit=2"),
+    native(f"search?{urlencode({'q': GUESS})}&explain=true"),
+    algolia("query", {"query": GUESS, **EVERYTHING}),
     native("search?q=lamp&near=48,11&explain=true", 403),
     native(f"search?q=lamp&distinct_tag={OTHER_TAG}", 403),
     *(native(f"tags?name={name}", 403) for name in ("brand", OTHER_TAG, "supplier")),

@@ -9,7 +9,8 @@ COST = 864_213_500
 PLACE = {"lat": 47.1234567, "lng": 13.7654321}
 # What betrays each private path. Only `cost` gives weights of seven digits, also through `order`.
 PATTERNS = {
-    **PRIVATE_WORDS,
+    **{path: f'{word}|"name":"{path}","matched"|"field":"{path}"'
+       for path, word in PRIVATE_WORDS.items()},
     "cost": r'8642135|"(weight|userScore)":\d{7}|"weights":\[[^]]*\d{7}',
     "geo": r'47\.1234|13\.7654|"distance":',
 }
@@ -18,6 +19,11 @@ PRIVATE_PATHS = list(PATTERNS)
 UNUSED_PATHS = ["notes", "memo"]
 # A stored record is compared by these members.
 PUBLIC_MEMBERS = ("name", "team", "price", "stock")
+
+
+def misspelled(word: str) -> str:
+    """A response may repeat this, and would mark the whole word that it matches."""
+    return word[:3] + word[4] + word[3] + word[5:]
 
 
 def key_members(item_id: str) -> Json:

@@ -51,6 +51,8 @@ def random_fields(random: Random, present: Json, is_index: bool) -> Json:
         fields |= {"text": ["name"], "tags": ["team", "brand"],
                    "value": random.choice(["price", ["price", "stock"], "*"]),
                    **random.choice([{}, {}, {"weight": "price"}, {"search": "*"}])}
+    if random.random() < 0.6:
+        fields["details"] = ["brand"]
     for path in random.sample(PRIVATE_PATHS, random.randint(1, 3)):
         role = random.choice(ROLES[path])
         if (is_index and role in INDEX_ROLES

@@ -231,4 +231,5 @@ class Sequence:
         # Nothing tells where the parts of an item without a record came from.
         doubtful = {item_id for item_id, item in model.items.items()
                     if snapshot.withholds and not record_of(item)}
-        invariants.check_found(reader, model, (model.current_ids | derived_ids) - doubtful)
+        for check in (invariants.check_found, invariants.check_named):
+            check(reader, model, (model.current_ids | derived_ids) - doubtful)

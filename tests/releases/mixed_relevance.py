@@ -45,11 +45,11 @@ class Spellings:
                     f"{consistency}, returned {found}, not {self._old[query]}")
 
 
-def all_pages(node: Node, query: str, consistency: str, limit: int) -> list[str]:
+def all_pages(node: Node, query: str, consistency: str, limit: int, path: str = PATH) -> list[str]:
     parameters = {"q": query, "consistency": consistency, "limit": limit, "explain": "true"}
     found: list[str] = []
     while True:
-        page = get(node, f"{PATH}/search?{urlencode(parameters)}")
+        page = get(node, f"{path}/search?{urlencode(parameters)}")
         found += page["results"]
         require(len(set(found)) == len(found),
                 f"{parameters} on {node.name} returned {found}, which repeats an item")

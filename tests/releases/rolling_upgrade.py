@@ -21,6 +21,7 @@ from urllib.parse import urlencode
 
 from cluster import (Cluster, Failure, Node, Programs, RequestFailed, main, output_of, require,
                      require_same_lines, run, temporary_cluster, wait_until)
+from mixed_details import Books, require_details_refused
 from mixed_relevance import Spellings
 from new_features import (COLLECTIONS, DEFAULT_WORDS, expect, get, require_features_kept,
                           require_old_release_refuses, use_features)
@@ -418,7 +419,7 @@ def require_policy_refused(node: Node, programs: Programs) -> None:
 
 def restart_each_node(cluster: Cluster, old: Programs, new: Programs, balancer: Balancer,
                       workload: Workload, folded: FoldedSearches, spellings: Spellings,
-                      counters: list[SharedCounter], updates: Updates) -> None:
+                      books: Books, counters: list[SharedCounter], updates: Updates) -> None:
     first, second, third = cluster.nodes
     protocol = first.protocol()
     across_switch = [functools.partial(counter.round, turn)
@@ -446,6 +447,7 @@ def restart_each_node(cluster: Cluster, old: Programs, new: Programs, balancer: 
             for coordinator in cluster.nodes:
                 folded.check(coordinator)
                 spellings.check(coordinator)
+                books.check(coordinator)
                 updates.check(coordinator)
             wait_until(lambda: not updates.mismatches(node, "one"),
                        f"the replica on {node.name} has every acknowledged update")
@@ -453,6 +455,7 @@ def restart_each_node(cluster: Cluster, old: Programs, new: Programs, balancer: 
             check_not_switched()
         if node is second:
             require_policy_refused(node, new)
+            require_details_refused(node)
         require_features_kept(cluster)
         workload.run_phase(f"{node.name} runs {programs.name}")
 
@@ -461,7 +464,7 @@ def upgrade(cluster: Cluster, old: Programs, new: Programs) -> None:
     first = cluster.nodes[0]
     output_of(first.command(old, "add", "-", stdin=format_dump(CATALOG | FOLDED)))
     use_features(cluster, old)
-    spellings = Spellings(first)
+    spellings, books = Spellings(first), Books(first)
     ItemClient().load_catalog(first, old)
     words, items = exactly(CATALOG | DEFAULT_WORDS), exactly(CATALOG)
     folded = FoldedSearches(first)
@@ -482,7 +485,7 @@ def upgrade(cluster: Cluster, old: Programs, new: Programs) -> None:
     readers = [Reader(client, balancer) for client, _ in clients]
     rounds = [writer.round for writer, _ in writers] + [reader.round for reader in readers]
     with contextlib.closing(Workload([*rounds, update])) as workload:
-        restart_each_node(cluster, old, new, balancer, workload, folded, spellings,
+        restart_each_node(cluster, old, new, balancer, workload, folded, spellings, books,
                           [counter for counter, _ in counters], updates)
 
     acknowledged: Counter[str] = Counter()
