@@ -13,6 +13,7 @@
 #include "tests/bench/common/tool_load.h"
 #include "tests/bench/items/item_client.h"
 #include "tests/bench/relevance/catalog_files.h"
+#include "tests/bench/relevance/column_comparison.h"
 
 namespace trifecta::bench {
 namespace {
@@ -33,7 +34,10 @@ constexpr char kUsage[] = R"(usage: bench_relevance [FLAGS]
                       Names are drawn uniformly for `_u`, otherwise by weight.
   --graded FILE       real queries for the catalog: lines of query, id and grade, with tabs.
                       The grade is the gain in nDCG; items without one gain nothing.
-  --sets NAMES        some of cities,packages,languages, or none (all; none if there is a catalog)
+  --columns FILE      records as NDJSON: title, author, optionally weight, and further strings.
+                      All are searched. It measures misspelled authors, author plus title, titles
+                      first, the CPU time per keystroke and the size of the index.
+  --sets NAMES        some of cities,packages,columns,languages, or none (all; none with a file)
   --languages CODES   for `languages`, some of ar,de,ja,ko,ru,th,zh (all)
   --peers NAMES       meilisearch or none (meilisearch)
   --searches N        generated queries of each kind (200)
@@ -46,7 +50,7 @@ constexpr char kUsage[] = R"(usage: bench_relevance [FLAGS]
   --dir DIR           a directory for the servers' data (the data set cache)
   --quick             20 queries of each kind, 3,000 items per set: a smoke test
 
-The first three files may be compressed. A name that never reaches the top 5 counts as its length
+The first four files may be compressed. A name that never reaches the top 5 counts as its length
 plus one keystroke.
 
 A second table for each catalog counts unrelated results. It searches 300 of the items for single
@@ -399,8 +403,8 @@ void CompareLanguages(const Flags& flags, size_t queries_max) {
 void Run(const Flags& flags) {
   const bool quick = flags.Has("quick"), has_catalog = flags.Has("catalog");
   const auto searches = Positive<size_t>(flags, "searches", quick ? "20" : "200");
-  const auto sets = flags.Choices("sets", {"cities", "packages", "languages", "none"},
-                                  has_catalog ? "none" : "all");
+  const auto sets = flags.Choices("sets", {"cities", "packages", "columns", "languages", "none"},
+                                  has_catalog || flags.Has("columns") ? "none" : "all");
   const auto generate = [&](const Items& items) {
     return GenerateQueries(items, ReadMisspellings(DataSetFile("misspelt")), searches);
   };
@@ -428,6 +432,15 @@ void Run(const Flags& flags) {
     const Items items = ReadItems(DataSetFile(flags.Text(name, name)), quick ? 3'000 : SIZE_MAX);
     Compare(name, items, generate(items), flags);
     compare_sample(name, items);
+  }
+  if (flags.Has("columns")) {
+    const std::filesystem::path path = flags.Text("columns", "");
+    CompareColumns(path.stem().stem(), ReadColumnCatalog(path), searches, flags);
+  }
+  if (sets.contains("columns")) {
+    ColumnCatalog catalog = ReadColumnCatalog(DataSetFile("columns"));
+    if (quick) catalog.records.resize(std::min<size_t>(catalog.records.size(), 3'000));
+    CompareColumns("packages", catalog, searches, flags);
   }
   if (sets.contains("languages")) CompareLanguages(flags, quick ? searches : SIZE_MAX);
 }

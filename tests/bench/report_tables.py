@@ -12,7 +12,7 @@ NOT_MEASURED = "Not measured."
 RATE = ("Nodes", "Per second", "Range", "p50, ms", "p99, ms", "CPU, µs")
 RELEVANCE = "`ranking=relevance`"
 PEER = re.compile("Meilisearch|Lucene|SQLite|RocksDB|LevelDB|LMDB|marisa")
-MORE_IS_BETTER = re.compile("Per second|M/s|, in top (5|10)|first,|MRR")
+MORE_IS_BETTER = re.compile("Per second|M/s|, in top (5|10)|first,|in their title|MRR")
 
 
 class ReportError(Exception):
@@ -116,6 +116,13 @@ def relevance(data: str, outputs: Outputs) -> str:
         RELEVANCE: RELEVANCE, "`ranking=weight`": r"\g<0>", r"Meilisearch \S+": r"\g<0>",
         "Meilisearch, weight first": "Meilisearch (weight first)"})
     return (table(items_of(outputs, "relevance", data), transposed(servers))
+            + peers_ahead(servers[0], servers, [title(row) for row in rows]))
+
+
+def searched_columns(outputs: Outputs) -> str:
+    rows = read(outputs, "relevance", "Columns: packages")[:-1]  # the last has no peer
+    servers = select(transposed(rows), {"Trifecta": r"\g<0>", r"Meilisearch \S+": r"\g<0>"})
+    return (table("Packages with columns", transposed(servers))
             + peers_ahead(servers[0], servers, [title(row) for row in rows]))
 
 
@@ -270,11 +277,15 @@ def headlines_of(data: str, typed: str, outputs: Outputs) -> list[Row]:
     sizes = item_sizes(data, outputs)
     peer = next((title(row) for row in costs if PEER.search(title(row))), "Meilisearch")
     ours, theirs = ({"": f"{typed.capitalize()}: {server}"} for server in ("Trifecta", peer))
+    # Cities have no further columns.
+    columns = [] if data == "cities" else transposed(read(outputs, "relevance", f"Columns: {data}"))
     for name, rows, measure, unit in (
             ("Keystrokes until a random item is in the top 5", quality,
              "Keystrokes to the top 5, uniformly", ""),
             ("In the top 5 despite a misspelling", quality, "Real misspelling, in top 5, %", "%"),
             ("In the top 5 despite an extra word", quality, "Extra word, in top 5, %", "%"),
+            ("In the top 5 by a misspelled author", columns,
+             "Misspelled surname, in top 5, %", "%"),
             ("Rows that lack the typed word, among 300 items", sample,
              "Present word, rows that lack it, %", "%"),
             ("Server CPU per keystroke", costs, "Mean, µs", " µs"),
@@ -283,7 +294,7 @@ def headlines_of(data: str, typed: str, outputs: Outputs) -> list[Row]:
             ("Disk space", sizes, "Disk, MiB", " MiB")):
         peers = sorted((row[measure] for row in rows if PEER.search(title(row))), key=number,
                        reverse=bool(MORE_IS_BETTER.search(measure)))
-        ours[name] = rows[0][measure] + unit
+        ours[name] = rows[0][measure] + unit if rows else "-"
         theirs[name] = peers[0] + unit if peers else "-"
     return [ours, theirs]
 
@@ -313,6 +324,7 @@ def for_each_catalog(block: Callable[[str, Outputs], str]) -> Block:
 
 BLOCKS: dict[str, Block] = {
     "relevance": for_each_catalog(relevance),
+    "columns": searched_columns,
     "unrelated": for_each_catalog(unrelated),
     "languages": languages,
     "typos": typos,

@@ -140,11 +140,11 @@ double LoadedCluster::Restart() {
   return bytes / static_cast<double>(daemons_.size());
 }
 
-double LoadedCluster::BaseFileBytes() const {
+double LoadedCluster::FileBytes(std::string_view prefix) const {
   double bytes = 0;
   for (const auto& daemon : daemons_) {
     for (const auto& file : std::filesystem::directory_iterator(daemon->data_dir())) {
-      if (!file.path().filename().string().starts_with("base-")) continue;
+      if (!file.path().filename().string().starts_with(prefix)) continue;
       std::error_code removed;
       const uintmax_t size = file.file_size(removed);
       if (!removed) bytes += static_cast<double>(size);

@@ -73,7 +73,8 @@ class LoadedCluster {
   // of a data directory while its node was stopped.
   double Restart();
   // Means over the nodes, in bytes.
-  double BaseFileBytes() const;
+  double FileBytes(std::string_view prefix) const;  // of the files whose names begin so
+  double BaseFileBytes() const { return FileBytes("base-"); }
   double MemoryBytes() const;
 
  private:

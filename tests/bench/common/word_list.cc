@@ -85,6 +85,7 @@ std::string DataSetFile(const std::string& name, size_t count) {
                                         "counts",
                                         "misspelt",
                                         "packages",
+                                        "columns",
                                         "cities",
                                         "names",
                                         "titles",

@@ -96,6 +96,27 @@ Items ReadCatalog(const std::string& path) {
   return items;
 }
 
+ColumnCatalog ReadColumnCatalog(const std::string& path) {
+  ColumnCatalog catalog;
+  ParseLines(path, "a JSON object with a title and an author", [&](const std::string& line) {
+    const Result<net::JsonValue> json = net::ParseJson(line);
+    if (!json.ok() || (*json)["title"].string().empty()) return false;
+    for (const auto& [name, value] : json->object()) {
+      if (catalog.records.empty() && name != "title" && name != "author" && name != "weight" &&
+          name != "id")
+        catalog.others.push_back(name);
+    }
+    ColumnRecord& record = catalog.records.emplace_back();
+    record.title = (*json)["title"].string();
+    record.author = (*json)["author"].string();
+    record.weight = (*json)["weight"].number();
+    for (const std::string& name : catalog.others)
+      record.others.emplace_back((*json)[name].string());
+    return true;
+  });
+  return catalog;
+}
+
 std::vector<std::string> ReadPlainQueries(const std::string& path) {
   std::vector<std::string> queries;
   ParseLines(path, "one query, without tabs", [&](const std::string& line) {

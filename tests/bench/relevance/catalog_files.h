@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "tests/bench/relevance/column_queries.h"
 #include "tests/bench/relevance/judged_queries.h"
 
 namespace trifecta::bench {
@@ -19,6 +20,7 @@ struct AnnotatedNames {
 // By language, from the data set `annotations`.
 std::map<std::string, AnnotatedNames> ReadAnnotations(const std::string& path);
 Items ReadCatalog(const std::string& path);
+ColumnCatalog ReadColumnCatalog(const std::string& path);
 std::vector<std::string> ReadPlainQueries(const std::string& path);
 JudgedQueries ReadQueries(const std::string& path);
 JudgedQueries ReadGradedQueries(const std::string& path);
