@@ -74,7 +74,9 @@ SortKey CheckRelevance(const IndexedItem& item, std::string_view typed) {
   const ItemView view(TextOf(item.key), item.body);
   std::vector<MatchMark> marks;
   const Grading grading = matcher.Describe(key, &marks);
-  matcher.MarkLike(view, &grading);
+  // Both texts that CheckMarks compares must be names, since a detail has other rules.
+  const Value longer = EncodeItem({"id", StrCat(view.text(), "\u3000")});
+  matcher.MarkLike({"id", longer.bytes()}, &grading);
   CheckMarks(view.text(), &matcher);
   CheckHighlight(view, &matcher, grading, marks);
   CheckDetailHighlights(view, &matcher, marks);
