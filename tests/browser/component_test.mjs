@@ -455,7 +455,7 @@ test('a match in the details or in a long alias is shown with a few words around
   await open({ url: node + '/api/v1/collections/phones', key: keyFor('-C', 'phones') });
   await find('battery');
   const words = '… screen and a long battery life that lasts for two …';
-  await browser.shows('[role=option]', ['Spare Battery', `Flip (${words})`, `Phone | ${words}`, 'Torch | <b>battery</b>',
+  await browser.shows('[role=option]', ['Spare Battery', `Flip (${words})`, 'Torch | <b>battery</b>', `Phone | ${words}`,
     `手机 | … ${'大'.repeat(12)}battery${'小'.repeat(12)} …`]);
   await browser.shows('.trifecta-excerpt mark', ['battery', 'battery', 'battery']);
   assert.deepEqual(await browser.accessibilityFaults(), []);
