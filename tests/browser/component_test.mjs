@@ -469,7 +469,7 @@ test('a row shows the columns that matched, each apart, and a label before those
   await open({ url: node + '/api/v1/collections/films', key: keyFor('-C', 'films'), labels: 'director=Directed by <b>=<i>' });
   await find('nolna');
   await browser.shows('[role=option]', ['Inception | Directed by: Christopher Nolan']);
-  await find('action warner nolan');
+  await find(' action warner');
   await browser.shows('.trifecta-excerpt', ['Directed by: Christopher Nolan \u00b7 Action \u00b7 <i>: Warner']);
   await browser.shows('.trifecta-field[data-field=genres] mark', ['Action']);
   assert.deepEqual(await browser.accessibilityFaults(), []);
