@@ -261,7 +261,7 @@ unsigned TextMatch::FindPlaces(std::span<const TextPart> parts, const Reading& r
     }
     if (std::ssize(places_) > first) return reading.cost;
   }
-  size_t strict = 0;
+  size_t strict = 0, halves = 0;
   work_ += parts.size() / 4;
   for (size_t i = 0; i < parts.size(); ++i) {
     const TextPart& part = parts[i];
@@ -273,12 +273,18 @@ unsigned TextMatch::FindPlaces(std::span<const TextPart> parts, const Reading& r
                        : reading.kind == Reading::kSpelling
                            ? MatchSpelling(reading, words[0], text_, part)
                            : MatchWords(reading, words, text_, part);
-    if (!place || IsHalfOfSplit(*place)) continue;
+    if (!place) continue;
+    if (IsHalfOfSplit(*place)) {
+      // In "fire fox firefox", this is the word that the third term needs.
+      halves += place->strict && !query_.options().has_former_rules ? 1 : 0;
+      continue;
+    }
     if (reading.typos && part.source == TextPart::kProse && !place->whole) continue;
     places_.push_back(*place);
     strict += place->strict ? 1 : 0;
   }
-  if (reading.may_be_loose && strict < reading.places_min) return kLooseCost;
+  if (reading.may_be_loose && (strict == 0 || strict + halves < reading.places_min))
+    return kLooseCost;
   places_.erase(std::remove_if(places_.begin() + first, places_.end(),
                                [](const Place& place) { return !place.strict; }),
                 places_.end());

@@ -317,9 +317,8 @@ std::optional<Factors> BestFirst::FactorsOf(const Set& set, const WordRecord& re
     Phrases phrases{~Places{0}, record.name_begins(), 1};
     bool has_accents = false;
     size_t prose_terms = 0;
-    Places detail_begins = 0;  // the first term may begin a detail
+    Places open = ~Places{0};  // a phrase may begin a detail, but not continue into one
     for (const Edge* const edge : paths_.EdgesOf(set.path)) {
-      const Places open = ~std::exchange(detail_begins, record.detail_begins());
       const EdgeMatch match = edges.Match(
           *edge, record, rank, {phrases.any & open, phrases.of_names & open, phrases.of_start});
       if (!match.is_found) return std::nullopt;
@@ -329,6 +328,7 @@ std::optional<Factors> BestFirst::FactorsOf(const Set& set, const WordRecord& re
       has_accents |= edge->has_accents;
       if (match.needs_prose) prose_terms += edge->end - edge->first;
       phrases = match.next;
+      open = ~record.detail_begins() | match.unmoved;
     }
     factors &= ~kAnyShort | ShortFactorsOf(prose_terms);
     if (!has_accents) factors &= ~kAccents;

@@ -314,6 +314,7 @@ void EdgeRows::Match(const Form& form, const WordRecord& record, Phrases before,
   if (reading.kind == Reading::kSynonym) {
     const bool takes_no_place = query_.WordsIn(reading)[0].letters == kAmpersand;
     match->next.any |= takes_no_place ? before.any : record.Following(before.any);
+    match->unmoved |= takes_no_place ? before.any : 0;
     return;
   }
   match->is_typed = true;

@@ -27,6 +27,7 @@ struct EdgeMatch {
   bool is_found = false, is_whole = false, is_typed = false, may_have_accents = false;
   Phrases next{};
   bool needs_prose = false;
+  Places unmoved = 0;  // those of `next` that an ampersand, which takes no place, has left
 };
 
 // One search.

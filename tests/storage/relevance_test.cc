@@ -320,6 +320,11 @@ TEST_CASE("a split word is not taken for two abbreviations") {
         "[Firefox] ESR; FoxyProxy for [Firefox]");
 }
 
+TEST_CASE("an item with a word and its two halves matches its own text without a cost") {
+  CHECK(RelevanceCatalog{{"Firefox", 1'000}, {"fire fox firefox"}}.Find("fire fox firefox", 1) ==
+        "[fire] [fox] [firefox]");
+}
+
 TEST_CASE("lacking a much longer term is worse than lacking another") {
   CHECK(RelevanceCatalog{{"big red", 5}, {"red umbrella"}}.Find("big red umbrella") ==
         "[red] [umbrella] -big; [big] [red] -umbrella");
@@ -456,6 +461,11 @@ TEST_CASE("a phrase lies within one detail, and a whole detail outranks heavier 
         "C / author=[Stephen] [King]; B / author=[Stephen] [King] and Peter Straub; "
         "A / star=[Stephen] / star=[King]");
   CHECK(catalog.Find("stephenking").find("A /") == std::string::npos);
+}
+
+TEST_CASE("a phrase may begin with the ampersand that begins a detail") {
+  RelevanceCatalog catalog{Book("A", "Hall Press & Sons", 4), Book("B", "&Sons Press Hall", 3)};
+  CHECK(catalog.Find("quux and sons press", 1) == "B / author=[&Sons] [Press] Hall -quux");
 }
 
 TEST_CASE("details give no partial match, and no name for an extra term") {
