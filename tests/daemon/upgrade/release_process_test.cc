@@ -157,8 +157,13 @@ TEST_CASE("a stopped or killed node of each release upgrades to this release and
   ExpectUpgrade("7ed675a", "single-reused-log", 1);
 }
 
-TEST_CASE("three nodes of each release, one stale, upgrade to this release and to later ones") {
-  ExpectUpgrade(GENERATE(from_range(kReleases)), "cluster3-hints", 3);
+TEST_CASE("three nodes of each release up to 0.2.0, one stale, upgrade to this and later ones") {
+  ExpectUpgrade(GENERATE(from_range(kReleases.begin(), kReleases.begin() + 3)), "cluster3-hints",
+                3);
+}
+
+TEST_CASE("three nodes of each release from 0.3.0, one stale, upgrade to this and later ones") {
+  ExpectUpgrade(GENERATE(from_range(kReleases.begin() + 3, kReleases.end())), "cluster3-hints", 3);
 }
 
 TEST_CASE("a stale search node of each release and its replica upgrade to this and later ones") {
