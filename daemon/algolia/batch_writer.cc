@@ -37,10 +37,11 @@ Result<WriteTarget> BatchWriter::Open(std::string_view name) {
   for (const Target& earlier : targets_) {
     if (!*scope) TRIFECTA_RETURN_IF_ERROR(net::CheckIndexSpelling(name, earlier.index.name));
   }
-  const net::Mapping mapping =
-      *scope ? (*scope)->record.mapping() : net::Mapping{net::kIndexFields, false, true};
-  net::Fields fields = *mapping.Parse();
-  fields.names_details = call_.collections().protocol() >= net::kDetailsProtocol;
+  const net::ProtocolVersion protocol = call_.collections().protocol();
+  net::Fields fields =
+      *(*scope ? (*scope)->record.mapping(protocol)
+               : net::Mapping{net::kIndexFields, false, true, 0, protocol >= net::kDetailsProtocol})
+           .Parse();
   targets_.push_back({std::move(*index), std::move(*scope), std::move(fields)});
   return Open(name);
 }

@@ -185,9 +185,8 @@ class IndexCopy {
     assert(progress_.generation > record.generation &&
            progress_.basis == record.mapping().revision);
     record.ChangeForGeneration(progress_.settings, progress_.revision);
-    net::Fields fields = *record.mapping().Parse();
+    net::Fields fields = *record.mapping(call_.collections().protocol()).Parse();
     fields.keeps_records = true;
-    fields.names_details = call_.collections().protocol() >= net::kDetailsProtocol;
     CallOptions quorum = call_.options;
     quorum.consistency = Consistency::kQuorum;
     BulkWriter writer(context.coordinator, context.bulk_window, context.clock,

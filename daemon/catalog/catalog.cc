@@ -145,8 +145,10 @@ std::string_view CatalogRecord::Get(const net::Setting& setting) const {
   return setting.choices.empty() ? state.text.bytes() : setting.Choice(state.value);
 }
 
-net::Mapping CatalogRecord::mapping() const {
-  net::Mapping mapping{Get(net::kFieldsSetting), Get(net::kTagStringsSetting) == "split"};
+net::Mapping CatalogRecord::mapping(net::ProtocolVersion protocol) const {
+  net::Mapping mapping{.fields = Get(net::kFieldsSetting),
+                       .splits_tags = Get(net::kTagStringsSetting) == "split",
+                       .names_details = protocol >= net::kDetailsProtocol};
   if (mapping.fields.empty()) return mapping;
   mapping.keeps_records = Get(net::kRecordsSetting) == "true";
   if (!mapping.keeps_records && !net::Rederives(mapping.fields) &&

@@ -112,8 +112,8 @@ struct CatalogRecord {
   const OptionState& Get(Option option) const;
   // The text that is in effect for one of kOptionSettings.
   std::string_view Get(const net::Setting& setting) const;
-  // Both point into this record.
-  net::Mapping mapping() const;
+  // Both point into this record. A caller that derives items passes the cluster's protocol.
+  net::Mapping mapping(net::ProtocolVersion protocol = net::kProtocolVersion) const;
   net::Provenance provenance() const;
   // That of the mapping, even if items have no use for it.
   Generation mapping_revision() const;

@@ -77,11 +77,7 @@ struct Scope {
   }
 
   // How records become items under that protocol.
-  net::Mapping mapping() const {
-    net::Mapping mapping = record.mapping();
-    mapping.names_details = protocol >= net::kDetailsProtocol;
-    return mapping;
-  }
+  net::Mapping mapping() const { return record.mapping(protocol); }
 
   CallOptions ForRead(CallOptions options) const {
     options.learned_at = learned_at;

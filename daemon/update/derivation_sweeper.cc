@@ -137,14 +137,13 @@ bool DerivationSweeper::Advance(Pass* pass) {
   const Result<std::vector<CatalogRecord>> records = Read({&name, 1});
   if (!records.ok() || !records->front().on_quorum) return false;
   const CatalogRecord& record = records->front();
-  net::Mapping mapping = record.mapping();
+  const ViewPtr view = parts_.view();
+  const net::Mapping mapping = record.mapping(view->ring->protocol);
   if (!net::Rederives(mapping.fields)) return false;
   if (record.generation != pass->record.generation ||
       mapping.revision != pass->record.mapping().revision)
     *pass = {pass->name, record, pass->of_blocks};
 
-  const ViewPtr view = parts_.view();
-  mapping.names_details = view->ring->protocol >= net::kDetailsProtocol;
   storage::SearchPlan plan =
       PlanOfPass(pass->name, record, pass->of_blocks, true, parts_.batch_items);
   if (!SkipOthers(*view, plan.prefix, pass)) return false;

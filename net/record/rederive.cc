@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "net/named_details.h"
 #include "net/record/record_tags.h"
 #include "storage/base/entry.h"
 #include "storage/base/tags.h"
@@ -33,14 +34,12 @@ bool MapsMember(const Fields& fields, const ItemMember& member) {
 // Gives `derived` the details of `stored` whose names are edited.
 void KeepEditedDetails(const Item& stored, const Origin& origin, Item* derived) {
   if (!origin.HasEditedDetails()) return;
-  std::vector<Detail> details = CopyOfDetails(*derived);
-  for (Detail& one : details) {
-    if (origin.IsEdited('=' + one.name)) one.text.clear();
+  std::vector<Detail> edited = CopyOfDetails(stored);
+  std::erase_if(edited, [&origin](const Detail& one) { return !origin.IsEdited('=' + one.name); });
+  for (const std::string& edit : origin.edited) {
+    if (edit.starts_with('=')) edited.push_back({edit.substr(1), ""});  // also removes a name
   }
-  for (Detail& one : CopyOfDetails(stored)) {
-    if (origin.IsEdited('=' + one.name)) details.push_back(std::move(one));
-  }
-  SetDetails(std::move(details), derived);
+  MergeNamedDetails(edited, derived);
 }
 
 // Whole items and patches may have put such members there.
