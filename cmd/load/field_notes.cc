@@ -8,6 +8,75 @@
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {
+namespace {
+
+std::string AdviceOnFinding(const net::Finding& finding) {
+  using net::Finding;
+  switch (finding.kind) {
+    case Finding::kRemark:
+    case Finding::kLoss:
+    case Finding::kInvalidWeights:
+      break;
+    case Finding::kUnreadableMember:
+      return StrCat("name a path into it, or use ", FindItemMember(finding.role)->load_option.flag,
+                    " none");
+    case Finding::kOversizedRecord:
+      return "or add --discard-field";
+    case Finding::kFractionalId:
+      return "--items stores it as 7";
+    case Finding::kUnreadArray:
+      return "to read its elements, add --items";
+    case Finding::kUnsplitList:
+      return StrCat("if it is a list, add --list-separator '", finding.value, "'");
+    case Finding::kGuess:
+      return "if the guess is wrong, use --field, --id-field or --weight-field with --replace";
+    case Finding::kRivalWeights:
+      return "name one with --weight-field";
+    case Finding::kMass:
+      return "to rank by it, name it with --weight-field";
+    case Finding::kNoUpdateId:
+      return "name their column with --id-field";
+    case Finding::kNoUniqueId:
+      return StrCat("name a unique column with --id-field, which visitors then see, or name ",
+                    finding.value, " to keep the last of each");
+    case Finding::kMergingId:
+      return StrCat(
+          "with the --id-field below, ", finding.value,
+          " are lost, unless you add columns to it after commas, which visitors then see");
+    case Finding::kRenamedExactTag:
+      return "name its column with --exact-tag-field";
+    case Finding::kAbsentExactTag:
+      return StrCat("name the column of that exact tag with --exact-tag-field ", finding.value,
+                    "=COLUMN");
+    case Finding::kOneCoordinate:
+      return "name the other with a second --location-field";
+    case Finding::kPublicValue:
+      return "to keep them private, use --update --records";
+    case Finding::kUnpublished:
+      return StrCat("to filter by it, add --tag-field ", ShellWord(finding.column));
+  }
+  return "";
+}
+
+std::string AdviceOnUnfitInput(const net::FieldChoice& choice) {
+  std::string advice = StrCat(
+      "If it has another name, give that with ", choice.lacks_id ? "--id-field" : "",
+      choice.lacks_id && choice.lacks_text ? " and " : "", choice.lacks_text ? "--field" : "",
+      choice.lacks_id ? ". Even --update needs the ids"
+                      : ". To change parts of the stored items by their ids, add --update");
+  if (choice.may_merge) advice += " --records, which shows visitors no further column";
+  if (!choice.exposed.empty())
+    StrAppend(&advice, "; it puts ", choice.exposed,
+              " into their values, which search keys can read");
+  return advice;
+}
+
+}  // namespace
+
+std::string WithAdvice(const net::Finding& finding) {
+  const std::string advice = AdviceOnFinding(finding);
+  return StrCat(finding.sentence, advice.empty() ? "" : "; ", advice);
+}
 
 std::string ListAtMost(std::span<const std::string> labels, size_t count) {
   if (labels.size() <= count) return StrJoin(labels, ", ");
@@ -80,8 +149,8 @@ std::string FlagsOf(const net::Fields& fields) {
 
 ListKind RefuseUnfitInput(std::string_view name, const net::FieldChoice& choice,
                           std::string_view columns) {
-  ListKind kind = NotAList(Escaped(StrCat(name, ", but ", choice.doubt)), "",
-                           StrCat(columns, '\n', Escaped(choice.remedy), '.'));
+  ListKind kind = NotAList(Escaped(StrCat(name, ", but ", choice.doubt.sentence)), "",
+                           StrCat(columns, '\n', Escaped(AdviceOnUnfitInput(choice)), '.'));
   if (choice.suggested.patches) kind.flags = kUpdateFlag;
   if (choice.suggested.merges) kind.flags += " --records";
   kind.items = kind.is_unfit = true;
@@ -90,7 +159,7 @@ ListKind RefuseUnfitInput(std::string_view name, const net::FieldChoice& choice,
 
 void ReportChoice(const net::FieldChoice& choice, bool leaves_columns_out,
                   const LoadOptions& options, ListKind* kind) {
-  for (const std::string& note : choice.notes) kind->AddNote(Escaped(note));
+  for (const net::Finding& note : choice.notes) kind->AddNote(Escaped(WithAdvice(note)));
   kind->chosen = net::SettingOfFields(choice.fields);
   if (choice.is_recalled || options.op != net::BulkOp::kAdd) return;
   kind->setting = kind->chosen;

@@ -28,6 +28,9 @@ std::string PrintedShellWord(std::string text);
 // The flags that name these fields, each after a space.
 std::string FlagsOf(const net::Fields& fields);
 
+// The sentence, and the flags that would settle it.
+std::string WithAdvice(const net::Finding& finding);
+
 // For a choice that `is_unfit`. `name` says what the input is, and `columns` what it has.
 ListKind RefuseUnfitInput(std::string_view name, const net::FieldChoice& choice,
                           std::string_view columns);

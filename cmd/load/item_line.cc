@@ -154,11 +154,12 @@ class ItemMembers {
         continue;
       if (const ItemMember* known = FindItemMember(member.name)) {
         if (!IsOwn(*known))
-          note(StrCat('"', member.name, "\" is ignored without ", known->load_option.flag));
+          note({StrCat('"', member.name, "\" is ignored without ", known->load_option.flag)});
         continue;
       }
-      note(StrCat('"', member.name,
-                  R"(" is not a member of an item and is ignored; put it in "value" to keep it)"));
+      note(
+          {StrCat('"', member.name,
+                  R"(" is not a member of an item and is ignored; put it in "value" to keep it)")});
     }
   }
 

@@ -139,12 +139,13 @@ void CheckChoice(JsonValues values, const net::RecordSample& sample, const net::
   for (const std::string& path : named.Names()) {
     if (const auto* column = sample.Find(path); column != nullptr && column->filled > 0) continue;
     if (path != given.id && path != given.weight && path != given.word) {
-      choice->notes.push_back(StrCat("the first objects have no member \"", path, '"'));
+      std::string& sentence = choice->notes.emplace_back().sentence;
+      sentence = StrCat("the first objects have no member \"", path, '"');
       if (const auto* inner = sample.Find("properties." + path))
-        StrAppend(&choice->notes.back(), " (did you mean \"", inner->field, "\"?)");
+        StrAppend(&sentence, " (did you mean \"", inner->field, "\"?)");
       continue;
     }
-    choice->doubt = StrCat("they have no member \"", path, '"');
+    choice->doubt = {StrCat("they have no member \"", path, '"')};
     choice->suggested = {};
     choice->lacks_text = true;
     return;
@@ -152,13 +153,14 @@ void CheckChoice(JsonValues values, const net::RecordSample& sample, const net::
   const net::Fields weighted{.weight = choice->fields.weight, .items = true};
   const auto read = [&weighted, are_rows](const std::string& value) {
     net::Record record{.is_json = !are_rows, .leniency = net::Leniency::kOptional};
-    const Status status = net::ApplyFields(
-        net::MembersOf(value), weighted, [](std::string_view) {}, &record);
+    const Status status =
+        net::ApplyFields(net::MembersOf(value), weighted, net::IgnoreNote, &record);
     return status.ok() ? record.weight_problem : status;
   };
   if (read(values[0]).ok() || HoldsForMost(values, [&](const auto& one) { return read(one).ok(); }))
     return;
-  choice->doubt = "most weights are invalid: " + read(values[0]).message();
+  choice->doubt = {"most weights are invalid: " + read(values[0]).message(),
+                   net::Finding::kInvalidWeights, "weight", choice->fields.weight};
   if (!choice->is_recalled) choice->suggested.weight = net::kNoWeightField;
 }
 
@@ -168,8 +170,8 @@ void CheckNewIds(const net::RecordSample& sample, net::FieldChoice* choice) {
   for (const std::string& part : choice->fields.id_parts) key.push_back(sample.Find(part));
   if (std::ranges::count(key, nullptr) > 0) return;
   if (const size_t merged = sample.CheckKey(key, *key[0], nullptr).merged) {
-    choice->doubt = StrCat("that id would lose ", merged, " of the first ", sample.size(),
-                           " items; name a unique one, or add --yes to --replace");
+    choice->doubt.sentence = StrCat("that id would lose ", merged, " of the first ", sample.size(),
+                                    " items; name a unique one, or add --yes to --replace");
   }
 }
 
@@ -248,7 +250,7 @@ std::optional<JudgedJson> JudgeJsonItems(JsonValues values, const JsonInput& inp
         "The members are: " + ListAtMost(UnreadMembers(sample, {}, false), kListedMax);
     if (choice.is_unfit)
       return JudgedJson{RefuseUnfitInput(kind.name, choice, members), choice.lacks_text};
-    kind = NotAList(StrCat(kind.name, ", but ", Escaped(choice.doubt)), "", members);
+    kind = NotAList(StrCat(kind.name, ", but ", Escaped(WithAdvice(choice.doubt))), "", members);
     kind.flags = FlagsOf(choice.suggested);
     kind.items = true;
     return JudgedJson{std::move(kind),

@@ -33,11 +33,10 @@ Result<net::ItemObject> EntryOfJson(std::string_view value, const net::Fields& f
   std::string text;
   net::AppendJsonString(&text, word->word);
   net::Record record{.is_json = true, .text{fields.word, text}, .weight = word->weight};
-  TRIFECTA_RETURN_IF_ERROR(net::ApplyFields(
-      net::MembersOf(value), fields, [](std::string_view) {}, &record));
+  TRIFECTA_RETURN_IF_ERROR(
+      net::ApplyFields(net::MembersOf(value), fields, net::IgnoreNote, &record));
   net::ItemObject entry;
-  TRIFECTA_RETURN_IF_ERROR(net::ConvertRecord(
-      record, fields, [](std::string_view) {}, &entry));
+  TRIFECTA_RETURN_IF_ERROR(net::ConvertRecord(record, fields, net::IgnoreNote, &entry));
   return entry;
 }
 

@@ -7,6 +7,7 @@
 
 #include "cmd/load/batch.h"
 #include "cmd/load/batch_sender.h"
+#include "cmd/load/field_notes.h"
 #include "cmd/load/inputs.h"
 #include "cmd/load/json_kind.h"
 #include "cmd/load/line_reader.h"
@@ -339,7 +340,9 @@ class LoadJob final : RecordParser::Sink {
   bool ReadTable(const net::ByteSource& source, const ListKind& kind, uint64_t first) {
     net::TableReader table(source, *kind.table);
     table.csv().on_overlong = [this](std::string_view piece) { TakePiece(piece); };
-    table.on_note = [&](std::string_view note) { NoteOnLine(lines_before_ + table.line(), note); };
+    table.on_note = [&](const net::Finding& note) {
+      NoteOnLine(lines_before_ + table.line(), WithAdvice(note));
+    };
     parser_.Begin(kind, totals_.of_items, &table);
     RowLines rows{&table};
     return ReadLines(&rows, first);

@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "cmd/load/field_notes.h"
 #include "cmd/load/json_words.h"
 #include "cmd/load/text_line.h"
 #include "net/entry_json.h"
@@ -90,7 +91,7 @@ Status RecordParser::Parse(const Line& line) {
   const bool is_object = net::WithoutJsonSpace(text).starts_with('{');
   if (kind_.fields.is_chosen && is_object && !kind_.reads_dumped_records)
     return TakeRecord(line, text);
-  const net::NoteSink note = [&](std::string_view sentence) { Note(line, sentence); };
+  const net::NoteSink note = [&](const net::Finding& found) { Note(line, WithAdvice(found)); };
   Result<ItemLine> item = kind_.reads_dumped_records
                               ? ParseItemLine(text, {}, {}, note)
                               : ParseItemLine(text, kind_.fields, field_names_, note);
@@ -121,7 +122,7 @@ Status RecordParser::TakeRow(const Line& line, std::string_view text) {
 Status RecordParser::TakeRecord(const Line& line, std::string_view text) {
   TRIFECTA_RETURN_IF_ERROR(net::CheckJson(text));
   const net::Fields& fields = kind_.fields;
-  const net::NoteSink note = [&](std::string_view sentence) { Note(line, sentence); };
+  const net::NoteSink note = [&](const net::Finding& found) { Note(line, WithAdvice(found)); };
   const bool derives = !fields.patches && (fields.has_records() || fields.has_policy());
   std::vector<net::MemberText> members;
   if (!derives || !kind_.sampled_members.empty()) members = net::MembersOf(text);
@@ -148,7 +149,7 @@ Status RecordParser::TakeDumpedRecord(const Line& line, std::string_view text,
   if (kind_.reads_dumped_records && !RecordOf(dumped.item).empty()) {
     const Result<net::ItemObject> named =
         net::Derive(net::RecordText::Of(dumped.item), kind_.fields, net::Leniency::kOptional,
-                    [&](std::string_view sentence) { Note(line, sentence); });
+                    [&](const net::Finding& found) { Note(line, WithAdvice(found)); });
     if (!named.ok()) return named.status();
     net::StoredItem stored{std::move(dumped.item), dumped.weight.value_or(0)};
     stored.item.id = named->item.id;
@@ -191,7 +192,7 @@ Status RecordParser::FitToCluster(const Line& line, Item* item) {
   if (!is_early && tag.empty()) return Status::Ok();
   const size_t count = is_early ? kEarlyTagCountMax : kItemTagsMax;
   const size_t bytes = is_early ? kEarlyTagBytesMax : kItemTagBytesMax;
-  const net::NoteSink note = [&](std::string_view sentence) { Note(line, sentence); };
+  const net::NoteSink note = [&](const net::Finding& found) { Note(line, WithAdvice(found)); };
   net::SkipSurplusTags(count, bytes, note, &item->tags);
   if (!tag.empty() && std::ranges::count(item->tags, tag) == 0) {
     net::SkipSurplusTags(count - 1, bytes - tag.size(), note, &item->tags);

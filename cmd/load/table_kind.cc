@@ -73,7 +73,7 @@ std::string ColumnArgument(const net::TableShape& shape, size_t index) {
 
 ListKind RefuseTable(const net::TablePlan& plan, const std::string& name,
                      const net::Fields& fields) {
-  ListKind kind = NotAList(Escaped(StrCat(name, ", but ", plan.problem)), "",
+  ListKind kind = NotAList(Escaped(StrCat(name, ", but ", WithAdvice(plan.problem))), "",
                            Escaped(StrCat("The columns are: ", plan.ListColumns(), ".")));
   kind.is_table = true;
   if (plan.is_guess) {
@@ -85,7 +85,7 @@ ListKind RefuseTable(const net::TablePlan& plan, const std::string& name,
     }
     kind.advice += "\n--field and --weight-field take a column's name or number.";
     if (!plan.shape.has_header) kind.advice += " If the first row is a header, use its names.";
-  } else if (plan.weight && plan.word && plan.problem.starts_with("most weights")) {
+  } else if (plan.weight && plan.word && plan.problem.kind == net::Finding::kInvalidWeights) {
     kind.advice += StrCat(
         "\nName another column with --weight-field, or load no weights with "
         "--weight-field ",
@@ -167,11 +167,11 @@ std::optional<ListKind> RecogniseTable(std::string_view lines, std::string_view 
   const bool has_rows = std::ranges::any_of(plan.shape.columns, &net::ColumnSample::filled);
   if (origin.has_other_sheets && !(plan.shape.has_header && has_rows) && fields.empty() &&
       !choice.is_recalled) {
-    plan.problem = StrCat("it has no ", has_rows ? "header" : "rows",
-                          "; if the table is on another sheet, name it with --sheet");
+    plan.problem = {StrCat("it has no ", has_rows ? "header" : "rows",
+                           "; if the table is on another sheet, name it with --sheet")};
     plan.is_guess = true;
   }
-  if (chooses && fields.weight.empty() && plan.problem.starts_with("most weights") &&
+  if (chooses && fields.weight.empty() && plan.problem.kind == net::Finding::kInvalidWeights &&
       !choice.is_recalled) {
     choice.suggested.weight = net::kNoWeightField;
   } else if (!plan.problem.empty()) {

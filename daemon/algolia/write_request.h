@@ -24,8 +24,8 @@ struct RecordWrite {
 
   // Receives the notes of a conversion.
   net::NoteSink LossSink() {
-    return [this](std::string_view note) {
-      if (loss.empty() && net::TellsOfLoss(note)) loss = note;
+    return [this](const net::Finding& note) {
+      if (loss.empty() && note.is_loss()) loss = note.sentence;
     };
   }
 };

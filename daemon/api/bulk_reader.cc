@@ -93,7 +93,6 @@ void BulkReader::NoteFaults() {
 }
 
 void BulkReader::Note(std::string_view sentence) {
-  sentence = net::WithoutFlagAdvice(sentence);
   if (notes_.size() < net::kBulkErrorsMax && !notes_.contains(sentence) && IsValidUtf8(sentence))
     notes_.emplace(sentence);
 }
@@ -130,8 +129,9 @@ Result<net::TablePlan> BulkReader::PlanRows(std::string_view lines, net::TableUs
     plan = std::move(chosen);
     const std::string& key = fields_->id.empty() ? fields_->word : fields_->id;
     if (!choice.is_unfit && sample.Find(key) == nullptr)
-      choice.doubt = StrCat("it lacks the collection's id '", key, "'");
-    if (!choice.doubt.empty()) plan.problem = "the table cannot be read: " + choice.doubt;
+      choice.doubt = {StrCat("it lacks the collection's id '", key, "'")};
+    if (!choice.doubt.empty())
+      plan.problem = {"the table cannot be read: " + choice.doubt.sentence};
     std::ranges::for_each(choice.notes, note_);
   } else {
     plan = net::PlanTable(std::move(*shape), lines, {}, use, false);
@@ -145,7 +145,7 @@ Result<net::TablePlan> BulkReader::PlanRows(std::string_view lines, net::TableUs
           : "name them as the setting fields does, or change parts of items with 'trifecta load "
             "--update'";
   return InvalidArgument(
-      StrCat(plan.problem, "; the columns are ", plan.ListColumns(), "; ", remedy));
+      StrCat(plan.problem.sentence, "; the columns are ", plan.ListColumns(), "; ", remedy));
 }
 
 Status BulkReader::BeginTable(net::TableUse use, bool has_records) {

@@ -133,7 +133,7 @@ class BulkReader {
   std::shared_ptr<const net::Fields> planned_;  // by which the table is read
   bool has_records_ = false, adds_ = false;
   net::Leniency leniency_ = net::Leniency::kNone;
-  const net::NoteSink note_ = [this](std::string_view sentence) { Note(sentence); };
+  const net::NoteSink note_ = [this](const net::Finding& found) { Note(found.sentence); };
   std::set<std::string, std::less<>> notes_;
   std::string overlong_start_;
   net::ItemObject row_;

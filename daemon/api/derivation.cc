@@ -88,8 +88,7 @@ class DerivationReport {
         if (++errors > net::kBulkErrorsMax) break;
         json_.BeginObject().Key("id").String(stored.item.id).Key("member").String(part);
         const auto fault = std::ranges::find(faults, part, &net::RecordFault::part);
-        if (fault != faults.end())
-          json_.Key("detail").String(net::WithoutFlagAdvice(fault->cause.message()));
+        if (fault != faults.end()) json_.Key("detail").String(fault->cause.message());
         json_.EndObject();
       }
     }

@@ -177,7 +177,7 @@ class Preview {
     net::ChosenTable chosen =
         net::ChooseTable(std::move(*shape), text, given, History(), net::TableUse::kAdd);
     sample_ = std::move(chosen.sample);
-    Doubt(chosen.plan.problem);
+    Doubt(chosen.plan.problem.sentence);
     TakeChoice(chosen.choice);
   }
 
@@ -209,8 +209,8 @@ class Preview {
     for (const net::MemberText& member : net::MembersOf(given_)) {
       if (member.name != "tags") setting_ = net::WithMember(setting_, member.name, member.value);
     }
-    for (const std::string& note : choice.notes) Note(note);
-    Doubt(choice.doubt);
+    for (const net::Finding& note : choice.notes) Note(note.sentence);
+    Doubt(choice.doubt.sentence);
   }
 
   // Takes the setting as a collection would store it. False if none would.
@@ -296,14 +296,13 @@ class Preview {
 
   void Reject(uint64_t line, const Status& reason) {
     if (rejected_++ >= net::kBulkErrorsMax) return;
-    errors_.push_back(
-        {line, {reason.code(), std::string(net::WithoutFlagAdvice(reason.message()))}});
+    errors_.push_back({line, reason});
   }
 
-  void Note(std::string_view sentence) { notes_.emplace(net::WithoutFlagAdvice(sentence)); }
+  void Note(std::string_view sentence) { notes_.emplace(sentence); }
 
   void Doubt(std::string_view sentence) {
-    if (doubt_.empty()) doubt_ = net::WithoutFlagAdvice(sentence);
+    if (doubt_.empty()) doubt_ = sentence;
   }
 
   void WriteColumn(const net::SampledColumn& column, net::JsonWriter* json) const {

@@ -180,9 +180,9 @@ class SheetReader {
       TRIFECTA_RETURN_IF_ERROR(failure_);
     }
     if (sheets.untried.empty()) return size_t{0};
-    return InvalidArgument(StrCat(
-        "sheet '", sheets.tried[0].name,
-        "' has no cells; name another with --sheet; not read: ", StrJoin(sheets.untried, ", ")));
+    return InvalidArgument(
+        StrCat("sheet '", sheets.tried[0].name,
+               "' has no cells; choose another sheet; not read: ", StrJoin(sheets.untried, ", ")));
   }
 
   // Few sheets have any, and a search of the bytes is much faster than parsing them.

@@ -57,8 +57,8 @@ uint8_t CompleteDetails(RecordText record, const std::vector<MemberText>& member
   if (FitDetails(room, &details)) {
     flags |= Origin::kCutDetails;
     if (was_fitted) {
-      note(StrCat("an item has room for at most ", kDetailsMember.bytes_max,
-                  " bytes of different words in its details, so some are not searched"));
+      note({StrCat("an item has room for at most ", kDetailsMember.bytes_max,
+                   " bytes of different words in its details, so some are not searched")});
     }
   }
   SetDetails(std::move(details), &item);
@@ -91,30 +91,19 @@ void SetOriginOf(RecordText record, uint8_t flags, const Fields& fields, const N
   SetOrigin(std::move(origin), fields.has_records() && fields.whole_record ? item.value : compact,
             &item);
   if (DropOversizedRecord(&item)) {
-    note(StrCat("a record of more than ", kRecordBytesMax >> 10,
-                " KiB is not kept, so its item cannot follow other fields; list its large members "
-                "in \"discard\"; or add --discard-field"));
+    note({StrCat("a record of more than ", kRecordBytesMax >> 10,
+                 " KiB is not kept, so its item cannot follow other fields; list its large members "
+                 "in \"discard\""),
+          Finding::kOversizedRecord, "discard"});
   }
   assert(Origin::Of(item).revision == fields.revision && Origin::Of(item).edited.empty());
   assert(fields.has_records() || RecordOf(item).empty());
 }
 
-NoteSink WithoutFlags(const NoteSink& note) {
-  return [&note](std::string_view sentence) {
-    if (note) note(WithoutFlagAdvice(sentence));
-  };
-}
-
-Status WithoutFlags(const Status& status) {
-  return {status.code(), std::string(WithoutFlagAdvice(status.message()))};
-}
-
 Result<ItemObject> ConvertNamed(RecordText record, const Fields& fields, const NoteSink& note,
                                 bool is_partial = false) {
-  Result<ItemObject> entry =
-      ItemOfRecord(record.json, MembersOf(record.json), fields, WithoutFlags(note),
-                   {.is_json = !record.is_row, .is_partial = is_partial && note});
-  return entry.ok() ? std::move(entry) : WithoutFlags(entry.status());
+  return ItemOfRecord(record.json, MembersOf(record.json), fields, note ? note : IgnoreNote,
+                      {.is_json = !record.is_row, .is_partial = is_partial && note});
 }
 
 // One coordinate may come without the other, which the stored record has.
@@ -175,8 +164,7 @@ void KeepRecord(RecordText record, const Fields& fields, const NoteSink& note, I
 void NoteEditsAgainst(const Fields& fields, ItemObject* entry) {
   const RecordText record = RecordText::Of(entry->item);
   if (record.json.empty()) return;
-  const Result<ItemObject> derived =
-      Derive(record, fields, Leniency::kAll, [](std::string_view) {});
+  const Result<ItemObject> derived = Derive(record, fields, Leniency::kAll, IgnoreNote);
   if (!derived.ok()) return;
   NoteEdits(derived->item, &entry->item);
   Origin origin = Origin::Of(entry->item);
@@ -188,19 +176,14 @@ void NoteEditsAgainst(const Fields& fields, ItemObject* entry) {
   if (entry->weight) NoteGivenWeight(*entry->weight, &entry->item);
 }
 
-std::string_view WithoutFlagAdvice(std::string_view message) {
-  const size_t flag = message.find(" --");
-  return flag == std::string_view::npos ? message : message.substr(0, message.rfind("; ", flag));
-}
-
 Result<ItemObject> ReadWholeRecord(RecordText record, const Fields& fields, bool needs_text,
                                    const NoteSink& note, Leniency leniency) {
   if (!needs_text) {
     Result<ItemObject> named = ConvertNamed(record, fields, note);
     if (!named.ok() || named->item.text.empty()) return named;
   }
-  Result<ItemObject> entry = Derive(record, fields, leniency, WithoutFlags(note));
-  if (!entry.ok()) return WithoutFlags(entry.status());
+  Result<ItemObject> entry = Derive(record, fields, leniency, note ? note : IgnoreNote);
+  if (!entry.ok()) return entry;
   if (!needs_text && !fields.order.empty()) entry->weight.reset();  // it is no amount
   if (!entry->item.text.empty()) return entry;
   return Status(StatusCode::kInvalidItem, StrCat("no text in \"", fields.word, '"'));

@@ -36,10 +36,7 @@ void KeepRecord(RecordText record, const Fields& fields, const NoteSink& note, I
 // Notes as edits how the entry, which keeps a record, differs from what `fields` derive from that.
 void NoteEditsAgainst(const Fields& fields, ItemObject* entry);
 
-// The following are for nodes, so their errors and notes name no flags of the CLI. `note` may be
-// null.
-
-std::string_view WithoutFlagAdvice(std::string_view message);
+// In the following, `note` may be null.
 
 // Derive for a write. Unless it `needs_text`, an id is enough, and `search` gives no text.
 Result<ItemObject> ReadWholeRecord(RecordText record, const Fields& fields, bool needs_text,

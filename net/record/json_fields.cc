@@ -63,7 +63,7 @@ Status ReadWeightOf(const RecordField& field, const Fields& fields, const NoteSi
     return Status::Ok();
   record->weight = RoundedWeight(texts->front());
   if (!record->weight) return exact;
-  note(kRoundedWeightsNote);
+  note({std::string(kRoundedWeightsNote)});
   return Status::Ok();
 }
 

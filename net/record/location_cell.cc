@@ -25,7 +25,7 @@ Status NotALocation() {
 }
 
 MaybeLocation SkipShape(const NoteSink& note) {
-  note("only a point is a location; items with another shape get none");
+  note({"only a point is a location; items with another shape get none"});
   return std::optional<Location>();
 }
 
@@ -99,13 +99,14 @@ MaybeLocation LocationOfArray(std::string_view field, std::string_view json, con
   const std::vector<std::string_view> parts = TrimmedElements(json);
   if (parts.empty()) return std::optional<Location>();
   if (parts[0].starts_with('{')) {
-    if (parts.size() > 1) note("an item has one location; further ones are skipped");
+    if (parts.size() > 1)
+      note({"an item has one location; further ones are skipped", Finding::kLoss});
     return LocationOfObject(parts[0], note);
   }
   const bool is_geojson = field.ends_with("coordinates");
   if (parts.size() != 2 && !(is_geojson && parts.size() == 3)) return NotALocation();
-  note(StrCat('\'', field, "' is read as ",
-              is_geojson ? "[longitude, latitude]" : "[latitude, longitude]"));
+  note({StrCat('\'', field, "' is read as ",
+               is_geojson ? "[longitude, latitude]" : "[latitude, longitude]")});
   return LocationOfPair(CellOfJson(parts[is_geojson ? 1 : 0]),
                         CellOfJson(parts[is_geojson ? 0 : 1]));
 }
@@ -173,7 +174,7 @@ Result<std::optional<Location>> LocationOfFields(std::span<const RecordField> pa
   const MaybeLocation half =
       LocationOfPair(first.empty() ? "0" : first, second.empty() ? "0" : second);
   if (!half.ok()) return half.status();
-  note("a location is not updated unless the record has both coordinates");
+  note({"a location is not updated unless the record has both coordinates"});
   return std::optional<Location>();
 }
 

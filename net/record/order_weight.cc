@@ -38,7 +38,7 @@ std::optional<double> OrderedNumberOf(std::string_view json, char decimal) {
   std::ranges::replace(text, decimal, '.');
   if (const auto number = ParseDecimal<double>(Trim(text)))
     return std::isfinite(*number) ? number : std::nullopt;
-  if (const auto time = TimeOfCell(text, [](std::string_view) {})) return *time;
+  if (const auto time = TimeOfCell(text, IgnoreNote)) return *time;
   return SecondsOfEarlyDate(text);
 }
 

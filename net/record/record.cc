@@ -113,11 +113,11 @@ class RecordConverter {
     if (record_.is_item) item_.id = item_.text = OnOneLine(std::move(item_.text));
     if (fields_.items && HasHtmlEntity(item_.text))
       note_(
-          "HTML entities such as &amp; are stored and searched as they are written; decode them "
-          "before the load");
+          {"HTML entities such as &amp; are stored and searched as they are written; decode them "
+           "before the load"});
     if (fields_.patches && !item_.text.empty() && !record_.joined.empty() &&
         (IsAbsent(record_.text) || std::ranges::any_of(record_.joined, IsAbsent))) {
-      note_("a text is not updated unless the record has all its parts");
+      note_({"a text is not updated unless the record has all its parts"});
       item_.text.clear();
     }
     return Status::Ok();
@@ -178,7 +178,7 @@ class RecordConverter {
     if (!is_number || item_.id.find_first_of(".eE") == std::string::npos) return Status::Ok();
     const Result<uint64_t> whole = ParseWeight(item_.id);
     if (!fields_.items && !fields_.id.empty()) {
-      if (whole.ok()) note_("an id such as 7.0 is stored as written; --items stores it as 7");
+      if (whole.ok()) note_({"an id such as 7.0 is stored as written", Finding::kFractionalId});
       return Status::Ok();
     }
     if (!whole.ok()) return Invalid(field, "not a string or an integer");
@@ -205,16 +205,21 @@ class RecordConverter {
     const bool is_whole = member == kTagsMember && IsWhole(field);
     if (array && fields_.items && !is_whole) return std::move(*array);
     if (array) {
-      note_(StrCat("'", field.name, "' has an array",
-                   fields_.items
-                       ? R"( in a string, which is one tag unless "split" in the fields names it)"
-                       : "; to read its elements, add --items"));
+      note_({StrCat("'", field.name, "' has an array",
+                    fields_.items
+                        ? R"( in a string, which is one tag unless "split" in the fields names it)"
+                        : ""),
+             fields_.items ? Finding::kRemark : Finding::kUnreadArray, "split",
+             std::string(field.name)});
     }
     const bool splits = member == kAliasesMember && !IsJson(field);  // at the usual separators
     if (splits || !fields_.list_separator.empty()) return SplitCell(cell, fields_.list_separator);
     if (const size_t at = cell.find_first_of(",;|"); !array && at != std::string::npos) {
-      note_(StrCat("'", field.name, "' is not split; if it is a list, add --list-separator '",
-                   cell[at], "'"));
+      note_({StrCat("'", field.name, "' is not split"),
+             Finding::kUnsplitList,
+             "separator",
+             std::string(field.name),
+             {cell[at]}});
     }
     return texts;
   }
@@ -244,7 +249,7 @@ class RecordConverter {
     if (parts.size() > 1) StrAppend(&problem, " and \"", parts[1].name, '"');
     StrAppend(&problem, " is invalid: ", read.status().message());
     if (!fields_.skips_bad_locations) return {StatusCode::kInvalidItem, std::move(problem)};
-    note_(problem + "; such locations are skipped");
+    note_({problem + "; such locations are skipped", Finding::kLoss});
     faults_.push_back({member.name, {StatusCode::kInvalidItem, problem}, true});
     return Status::Ok();
   }
@@ -254,8 +259,8 @@ class RecordConverter {
     if (fields_.patches && fields_.is_chosen && record_.is_json &&
         std::ranges::any_of(parts, IsAbsent)) {
       if (!std::ranges::all_of(parts, IsAbsent))
-        note_(
-            StrCat("the ", member.name, " are not updated unless the record has all their parts"));
+        note_({StrCat("the ", member.name,
+                      " are not updated unless the record has all their parts")});
       return Status::Ok();
     }
     if (member == kTagsMember) return SetTags(parts);
@@ -294,9 +299,10 @@ class RecordConverter {
       is_cut = SetEarlyDetails(std::move(details), &item_);
     }
     if (is_cut) {
-      note_(StrCat('"', kDetailsMember.name, "\" has at most ",
-                   fields_.names_details ? kDetailsMember.bytes_max : kEarlyDetailsBytesMax,
-                   " bytes; longer texts are cut"));
+      note_({StrCat('"', kDetailsMember.name, "\" has at most ",
+                    fields_.names_details ? kDetailsMember.bytes_max : kEarlyDetailsBytesMax,
+                    " bytes; longer texts are cut"),
+             Finding::kLoss});
     }
     return Status::Ok();
   }
@@ -307,8 +313,8 @@ class RecordConverter {
     auto list = ReadList(field, member);
     if (!list.ok() && !fields_.items) return Invalid(field, list.status().message());
     if (!list.ok()) {
-      note_(StrCat("'", field.name, "' is skipped where it is ", list.status().message(),
-                   "; name a path into it, or use ", member.load_option.flag, " none"));
+      note_({StrCat("'", field.name, "' is skipped where it is ", list.status().message()),
+             Finding::kUnreadableMember, member.name, std::string(field.name)});
       return std::vector<std::string>();
     }
     const bool trims = member != kTagsMember || !IsWhole(field);
@@ -329,10 +335,9 @@ class RecordConverter {
                                       tags.status(), field.tag_name.value_or("")));
       if (tags.ok()) all.push_back({field.name, std::move(*tags)});
     }
-    const NoteSink on_surplus = [this](std::string_view sentence) {
-      faults_.push_back(
-          {kTagsMember.name, {StatusCode::kInvalidItem, std::string(sentence)}, true});
-      note_(sentence);
+    const NoteSink on_surplus = [this](const Finding& surplus) {
+      faults_.push_back({kTagsMember.name, {StatusCode::kInvalidItem, surplus.sentence}, true});
+      note_(surplus);
     };
     // The API's own tags are not repaired.
     auto tags = fields_.items || !fields_.tags().empty()
@@ -372,11 +377,12 @@ class RecordConverter {
         continue;
       }
       if (IsJson(field) && fields_.items && tag.ends_with(' '))
-        note_(
-            StrCat("a tag in '", field.name, "' ends with a space, which a filter must have too"));
+        note_({StrCat("a tag in '", field.name,
+                      "' ends with a space, which a filter must have too")});
       if (!fields_.IsExact(tag) && (is_named || !HasMappedName(tag))) continue;
-      note_(StrCat("tags named '", NameOfTag(tag), "' in '", field.name,
-                   "' are skipped, because another field gives that name"));
+      note_({StrCat("tags named '", NameOfTag(tag), "' in '", field.name,
+                    "' are skipped, because another field gives that name"),
+             Finding::kLoss});
       tag.clear();
     }
     std::erase(*tags, "");
@@ -401,8 +407,9 @@ class RecordConverter {
       if (prunes && (alias == item_.text || std::ranges::count(*aliases, alias) > 0)) continue;
       bytes += alias.size();
       if (prunes && (aliases->size() == kItemAliasesMax || bytes > kItemTextBytesMax)) {
-        note_(StrCat("an item has at most ", kItemAliasesMax, " aliases and ", kItemTextBytesMax,
-                     " bytes of text; further aliases are skipped"));
+        note_({StrCat("an item has at most ", kItemAliasesMax, " aliases and ", kItemTextBytesMax,
+                      " bytes of text; further aliases are skipped"),
+               Finding::kLoss});
         break;
       }
       aliases->push_back(std::move(alias));

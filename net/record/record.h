@@ -3,7 +3,6 @@
 
 #include <cstdint>
 #include <forward_list>
-#include <functional>
 #include <optional>
 #include <span>
 #include <string>
@@ -12,6 +11,7 @@
 
 #include "net/entry_json.h"
 #include "net/record/fields.h"
+#include "net/record/finding.h"
 #include "storage/base/status.h"
 
 namespace trifecta::net {
@@ -42,14 +42,6 @@ struct Record {
   std::span<const std::string> present_tags{};  // of the item, which get room before others
   std::forward_list<std::string> cells{};       // owns contents that had to be decoded
 };
-
-// Receives a sentence about the current record; the same one may come for many records.
-using NoteSink = std::function<void(std::string_view sentence)>;
-
-// Whether such a sentence says that a part of the record is not in its item.
-inline bool TellsOfLoss(std::string_view sentence) {
-  return sentence.find(" skipped") != std::string_view::npos || sentence.ends_with(" cut");
-}
 
 // A word becomes the entry's text. The id of an item defaults to its text, and an item without a
 // text has only an id, a weight and an expiry, unless `search` is to give it one. Each string of

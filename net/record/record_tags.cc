@@ -112,8 +112,9 @@ void SkipSurplusTags(size_t count_max, size_t bytes_max, const NoteSink& note,
   }
   if (count == tags->size()) return;
   tags->resize(count);
-  note(StrCat("an item has at most ", count_max, " tags, of ", kTagBytesMax, " bytes each and ",
-              bytes_max, " together; further tags are skipped"));
+  note({StrCat("an item has at most ", count_max, " tags, of ", kTagBytesMax, " bytes each and ",
+               bytes_max, " together; further tags are skipped"),
+        Finding::kLoss});
 }
 
 }  // namespace trifecta::net

@@ -15,8 +15,6 @@
 namespace trifecta::net {
 namespace {
 
-void IgnoreNote(std::string_view /*sentence*/) {}
-
 // The tag of "+TAG" or "-TAG"; empty for another edit.
 std::string_view TagOfEdit(std::string_view edit) {
   return edit.find_first_of("+-") == 0 ? edit.substr(1) : "";
@@ -221,7 +219,7 @@ class Rederivation {
     for (const RecordFault& fault : faults) {
       if (!fault.is_noted &&
           (!former.ok() || std::ranges::count(former->faults, fault.part, &RecordFault::part) == 0))
-        return {fault.cause.code(), std::string(WithoutFlagAdvice(fault.cause.message()))};
+        return fault.cause;
     }
     return Status::Ok();
   }
@@ -299,8 +297,8 @@ class Rederivation {
              : std::ranges::count(item_.tags, tag) > 0 ? 2
                                                        : 3;
     });
-    const NoteSink fail = [this](std::string_view cause) {
-      faults_.push_back({kTagsMember.name, {StatusCode::kInvalidItem, std::string(cause)}, true});
+    const NoteSink fail = [this](const Finding& cause) {
+      faults_.push_back({kTagsMember.name, {StatusCode::kInvalidItem, cause.sentence}, true});
     };
     SkipSurplusTags(kItemTagsMax, kItemTagBytesMax, fail, &tags);
     return tags;

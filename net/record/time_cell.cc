@@ -48,7 +48,7 @@ std::optional<uint64_t> TimeOfCell(std::string_view cell, const NoteSink& note) 
   const bool has_zone = zone < cell.size();
   const auto time = ParseUtcTime(StrCat(date, 'T', clock, has_zone ? cell.substr(zone) : "Z"));
   if (time && !has_zone)
-    note("an expiry without a time zone is read as UTC, and a date as the start of that day");
+    note({"an expiry without a time zone is read as UTC, and a date as the start of that day"});
   return time;
 }
 

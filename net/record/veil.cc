@@ -173,8 +173,8 @@ void Veil::CoverFormerReads(const ItemView& item, const Origin& origin, Item* sh
 }
 
 bool Veil::CoverDifferences(const ItemView& item, const Origin& origin, Item* shown) const {
-  Result<ItemObject> derived = Derive({RecordOf(item), origin.Has(Origin::kRow)}, *fields_,
-                                      Leniency::kAll, [](std::string_view) {});
+  Result<ItemObject> derived =
+      Derive({RecordOf(item), origin.Has(Origin::kRow)}, *fields_, Leniency::kAll, IgnoreNote);
   if (!derived.ok()) derived = ItemObject();
   const Item stored = item.ToItem();
   if (stored.text != derived->item.text && !origin.IsEdited("text")) shown->text = shown->id;

@@ -17,8 +17,9 @@
 namespace trifecta::net {
 namespace {
 
-constexpr std::string_view kUpdateWithoutIds =
-    "--update needs the items' ids; name their column with --id-field";
+Finding UpdateWithoutIds() {
+  return {"an update needs the items' ids", Finding::kNoUpdateId, "id"};
+}
 
 class FieldChooser {
  public:
@@ -106,7 +107,9 @@ class FieldChooser {
   }
 
   // Suggests `column`, which may be null, for the role.
-  void Doubt(std::string reason, std::string Fields::*role, const Column* column) {
+  void Doubt(Finding reason, std::string Fields::*role, const Column* column) {
+    reason.role = role == &Fields::id ? "id" : role == &Fields::word ? "text" : "weight";
+    if (column != nullptr) reason.column = column->field;
     if (choice_.doubt.empty()) choice_.doubt = std::move(reason);
     if (column != nullptr) choice_.suggested.*role = fields_.*role = column->field;
   }
@@ -135,7 +138,7 @@ class FieldChooser {
   void CheckPrivatePaths() {
     const auto refuse = [this](std::string doubt) {
       is_misspelled_ = true;
-      choice_.doubt = std::move(doubt);
+      choice_.doubt = {std::move(doubt)};
     };
     for (const auto list : {&Fields::hidden, &Fields::discard}) {
       for (const std::string& path : fields_.*list) {
@@ -203,7 +206,7 @@ class FieldChooser {
       if (fields_.IsExact(tag)) choice.fields.members[kTagsMember].push_back(tag);
     }
     choice.fields.exact = fields_.exact;
-    if (fields_.id.empty()) choice.doubt = kUpdateWithoutIds;
+    if (fields_.id.empty()) choice.doubt = UpdateWithoutIds();
     return choice;
   }
 
@@ -239,15 +242,14 @@ class FieldChooser {
       if (!fields_.IsExact(name)) fields_.exact.push_back(name);
       for (const std::string& tag : tags) {
         if (NameOfTag(tag) != name || !FindName(stored_->tags(), tag).empty()) continue;
-        choice_.doubt =
-            StrCat("the tag '", name, "' is exact; name its column with --exact-tag-field");
+        choice_.doubt = {StrCat("the tag '", name, "' is exact"), Finding::kRenamedExactTag,
+                         "exact"};
       }
       const bool may_be_there = ColumnOf(kTagsMember, field) != nullptr || MayComeLater();
       if (adds() && !may_be_there) {
-        choice_.doubt = StrCat("it lacks '", FieldPath(kTagsMember, field),
-                               "', so no tenant would find its items; name the column of that "
-                               "exact tag with --exact-tag-field ",
-                               name, "=COLUMN");
+        choice_.doubt = {StrCat("it lacks '", FieldPath(kTagsMember, field),
+                                "', so no tenant would find its items"),
+                         Finding::kAbsentExactTag, "exact", "", name};
       }
       const bool is_read = !given_.patches || !tags.empty();
       if (!is_read || (follows_ && !IsGiven(kTagsMember)) || std::ranges::count(tags, field) > 0)
@@ -310,9 +312,9 @@ class FieldChooser {
   }
 
   void NoteLack(std::string_view field, std::string_view effect) {
-    choice_.notes.push_back(StrCat(
+    choice_.notes.push_back({StrCat(
         sample_.is_json() && sample_.is_partial ? "the first records lack '" : "the input lacks '",
-        field, "', so ", effect));
+        field, "', so ", effect)});
   }
 
   void Guess() {
@@ -360,13 +362,9 @@ class FieldChooser {
       fields_.weight = kNoWeightField;
     if (const size_t merged = id_doubt_.empty() ? 0 : ChooseListedId(sample_, &fields_))
       return RefuseMerging(merged);
-    const std::string_view doubt = choice_.doubt;
-    if (!choice_.lacks_text || !NamesTitle(fields_.word)) {
-      choice_.notes.push_back(StrCat(
-          doubt.substr(0, doubt.find(';')),
-          "; if the guess is wrong, use --field, --id-field or --weight-field with --replace"));
-    }
-    choice_.doubt.clear();
+    if (!choice_.lacks_text || !NamesTitle(fields_.word))
+      choice_.notes.emplace_back(choice_.doubt).kind = Finding::kGuess;
+    choice_.doubt = {};
     choice_.suggested = {};
   }
 
@@ -383,10 +381,8 @@ class FieldChooser {
       suggested.id_parts = fields_.joined;
     }
     std::erase_if(suggested.members[kTagsMember], [](auto& tag) { return tag.starts_with('='); });
-    choice_.doubt = StrCat(id_doubt_.substr(0, id_doubt_.find("; name")),
-                           "; with the --id-field below, ", merged,
-                           " are lost, unless you add columns to it after commas, which visitors "
-                           "then see");
+    choice_.doubt.kind = Finding::kMergingId;
+    choice_.doubt.value = StrCat(merged);
   }
 
   // "title,year" names two columns, unless one has that name.
@@ -479,7 +475,7 @@ class FieldChooser {
   }
 
   void SuggestId(const Column& text) {
-    Doubt("", &Fields::id, FindUniqueId(text, NameMatch::kNone, true));
+    Doubt({}, &Fields::id, FindUniqueId(text, NameMatch::kNone, true));
   }
 
   void CheckId(const Column& text) {
@@ -499,7 +495,7 @@ class FieldChooser {
     const Column* better = FindUniqueId(text, is_usual ? NameMatch::kWhole : NameMatch::kLastWord);
     if (better != nullptr) {
       fields_.id = better->field;
-      choice_.notes.push_back(StrCat(fault, ", so the id is ", Label(better)));
+      choice_.notes.push_back({StrCat(fault, ", so the id is ", Label(better))});
       return;
     }
     if (faults.merged == 0) return;
@@ -513,13 +509,9 @@ class FieldChooser {
     if (id != nullptr && !text_serves && FindUniqueId(text, least) == nullptr) return;
     better = FindUniqueId(text, least, true);
     if (better == nullptr && text_serves) better = &text;
-    if (better == nullptr) {
-      id_doubt_ = StrCat(reason,
-                         "; name a unique column with --id-field, which visitors then see, "
-                         "or name ",
-                         Label(id != nullptr ? id : &text), " to keep the last of each");
-    }
-    Doubt(better == nullptr ? id_doubt_ : reason, &Fields::id, better);
+    if (better == nullptr)
+      id_doubt_ = {reason, Finding::kNoUniqueId, "id", "", Label(id != nullptr ? id : &text)};
+    Doubt(better == nullptr ? id_doubt_ : Finding{reason}, &Fields::id, better);
     if (better != nullptr || picks_public_) return;
     Fields listed = fields_;
     AddPublicColumns(sample_, choice_.source, &listed);
@@ -568,20 +560,20 @@ class FieldChooser {
         return one.figures > 0 && one.figures * 2 >= one.judged;
       });
     if (std::erase_if(found, [this](const Column* one) { return IsMass(*one); }) > 0 && !follows_)
-      choice_.notes.emplace_back(
-          "'weight' seems to be a mass, so it ranks only if --weight-field names it");
+      choice_.notes.push_back(
+          {"'weight' seems to be a mass, so it does not rank", Finding::kMass, "weight", "weight"});
     if (found.empty()) return;
     const bool refuses = !follows_ && !sample_.is_json();
     if (found.size() > 1) {
       const std::string both =
           StrCat("both ", Label(found[0]), " and ", Label(found[1]), " could be the weight");
-      if (refuses) return Doubt(both, &Fields::weight, found[0]);
-      choice_.notes.push_back(both + ", so neither is; name one with --weight-field");
+      if (refuses) return Doubt({both}, &Fields::weight, found[0]);
+      choice_.notes.push_back({both + ", so neither is", Finding::kRivalWeights, "weight"});
     } else if (IsSameName(found[0]->name, "weight") && found[0]->fractions > 1 &&
                found[0]->fractions * 10 > found[0]->judged) {
       if (follows_) return;
-      Doubt(Label(found[0]) +
-                " has fractions, as a mass does; to rank by it, name it with --weight-field",
+      Doubt({Label(found[0]) + " has fractions, as a mass does", Finding::kMass, "weight",
+             found[0]->field},
             &Fields::weight, nullptr);
       choice_.suggested.weight = kNoWeightField;
     } else {
@@ -643,7 +635,7 @@ class FieldChooser {
     });
     if (candidates.empty())
       candidates = Select([this](const Column& column) { return IsFreeText(column); });
-    Doubt(StrCat("both ", Label(one), " and ", Label(other), " could be the text"), &Fields::word,
+    Doubt({StrCat("both ", Label(one), " and ", Label(other), " could be the text")}, &Fields::word,
           LikeliestText(candidates));
   }
 
@@ -659,7 +651,7 @@ class FieldChooser {
         (history_.keeps_ids && found.size() == 1) ||
         FindUsual({"name", "full name", "display name"}) != nullptr)
       return false;
-    Doubt(StrCat("the text could be ", Label(first), " and ", Label(last), " together"),
+    Doubt({StrCat("the text could be ", Label(first), " and ", Label(last), " together")},
           &Fields::word, first);
     if (fields_.joined.empty()) choice_.suggested.joined = fields_.joined = {last->field};
     return true;
@@ -715,16 +707,16 @@ class FieldChooser {
     const Column* const id = sample_.Find(fields_.id);
     const bool id_may_be_text = text != nullptr && id != nullptr && id->has_text();
     choice_.lacks_text = true;
-    Doubt(sample_.is_json()     ? "no member has a usual name for the text"
-          : sample_.has_names() ? "no column has a usual name for the text"
-                                : "the table has no header with a usual name for the text",
+    Doubt({sample_.is_json()     ? "no member has a usual name for the text"
+           : sample_.has_names() ? "no column has a usual name for the text"
+                                 : "the table has no header with a usual name for the text"},
           &Fields::word, id_may_be_text ? LikeliestText({text, id}) : text);
   }
 
   void CompletePatch() {
     // Without an id, the text would name the item and also replace its text.
     if (fields_.id.empty()) {
-      choice_.doubt = kUpdateWithoutIds;
+      choice_.doubt = UpdateWithoutIds();
       choice_.suggested = {};
     }
     if (!given_.values().empty() || fields_.whole_record || !fields_.is_object_value ||
@@ -738,9 +730,9 @@ class FieldChooser {
         fields_.members[kValueMember].push_back(column.field);
     }
     if (fields_.values().size() > mapped && given_.has_records() && stored_ != nullptr) {
-      choice_.notes.push_back(StrCat(
-          "visitors can see '", fields_.values().back(),
-          "' and any other column in the value; to keep them private, use --update --records"));
+      choice_.notes.push_back({StrCat("visitors can see '", fields_.values().back(),
+                                      "' and any other column in the value"),
+                               Finding::kPublicValue, "value", fields_.values().back()});
     }
   }
 
@@ -751,7 +743,7 @@ class FieldChooser {
   const Fields* const stored_;
   const bool follows_;               // the stored fields apply as a whole
   const bool picks_public_;          // see public_columns.h
-  std::string id_doubt_;             // why no column can be the id
+  Finding id_doubt_;                 // why no column can be the id
   bool is_misspelled_ = false;       // see CheckPrivatePaths
   const Column* own_key_ = nullptr;  // KnownExport::id
   FieldChoice choice_;

@@ -32,13 +32,15 @@ struct LoadHistory {
 struct FieldChoice {
   Fields fields;
   const KnownExport* source = nullptr;
-  std::vector<std::string> notes{};
-  std::string doubt{};       // why the load is refused; empty if it is not
+  std::vector<Finding> notes{};
+  Finding doubt{};           // why the load is refused; empty if it is not
   Fields suggested{};        // with a doubt: the flags that settle it, if there are any
   bool is_recalled = false;  // see FollowsStoredFields
   bool lacks_text = false;   // no column has a usual name for it
   bool is_unfit = false;     // the doubt is that the stored id or text is missing
-  std::string remedy{};      // for that: what the flags of `trifecta load` would do
+  bool lacks_id = false;     // with that doubt
+  bool may_merge = false;    // likewise: an update could change the stored records
+  std::string exposed{};     // or else, what an update would put into the values
   std::vector<std::string> unread_location{};  // one field or two that seem to have locations
   std::string unsearched{};                    // see UnsearchedColumn
 };

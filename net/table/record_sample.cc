@@ -142,7 +142,7 @@ void RecordSample::AddCell(size_t index, std::string_view cell, bool is_scalar) 
   }
   if (column.location_name >= LocationName::kUsual && !column.has_locations) {
     const RecordField field{column.field, cell};
-    const auto location = LocationOfFields({&field, 1}, false, false, [](std::string_view) {});
+    const auto location = LocationOfFields({&field, 1}, false, false, IgnoreNote);
     column.has_locations = location.ok() && location->has_value();
   }
   if (column.judged == kJudgedCells) return;

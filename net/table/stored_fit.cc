@@ -44,22 +44,19 @@ FieldChoice RefuseUnfit(const RecordSample& sample, const Fields& given,
                         const LoadHistory& history) {
   const Fields& stored = *history.stored;
   const bool lacks_id = LacksId(sample, given, stored);
-  FieldChoice choice{
-      .fields = given, .lacks_text = LacksText(sample, given, stored), .is_unfit = true};
+  FieldChoice choice{.fields = given,
+                     .lacks_text = LacksText(sample, given, stored),
+                     .is_unfit = true,
+                     .lacks_id = lacks_id};
   std::vector<std::string> texts = stored.joined, ids = stored.id_parts;
   texts.insert(texts.begin(), stored.word);
   ids.insert(ids.begin(), stored.id);
-  choice.doubt = StrCat("it lacks the collection's ",
-                        lacks_id ? StrCat("id '", StrJoin(ids, "' and '"), "'") : "",
-                        lacks_id && choice.lacks_text ? " and " : "",
-                        choice.lacks_text ? StrCat("text '", StrJoin(texts, "' and '"), "'") : "");
-  choice.remedy =
-      StrCat("If it has another name, give that with ", lacks_id ? "--id-field" : "",
-             lacks_id && choice.lacks_text ? " and " : "", choice.lacks_text ? "--field" : "",
-             lacks_id ? ". Even --update needs the ids"
-                      : ". To change parts of the stored items by their ids, add --update");
-  if (given.keeps_records && !stored.discards_all() && !lacks_id) {
-    choice.remedy += " --records, which shows visitors no further column";
+  choice.doubt = {StrCat(
+      "it lacks the collection's ", lacks_id ? StrCat("id '", StrJoin(ids, "' and '"), "'") : "",
+      lacks_id && choice.lacks_text ? " and " : "",
+      choice.lacks_text ? StrCat("text '", StrJoin(texts, "' and '"), "'") : "")};
+  choice.may_merge = given.keeps_records && !stored.discards_all() && !lacks_id;
+  if (choice.may_merge) {
     choice.suggested.patches = choice.suggested.merges = given.id.empty() && !stored.id.empty();
     return choice;
   }
@@ -71,11 +68,8 @@ FieldChoice RefuseUnfit(const RecordSample& sample, const Fields& given,
   std::vector<std::string> shown = patch.fields.values();
   std::erase_if(shown,
                 [&](const auto& field) { return !FindName(stored.values(), field).empty(); });
-  if (!lacks_id && patch.doubt.empty() && (stored.whole_record || !shown.empty())) {
-    StrAppend(&choice.remedy, "; it puts ",
-              stored.whole_record ? "all columns" : StrCat("'", StrJoin(shown, "', '"), "'"),
-              " into their values, which search keys can read");
-  }
+  if (!lacks_id && patch.doubt.empty() && (stored.whole_record || !shown.empty()))
+    choice.exposed = stored.whole_record ? "all columns" : StrCat("'", StrJoin(shown, "', '"), "'");
   return choice;
 }
 

@@ -67,8 +67,9 @@ class Planner {
     }
     const Status valid = plan_.weights.CheckMost(first);
     if (valid.ok() || !plan_.problem.empty()) return;
-    plan_.problem =
-        StrCat("most weights in ", plan_.Label(*plan_.weight), " are invalid: ", valid.message());
+    plan_.problem = {
+        StrCat("most weights in ", plan_.Label(*plan_.weight), " are invalid: ", valid.message()),
+        Finding::kInvalidWeights, "weight", columns_[*plan_.weight].name};
   }
 
  private:
@@ -97,15 +98,15 @@ class Planner {
       return {name.empty() ? field : name, number - 1};
     }
     if (plan_.problem.empty()) {
-      plan_.problem = found.empty()
-                          ? StrCat("the table has no column '", field, "'")
-                          : StrCat("several columns are named '", field, "'; use a number");
+      plan_.problem.sentence =
+          found.empty() ? StrCat("the table has no column '", field, "'")
+                        : StrCat("several columns are named '", field, "'; use a number");
     }
     return {field, 0};
   }
 
   void Doubt(std::string problem) {
-    if (plan_.problem.empty()) plan_.problem = std::move(problem);
+    if (plan_.problem.empty()) plan_.problem.sentence = std::move(problem);
     plan_.is_guess = true;
   }
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "net/record/fields.h"
+#include "net/record/finding.h"
 #include "net/record/weight_column.h"
 #include "net/table/known_exports.h"
 #include "net/table/table_shape.h"
@@ -33,7 +34,7 @@ struct TablePlan {
   WeightColumn weights{};
 
   // Why the table cannot be read; empty if it can.
-  std::string problem{};
+  Finding problem{};
   // With a problem: the word and the weight are guesses that the user can confirm.
   bool is_guess = false;
 

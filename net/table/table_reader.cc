@@ -67,13 +67,14 @@ Status TableReader::ResolveQuotes() {
   const Quoting quoting = JudgeQuoting(row(), plan_);
   if (quoting == Quoting::kReal) return Status::Ok();
   if (quoting == Quoting::kLikelyReal) {
-    Note("a quoted cell has lines that resemble rows; they are read as one cell, like any others");
+    Note(
+        {"a quoted cell has lines that resemble rows; they are read as one cell, like any others"});
     return Status::Ok();
   }
   // The plan was made from the header as it is, so only a row below it can be read again.
   if (quoting == Quoting::kStray && row().line >= plan_.shape.first_line) {
     csv_.RereadFirstLine();
-    Note("a quote in this row would join cells or rows; it is read as text, like any others");
+    Note({"a quote in this row would join cells or rows; it is read as text, like any others"});
     return Status::Ok();
   }
   return InvalidArgument(StrCat("quotes join lines ", row().line, " to ", row().last_line,
@@ -118,20 +119,20 @@ bool TableReader::IsSkipped() {
   if (is_blank) return in_another_table_;
   if (is_filler) return true;
   if (is_comment) {
-    Note("this comment is skipped, like any others");
+    Note({"this comment is skipped, like any others"});
     return true;
   }
   if (RepeatsHeader()) {
-    Note("the header is repeated here; the rows below it are loaded too");
+    Note({"the header is repeated here; the rows below it are loaded too"});
     in_another_table_ = false;
     return true;
   }
   if (IsTotal()) {
-    Note("this row is a total, and is skipped");
+    Note({"this row is a total, and is skipped"});
     return true;
   }
   if (follows_gap && BeginsAnotherTable()) {
-    Note("a table with other columns begins here, and is skipped");
+    Note({"a table with other columns begins here, and is skipped"});
     in_another_table_ = true;
   }
   return in_another_table_;
@@ -234,7 +235,7 @@ Status TableReader::ReadWeight(Record* record) {
   record->weight = *weight;
   sum_ += *weight;
   ++weighted_rows_;
-  if (const auto note = plan_.weights.TakeNote()) Note(*note);
+  if (const auto note = plan_.weights.TakeNote()) Note({std::string(*note)});
   return Status::Ok();
 }
 
@@ -268,7 +269,7 @@ Status TableReader::Convert(ItemObject* entry, bool is_item) {
         field.content = UntrimmedCell(column.index);
     }
   }
-  const NoteSink note = [this](std::string_view sentence) { Note(sentence); };
+  const NoteSink note = [this](const Finding& finding) { Note(finding); };
   TRIFECTA_RETURN_IF_ERROR(ConvertRecord(record, fields, note, entry));
   if (is_item && !fields.patches &&
       (fields.has_records() || fields.reads_any_member() || !entry->unfitted_details.empty()))
@@ -310,8 +311,8 @@ Result<std::string> TableReader::ToRecord() const {
   return RowJson();
 }
 
-void TableReader::Note(std::string_view sentence) {
-  if (on_note && noted_.emplace(sentence).second) on_note(sentence);
+void TableReader::Note(const Finding& finding) {
+  if (on_note && noted_.insert(finding.sentence).second) on_note(finding);
 }
 
 }  // namespace trifecta::net

@@ -45,7 +45,7 @@ class TableReader {
   bool IsDraft();
 
   CsvReader& csv() { return csv_; }
-  // If set, receives a sentence about the current row. Each kind of note comes once.
+  // If set, receives the findings about the current row. Each kind of note comes once.
   NoteSink on_note;
 
  private:
@@ -63,7 +63,7 @@ class TableReader {
   Status CheckWidth() const;
   std::string_view Cell(size_t index) const;
   std::string_view UntrimmedCell(size_t index) const;
-  void Note(std::string_view sentence);
+  void Note(const Finding& finding);
 
   TablePlan plan_;
   CsvReader csv_;

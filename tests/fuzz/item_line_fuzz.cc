@@ -12,7 +12,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using trifecta::net::BulkOp;
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   (void)trifecta::cmd::LooksLikeItem(text);
-  const auto ignore = [](std::string_view) {};
+  const auto ignore = trifecta::net::IgnoreNote;
   trifecta::net::Fields named{"", "w", "i"};
   named.members.fill({"t"});
   named.members[trifecta::kAliasesMember] = {"a.b"};

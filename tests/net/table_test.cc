@@ -41,10 +41,10 @@ std::string EntriesOfTable(std::string text, char separator, size_t piece = 4096
   std::ranges::replace(text, '/', separator);
   const auto shape = DetectTable(text, {.separator = separator});
   const TablePlan plan = PlanTable(shape.value_or(TableShape()), text, {}, TableUse::kAdd, false);
-  if (!plan.problem.empty()) return plan.problem;
+  if (!plan.problem.empty()) return plan.problem.sentence;
   Cells entries;
   TableReader reader(InPieces(text, piece), plan);
-  reader.on_note = [&entries](std::string_view) { entries.emplace_back("?"); };
+  reader.on_note = [&entries](const Finding&) { entries.emplace_back("?"); };
   for (ItemObject entry; reader.Next();) {
     if (reader.row().is_blank()) continue;
     entries.push_back(reader.Convert(&entry).ok()
