@@ -22,9 +22,9 @@ LoadFormat FormatOf(const Arguments& arguments) {
   return name == "ndjson" ? LoadFormat::kNdjson : LoadFormat::kAuto;
 }
 
-net::Fields FieldsOf(const Arguments& arguments, bool of_items = false) {
-  net::Fields fields = {arguments.Value("field"), arguments.Value("weight-field"),
-                        arguments.Value("id-field")};
+net::RecordRules FieldsOf(const Arguments& arguments, bool of_items = false) {
+  net::RecordRules fields{
+      {arguments.Value("field"), arguments.Value("weight-field"), arguments.Value("id-field")}};
   fields.patches = fields.is_object_value = arguments.Has("update");
   fields.joined = arguments.Values("join-field");
   fields.merges = arguments.Has("records");
@@ -101,7 +101,7 @@ Status ReadSyncOptions(const Arguments& arguments, LoadOptions* options) {
 }
 
 Status CheckRecordOptions(const Arguments& arguments, const LoadOptions& options) {
-  net::Fields roles = options.fields;
+  net::RecordRules roles = options.fields;
   roles.id.clear();
   if (roles.merges && !roles.patches)
     return Usage("--records requires --update; a load of items keeps records by itself");

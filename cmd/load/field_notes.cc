@@ -117,7 +117,7 @@ std::string DescribeMembers(net::Fields fields) {
   return DescribeRoles(fields, true);
 }
 
-std::string_view FateOfUnread(const net::Fields& fields) {
+std::string_view FateOfUnread(const net::RecordRules& fields) {
   if (fields.merges) return "merged into the records";
   if (!fields.search.empty()) return "not shown";
   return fields.has_records() ? "kept privately" : "not loaded";
@@ -185,7 +185,7 @@ void ReportChoice(const net::FieldChoice& choice, bool leaves_columns_out,
 
 void NoteItemsFlag(std::span<const std::string> names, std::string_view weight,
                    const LoadOptions& options, ListKind* kind) {
-  const net::Fields& given = options.fields;
+  const net::RecordRules& given = options.fields;
   if (given.items || options.op != net::BulkOp::kAdd) return;
   const net::Fields usual = given.WithUsualItemParts(names);
   // Once this load has made it a collection of words, it takes no items.

@@ -20,7 +20,7 @@ std::string DescribeRoles(const net::Fields& labels, bool items);
 std::string DescribeMembers(net::Fields fields);
 
 // "not loaded", or what else becomes of the columns that no field reads.
-std::string_view FateOfUnread(const net::Fields& fields);
+std::string_view FateOfUnread(const net::RecordRules& fields);
 
 // ShellWord for a message. Only what a terminal must not get is escaped.
 std::string PrintedShellWord(std::string text);

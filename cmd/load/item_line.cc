@@ -53,7 +53,7 @@ std::optional<net::ItemObject> ParseApiItem(std::string_view value) {
 // Finds the role of each member of one valid JSON object.
 class ItemMembers {
  public:
-  ItemMembers(std::string_view object, const net::Fields& fields,
+  ItemMembers(std::string_view object, const net::RecordRules& fields,
               std::span<const std::string> named)
       : object_(object),
         fields_(fields),
@@ -164,7 +164,7 @@ class ItemMembers {
   }
 
   const std::string_view object_;
-  const net::Fields& fields_;
+  const net::RecordRules& fields_;
   const std::vector<net::MemberText> members_;
   const std::span<const std::string> named_;
   const bool is_dumped_;
@@ -215,7 +215,7 @@ bool LooksLikeItem(std::string_view value) {
          (*json)["word"].is_null() && (*json)["results"].is_null();
 }
 
-Result<ItemLine> ParseItemLine(std::string_view value, const net::Fields& fields,
+Result<ItemLine> ParseItemLine(std::string_view value, const net::RecordRules& fields,
                                std::span<const std::string> named, const net::NoteSink& note) {
   if (fields.empty() && !fields.items && !fields.only_named[kExpiresMember]) {
     if (auto object = ParseApiItem(value)) return ItemLine{std::move(*object), true};

@@ -45,7 +45,7 @@ struct ItemLine {
 };
 
 // A string or a word becomes the item with that id and text. `named` is `fields.Names()`.
-Result<ItemLine> ParseItemLine(std::string_view value, const net::Fields& fields,
+Result<ItemLine> ParseItemLine(std::string_view value, const net::RecordRules& fields,
                                std::span<const std::string> named, const net::NoteSink& note);
 
 // Validates the item for `op`, and removes what `op` does not take.

@@ -102,7 +102,7 @@ std::vector<std::string> UnreadMembers(const net::RecordSample& sample, const ne
 }
 
 // Objects in the API's form keep its meanings, such as that of "blocked", and may omit their ids.
-void LeaveOwnMembers(const net::Fields& given, net::Fields* fields) {
+void LeaveOwnMembers(const net::RecordRules& given, net::RecordRules* fields) {
   fields->is_chosen = false;
   fields->word.clear();
   if (fields->id == "id") fields->id = given.id;
@@ -111,7 +111,7 @@ void LeaveOwnMembers(const net::Fields& given, net::Fields* fields) {
 
 // The API's own members are read even if only objects beyond the sample have them.
 void ExpectLateMembers(const net::RecordSample& sample, ListKind* kind) {
-  net::Fields& fields = kind->fields;
+  net::RecordRules& fields = kind->fields;
   if (fields.whole_record) return;
   if (fields.weight.empty() && sample.Find("weight") == nullptr && !fields.patches)
     fields.weight = "weight";
@@ -130,7 +130,7 @@ void ExpectLateMembers(const net::RecordSample& sample, ListKind* kind) {
 }
 
 // Adds a doubt if a member that must be there is not, or most weights are invalid.
-void CheckChoice(JsonValues values, const net::RecordSample& sample, const net::Fields& given,
+void CheckChoice(JsonValues values, const net::RecordSample& sample, const net::RecordRules& given,
                  bool are_rows, net::FieldChoice* choice) {
   net::Fields named = given;
   if (!given.id.empty() && !choice->fields.id_parts.empty()) named.id = choice->fields.id;
@@ -150,7 +150,7 @@ void CheckChoice(JsonValues values, const net::RecordSample& sample, const net::
     choice->lacks_text = true;
     return;
   }
-  const net::Fields weighted{.weight = choice->fields.weight, .items = true};
+  const auto weighted = net::RecordRules::Of({.weight = choice->fields.weight});
   const auto read = [&weighted, are_rows](const std::string& value) {
     net::Record record{.is_json = !are_rows, .leniency = net::Leniency::kOptional};
     const Status status =
@@ -179,7 +179,7 @@ void CheckNewIds(const net::RecordSample& sample, net::FieldChoice* choice) {
 
 std::optional<JudgedJson> JudgeJsonItems(JsonValues values, const JsonInput& input, ListKind kind) {
   const LoadOptions& options = input.options;
-  const net::Fields& flags = options.fields;
+  const net::RecordRules& flags = options.fields;
   std::vector<std::string> records;
   if (flags.has_column_flags() && options.op == net::BulkOp::kAdd) {
     std::ranges::transform(values, std::back_inserter(records), RecordInDump);
@@ -234,7 +234,7 @@ std::optional<JudgedJson> JudgeJsonItems(JsonValues values, const JsonInput& inp
   const bool recalls = net::FollowsStoredFields(sample, flags, history, options.use());
   if (!flags.items && !unwraps && !recalls && !history.must_fit) return std::nullopt;
 
-  net::Fields given = flags;
+  net::RecordRules given = flags;
   // The API's items have no further members, unless fields read them as records.
   if (is_dump || (are_items && !stored.whole_record && !flags.has_column_flags()))
     given.keeps_records = history.creates = false;
@@ -257,7 +257,7 @@ std::optional<JudgedJson> JudgeJsonItems(JsonValues values, const JsonInput& inp
                       choice.lacks_text || (flags.patches && choice.fields.id.empty())};
   }
 
-  net::Fields shown = kind.fields = choice.fields;
+  net::RecordRules shown = kind.fields = choice.fields;
   const bool is_native = !native.empty() && net::IsSameName(shown.word, native) &&
                          !shown.whole_record && !(flags.patches && flags.empty());
   for (const ItemMember& member : kTaggedMembers) {

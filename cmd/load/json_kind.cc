@@ -135,7 +135,7 @@ std::string DescribeItemMembers(net::Fields fields, const MemberUses& uses) {
 // Refuses a flag that names a member which no object has, and notes the members that are not used.
 ListKind CheckMembers(const std::vector<std::string>& values, const MemberUses& uses,
                       ListKind kind) {
-  const net::Fields& fields = kind.fields;
+  const net::RecordRules& fields = kind.fields;
   const std::vector<std::string> named = fields.Names();
   std::vector<std::string> all, unused;
   for (const auto& [name, use] : uses) {
@@ -192,7 +192,7 @@ ListKind RefuseWordless(std::string_view value, const MemberUses& uses, std::str
 // For words, the API's items and patches, and items whose members flags name without --items.
 ListKind JudgeEntries(const std::vector<std::string>& values, const LoadOptions& options,
                       ListKind kind) {
-  net::Fields& fields = kind.fields = options.fields;
+  net::RecordRules& fields = kind.fields = options.fields;
   kind.items = fields.makes_items();
   if (values.empty() || (fields.patches && fields.empty())) return kind;
   const auto most = [&values](const auto& predicate) {
@@ -289,7 +289,7 @@ std::optional<JudgedJson> JudgeRows(std::string_view text, const JsonInput& inpu
   const auto layout = [](const std::string& key) {
     return Json(StrCat("JSON objects in \"", Escaped(key), "\""), key);
   };
-  const net::Fields& fields = input.options.fields;
+  const net::RecordRules& fields = input.options.fields;
   std::vector<std::string> keys = net::NamesOfArrays(text);
   if ((may_be_record && fields.items) ||
       (fields.word.empty() && !std::ranges::all_of(keys, net::IsAsideName)))

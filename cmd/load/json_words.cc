@@ -27,7 +27,7 @@ Result<net::WordObject> WordOfJson(std::string_view value, const std::string& fi
   return found;
 }
 
-Result<net::ItemObject> EntryOfJson(std::string_view value, const net::Fields& fields) {
+Result<net::ItemObject> EntryOfJson(std::string_view value, const net::RecordRules& fields) {
   Result<net::WordObject> word = WordOfJson(value, fields.word, fields.weight.empty());
   if (!word.ok()) return word.status();
   std::string text;

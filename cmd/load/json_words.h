@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "net/entry_json.h"
-#include "net/record/fields.h"
+#include "net/record/record_rules.h"
 #include "storage/base/status.h"
 
 namespace trifecta::cmd {
@@ -17,7 +17,7 @@ namespace trifecta::cmd {
 Result<net::WordObject> WordOfJson(std::string_view value, const std::string& field,
                                    bool with_weight = true);
 // The same with all that `fields` names. The word is the text.
-Result<net::ItemObject> EntryOfJson(std::string_view value, const net::Fields& fields);
+Result<net::ItemObject> EntryOfJson(std::string_view value, const net::RecordRules& fields);
 
 // Whether `value` is an object with the member `name`.
 bool HasJsonMember(std::string_view value, std::string_view name);

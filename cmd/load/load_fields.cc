@@ -76,12 +76,12 @@ std::optional<Error> LoadFields::Choose(const Inputs& inputs) {
   return std::nullopt;
 }
 
-std::optional<net::Fields> LoadFields::InForce() const {
+std::optional<net::RecordRules> LoadFields::InForce() const {
   const std::string& setting = chosen_.empty() ? stored_ : chosen_;
   if (setting.empty()) return std::nullopt;
-  net::Fields fields = net::FieldsOfSetting(setting, options_.target.splits_tags);
-  fields.names_details = options_.target.names_details;
-  return fields;
+  return *net::Mapping{setting, options_.target.splits_tags, false, 0,
+                       options_.target.names_details}
+              .Parse();
 }
 
 bool LoadFields::WithholdsItems() const {
@@ -146,8 +146,7 @@ void LoadFields::Describe(std::string_view item) const {
   const Result<net::ItemObject> first = net::ParseItemObject(item);
   // The API's own items show all that they have.
   if (!first.ok() || (RecordOf(first->item).empty() && !options_.fields.has_policy())) return;
-  net::Fields fields = net::FieldsOfSetting(chosen_);
-  fields.keeps_records = true;
+  net::RecordRules fields = *net::Mapping{chosen_, false, true}.Parse();
   const net::Veil veil({chosen_, false, true}, true);
   const Value body = EncodeItem(first->item);
   Item shown = veil.Cover(ItemView(first->item.id, body.bytes())).value_or(first->item);

@@ -174,7 +174,7 @@ class LoadJob final : RecordParser::Sink {
     totals_.of_items = found->has_items();
     half_life_ = net::kHalfLifeSetting.In(found->settings);
     if (options_.fields.merges && !options_.target.keeps_records &&
-        !fields_.InForce().value_or(net::Fields()).whole_record) {
+        !fields_.InForce().value_or(net::RecordRules()).whole_record) {
       return out_.Fail({kExitRefused, "conflict",
                         StrCat("collection '", name, "' keeps no records to merge into"),
                         "Nothing was sent. Use --update without --records."});

@@ -83,7 +83,7 @@ LoadTarget FindLoadTarget(net::Client& client, const std::string& name,
       is_empty = counted.ok() && counted->count == 0;
     }
   }
-  const net::Fields& flags = options.fields;
+  const net::RecordRules& flags = options.fields;
   const bool has_tags = history.stored && !history.stored->tags().empty();
   const char* const new_flag = !flags.exact.empty()               ? "--exact-tag-field"
                                : !flags.search.empty()            ? "--search-all"

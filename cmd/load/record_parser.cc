@@ -33,7 +33,7 @@ Status RemoveBlockMember(std::optional<bool>* blocked) {
   return InvalidArgument("--sync does not change blocks; load this line without it");
 }
 
-const net::Fields& ChosenFields(const ListKind& kind) {
+const net::RecordRules& ChosenFields(const ListKind& kind) {
   return kind.table ? kind.table->fields : kind.fields;
 }
 
@@ -121,7 +121,7 @@ Status RecordParser::TakeRow(const Line& line, std::string_view text) {
 
 Status RecordParser::TakeRecord(const Line& line, std::string_view text) {
   TRIFECTA_RETURN_IF_ERROR(net::CheckJson(text));
-  const net::Fields& fields = kind_.fields;
+  const net::RecordRules& fields = kind_.fields;
   const net::NoteSink note = [&](const net::Finding& found) { Note(line, WithAdvice(found)); };
   const bool derives = !fields.patches && (fields.has_records() || fields.has_policy());
   std::vector<net::MemberText> members;

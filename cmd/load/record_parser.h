@@ -39,7 +39,7 @@ class RecordParser {
   RecordParser(const LoadOptions* options, Sink* sink) : options_(*options), sink_(*sink) {}
 
   // Those of the collection after the load. Where a list is read by others, that is an edit.
-  void ExpectFields(std::optional<net::Fields> fields) { in_force_ = std::move(fields); }
+  void ExpectFields(std::optional<net::RecordRules> fields) { in_force_ = std::move(fields); }
   // Begins the next list. With `table`, each record is that reader's current row.
   void Begin(const ListKind& kind, bool of_items, net::TableReader* table = nullptr);
   // Passes the record's entry, if it has one, to the sink, or returns why it is rejected.
@@ -82,7 +82,7 @@ class RecordParser {
   Sink& sink_;
   ListKind kind_;
   std::vector<std::string> field_names_;
-  std::optional<net::Fields> in_force_;
+  std::optional<net::RecordRules> in_force_;
   bool notes_edits_ = false, of_items_ = false;
   net::TableReader* table_ = nullptr;
   ItemLine row_;

@@ -72,7 +72,7 @@ std::string ColumnArgument(const net::TableShape& shape, size_t index) {
 }
 
 ListKind RefuseTable(const net::TablePlan& plan, const std::string& name,
-                     const net::Fields& fields) {
+                     const net::RecordRules& fields) {
   ListKind kind = NotAList(Escaped(StrCat(name, ", but ", WithAdvice(plan.problem))), "",
                            Escaped(StrCat("The columns are: ", plan.ListColumns(), ".")));
   kind.is_table = true;
@@ -127,7 +127,7 @@ bool IsNamedTable(std::string_view file_name) {
 
 std::optional<ListKind> RecogniseTable(std::string_view lines, std::string_view file_name,
                                        const LoadOptions& options, const TextOrigin& origin) {
-  const net::Fields& fields = options.fields;
+  const net::RecordRules& fields = options.fields;
   net::TableHints hints{.names = fields.Names(), .items = fields.items};
   // UTF-16 is what Excel writes for "Unicode Text".
   if (IsNamedTable(file_name) || origin.encoding == "UTF-16") {
@@ -156,7 +156,7 @@ std::optional<ListKind> RecogniseTable(std::string_view lines, std::string_view 
     choice = std::move(chosen.choice);
     plan = std::move(chosen.plan);
   } else {
-    net::Fields of_words = fields;
+    net::RecordRules of_words = fields;
     of_words.keeps_records = false;
     plan = net::PlanTable(std::move(*shape), lines, of_words, use, origin.sheet.has_value());
   }

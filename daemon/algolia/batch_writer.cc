@@ -38,7 +38,7 @@ Result<WriteTarget> BatchWriter::Open(std::string_view name) {
     if (!*scope) TRIFECTA_RETURN_IF_ERROR(net::CheckIndexSpelling(name, earlier.index.name));
   }
   const net::ProtocolVersion protocol = call_.collections().protocol();
-  net::Fields fields =
+  net::RecordRules fields =
       *(*scope ? (*scope)->record.mapping(protocol)
                : net::Mapping{net::kIndexFields, false, true, 0, protocol >= net::kDetailsProtocol})
            .Parse();

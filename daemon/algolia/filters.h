@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "net/json.h"
-#include "net/record/fields.h"
+#include "net/record/mapping.h"
 #include "storage/base/status.h"
 #include "storage/query/clause.h"
 

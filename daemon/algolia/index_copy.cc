@@ -185,7 +185,7 @@ class IndexCopy {
     assert(progress_.generation > record.generation &&
            progress_.basis == record.mapping().revision);
     record.ChangeForGeneration(progress_.settings, progress_.revision);
-    net::Fields fields = *record.mapping(call_.collections().protocol()).Parse();
+    net::RecordRules fields = *record.mapping(call_.collections().protocol()).Parse();
     fields.keeps_records = true;
     CallOptions quorum = call_.options;
     quorum.consistency = Consistency::kQuorum;

@@ -78,7 +78,7 @@ Status CheckRepeatable(const std::vector<net::MemberText>& record) {
 
 // Sets `id` to the objectID as it is written, once that is known.
 Result<RecordWrite> ReadWrite(std::string_view action, std::string_view body,
-                              const net::Fields& fields, std::string_view* id) {
+                              const net::RecordRules& fields, std::string_view* id) {
   constexpr size_t kGeneratedIdDigits = 32;
   const Result<WriteCall> call = CallOfAction(action);
   if (!call.ok()) return call.status();
@@ -135,7 +135,7 @@ Status InvalidWrite(size_t index, std::string_view id, const Status& cause) {
 }
 
 Result<RecordWrite> ParseWrite(std::string_view action, std::string_view record,
-                               const net::Fields& fields, std::string_view id) {
+                               const net::RecordRules& fields, std::string_view id) {
   TRIFECTA_RETURN_IF_ERROR(net::CheckJson(record).WithContext("request body"));
   record = net::WithoutJsonSpace(record);
   if (!record.starts_with('{')) return InvalidArgument("request body: expected an object");

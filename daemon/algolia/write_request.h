@@ -33,7 +33,7 @@ struct RecordWrite {
 // Where an operation goes. The fields keep whole records by objectID.
 struct WriteTarget {
   size_t number;
-  const net::Fields* fields;
+  const net::RecordRules* fields;
 };
 // Takes the operation's indexName, which may be empty.
 using TargetOfIndex = std::function<Result<WriteTarget>(std::string_view index)>;
@@ -42,7 +42,7 @@ using TargetOfIndex = std::function<Result<WriteTarget>(std::string_view index)>
 Result<std::vector<RecordWrite>> ParseWrites(std::string_view body, const TargetOfIndex& target_of);
 // One operation, such as addObject. An `id` replaces the objectID of the record.
 Result<RecordWrite> ParseWrite(std::string_view action, std::string_view record,
-                               const net::Fields& fields, std::string_view id = {});
+                               const net::RecordRules& fields, std::string_view id = {});
 
 // kInvalidArgument for the operation at `index`, whose `id` may be unknown.
 Status InvalidWrite(size_t index, std::string_view id, const Status& cause);

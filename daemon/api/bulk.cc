@@ -428,8 +428,8 @@ class Bulk {
   const BulkCall call_;
   BodyType type_;
   std::shared_ptr<const Lexicon> lexicon_;
-  std::string given_;                          // the setting that `call_.fields` makes
-  std::shared_ptr<const net::Fields> fields_;  // null if the collection has none
+  std::string given_;                               // the setting that `call_.fields` makes
+  std::shared_ptr<const net::RecordRules> fields_;  // null if the collection has none
   UploadReader upload_;
   DeadlineReader body_;
   BulkReader reader_;

@@ -100,15 +100,17 @@ void BulkReader::Note(std::string_view sentence) {
 Result<net::TablePlan> BulkReader::PlanRows(std::string_view lines, net::TableUse use,
                                             bool has_records) {
   net::LoadHistory history{.is_first = false, .must_fit = adds_, .is_stored = is_stored};
-  net::Fields given{.patches = has_patches_, .merges = has_patches_, .leniency = leniency_};
+  net::RecordRules given;
+  given.patches = given.merges = has_patches_;
+  given.leniency = leniency_;
   if (has_records_) {
     net::Fields& stored = history.stored.emplace(*(planned_ = fields_));
-    given.keeps_records = stored.keeps_records;
-    given.revision = stored.revision;
-    given.names_details = stored.names_details;
+    given.keeps_records = fields_->keeps_records;
+    given.revision = fields_->revision;
+    given.names_details = fields_->names_details;
     // No usual name adds to what the fields would derive again.
-    if (stored.has_records()) stored.only_named.fill(true);
-    if (stored.has_records() && stored.weight.empty()) stored.weight = net::kNoWeightField;
+    if (fields_->has_records()) stored.only_named.fill(true);
+    if (fields_->has_records() && stored.weight.empty()) stored.weight = net::kNoWeightField;
   }
   const net::TableText text{lines, nullptr, is_workbook_};
   bool is_recalled = false;

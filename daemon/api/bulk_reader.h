@@ -76,7 +76,7 @@ class BulkReader {
   // Before the first line: the items are the user's own records.
   void ReadRecords() { has_records_ = true; }
   // At any time: how records become items from now on. Without this, lines cannot be records.
-  void SetFields(std::shared_ptr<const net::Fields> fields) { fields_ = std::move(fields); }
+  void SetFields(std::shared_ptr<const net::RecordRules> fields) { fields_ = std::move(fields); }
   // Before the first line: records are added, and not only named.
   void AddWholeItems(net::Leniency leniency) {
     adds_ = true;
@@ -129,8 +129,8 @@ class BulkReader {
   std::string sample_;  // the beginning of a table
   std::optional<net::TableReader> table_;
   std::optional<JsonSplitter> array_;
-  std::shared_ptr<const net::Fields> fields_;
-  std::shared_ptr<const net::Fields> planned_;  // by which the table is read
+  std::shared_ptr<const net::RecordRules> fields_;
+  std::shared_ptr<const net::RecordRules> planned_;  // by which the table is read
   bool has_records_ = false, adds_ = false;
   net::Leniency leniency_ = net::Leniency::kNone;
   const net::NoteSink note_ = [this](const net::Finding& found) { Note(found.sentence); };

@@ -151,8 +151,8 @@ class Preview {
     return Status::Ok();
   }
 
-  net::Fields Given() const {
-    net::Fields given = net::FieldsOfSetting(given_, WouldSplitTags(scope_));
+  net::RecordRules Given() const {
+    net::RecordRules given = *net::Mapping{given_, WouldSplitTags(scope_)}.Parse();
     given.keeps_records = !scope_.exists || stored_.keeps_records || stored_.fields.empty();
     return given;
   }
@@ -171,7 +171,7 @@ class Preview {
     const net::TableText text{
         first.size() == text_.size() ? first : first.substr(0, first.rfind('\n') + 1),
         net::SourceOf(text_), is_workbook};
-    const net::Fields given = Given();
+    const net::RecordRules given = Given();
     auto shape = net::DetectKnownTable(text, given, History(), net::TableUse::kAdd);
     if (!shape) return Doubt("the file is neither a table with a header, nor JSON objects");
     net::ChosenTable chosen =
@@ -325,7 +325,7 @@ class Preview {
   bool is_cut_ = false;
   std::optional<net::RecordSample> sample_;
   std::string setting_, doubt_;
-  std::shared_ptr<const net::Fields> fields_;
+  std::shared_ptr<const net::RecordRules> fields_;
   net::Veil veil_;
   std::vector<std::string> items_;
   uint64_t rejected_ = 0;

@@ -52,7 +52,7 @@ struct SearchRequest {
   bool has_key = false;
   std::string_view key_doubt;  // Grant::doubt
   net::Veil veil{};
-  std::shared_ptr<const net::Fields> fields{};  // null unless the response depends on them
+  std::shared_ptr<const net::RecordRules> fields{};  // null unless the response depends on them
 
   // Call it before CompileSearch.
   void SetScope(const Scope& scope) {

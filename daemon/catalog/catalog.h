@@ -24,7 +24,7 @@
 #include "daemon/replication/operation.h"
 #include "daemon/replication/stamper.h"
 #include "net/collection_settings.h"
-#include "net/record/fields.h"
+#include "net/record/mapping.h"
 #include "net/record/veil.h"
 #include "net/rule_list.h"
 #include "storage/base/entry.h"

@@ -15,7 +15,7 @@
 
 #include "net/client_link.h"
 #include "net/item_patch.h"
-#include "net/record/fields.h"
+#include "net/record/mapping.h"
 #include "storage/base/entry.h"
 
 namespace trifecta::replication {

@@ -82,7 +82,7 @@ void MakeLive(const net::StoredItem& stored, uint64_t weight, uint32_t half_life
 }
 
 // A patch that has nothing but a record.
-Status MergePatchedRecord(const ItemPatch& patch, const net::Fields& fields,
+Status MergePatchedRecord(const ItemPatch& patch, const net::RecordRules& fields,
                           net::StoredItem* stored, std::optional<uint64_t>* weight) {
   const auto given =
       net::ReadPartialRecord({patch.record, patch.is_row}, fields, nullptr, stored->item.id);
@@ -92,7 +92,8 @@ Status MergePatchedRecord(const ItemPatch& patch, const net::Fields& fields,
 }
 
 // Changes the record first, so that what follows from it is no edit.
-Status PatchStoredItem(const ItemPatch& patch, const net::Fields& fields, net::StoredItem* stored) {
+Status PatchStoredItem(const ItemPatch& patch, const net::RecordRules& fields,
+                       net::StoredItem* stored) {
   const Item before = stored->item;
   if (!patch.record.empty() && !RecordOf(before).empty())
     net::Rederive(fields, stored, {patch.record, patch.is_row});

@@ -19,14 +19,15 @@ namespace trifecta::net {
 namespace {
 
 // `room` may come to hold the result.
-std::string_view WithoutDiscarded(std::string_view json, const Fields& fields, std::string* room) {
+std::string_view WithoutDiscarded(std::string_view json, const RecordRules& fields,
+                                  std::string* room) {
   if (fields.discarded_paths().empty()) return json;
   return *room = WithoutPaths(json, fields.discarded_paths());
 }
 
 // What the item would need to keep the record beside its value. It does not depend on the setting
 // `records`, so that a change of that leaves the items current.
-size_t KeptBytesOf(RecordText record, const Fields& fields) {
+size_t KeptBytesOf(RecordText record, const RecordRules& fields) {
   if (fields.whole_record || fields.discards_all()) return 0;
   const size_t bytes = CompactJson(WithoutJsonSpace(record.json)).size();
   return bytes <= kRecordBytesMax ? bytes : 0;
@@ -35,7 +36,7 @@ size_t KeptBytesOf(RecordText record, const Fields& fields) {
 // Adds the strings of `search` to the details, and fits them all beside the record. Returns the
 // flags of the origin.
 uint8_t CompleteDetails(RecordText record, const std::vector<MemberText>& members,
-                        const Fields& fields, const NoteSink& note, ItemObject* entry) {
+                        const RecordRules& fields, const NoteSink& note, ItemObject* entry) {
   Item& item = entry->item;
   constexpr size_t kSmallItemBytes = kItemBodyBytesMax - 2 * kOriginSlackBytes;
   if (fields.search.empty() && entry->unfitted_details.empty() &&
@@ -68,12 +69,12 @@ uint8_t CompleteDetails(RecordText record, const std::vector<MemberText>& member
 // Adds what `search` and `order` give, and returns the flags of the origin. `members` may be empty
 // if the fields have neither.
 uint8_t ReadAnyMember(RecordText record, const std::vector<MemberText>& members,
-                      const Fields& fields, const NoteSink& note, ItemObject* entry) {
+                      const RecordRules& fields, const NoteSink& note, ItemObject* entry) {
   if (!fields.order.empty()) entry->weight = OrderWeight(members, fields, record.is_row);
   return CompleteDetails(record, members, fields, note, entry);
 }
 
-void SetOriginOf(RecordText record, uint8_t flags, const Fields& fields, const NoteSink& note,
+void SetOriginOf(RecordText record, uint8_t flags, const RecordRules& fields, const NoteSink& note,
                  ItemObject* entry) {
   Item& item = entry->item;
   assert(!item.text.empty() && item.field(kOriginField).empty());
@@ -100,21 +101,19 @@ void SetOriginOf(RecordText record, uint8_t flags, const Fields& fields, const N
   assert(fields.has_records() || RecordOf(item).empty());
 }
 
-Result<ItemObject> ConvertNamed(RecordText record, const Fields& fields, const NoteSink& note,
+Result<ItemObject> ConvertNamed(RecordText record, const RecordRules& fields, const NoteSink& note,
                                 bool is_partial = false) {
   return ItemOfRecord(record.json, MembersOf(record.json), fields, note ? note : IgnoreNote,
                       {.is_json = !record.is_row, .is_partial = is_partial && note});
 }
 
 // One coordinate may come without the other, which the stored record has.
-Result<ItemObject> ReadGivenMembers(RecordText members, const Fields& fields,
+Result<ItemObject> ReadGivenMembers(RecordText members, const RecordRules& fields,
                                     const NoteSink& note) {
   if (fields.members[kLocationMember].size() < 2) return ConvertNamed(members, fields, note, true);
-  Fields rest = fields, located{.word = fields.word,
-                                .id = fields.id,
-                                .items = true,
-                                .patches = true,
-                                .id_parts = fields.id_parts};
+  RecordRules rest = fields,
+              located{{.word = fields.word, .id = fields.id, .id_parts = fields.id_parts}};
+  located.items = located.patches = true;
   located.members[kLocationMember].swap(rest.members[kLocationMember]);
   const Result<ItemObject> checked = ConvertNamed(members, located, nullptr);
   return checked.ok() ? ConvertNamed(members, rest, note, true) : checked.status();
@@ -132,7 +131,7 @@ bool HasTypeOf(std::string_view cell, std::string_view stored) {
 
 }  // namespace
 
-Result<ItemObject> Derive(RecordText record, const Fields& fields, Leniency leniency,
+Result<ItemObject> Derive(RecordText record, const RecordRules& fields, Leniency leniency,
                           const NoteSink& note, std::span<const std::string> present_tags) {
   std::string room;
   record.json = WithoutDiscarded(record.json, fields, &room);
@@ -153,7 +152,8 @@ Result<ItemObject> Derive(RecordText record, const Fields& fields, Leniency leni
   return entry;
 }
 
-void KeepRecord(RecordText record, const Fields& fields, const NoteSink& note, ItemObject* entry) {
+void KeepRecord(RecordText record, const RecordRules& fields, const NoteSink& note,
+                ItemObject* entry) {
   std::string room;
   record.json = WithoutDiscarded(record.json, fields, &room);
   const uint8_t flags = ReadAnyMember(
@@ -161,7 +161,7 @@ void KeepRecord(RecordText record, const Fields& fields, const NoteSink& note, I
   if (!entry->item.text.empty()) SetOriginOf(record, flags, fields, note, entry);
 }
 
-void NoteEditsAgainst(const Fields& fields, ItemObject* entry) {
+void NoteEditsAgainst(const RecordRules& fields, ItemObject* entry) {
   const RecordText record = RecordText::Of(entry->item);
   if (record.json.empty()) return;
   const Result<ItemObject> derived = Derive(record, fields, Leniency::kAll, IgnoreNote);
@@ -176,7 +176,7 @@ void NoteEditsAgainst(const Fields& fields, ItemObject* entry) {
   if (entry->weight) NoteGivenWeight(*entry->weight, &entry->item);
 }
 
-Result<ItemObject> ReadWholeRecord(RecordText record, const Fields& fields, bool needs_text,
+Result<ItemObject> ReadWholeRecord(RecordText record, const RecordRules& fields, bool needs_text,
                                    const NoteSink& note, Leniency leniency) {
   if (!needs_text) {
     Result<ItemObject> named = ConvertNamed(record, fields, note);
@@ -189,7 +189,8 @@ Result<ItemObject> ReadWholeRecord(RecordText record, const Fields& fields, bool
   return Status(StatusCode::kInvalidItem, StrCat("no text in \"", fields.word, '"'));
 }
 
-Status DeriveLine(const Fields& fields, const NoteSink& note, Leniency leniency, ItemObject* line) {
+Status DeriveLine(const RecordRules& fields, const NoteSink& note, Leniency leniency,
+                  ItemObject* line) {
   Result<ItemObject> derived =
       ReadWholeRecord(RecordText::Of(line->item), fields, true, note, leniency);
   if (!derived.ok()) return derived.status();
@@ -210,8 +211,8 @@ std::string DescribeFault(const RecordFault& fault) {
                 fault.part == kTagsMember.name ? "" : fault.part, ": ", fault.cause.message());
 }
 
-Result<ItemObject> ReadPartialRecord(RecordText members, const Fields& fields, const NoteSink& note,
-                                     std::string_view known_id) {
+Result<ItemObject> ReadPartialRecord(RecordText members, const RecordRules& fields,
+                                     const NoteSink& note, std::string_view known_id) {
   std::string room, with_id;
   members.json = WithoutDiscarded(members.json, fields, &room);
   Result<ItemObject> record = ItemObject();
@@ -219,7 +220,7 @@ Result<ItemObject> ReadPartialRecord(RecordText members, const Fields& fields, c
     record = ReadGivenMembers(members, fields, note);
   } else {
     // A member that no field can name stands in for the id.
-    Fields named = fields;
+    RecordRules named = fields;
     named.id = "\t";
     named.id_parts.clear();
     named.whole_record = false;

@@ -27,32 +27,34 @@ struct RecordText {
 
 // The item of a whole record, with its origin, and with the record if the fields keep it. Below
 // Leniency::kAll it is valid, unless it has no text, and so only an id.
-Result<ItemObject> Derive(RecordText record, const Fields& fields, Leniency leniency,
+Result<ItemObject> Derive(RecordText record, const RecordRules& fields, Leniency leniency,
                           const NoteSink& note, std::span<const std::string> present_tags = {});
 
 // The second half of Derive, for an entry that ConvertRecord has made of the record.
-void KeepRecord(RecordText record, const Fields& fields, const NoteSink& note, ItemObject* entry);
+void KeepRecord(RecordText record, const RecordRules& fields, const NoteSink& note,
+                ItemObject* entry);
 
 // Notes as edits how the entry, which keeps a record, differs from what `fields` derive from that.
-void NoteEditsAgainst(const Fields& fields, ItemObject* entry);
+void NoteEditsAgainst(const RecordRules& fields, ItemObject* entry);
 
 // In the following, `note` may be null.
 
 // Derive for a write. Unless it `needs_text`, an id is enough, and `search` gives no text.
-Result<ItemObject> ReadWholeRecord(RecordText record, const Fields& fields, bool needs_text,
+Result<ItemObject> ReadWholeRecord(RecordText record, const RecordRules& fields, bool needs_text,
                                    const NoteSink& note = nullptr,
                                    Leniency leniency = Leniency::kNone);
 
 // Completes a line that has a record in place of its text. What it gives itself, such as a weight,
 // takes precedence.
-Status DeriveLine(const Fields& fields, const NoteSink& note, Leniency leniency, ItemObject* line);
+Status DeriveLine(const RecordRules& fields, const NoteSink& note, Leniency leniency,
+                  ItemObject* line);
 
 // Says which part of its record an item lacks, and why.
 std::string DescribeFault(const RecordFault& fault);
 
 // Checks all that does not depend on the stored record. The result has the id, the weight and text
 // if the members set them, and a patch whose text is for MergeRecord. A `known_id` replaces theirs.
-Result<ItemObject> ReadPartialRecord(RecordText members, const Fields& fields,
+Result<ItemObject> ReadPartialRecord(RecordText members, const RecordRules& fields,
                                      const NoteSink& note = nullptr,
                                      std::string_view known_id = {});
 

@@ -99,20 +99,18 @@ Fields Fields::WithUsualItemParts(std::span<const std::string> names) const {
   return all;
 }
 
-Fields FieldsOfSetting(std::string_view json, bool splits_all) {
+Fields FieldsOfSetting(std::string_view json) {
   Result<JsonValue> setting = ParseJson(json);
   if (!setting.ok()) setting = JsonValue();
   const auto one = [&](std::string_view role) { return std::string((*setting)[role].string()); };
   const auto all = [&](std::string_view role) { return NamesInSetting((*setting)[role]); };
   Fields fields{.weight = one("weight"),
-                .items = true,
                 .list_separator = one("separator"),
                 .joined = all("text"),
                 .whole_record = one("value") == "*",
-                .is_chosen = true,
                 .exact = all("exact"),
+                .clears_exact = setting->object().contains("exact") && all("exact").empty(),
                 .split = all("split"),
-                .splits_all = splits_all,
                 .id_parts = all("id"),
                 .search = all("search"),
                 .hidden = all("hidden"),
@@ -173,21 +171,6 @@ std::string SettingOfFields(const Fields& fields) {
   if (fields.decimal != '.') json.Key("decimal").String({&fields.decimal, 1});
   if (fields.rederives) json.Key("rederive").Bool(true);
   return json.EndObject().Take();
-}
-
-std::shared_ptr<const Fields> Mapping::Parse() const {
-  thread_local std::string text;
-  thread_local std::shared_ptr<const Fields> last;
-  if (last == nullptr || text != fields || last->splits_all != splits_tags ||
-      last->keeps_records != keeps_records || last->revision != revision ||
-      last->names_details != names_details) {
-    Fields parsed = FieldsOfSetting(text = fields, splits_tags);
-    parsed.keeps_records = keeps_records;
-    parsed.revision = revision;
-    parsed.names_details = names_details;
-    last = std::make_shared<const Fields>(std::move(parsed));
-  }
-  return last;
 }
 
 }  // namespace trifecta::net

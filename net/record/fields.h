@@ -1,8 +1,6 @@
-// Which columns of tables, or members of JSON objects, a load reads, and how.
+// The setting `fields`: which columns of tables, or members of JSON objects, have which roles.
 #pragma once
 
-#include <cstdint>
-#include <memory>
 #include <span>
 #include <string>
 #include <string_view>
@@ -16,51 +14,29 @@ namespace trifecta::net {
 // The weight field that leaves a table's weights out, unless a column has this name.
 inline constexpr std::string_view kNoWeightField = "none";
 
-// Which bad parts of a record leave the others usable.
-enum class Leniency {
-  kNone,
-  kOptional,  // the weight, the details, the location, and tags that are not exact
-  kAll,
-};
-
-// The user's choice: names, or column numbers from 1. Usual names decide what is empty.
+// Each field is a name, or the number of a column from 1. Before the choice of a load is complete,
+// usual names decide what is empty.
 struct Fields {
-  std::string word{}, weight{}, id{};
-  // A tag may also be NAME=FIELD. With `items`, =FIELD holds whole tags.
+  std::string word{}, weight{}, id{};  // `word` is the first part of the text
+  // A tag may also be NAME=FIELD. In a load of items, =FIELD holds whole tags.
   PerMember<std::vector<std::string>> members{};
-
-  // `load --items`, which enables the rules that would change what other loads store.
-  bool items = false;
   PerMember<bool> only_named{};  // the field with the usual name is not read
   std::string list_separator{};
-  bool patches = false;  // `load --update`: a record needs no text, and has members of the value
-  bool merges = false;   // `load --update --records`: it has members of the stored record instead
   std::vector<std::string> joined{};  // follow `word` in the text, each after a space
   bool whole_record = false;          // is the value
-  bool is_object_value = false;       // even one field of the value is a member of an object
-  bool is_chosen = false;             // a role without a field has none, whatever the usual names
-  bool skips_bad_locations = false;   // the user did not ask for them, so they reject no record
 
   std::vector<std::string> exact{};  // the names of tags that are taken byte for byte
-  bool clears_exact = false;         // `load --exact-tag-field none`
+  bool clears_exact = false;         // the setting has an empty list of those
   std::vector<std::string> split{};  // the paths of tags whose JSON strings are array literals
-  bool splits_all = false;           // all are read like cells: the setting `tag_strings`
-  // Further names that no whole tag may have, besides those of tags().
-  std::vector<std::string> reserved{};
 
   std::vector<std::string> id_parts{};  // follow `id` in the id, each after a bar
   std::vector<std::string> search{}, hidden{}, discard{};  // paths, see net/field_path.h
   std::vector<std::string> order{};  // paths, each after a minus if it descends
   char decimal = '.';                // the mark in the weights of rows
   bool rederives = false;
-  bool keeps_records = false;  // the setting `records`; see also discards_all()
-  uint64_t revision = 0;       // that items get, see Origin
-  Leniency leniency = Leniency::kNone;
-  bool names_details = true;  // false before kDetailsProtocol
 
+  bool operator==(const Fields&) const = default;
   bool discards_all() const { return discard.size() == 1 && discard[0] == kEveryPath; }
-  // Whether a new item keeps its record.
-  bool has_records() const { return keeps_records && (whole_record || !discards_all()); }
   std::span<const std::string> discarded_paths() const {
     return std::span(discard).first(discards_all() ? 0 : discard.size());
   }
@@ -79,7 +55,6 @@ struct Fields {
   bool has_column_flags() const;
   // The same, apart from the id, the text and exact tags.
   bool has_optional_flags() const;
-  bool makes_items() const { return items || has_item_parts(); }
   // Whether no field is named.
   bool empty() const {
     return word.empty() && weight.empty() && !has_word_members() && !has_item_parts();
@@ -100,20 +75,8 @@ struct Fields {
 // From the setting `fields` (net/fields_setting.h), which has been checked, and back. The result
 // names all that is read, so nothing is left to usual names. The weight "none" and an empty list
 // record that the user left the usual column out.
-Fields FieldsOfSetting(std::string_view json, bool splits_all = false);
+Fields FieldsOfSetting(std::string_view json);
 std::string SettingOfFields(const Fields& fields);
-
-// What a collection says of records. `fields` is that setting.
-struct Mapping {
-  std::string_view fields;
-  bool splits_tags = true;  // the setting `tag_strings`
-  bool keeps_records = false;
-  uint64_t revision = 0;
-  bool names_details = true;
-
-  // FieldsOfSetting with the rest. A thread parses nothing while it asks for the same mapping.
-  std::shared_ptr<const Fields> Parse() const;
-};
 
 // One of `Fields::members` without the NAME= of a tag.
 inline std::string_view FieldPath(const ItemMember& member, std::string_view field) {

@@ -45,7 +45,7 @@ RecordField FieldOf(const std::vector<MemberText>& members, std::string_view pat
   return {path, record->cells.emplace_front(cell->string())};
 }
 
-Status ReadWeightOf(const RecordField& field, const Fields& fields, const NoteSink& note,
+Status ReadWeightOf(const RecordField& field, const RecordRules& fields, const NoteSink& note,
                     Record* record) {
   if (!record->is_json && !field.is_json) {
     const std::string_view cell = Trim(field.content);
@@ -135,7 +135,7 @@ Status ReadJsonWeight(const Result<std::string_view>& member, std::optional<uint
   return number.status();
 }
 
-Status ApplyFields(const std::vector<MemberText>& members, const Fields& fields,
+Status ApplyFields(const std::vector<MemberText>& members, const RecordRules& fields,
                    const NoteSink& note, Record* record) {
   if (fields.has_weight()) {
     const RecordField weight = FieldOf(members, fields.weight, record);
@@ -175,7 +175,7 @@ Status ApplyFields(const std::vector<MemberText>& members, const Fields& fields,
 }
 
 Result<ItemObject> ItemOfRecord(std::string_view object, const std::vector<MemberText>& members,
-                                const Fields& fields, const NoteSink& note, Record record) {
+                                const RecordRules& fields, const NoteSink& note, Record record) {
   object = WithoutJsonSpace(object);
   if (!object.starts_with('{')) return InvalidArgument("the record is not an object");
   record.is_item = true;

@@ -35,13 +35,13 @@ Status ReadJsonWeight(const Result<std::string_view>& member, std::optional<uint
 
 // Adds the members that `fields` names, apart from the word, to `record`. Unless that `is_json`,
 // they are a row's cells.
-Status ApplyFields(const std::vector<MemberText>& members, const Fields& fields,
+Status ApplyFields(const std::vector<MemberText>& members, const RecordRules& fields,
                    const NoteSink& note, Record* record);
 
 // The item that the named fields give of a user's own record, which has `members`. `record` says
 // how to read them. Below Leniency::kAll the item is valid, unless the record has no text.
 Result<ItemObject> ItemOfRecord(std::string_view object, const std::vector<MemberText>& members,
-                                const Fields& fields, const NoteSink& note,
+                                const RecordRules& fields, const NoteSink& note,
                                 Record record = {.is_json = true});
 
 }  // namespace trifecta::net

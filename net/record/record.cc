@@ -40,7 +40,7 @@ bool HasHtmlEntity(std::string_view text) {
 
 class RecordConverter {
  public:
-  RecordConverter(const Record& record, const Fields& fields, const NoteSink& note,
+  RecordConverter(const Record& record, const RecordRules& fields, const NoteSink& note,
                   ItemObject* entry)
       : record_(record),
         fields_(fields),
@@ -447,7 +447,7 @@ class RecordConverter {
   }
 
   const Record& record_;
-  const Fields& fields_;
+  const RecordRules& fields_;
   const NoteSink& note_;
   Item& item_;
   std::vector<RecordFault>& faults_;
@@ -456,7 +456,7 @@ class RecordConverter {
 
 }  // namespace
 
-Status ConvertRecord(const Record& record, const Fields& fields, const NoteSink& note,
+Status ConvertRecord(const Record& record, const RecordRules& fields, const NoteSink& note,
                      ItemObject* entry) {
   *entry = {{}, record.weight};
   return RecordConverter(record, fields, note, entry).Convert();

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "net/entry_json.h"
-#include "net/record/fields.h"
 #include "net/record/finding.h"
+#include "net/record/record_rules.h"
 #include "storage/base/status.h"
 
 namespace trifecta::net {
@@ -47,7 +47,7 @@ struct Record {
 // text has only an id, a weight and an expiry, unless `search` is to give it one. Each string of
 // the details has the name of its field. Only the limits of details, of JSON, of aliases and of
 // tags are applied. A part that the record's leniency lets fail is among the entry's faults.
-Status ConvertRecord(const Record& record, const Fields& fields, const NoteSink& note,
+Status ConvertRecord(const Record& record, const RecordRules& fields, const NoteSink& note,
                      ItemObject* entry);
 
 }  // namespace trifecta::net

@@ -63,7 +63,7 @@ std::string WithoutColumnsOf(std::string_view object, std::string_view row) {
 }
 
 // A JSON record gives such a tag only from nested objects, which a column cannot replace.
-Status CheckHasNoNestedExactTag(std::string_view row, const Fields& fields) {
+Status CheckHasNoNestedExactTag(std::string_view row, const RecordRules& fields) {
   for (const std::string& field : fields.tags()) {
     const std::string_view path = FieldPath(kTagsMember, field);
     if (!fields.IsExact(field) || path.find('.') == std::string_view::npos) continue;
@@ -79,7 +79,7 @@ Status CheckHasNoNestedExactTag(std::string_view row, const Fields& fields) {
 
 // Whether each part of the item that is neither edited nor failed is what `fields` derive from its
 // record. Searches rely on that if the item has their revision.
-[[maybe_unused]] bool FollowsRecord(const Fields& fields, const Item& item) {
+[[maybe_unused]] bool FollowsRecord(const RecordRules& fields, const Item& item) {
   const Origin origin = Origin::Of(item);
   Result<ItemObject> derived =
       Derive(RecordText::Of(item), fields, Leniency::kAll, IgnoreNote, item.tags);
@@ -102,7 +102,7 @@ Status CheckHasNoNestedExactTag(std::string_view row, const Fields& fields) {
 // One stored item on its way to what the fields make of its record.
 class Rederivation {
  public:
-  Rederivation(const Fields& fields, StoredItem* stored)
+  Rederivation(const RecordRules& fields, StoredItem* stored)
       : fields_(fields),
         item_(stored->item),
         weight_(stored->weight),
@@ -168,7 +168,7 @@ class Rederivation {
   }
 
   Status Merge(const NoteSink& note) {
-    Fields unkept = fields_;  // Finish keeps the record
+    RecordRules unkept = fields_;  // Finish keeps the record
     unkept.keeps_records = false;
     const Result<ItemObject> derived =
         ReadWholeRecord(record(), unkept, true, note, Leniency::kOptional);
@@ -340,7 +340,7 @@ class Rederivation {
     SetOrigin(std::move(origin), keeps_record ? std::string_view(record_) : "", item);
   }
 
-  const Fields& fields_;
+  const RecordRules& fields_;
   Item& item_;
   uint64_t& weight_;
   Origin origin_;
@@ -351,7 +351,8 @@ class Rederivation {
 
 }  // namespace
 
-std::vector<RecordFault> Rederive(const Fields& fields, StoredItem* stored, RecordText changes) {
+std::vector<RecordFault> Rederive(const RecordRules& fields, StoredItem* stored,
+                                  RecordText changes) {
   Rederivation rederivation(fields, stored);
   if (!rederivation.has_record() && fields.keeps_records) rederivation.Adopt(true);
   if (rederivation.has_record() && !changes.json.empty()) (void)rederivation.ChangeRecord(changes);
@@ -361,7 +362,7 @@ std::vector<RecordFault> Rederive(const Fields& fields, StoredItem* stored, Reco
   return faults;
 }
 
-Status MergeRecord(RecordText changes, const Fields& fields, StoredItem* stored,
+Status MergeRecord(RecordText changes, const RecordRules& fields, StoredItem* stored,
                    const NoteSink& note) {
   Rederivation rederivation(fields, stored);
   if (!rederivation.has_record() && (fields.whole_record || stored->item.text.empty()))
@@ -376,7 +377,7 @@ Status MergeRecord(RecordText changes, const Fields& fields, StoredItem* stored,
   return Status::Ok();
 }
 
-void DropDiscarded(const Fields& fields, Item* item) {
+void DropDiscarded(const RecordRules& fields, Item* item) {
   if (fields.discard.empty()) return;
   const std::string record = fields.discards_all() && !fields.whole_record
                                  ? ""
@@ -386,7 +387,7 @@ void DropDiscarded(const Fields& fields, Item* item) {
   SetOrigin(origin, record, item);
 }
 
-void StampIfDerived(const Fields& fields, Item* item) {
+void StampIfDerived(const RecordRules& fields, Item* item) {
   if (RecordOf(*item).empty()) {
     if (fields.rederives) SetOrigin({fields.revision, Origin::Of(*item).flags}, "", item);
     return;
@@ -404,7 +405,7 @@ void StampIfDerived(const Fields& fields, Item* item) {
   if (*item != derived.item || derived.weight != weight) item->set_field(kOriginField, origin);
 }
 
-void RederiveWritten(const Fields& fields, Item* item, uint64_t* weight) {
+void RederiveWritten(const RecordRules& fields, Item* item, uint64_t* weight) {
   assert(fields.rederives && !RecordOf(*item).empty());
   const uint64_t former = Origin::Of(*item).weight;
   StoredItem stored{std::move(*item), *weight == kNoWeight ? former : *weight};
@@ -415,7 +416,7 @@ void RederiveWritten(const Fields& fields, Item* item, uint64_t* weight) {
     *weight = stored.weight;
 }
 
-Status CheckExactTagsStay(const Item& stored, const Item& patched, const Fields& fields) {
+Status CheckExactTagsStay(const Item& stored, const Item& patched, const RecordRules& fields) {
   for (const std::string& field : fields.tags()) {
     if (!fields.IsExact(field)) continue;
     const auto contents_in = [&](const Item& item) {

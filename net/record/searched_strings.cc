@@ -21,8 +21,8 @@ struct SearchedString {
   bool is_number;
 };
 
-void CollectStrings(std::string_view json, const std::string& path, const Fields& fields, int depth,
-                    std::vector<SearchedString>* strings) {
+void CollectStrings(std::string_view json, const std::string& path, const RecordRules& fields,
+                    int depth, std::vector<SearchedString>* strings) {
   if (json.empty() || depth > kSearchedDepthMax || !AnyOverlaps(fields.search, path)) return;
   if (json[0] == '[') {
     for (const std::string_view part : JsonParts(json))
@@ -43,7 +43,7 @@ bool IsUrlString(std::string_view text) {
 }
 
 // Whether the member of `search` adds the string to what the other roles give.
-bool IsSearchedBy(std::string_view path, const SearchedString& one, const Fields& fields) {
+bool IsSearchedBy(std::string_view path, const SearchedString& one, const RecordRules& fields) {
   if (!PathCovers(path, one.path) || AnyCovers(fields.members[kDetailsMember], one.path) ||
       AnyCovers(fields.joined, one.path) ||
       (!fields.joined.empty() && PathCovers(fields.word, one.path)))
@@ -55,7 +55,7 @@ bool IsSearchedBy(std::string_view path, const SearchedString& one, const Fields
 
 // Null if the value shows none. For "*", the usual names come first.
 SearchedString* TextAmong(std::span<SearchedString> strings, bool is_every_path,
-                          const Fields& fields) {
+                          const RecordRules& fields) {
   for (const std::string_view usual : {"name", "title", "label", "*"}) {
     if (!is_every_path && usual != kEveryPath) continue;
     for (SearchedString& one : strings) {
@@ -77,8 +77,8 @@ void MoveToText(std::string* text, Item* item) {
 
 }  // namespace
 
-uint8_t AddSearchedStrings(const std::vector<MemberText>& record, const Fields& fields, Item* item,
-                           std::vector<Detail>* details) {
+uint8_t AddSearchedStrings(const std::vector<MemberText>& record, const RecordRules& fields,
+                           Item* item, std::vector<Detail>* details) {
   if (fields.search.empty()) return 0;
   std::vector<SearchedString> all;
   for (const MemberText& member : record)

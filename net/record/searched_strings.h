@@ -5,14 +5,14 @@
 #include <vector>
 
 #include "net/json_source.h"
-#include "net/record/fields.h"
+#include "net/record/record_rules.h"
 #include "storage/base/details.h"
 
 namespace trifecta::net {
 
 // Appends those strings to `details`, each with its path. An item without a text gets the first one
 // that its value shows, or else its id. Returns the Origin::Flag of each part that it has changed.
-uint8_t AddSearchedStrings(const std::vector<MemberText>& record, const Fields& fields, Item* item,
-                           std::vector<Detail>* details);
+uint8_t AddSearchedStrings(const std::vector<MemberText>& record, const RecordRules& fields,
+                           Item* item, std::vector<Detail>* details);
 
 }  // namespace trifecta::net

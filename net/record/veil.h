@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "net/fields_history.h"
-#include "net/record/fields.h"
+#include "net/record/record_rules.h"
 #include "storage/base/details.h"
 #include "storage/base/origin.h"
 
@@ -93,7 +93,7 @@ class Veil {
   // have made them. Returns whether the weight may be one.
   bool CoverEdits(const ItemView& item, const Origin& origin, Item* shown) const;
 
-  std::shared_ptr<const Fields> fields_;       // null if they have no `hidden`, `search` or `order`
+  std::shared_ptr<const RecordRules> fields_;  // null if they have no `hidden`, `search` or `order`
   bool is_for_key_ = false;                    // only with those
   std::shared_ptr<const FormerReads> former_;  // null if there are none
   bool shows_details_ = true;                  // see Provenance

@@ -23,7 +23,7 @@ Finding UpdateWithoutIds() {
 
 class FieldChooser {
  public:
-  FieldChooser(const RecordSample& sample, const Fields& given, const LoadHistory& history,
+  FieldChooser(const RecordSample& sample, const RecordRules& given, const LoadHistory& history,
                TableUse use)
       : sample_(sample),
         given_(given),
@@ -195,12 +195,8 @@ class FieldChooser {
   // The node derives the rest from the merged record.
   FieldChoice ChooseMergedId() {
     if (fields_.id.empty()) GuessId();
-    FieldChoice choice{{.id = fields_.id,
-                        .items = true,
-                        .patches = true,
-                        .merges = true,
-                        .is_chosen = true,
-                        .id_parts = fields_.id_parts}};
+    FieldChoice choice{RecordRules::Of({.id = fields_.id, .id_parts = fields_.id_parts})};
+    choice.fields.patches = choice.fields.merges = true;
     choice.fields.keeps_records = choice.is_recalled = true;
     for (const std::string& tag : fields_.tags()) {
       if (fields_.IsExact(tag)) choice.fields.members[kTagsMember].push_back(tag);
@@ -375,7 +371,7 @@ class FieldChooser {
     choice_.doubt = id_doubt_;
     choice_.suggested = {};
     if (merged * kRecordsPerLoss > sample_.size()) return;
-    Fields& suggested = choice_.suggested = fields_;
+    RecordRules& suggested = choice_.suggested = fields_;
     if (suggested.id.empty()) {
       suggested.id = fields_.word;
       suggested.id_parts = fields_.joined;
@@ -737,7 +733,7 @@ class FieldChooser {
   }
 
   const RecordSample& sample_;
-  const Fields& given_;
+  const RecordRules& given_;
   const LoadHistory& history_;
   const TableUse use_;
   const Fields* const stored_;
@@ -747,13 +743,13 @@ class FieldChooser {
   bool is_misspelled_ = false;       // see CheckPrivatePaths
   const Column* own_key_ = nullptr;  // KnownExport::id
   FieldChoice choice_;
-  Fields& fields_ = choice_.fields;
+  RecordRules& fields_ = choice_.fields;
   std::vector<std::string>& location_ = fields_.members[kLocationMember];
 };
 
 }  // namespace
 
-FieldChoice ChooseFields(const RecordSample& sample, const Fields& given,
+FieldChoice ChooseFields(const RecordSample& sample, const RecordRules& given,
                          const LoadHistory& history, TableUse use) {
   if (history.stored && history.must_fit && !FitsStoredFields(sample, given, *history.stored))
     return RefuseUnfit(sample, given, history);

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "net/record/fields.h"
+#include "net/record/record_rules.h"
 #include "net/table/known_exports.h"
 #include "net/table/record_sample.h"
 #include "net/table/table_plan.h"
@@ -30,11 +30,11 @@ struct LoadHistory {
 };
 
 struct FieldChoice {
-  Fields fields;
+  RecordRules fields;
   const KnownExport* source = nullptr;
   std::vector<Finding> notes{};
   Finding doubt{};           // why the load is refused; empty if it is not
-  Fields suggested{};        // with a doubt: the flags that settle it, if there are any
+  RecordRules suggested{};   // with a doubt: the flags that settle it, if there are any
   bool is_recalled = false;  // see FollowsStoredFields
   bool lacks_text = false;   // no column has a usual name for it
   bool is_unfit = false;     // the doubt is that the stored id or text is missing
@@ -47,17 +47,17 @@ struct FieldChoice {
 
 // Whether the stored fields decide each role that no flag names. The sample needs their id and,
 // unless it patches, their text.
-bool FollowsStoredFields(const RecordSample& sample, const Fields& given,
+bool FollowsStoredFields(const RecordSample& sample, const RecordRules& given,
                          const LoadHistory& history, TableUse use);
 
 // The table, if it follows the stored fields or must do so and has their id. Their names identify
 // even a header that has no usual ones.
 std::optional<TableShape> DetectStoredTable(std::string_view lines, TableHints hints,
-                                            const Fields& given, const LoadHistory& history,
+                                            const RecordRules& given, const LoadHistory& history,
                                             TableUse use);
 
 // A field of `given` that the sample lacks is left for the caller to report.
-FieldChoice ChooseFields(const RecordSample& sample, const Fields& given,
+FieldChoice ChooseFields(const RecordSample& sample, const RecordRules& given,
                          const LoadHistory& history, TableUse use);
 
 }  // namespace trifecta::net

@@ -9,11 +9,11 @@
 namespace trifecta::net {
 namespace {
 
-bool LacksId(const RecordSample& sample, const Fields& given, const Fields& stored) {
+bool LacksId(const RecordSample& sample, const RecordRules& given, const Fields& stored) {
   return given.id.empty() && !stored.id.empty() && !HasStoredId(sample, stored);
 }
 
-bool LacksText(const RecordSample& sample, const Fields& given, const Fields& stored) {
+bool LacksText(const RecordSample& sample, const RecordRules& given, const Fields& stored) {
   return given.word.empty() && !HasStoredText(sample, stored);
 }
 
@@ -36,11 +36,11 @@ bool HasStoredId(const RecordSample& sample, const Fields& stored) {
   return has(stored.id) && std::ranges::all_of(stored.id_parts, has);
 }
 
-bool FitsStoredFields(const RecordSample& sample, const Fields& given, const Fields& stored) {
+bool FitsStoredFields(const RecordSample& sample, const RecordRules& given, const Fields& stored) {
   return !LacksId(sample, given, stored) && !LacksText(sample, given, stored);
 }
 
-FieldChoice RefuseUnfit(const RecordSample& sample, const Fields& given,
+FieldChoice RefuseUnfit(const RecordSample& sample, const RecordRules& given,
                         const LoadHistory& history) {
   const Fields& stored = *history.stored;
   const bool lacks_id = LacksId(sample, given, stored);
@@ -60,7 +60,7 @@ FieldChoice RefuseUnfit(const RecordSample& sample, const Fields& given,
     choice.suggested.patches = choice.suggested.merges = given.id.empty() && !stored.id.empty();
     return choice;
   }
-  Fields update = given;
+  RecordRules update = given;
   update.patches = update.is_object_value = true;
   const FieldChoice patch = ChooseFields(sample, update, {.stored = stored}, TableUse::kIncrement);
   // Where the id has another name, the text probably has too.
@@ -73,7 +73,7 @@ FieldChoice RefuseUnfit(const RecordSample& sample, const Fields& given,
   return choice;
 }
 
-bool FollowsStoredFields(const RecordSample& sample, const Fields& given,
+bool FollowsStoredFields(const RecordSample& sample, const RecordRules& given,
                          const LoadHistory& history, TableUse use) {
   if (!history.stored || history.starts_over || (use != TableUse::kAdd && given.has_column_flags()))
     return false;
@@ -83,10 +83,10 @@ bool FollowsStoredFields(const RecordSample& sample, const Fields& given,
 }
 
 std::optional<TableShape> DetectStoredTable(std::string_view lines, TableHints hints,
-                                            const Fields& given, const LoadHistory& history,
+                                            const RecordRules& given, const LoadHistory& history,
                                             TableUse use) {
   if (!history.stored) return std::nullopt;
-  Fields named = given;
+  RecordRules named = given;
   if (named.id.empty()) named.id = history.stored->id;
   if (named.word.empty() && !given.patches) named.word = history.stored->word;
   hints.names = named.Names();

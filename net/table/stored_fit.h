@@ -13,10 +13,10 @@ bool HasStoredColumn(const RecordSample& sample, std::string_view field);
 bool HasStoredText(const RecordSample& sample, const Fields& stored);
 bool HasStoredId(const RecordSample& sample, const Fields& stored);
 // Whether it has both, or `given` names others.
-bool FitsStoredFields(const RecordSample& sample, const Fields& given, const Fields& stored);
+bool FitsStoredFields(const RecordSample& sample, const RecordRules& given, const Fields& stored);
 
 // Guessing the missing column would rename or duplicate the stored items.
-FieldChoice RefuseUnfit(const RecordSample& sample, const Fields& given,
+FieldChoice RefuseUnfit(const RecordSample& sample, const RecordRules& given,
                         const LoadHistory& history);
 
 }  // namespace trifecta::net

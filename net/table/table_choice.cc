@@ -32,7 +32,7 @@ bool HasWholeIds(const TablePlan& plan, std::string_view lines, const LoadHistor
 
 }  // namespace
 
-std::optional<TableShape> DetectKnownTable(const TableText& text, const Fields& given,
+std::optional<TableShape> DetectKnownTable(const TableText& text, const RecordRules& given,
                                            const LoadHistory& history, TableUse use,
                                            bool* is_stored) {
   const std::string lines = WithoutFailedCellMarks(text.is_workbook ? text.lines : "");
@@ -44,7 +44,7 @@ std::optional<TableShape> DetectKnownTable(const TableText& text, const Fields& 
   return shape ? shape : DetectTable(plain, hints);
 }
 
-ChosenTable ChooseTable(TableShape shape, const TableText& text, const Fields& given,
+ChosenTable ChooseTable(TableShape shape, const TableText& text, const RecordRules& given,
                         const LoadHistory& history, TableUse use) {
   RecordSample sample(shape, text.source ? text.source : SourceOf(text.lines));
   FieldChoice choice = ChooseFields(sample, given, history, use);

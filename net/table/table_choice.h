@@ -21,11 +21,11 @@ struct ChosenTable {
 };
 
 // For a text that is known to be a table. `is_stored` tells whether DetectStoredTable found it.
-std::optional<TableShape> DetectKnownTable(const TableText& text, const Fields& given,
+std::optional<TableShape> DetectKnownTable(const TableText& text, const RecordRules& given,
                                            const LoadHistory& history, TableUse use,
                                            bool* is_stored = nullptr);
 
-ChosenTable ChooseTable(TableShape shape, const TableText& text, const Fields& given,
+ChosenTable ChooseTable(TableShape shape, const TableText& text, const RecordRules& given,
                         const LoadHistory& history, TableUse use);
 
 }  // namespace trifecta::net

@@ -196,7 +196,7 @@ class Planner {
 
   TablePlan& plan_;
   const std::vector<ColumnSample>& columns_;
-  const Fields& fields_;
+  const RecordRules& fields_;
   const TableUse use_;
 };
 
@@ -236,8 +236,8 @@ std::string TablePlan::ListColumns() const {
   return StrJoin(listed, ", ");
 }
 
-TablePlan PlanTable(TableShape shape, std::string_view sample, const Fields& fields, TableUse use,
-                    bool is_workbook) {
+TablePlan PlanTable(TableShape shape, std::string_view sample, const RecordRules& fields,
+                    TableUse use, bool is_workbook) {
   TablePlan plan{.shape = std::move(shape), .fields = fields, .is_workbook = is_workbook};
   Planner planner(&plan, use);
   planner.ChooseColumns();

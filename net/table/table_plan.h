@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "net/record/fields.h"
 #include "net/record/finding.h"
+#include "net/record/record_rules.h"
 #include "net/record/weight_column.h"
 #include "net/table/known_exports.h"
 #include "net/table/table_shape.h"
@@ -24,7 +24,7 @@ struct NamedColumn {
 
 struct TablePlan {
   TableShape shape;
-  Fields fields{};           // the user's, or those of ChooseFields
+  RecordRules fields{};      // the user's, or those of ChooseFields
   bool is_workbook = false;  // lines are rows of a sheet, which omit their last empty cells
   std::optional<size_t> word{}, weight{}, id{};  // there is a word or an id
   PerMember<std::vector<NamedColumn>> members{};
@@ -48,7 +48,7 @@ struct TablePlan {
 };
 
 // Guesses the word and its weight, unless `fields` are chosen, as those of items are.
-TablePlan PlanTable(TableShape shape, std::string_view sample, const Fields& fields, TableUse use,
-                    bool is_workbook);
+TablePlan PlanTable(TableShape shape, std::string_view sample, const RecordRules& fields,
+                    TableUse use, bool is_workbook);
 
 }  // namespace trifecta::net

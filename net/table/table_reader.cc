@@ -253,7 +253,7 @@ Status TableReader::Convert(ItemObject* entry, bool is_item) {
                        {},
                        CheckCell(column.index)};
   };
-  const Fields& fields = plan_.fields;
+  const RecordRules& fields = plan_.fields;
   Record record{.is_item = is_item, .leniency = fields.leniency};
   if (plan_.word) record.text.content = Cell(*plan_.word);
   for (const NamedColumn& column : plan_.joined) record.joined.push_back(field_of(column));
@@ -278,7 +278,7 @@ Status TableReader::Convert(ItemObject* entry, bool is_item) {
 }
 
 void TableReader::KeepRow(const NoteSink& note, ItemObject* entry) const {
-  const Fields& fields = plan_.fields;
+  const RecordRules& fields = plan_.fields;
   const std::optional<uint64_t> weight = entry->weight;
   // A row alone may not tell what its column has told of the weight's marks.
   if (weight && !ParseDecimal<uint64_t>(Cell(*plan_.weight))) {

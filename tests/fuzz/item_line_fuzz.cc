@@ -13,11 +13,11 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   (void)trifecta::cmd::LooksLikeItem(text);
   const auto ignore = trifecta::net::IgnoreNote;
-  trifecta::net::Fields named{"", "w", "i"};
+  trifecta::net::RecordRules named{{"", "w", "i"}};
   named.members.fill({"t"});
   named.members[trifecta::kAliasesMember] = {"a.b"};
   named.members[trifecta::kValueMember] = {"v", "id"};
-  const trifecta::net::Fields choices[] = {{}, {.items = true}, named};
+  const trifecta::net::RecordRules choices[] = {{}, {{}, true}, named};
   for (const auto& fields : choices) {
     for (const BulkOp op : {BulkOp::kAdd, BulkOp::kDelete, BulkOp::kIncrement}) {
       auto line = trifecta::cmd::ParseItemLine(text, fields, fields.Names(), ignore);
@@ -28,8 +28,9 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     }
   }
   if (!trifecta::net::CheckJson(text).ok()) return 0;
-  static const trifecta::net::Fields kStored = trifecta::net::FieldsOfSetting(
-      R"({"id":"id","text":["text","t"],"weight":"w","tags":["a.b"],"value":"*"})");
+  static const trifecta::net::RecordRules kStored =
+      trifecta::net::RecordRules::Of(trifecta::net::FieldsOfSetting(
+          R"({"id":"id","text":["text","t"],"weight":"w","tags":["a.b"],"value":"*"})"));
   const auto record =
       trifecta::net::ItemOfRecord(text, trifecta::net::MembersOf(text), kStored, ignore);
   if (!record.ok() || record->item.value.empty()) return 0;

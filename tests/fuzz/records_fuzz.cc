@@ -21,7 +21,7 @@ void Check(const Item& item) {
   }
 }
 
-void Apply(const Result<net::ItemObject>& record, const net::Fields& fields, Item* stored) {
+void Apply(const Result<net::ItemObject>& record, const net::RecordRules& fields, Item* stored) {
   if (!record.ok()) return;
   if (!ValidateItemId(record->item.id).ok()) std::abort();
   net::StoredItem next{record->patch ? *stored : record->item};
@@ -44,7 +44,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   };
   const std::string_view setting = next_line();
   if (!net::CheckFieldsSetting(setting).ok()) return 0;
-  const net::Fields fields = *net::Mapping{setting, false, size % 2 == 0, 1}.Parse();
+  const net::RecordRules fields = *net::Mapping{setting, false, size % 2 == 0, 1}.Parse();
   Item stored{"1", {}};
   const auto target_of = [&fields](std::string_view) {
     return trifecta::daemon::algolia::WriteTarget{0, &fields};

@@ -15,7 +15,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     std::abort();
   }
   cmd::LoadOptions with_fields;
-  with_fields.fields = {"1", "b"};
+  with_fields.fields = {{"1", "b"}};
   with_fields.fields.members.fill({"1", "1"});
   cmd::LoadOptions as_items;
   as_items.fields.items = true;

@@ -13,7 +13,9 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const auto text = ReadWholeUpload(upload.text(), nullptr);
   if (!text.ok() || upload.form() != Upload::Form::kTable) return 0;
   const TableText table{*text, nullptr, upload.is_workbook()};
-  const Fields given{.items = true, .keeps_records = true, .leniency = Leniency::kOptional};
+  RecordRules given = RecordRules::Of({});
+  given.keeps_records = true;
+  given.leniency = Leniency::kOptional;
   const LoadHistory history{.creates = true};
   auto shape = DetectKnownTable(table, given, history, TableUse::kAdd);
   if (!shape) return 0;

@@ -172,7 +172,7 @@ TEST_CASE("An item or patch with an invalid location is refused by name") {
 }
 
 TEST_CASE("The location of a record is read in the forms that other programs write") {
-  const Fields fields = FieldsOfSetting(R"({"text":"name","location":"at"})");
+  const auto fields = RecordRules::Of(FieldsOfSetting(R"({"text":"name","location":"at"})"));
   const auto read = [&](const char* json) {
     const auto record = ReadWholeRecord({StrCat(R"({"name":"a","at":)", json, "}")}, fields, true);
     return record.ok() ? StrJoin(record->item.Get(kLocationMember), "") : "invalid";
@@ -199,9 +199,21 @@ TEST_CASE("The location of a record is read in the forms that other programs wri
   }
 }
 
+TEST_CASE("Fields hold all of their setting, and nothing else") {
+  const std::string setting =
+      R"({"id":["a","b"],"text":["c","d"],"weight":"w","aliases":[],"tags":["t=e","f"],"value":"*",)"
+      R"("separator":"|","exact":["t"],"split":["f"],"search":"*","hidden":["g"],"discard":["h"],)"
+      R"("order":["-i"],"decimal":",","rederive":true})";
+  const Fields fields = FieldsOfSetting(setting);
+  CHECK(MembersOf(SettingOfFields(fields)).size() == MembersOf(setting).size());
+  CHECK((FieldsOfSetting(SettingOfFields(fields)) == fields));
+  CHECK(SettingOfFields(FieldsOfSetting(R"({"text":"a","exact":[]})")) ==
+        R"({"text":"a","exact":[]})");
+}
+
 TEST_CASE("A partial record may move one coordinate, which is checked before the merge") {
-  const Fields fields =
-      FieldsOfSetting(R"({"id":"id","text":"name","location":["y","x"],"value":"*"})");
+  const auto fields = RecordRules::Of(
+      FieldsOfSetting(R"({"id":"id","text":"name","location":["y","x"],"value":"*"})"));
   const Item stored = ReadWholeRecord({R"({"id":1,"name":"a","y":1,"x":2})"}, fields, true)->item;
   CHECK(ReadPartialRecord({R"({"id":1,"name":"b","y":3})"}, fields).ok());
   CHECK_FALSE(ReadPartialRecord({R"({"id":1,"y":91})"}, fields).ok());
