@@ -9,6 +9,7 @@
 #include "storage/base/text.h"
 #include "tests/cmd/bulk_node.h"
 #include "tests/cmd/live_node.h"
+#include "tests/cmd/load/three_ways.h"
 
 namespace trifecta::cmd {
 
@@ -25,8 +26,17 @@ class TableLoader {
   // An empty name stands for standard input.
   Loaded Load(const std::string& name, const std::string& text,
               std::vector<std::string> flags = {}) {
-    ++collections_;
-    return Again(name, text, std::move(flags));
+    const std::string collection = StrCat("c", ++collections_);
+    const bool is_plain = flags == std::vector<std::string>{"--items"};
+    Loaded loaded = Again(name, text, std::move(flags));
+    // Lists of words and the API's own items have no records, and only the CLI reads them so.
+    if (is_plain && loaded.Says("created collection") &&
+        node.Ok({"-C", collection, "dump", "--records"}).find(R"("record":)") !=
+            std::string::npos) {
+      CheckPreviewAndUpload(&node, collection, text);
+      ++compared;
+    }
+    return loaded;
   }
 
   // Into the collection of the last Load.
@@ -40,6 +50,7 @@ class TableLoader {
 
   Files files;
   LiveNode node;
+  size_t compared = 0;  // files that were also previewed and uploaded
 
  private:
   size_t collections_ = 0;

@@ -1,0 +1,42 @@
+#include "tests/cmd/load/three_ways.h"
+
+#include "net/json.h"
+#include "net/json_source.h"
+#include "storage/base/text.h"
+#include "tests/support/raw_client.h"
+
+namespace trifecta::cmd {
+
+void CheckPreviewAndUpload(LiveNode* node, const std::string& loaded, const std::string& file) {
+  INFO("the file begins: " << file.substr(0, 300));
+  const std::string uploaded = loaded + "-uploaded";
+  const auto post = [&](std::string_view route) {
+    const test::RawAnswer answer =
+        test::RawClient(node->port())
+            .Ask("POST", StrCat("/api/v1/collections/", uploaded, '/', route),
+                 StrCat("Content-Type: application/octet-stream\r\nContent-Length: ", file.size(),
+                        "\r\n"),
+                 file);
+    INFO(answer.body);
+    CHECK(answer.status == 200);
+    return answer.body;
+  };
+  const std::string preview = post("preview");
+  INFO(preview);
+  CHECK(net::JsonMember(preview, "doubt") == "null");
+  if (net::JsonMember(preview, "doubt") != "null") return;
+  const std::string fields(net::JsonMember(preview, "fields"));
+  const std::string shown = node->Ok({"--json", "collection", "show", loaded});
+  if (!net::JsonMember(shown, "fields").empty()) CHECK(net::JsonMember(shown, "fields") == fields);
+
+  node->Ok({"collection", "create", uploaded, "--type", "items", "--fields", fields});
+  post("bulk?records=true");
+  const std::string dump = node->Ok({"-C", loaded, "dump", "-w"});
+  CHECK(node->Ok({"-C", uploaded, "dump", "-w"}) == dump);
+  const auto items = net::JsonParts(net::JsonMember(preview, "items"));
+  CHECK(items.empty() == dump.empty());
+  for (const std::string_view item : items)
+    CHECK_THAT(dump, Catch::Contains(StrCat(R"({"id":)", net::JsonMember(item, "id"), ',')));
+}
+
+}  // namespace trifecta::cmd
