@@ -22,31 +22,22 @@ class BegunInput {
 
   // The input as it was opened.
   Input& input() const { return *input_; }
-  // Gives the text that follows begin().
-  Input& text() const { return conversions_.empty() ? *input_ : *conversions_.back(); }
+  // Gives the whole text, once.
+  net::ByteSource Take() const { return text_->Take(); }
   // Without a byte order mark.
-  const std::string& begin() const { return begin_; }
-  std::string_view sample() const { return std::string_view(begin_).substr(0, kSampleBytes); }
-  bool is_workbook() const { return origin_.sheet.has_value(); }
+  std::string_view sample() const { return text_->sample(); }
+  // Whether the file is a workbook, or another zip archive.
+  bool is_zip() const { return text_->sheet() || text_->archive() != nullptr; }
   // Shell commands that convert like this does; in each, % is the file.
   std::vector<std::string> ConversionCommands() const;
 
   ListKind kind;
 
  private:
-  Status ReadSample(const LoadOptions& options);
-  Status Convert(Result<net::ByteSource> converted, std::string command,
-                 const LoadOptions& options);
-  Status DecodeAs(std::string encoding, const LoadOptions& options);
-  Status OpenZip(const LoadOptions& options, const Process& process);
-  Result<std::string_view> ReadAhead(size_t* offset);
   void Judge(const LoadOptions& options);
 
   std::unique_ptr<Input> input_;
-  std::vector<std::unique_ptr<Input>> conversions_;  // each reads the one before
-  std::string begin_;
-  bool whole_ = false;  // nothing follows `begin_`
-  TextOrigin origin_;
+  std::unique_ptr<net::FileText> text_;  // of its current file
 };
 
 // $TMPDIR, or a directory that is not in memory.

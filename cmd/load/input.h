@@ -11,7 +11,7 @@
 #include <string>
 #include <string_view>
 
-#include "net/table/csv_reader.h"
+#include "net/table/byte_source.h"
 #include "storage/base/status.h"
 
 namespace trifecta::cmd {

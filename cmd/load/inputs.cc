@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "cmd/load/table_kind.h"
-#include "net/file/zip_file.h"
 #include "net/json_source.h"
 #include "storage/base/text.h"
 
@@ -263,7 +262,7 @@ Error Inputs::Refuse(size_t index, const BegunInput& begun) const {
     }
   }
   if (!kind.advice.empty()) hint += StrCat("\n", kind.advice);
-  const bool is_text = !begun.begin().starts_with(net::kZipMagic) && !begun.is_workbook();
+  const bool is_text = !begun.is_zip();
   if (!options_.null && is_text && options_.fields.empty() && !kind.items)
     hint += "\nTo load each line as a word, unchanged, use --format lines";
   return {kExitUsage, "not_a_list", StrCat(NameOf(begun), ": ", kind.name), hint};

@@ -13,9 +13,6 @@
 
 namespace trifecta::cmd {
 
-// An item is often a small part of its record, such as the name of a country with its borders.
-inline constexpr size_t kJsonRecordBytesMax = size_t{16} * 1024 * 1024;
-
 // Whether a load reads `value` as the API does, and whether it also has the id and the weight
 // that `dump` prints. Names and types decide, not their order or spacing.
 bool IsApiItem(std::string_view value);

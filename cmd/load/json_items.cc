@@ -8,7 +8,7 @@
 #include "cmd/load/field_notes.h"
 #include "cmd/load/item_line.h"
 #include "cmd/load/json_words.h"
-#include "net/file/json_reader.h"
+#include "net/file/json_choice.h"
 #include "net/named_details.h"
 #include "net/record/column_names.h"
 #include "net/record/derive.h"
@@ -28,39 +28,6 @@ bool HoldsForMost(JsonValues values, const auto& predicate) {
 std::string RecordInDump(std::string_view value) {
   const std::optional<net::ItemObject> dumped = ParseDumpedRecord(value);
   return std::string(dumped ? RecordOf(dumped->item) : "");
-}
-
-void SampleObjects(const ListKind& kind, const net::ByteSource& source, net::RecordSample* sample) {
-  size_t count = 0;
-  const auto add = [&](std::string_view value) {
-    if (kind.reads_dumped_records) {
-      sample->AddObject(RecordInDump(value));
-    } else if (net::CheckJson(value).ok() && !net::ParseExportEnd(value)) {
-      sample->AddObject(value);
-    }
-    count += net::WithoutJsonSpace(value).empty() ? 0 : 1;
-    return count < net::kSampledRecords;
-  };
-  sample->is_partial = true;
-  if (kind.format == LoadFormat::kJson) {
-    net::JsonReader reader(source, kind.json_member, kJsonRecordBytesMax);
-    for (net::Line value; reader.Next(&value);) {
-      if (!add(value.text)) return;
-    }
-    sample->is_partial = !reader.status().ok();
-    return;
-  }
-  std::string line;
-  Result<std::string_view> piece = source();
-  for (; piece.ok() && !piece->empty(); piece = source()) {
-    for (size_t end = 0; (end = piece->find('\n')) != std::string_view::npos; line.clear()) {
-      if (!add(line.append(piece->substr(0, end)))) return;
-      piece->remove_prefix(end + 1);
-    }
-    line.append(*piece);
-  }
-  add(line);
-  sample->is_partial = !piece.ok();
 }
 
 // Whether the members are those of the API's patches, be they valid or not.
@@ -129,41 +96,6 @@ void ExpectLateMembers(const net::RecordSample& sample, ListKind* kind) {
   std::ranges::sort(kind->sampled_members);
 }
 
-// Adds a doubt if a member that must be there is not, or most weights are invalid.
-void CheckChoice(JsonValues values, const net::RecordSample& sample, const net::RecordRules& given,
-                 bool are_rows, net::FieldChoice* choice) {
-  net::Fields named = given;
-  if (!given.id.empty() && !choice->fields.id_parts.empty()) named.id = choice->fields.id;
-  if (!given.members[kLocationMember].empty())
-    named.members[kLocationMember] = choice->fields.members[kLocationMember];
-  for (const std::string& path : named.Names()) {
-    if (const auto* column = sample.Find(path); column != nullptr && column->filled > 0) continue;
-    if (path != given.id && path != given.weight && path != given.word) {
-      std::string& sentence = choice->notes.emplace_back().sentence;
-      sentence = StrCat("the first objects have no member \"", path, '"');
-      if (const auto* inner = sample.Find("properties." + path))
-        StrAppend(&sentence, " (did you mean \"", inner->field, "\"?)");
-      continue;
-    }
-    choice->doubt = {StrCat("they have no member \"", path, '"')};
-    choice->suggested = {};
-    choice->lacks_text = true;
-    return;
-  }
-  const auto weighted = net::RecordRules::Of({.weight = choice->fields.weight});
-  const auto read = [&weighted, are_rows](const std::string& value) {
-    net::Record record{.is_json = !are_rows, .leniency = net::Leniency::kOptional};
-    const Status status =
-        net::ApplyFields(net::MembersOf(value), weighted, net::IgnoreNote, &record);
-    return status.ok() ? record.weight_problem : status;
-  };
-  if (read(values[0]).ok() || HoldsForMost(values, [&](const auto& one) { return read(one).ok(); }))
-    return;
-  choice->doubt = {"most weights are invalid: " + read(values[0]).message(),
-                   net::Finding::kInvalidWeights, "weight", choice->fields.weight};
-  if (!choice->is_recalled) choice->suggested.weight = net::kNoWeightField;
-}
-
 // The items of a dump are all distinct, and must stay so.
 void CheckNewIds(const net::RecordSample& sample, net::FieldChoice* choice) {
   net::SampledColumns key = {sample.Find(choice->fields.id)};
@@ -222,15 +154,11 @@ std::optional<JudgedJson> JudgeJsonItems(JsonValues values, const JsonInput& inp
       history.stored->only_named[kTagsMember] = false;
   }
 
-  std::vector<std::string> paths = flags.Names();
-  for (const std::string& path : stored.Names()) paths.push_back(path);
-  paths.push_back(flags.word.substr(0, flags.word.rfind('.') + 1) + "weight");
-  net::RecordSample sample(std::move(paths));
-  if (is_dump) {
-    for (const std::string& value : values) sample.AddObject(value);
-  } else {
-    SampleObjects(kind, input.reread(), &sample);
-  }
+  net::RecordSample sample =
+      is_dump ? net::RecordSample(net::SampledPathsOf(flags, options.target.history))
+              : net::SampleJson(kind.layout(), input.reread(), flags, options.target.history,
+                                unwraps ? RecordInDump : nullptr);
+  for (const std::string& value : is_dump ? values : JsonValues()) sample.AddObject(value);
   const bool recalls = net::FollowsStoredFields(sample, flags, history, options.use());
   if (!flags.items && !unwraps && !recalls && !history.must_fit) return std::nullopt;
 
@@ -242,7 +170,7 @@ std::optional<JudgedJson> JudgeJsonItems(JsonValues values, const JsonInput& inp
       (is_dump || sample.Find(stored.word) == nullptr))
     given.word = native;
   net::FieldChoice choice = net::ChooseFields(sample, given, history, options.use());
-  if (!choice.is_unfit) CheckChoice(values, sample, flags, are_rows, &choice);
+  if (!choice.is_unfit) net::CheckJsonChoice(values, sample, flags, are_rows, &choice);
   if (unwraps && !options.yes && choice.doubt.empty()) CheckNewIds(sample, &choice);
   if (!choice.doubt.empty()) {
     constexpr size_t kListedMax = 100;

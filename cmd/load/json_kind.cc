@@ -59,17 +59,6 @@ std::string AdviceOn(const net::JsonValue& object) {
   return "To load a field of the objects, use " + ListAtMost(flags, kSuggestedMax);
 }
 
-// The first lines that are JSON objects; none unless `few_suffice`, or most lines are.
-std::vector<std::string> ObjectLines(std::string_view text, bool few_suffice) {
-  const std::vector<std::string_view> lines = net::FilledLines(text, net::kJudgedValues);
-  std::vector<std::string> objects;
-  for (const std::string_view line : lines) {
-    if (line.starts_with('{') && net::CheckJson(line).ok()) objects.emplace_back(line);
-  }
-  if (!few_suffice && objects.size() * 2 <= lines.size()) objects.clear();
-  return objects;
-}
-
 // How many of the first objects have a member, and with what.
 struct MemberUse {
   size_t all = 0, strings = 0, weights = 0;
@@ -282,41 +271,6 @@ std::optional<ListKind> JudgeArray(std::string_view text, bool whole, const Json
       .kind;
 }
 
-// An object with an array of objects, of any length: {"total":2,"data":[{"name":"Aruba"},...
-// `may_be_record`: the object could be loaded itself.
-std::optional<JudgedJson> JudgeRows(std::string_view text, const JsonInput& input,
-                                    bool may_be_record) {
-  const auto layout = [](const std::string& key) {
-    return Json(StrCat("JSON objects in \"", Escaped(key), "\""), key);
-  };
-  const net::RecordRules& fields = input.options.fields;
-  std::vector<std::string> keys = net::NamesOfArrays(text);
-  if ((may_be_record && fields.items) ||
-      (fields.word.empty() && !std::ranges::all_of(keys, net::IsAsideName)))
-    std::erase_if(keys, net::IsAsideName);
-  std::vector<std::pair<std::string, JudgedJson>> arrays;
-  for (const std::string& key : keys) {
-    const std::vector<std::string> rows = net::FirstValues(text, key);
-    if (!rows.empty()) arrays.emplace_back(key, JudgeValues(rows, input, layout(key)));
-  }
-  const auto prefer = [&arrays](const auto& predicate) {
-    if (std::ranges::any_of(arrays, predicate)) std::erase_if(arrays, std::not_fn(predicate));
-  };
-  prefer([](const auto& array) { return array.second.is_recalled; });
-  if (!fields.word.empty()) prefer([](const auto& array) { return !array.second.lacks_text; });
-  prefer([&](const auto& array) { return !net::IsAsideName(array.first); });
-  if (arrays.empty()) return std::nullopt;
-  if (arrays.size() == 1 || !arrays[0].second.kind.items) return std::move(arrays[0].second);
-  std::vector<std::string> labels;
-  for (const auto& array : arrays) labels.push_back(StrCat('"', Escaped(array.first), '"'));
-  const auto longest = std::ranges::max_element(
-      arrays, {}, [text](const auto& array) { return net::FirstValues(text, array.first).size(); });
-  return JudgedJson{NotAList(
-      "a JSON object with several arrays: " + StrJoin(labels, ", "),
-      StrCat("jq -c ", ShellWord(StrCat(".[", labels[longest - arrays.begin()], "][]")), " %"),
-      "To load another array, put its name there.")};
-}
-
 // One object whose members have words for names, and numbers: {"trial":120,"zebra":7,...
 std::optional<ListKind> JudgeNames(std::string_view text) {
   std::string first;  // its first members, as an object of their own
@@ -365,7 +319,46 @@ ListKind RefuseContainer(std::string_view object, ListKind refusal) {
   return refusal;
 }
 
-// `lines`: see ObjectLines.
+// Objects that are records, or wrap them: {"total":2,"data":[{"name":"Aruba"},...
+std::optional<ListKind> JudgeRecords(std::string_view text, const std::vector<std::string>& lines,
+                                     const JsonInput& input) {
+  const std::string& field = input.options.fields.word;
+  std::map<std::string, ListKind> by_member;
+  const auto judge = [&](const net::Layout& layout, const std::vector<std::string>& values) {
+    const std::string& member = layout.member;
+    const auto [kind, lacks_text, is_recalled] = JudgeValues(
+        values, input,
+        !member.empty() ? Json(StrCat("JSON objects in \"", Escaped(member), "\""), member)
+        : lines.empty() ? Json("JSON objects")
+                        : Ndjson("JSON objects, one per line"));
+    const bool is_container =
+        member.empty() && lacks_text && values.size() == 1 && kind.items && field.empty();
+    by_member[member] = is_container ? RefuseContainer(values[0], kind) : kind;
+    const net::RecordRules& fields = kind.fields;
+    const bool has_only_id = field.empty() && !fields.id.empty() && !LooksLikeItem(values[0]) &&
+                             !HasJsonMember(values[0], "word");
+    return net::LayoutFit{
+        .is_refused = kind.refused,
+        .lacks_text = lacks_text,
+        .is_recalled = is_recalled,
+        .is_update = kind.flags.starts_with(kUpdateFlag),
+        .are_items = kind.items,
+        .is_named = (fields.word == field && !has_only_id) || fields.patches,
+        .has_id_and_text = fields.items && !fields.id.empty() && !fields.word.empty()};
+  };
+  const auto chosen = net::ChooseJsonLayout(text, lines, input.options.fields, judge);
+  if (!chosen) return std::nullopt;
+  if (chosen->rivals.empty()) return by_member.at(chosen->layout.member);
+  const auto label = [](const std::string& member) { return StrCat('"', Escaped(member), '"'); };
+  std::vector<std::string> labels(chosen->rivals.size());
+  std::ranges::transform(chosen->rivals, labels.begin(), label);
+  return NotAList(
+      "a JSON object with several arrays: " + StrJoin(labels, ", "),
+      StrCat("jq -c ", ShellWord(StrCat(".[", label(chosen->layout.member), "][]")), " %"),
+      "To load another array, put its name there.");
+}
+
+// `lines`: see net::LinesOfRecords.
 std::optional<ListKind> JudgeObjects(std::string_view text, const std::vector<std::string>& lines,
                                      const JsonInput& input) {
   const std::string& field = input.options.fields.word;
@@ -388,31 +381,7 @@ std::optional<ListKind> JudgeObjects(std::string_view text, const std::vector<st
       return Json(StrCat("JSON with no words in \"", member, "\""), member);
     }
   }
-  const std::vector<std::string> values = lines.empty() ? net::FirstValues(text, "") : lines;
-  std::optional<ListKind> kind;
-  bool is_recalled = false, is_container = false;
-  if (!values.empty()) {
-    const JudgedJson judged = JudgeValues(
-        values, input, lines.empty() ? Json("JSON objects") : Ndjson("JSON objects, one per line"));
-    kind = judged.kind;
-    is_recalled = judged.is_recalled;
-    is_container = judged.lacks_text && values.size() == 1 && kind->items && field.empty();
-    // One object with a title is more likely the wrapper of its rows than a word.
-    const bool has_only_id = field.empty() && !kind->fields.id.empty() &&
-                             !LooksLikeItem(values[0]) && !HasJsonMember(values[0], "word");
-    const bool is_guess = values.size() == 1 && (kind->fields.word != field || has_only_id);
-    if (kind->refused ? !judged.lacks_text && values.size() > 1 : !is_guess || kind->fields.patches)
-      return kind;
-  }
-  const auto rows = JudgeRows(text, input, kind && !kind->refused);
-  // Rows without a text are a part of their record, such as its images.
-  const bool is_record = kind && rows &&
-                         (is_recalled || kind->flags.starts_with(kUpdateFlag)
-                              ? !rows->is_recalled
-                              : rows->lacks_text && kind->fields.items &&
-                                    !kind->fields.id.empty() && !kind->fields.word.empty());
-  if (rows && !is_record) return rows->kind;
-  if (kind) return is_container ? RefuseContainer(values[0], *kind) : kind;
+  if (auto kind = JudgeRecords(text, lines, input)) return kind;
   // An object that is longer than the sample begins with a name all the same.
   const size_t name = text.find_first_not_of(" \t\r\n", 1);
   const size_t end = name == std::string_view::npos ? name : text.find('"', name + 1);
@@ -453,7 +422,7 @@ std::optional<ListKind> JudgeStrings(std::string_view text) {
 
 ListKind JudgeNdjson(std::string_view sample, const JsonInput& input) {
   const LoadOptions& options = input.options;
-  ListKind kind = JudgeValues(ObjectLines(sample, true), input, Ndjson("NDJSON")).kind;
+  ListKind kind = JudgeValues(net::ObjectLines(sample, true), input, Ndjson("NDJSON")).kind;
   return kind.refused && !kind.is_unfit && options.fields.empty() && !options.fields.items
              ? Ndjson("NDJSON")
              : kind;
@@ -482,10 +451,8 @@ std::optional<ListKind> RecogniseJson(std::string_view sample, bool whole, const
     return NotAList("etcdctl JSON with base64-encoded keys", "",
                     "etcdctl get --prefix '' --keys-only prints only the keys.");
   }
-  const std::string_view first_line = text.substr(0, text.find('\n'));
-  const bool begins_with_object = text.starts_with('{') && net::CheckJson(first_line).ok();
-  const std::vector<std::string> lines = ObjectLines(text, begins_with_object);
-  if (!lines.empty() && first_line != "[") return JudgeObjects(text, lines, input);
+  if (const auto lines = net::LinesOfRecords(text); !lines.empty())
+    return JudgeObjects(text, lines, input);
   switch (text.front()) {
     case '[':
       return JudgeArray(text, whole, input);

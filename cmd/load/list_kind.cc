@@ -426,16 +426,6 @@ std::optional<ListKind> JudgeCommented(ListSample sample) {
   return kind;
 }
 
-ListKind JudgeEncodingOfTable(ListKind table, std::string_view sample, const Lines& lines,
-                              const TextOrigin& origin) {
-  const bool is_known = !origin.encoding.empty() || origin.has_mark || origin.sheet;
-  if (is_known || lines.not_utf8 <= lines.not_ascii) return table;
-  const std::string_view guess = net::GuessCodePage(sample);
-  if (guess != net::kWesternCodePage) return lines.not_utf8 > 1 ? NotUtf8(guess) : table;
-  table.decode_as = guess;
-  return table;
-}
-
 bool HasFencedJson(const Lines& lines) {
   const auto opens = [](std::string_view line, std::string_view next) {
     return (line.starts_with("```") || line.starts_with("~~~")) &&
@@ -477,9 +467,7 @@ std::string WithFile(std::string command, const std::string& file) {
 ListKind RecogniseList(std::string_view sample, bool whole, std::string_view file_name,
                        const LoadOptions& options, const TextOrigin& origin) {
   const LoadFormat format = options.format;
-  const size_t last_end = whole ? std::string_view::npos : sample.rfind('\n');
-  const std::string_view text =
-      last_end == std::string_view::npos ? sample : sample.substr(0, last_end + 1);
+  const std::string_view text = net::WholeLinesOf(sample, whole);
   if (format == LoadFormat::kLines) {
     ListKind kind;
     kind.keeps_marks = true;
@@ -536,7 +524,9 @@ ListKind RecogniseList(std::string_view sample, bool whole, std::string_view fil
   }
   if (lines.control * 2 <= lines.all) {
     if (auto table = RecogniseTable(text, file_name, options, origin)) {
-      return JudgeEncodingOfTable(std::move(*table), sample, lines, origin);
+      if (origin.code_page == net::kWesternCodePage) table->decode_as = origin.code_page;
+      return origin.code_page.empty() || !table->decode_as.empty() ? std::move(*table)
+                                                                   : NotUtf8(origin.code_page);
     }
   }
   if (auto kind = may_be_dump ? std::nullopt : JudgeCommented(list)) return *kind;

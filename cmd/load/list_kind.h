@@ -10,12 +10,12 @@
 #include <vector>
 
 #include "cmd/load/load_job.h"
+#include "net/file/file_text.h"
+#include "net/file/json_layout.h"
 
 namespace trifecta::cmd {
 
-// How much of an input is judged, unpacked: enough that a hundred thousand words tell their
-// encoding, read in a millisecond.
-inline constexpr size_t kSampleBytes = size_t{1024} * 1024;
+using net::kSampleBytes;
 
 // Lines of which each must look alike before a file is taken for a table.
 inline constexpr size_t kJudgedLines = 10;
@@ -25,12 +25,14 @@ inline constexpr std::string_view kUpdateFlag = " --update";
 
 // What was converted to give a text.
 struct TextOrigin {
-  std::string encoding;              // empty: UTF-8
-  std::optional<std::string> sheet;  // a description; then the text is the sheet as CSV
+  std::string encoding{};                    // empty: UTF-8
+  std::optional<std::string> sheet{};        // a description; then the text is the sheet as CSV
+  const net::OpenedSheet* opened = nullptr;  // with `sheet`
   bool has_other_sheets = false;
-  bool has_mark = false;  // it began with a byte order mark
+  std::string_view code_page{};  // see FileText::GuessEncoding
+  bool has_mark = false;         // it began with a byte order mark
   // Gives the text from its start to beyond the sample. The source fails where it stops early.
-  std::function<net::ByteSource()> reread;
+  std::function<net::ByteSource()> reread{};
 };
 
 struct ListKind {
@@ -60,6 +62,12 @@ struct ListKind {
   std::string advice;  // another way, as a sentence; may be empty
   std::string note;    // on a list that may not be what the user wants; may be empty
 
+  net::Layout layout() const {
+    return {table                         ? net::Layout::kTable
+            : format == LoadFormat::kJson ? net::Layout::kJsonValues
+                                          : net::Layout::kLines,
+            json_member};
+  }
   void AddNote(std::string_view sentence) {
     note.append(note.empty() ? "" : "; ").append(sentence);
   }

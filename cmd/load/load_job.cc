@@ -10,7 +10,6 @@
 #include "cmd/load/field_notes.h"
 #include "cmd/load/inputs.h"
 #include "cmd/load/json_kind.h"
-#include "cmd/load/line_reader.h"
 #include "cmd/load/load_failure.h"
 #include "cmd/load/load_fields.h"
 #include "cmd/load/load_summary.h"
@@ -19,8 +18,6 @@
 #include "cmd/load/rejects.h"
 #include "cmd/load/replacement.h"
 #include "cmd/load/sync.h"
-#include "net/file/json_reader.h"
-#include "net/table/table_reader.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {
@@ -35,19 +32,6 @@ constexpr size_t kShownWords = 10;
 constexpr size_t kWordObjectBytes = 16 + 28;
 
 constexpr size_t kNotesMax = 100;
-
-// The rows of a table as lines.
-struct RowLines {
-  net::TableReader* table;
-
-  bool Next(Line* line) const {
-    if (!table->Next()) return false;
-    *line = {table->text(), table->line(), table->row().overlong ? UINT64_MAX : 0,
-             table->last_line() - table->line(), table->row().unterminated};
-    return true;
-  }
-  const Status& status() const { return table->status(); }
-};
 
 class LoadJob final : RecordParser::Sink {
  public:
@@ -316,19 +300,14 @@ class LoadJob final : RecordParser::Sink {
   }
 
   bool ReadList(const BegunInput& begun, uint64_t first) {
-    const net::ByteSource source = net::SourceOf(begun.begin(), begun.text().source());
-    if (begun.kind.table) return ReadTable(source, begun.kind, first);
-    parser_.Begin(begun.kind, totals_.of_items);
-    if (begun.kind.format != LoadFormat::kJson) {
-      LineReader reader(&begun.text(), Terminator(), begun.begin(), parser_.RecordBytesMax());
-      reader.on_overlong = [this](std::string_view piece) { TakePiece(piece); };
-      if (!ReadLines(&reader, first)) return false;
-      failure_ = inputs_.CheckNoTable(begun, parser_.sample());
-      return failure_.ok();
-    }
-    net::JsonReader reader(source, begun.kind.json_member, parser_.RecordBytesMax(),
-                           input_->name());
+    net::RecordReader reader(begun.Take(),
+                             parser_.Begin(begun.kind, totals_.of_items, input_->name()));
+    reader.OnOverlong([this](std::string_view piece) { TakePiece(piece); });
+    reader.on_finding = [this](const net::Finding& found) {
+      parser_.Note(lines_before_ + found.line, WithAdvice(found));
+    };
     if (!ReadLines(&reader, first)) return false;
+    failure_ = inputs_.CheckNoTable(begun, parser_.sample());
     // The beginning, by which the input was judged, had no such object.
     if (!reader.found_beside().empty() && options_.fields.word.empty()) {
       const ListKind both = JsonWithBoth(reader.found_beside(), begun.kind.json_member);
@@ -337,25 +316,14 @@ class LoadJob final : RecordParser::Sink {
     return failure_.ok();
   }
 
-  bool ReadTable(const net::ByteSource& source, const ListKind& kind, uint64_t first) {
-    net::TableReader table(source, *kind.table);
-    table.csv().on_overlong = [this](std::string_view piece) { TakePiece(piece); };
-    table.on_note = [&](const net::Finding& note) {
-      NoteOnLine(lines_before_ + table.line(), WithAdvice(note));
-    };
-    parser_.Begin(kind, totals_.of_items, &table);
-    RowLines rows{&table};
-    return ReadLines(&rows, first);
-  }
-
-  template <typename Reader>
-  bool ReadLines(Reader* reader, uint64_t first) {
+  bool ReadLines(net::RecordReader* reader, uint64_t first) {
     Line line;
-    while (reader->Next(&line)) {
+    while (reader->Next()) {
+      line = reader->line();
       line.number += lines_before_;
       if (line.number < first) continue;
       if (!HasRoom(line) && !Submit()) return false;
-      const Status parsed = parser_.Parse(line);
+      const Status parsed = parser_.Parse(reader, line);
       if (!parsed.ok()) Reject(line, parsed);
       if (sync_ && parser_.IsCutOff(line, parsed)) {
         failure_ = InvalidArgument(

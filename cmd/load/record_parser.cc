@@ -39,7 +39,7 @@ const net::RecordRules& ChosenFields(const ListKind& kind) {
 
 }  // namespace
 
-void RecordParser::Begin(const ListKind& kind, bool of_items, net::TableReader* table) {
+net::ImportPlan RecordParser::Begin(const ListKind& kind, bool of_items, const std::string& name) {
   kind_ = kind;
   if (kind_.fields.empty() && !kind_.fields.items) kind_.fields = options_.fields;
   if (kind_.chosen.empty()) kind_.fields.keeps_records = false;
@@ -48,30 +48,30 @@ void RecordParser::Begin(const ListKind& kind, bool of_items, net::TableReader* 
                     (!kind_.chosen.empty() && kind_.chosen != net::SettingOfFields(*in_force_)));
   field_names_ = kind_.fields.Names();
   of_items_ = of_items;
-  table_ = table;
   sample_.clear();
-  previous_id_.clear();
+  net::Layout layout = kind.layout();
+  if (options_.null) layout.terminator = '\0';
+  return {layout,   kind.table,           kind_.fields,     options_.use(),
+          of_items, kind.sampled_members, RecordBytesMax(), name};
 }
 
-Status RecordParser::Parse(const Line& line) {
+Status RecordParser::Parse(net::RecordReader* reader, const Line& line) {
+  reader_ = reader;
   std::string_view text = line.text;
   if (!options_.null && text.ends_with('\r')) text.remove_suffix(1);
   // Files that were concatenated have a byte order mark each.
   if (!kind_.keeps_marks && text.starts_with(kByteOrderMark))
     text.remove_prefix(kByteOrderMark.size());
-  if (IsJson() && !line.overlong() && net::WithoutJsonSpace(text).empty()) text = {};
   const bool counts = format() == LoadFormat::kCounts;
-  if (table_ != nullptr ? table_->row().is_blank()
-                        : text.empty() || (counts && IsEmptyWithCount(text, kind_.count_behind))) {
+  if (kind_.table || IsJson()
+          ? reader->is_blank()
+          : text.empty() || (counts && IsEmptyWithCount(text, kind_.count_behind))) {
     sink_.SkipEmpty();
     return Status::Ok();
   }
   if (IsJson() && net::ParseExportEnd(text)) return Status::Ok();
   ++rows_;
-  if (table_ != nullptr) {
-    TRIFECTA_RETURN_IF_ERROR(table_->Convert(&row_.object, of_items_));
-    return TakeRow(line, text);
-  }
+  if (kind_.table) return TakeRecord(line, text);
   if (line.overlong()) {
     return {of_items_ ? StatusCode::kInvalidItem : StatusCode::kInvalidWord,
             StrCat("longer than ", of_items_ ? RecordBytesMax() : kWordBytesMax, " bytes (it has ",
@@ -91,28 +91,31 @@ Status RecordParser::Parse(const Line& line) {
   const bool is_object = net::WithoutJsonSpace(text).starts_with('{');
   if (kind_.fields.is_chosen && is_object && !kind_.reads_dumped_records)
     return TakeRecord(line, text);
-  const net::NoteSink note = [&](const net::Finding& found) { Note(line, WithAdvice(found)); };
+  const net::NoteSink note = [&](const net::Finding& found) {
+    Note(line.number, WithAdvice(found));
+  };
   Result<ItemLine> item = kind_.reads_dumped_records
                               ? ParseItemLine(text, {}, {}, note)
                               : ParseItemLine(text, kind_.fields, field_names_, note);
   if (item.ok() && is_object && !item->verbatim && !kind_.fields.patches && !kind_.chosen.empty() &&
       !item->object.item.text.empty())
     net::KeepRecord({text}, kind_.fields, note, &item->object);
-  return item.ok() ? TakeItem(line, text, &*item) : item.status();
+  if (!item.ok()) return item.status();
+  const bool adds = options_.op == net::BulkOp::kAdd && !item->object.blocked;
+  if (adds && reader->OmitsVariant(item->object.item)) return Status::Ok();
+  return TakeItem(line, text, &*item);
 }
 
 size_t RecordParser::RecordBytesMax() const {
   const bool is_document = IsJson() && kind_.fields.items && !kind_.fields.patches;
-  return is_document ? kJsonRecordBytesMax : net::kBulkLineBytesMax;
+  return is_document ? net::kJsonRecordBytesMax : net::kBulkLineBytesMax;
 }
 
 bool RecordParser::IsCutOff(const Line& line, const Status& parsed) const {
   if (!line.unterminated) return false;
   if (!parsed.ok() && !IsValidUtf8(line.text)) return true;
-  if (table_ == nullptr || !kind_.table)
-    return IsJson() && !parsed.ok() && !net::CheckJson(line.text).ok();
-  return !table_->row().is_blank() &&
-         table_->row().cells.size() < kind_.table->shape.columns.size();
+  if (!kind_.table) return IsJson() && !parsed.ok() && !net::CheckJson(line.text).ok();
+  return !reader_->is_blank() && reader_->row()->cells.size() < kind_.table->shape.columns.size();
 }
 
 Status RecordParser::TakeRow(const Line& line, std::string_view text) {
@@ -120,27 +123,8 @@ Status RecordParser::TakeRow(const Line& line, std::string_view text) {
 }
 
 Status RecordParser::TakeRecord(const Line& line, std::string_view text) {
-  TRIFECTA_RETURN_IF_ERROR(net::CheckJson(text));
-  const net::RecordRules& fields = kind_.fields;
-  const net::NoteSink note = [&](const net::Finding& found) { Note(line, WithAdvice(found)); };
-  const bool derives = !fields.patches && (fields.has_records() || fields.has_policy());
-  std::vector<net::MemberText> members;
-  if (!derives || !kind_.sampled_members.empty()) members = net::MembersOf(text);
-  // Comparing the names of every record would slow the load.
-  if (!kind_.sampled_members.empty() &&
-      std::exchange(member_count_, members.size()) != members.size()) {
-    for (const net::MemberText& member : members) {
-      if (std::ranges::binary_search(kind_.sampled_members, member.name)) continue;
-      Note(line, StrCat('"', member.name, "\" is not loaded, as the first records lack it"));
-    }
-  }
-  Result<net::ItemObject> item =
-      derives ? net::Derive({text}, fields, fields.leniency, note)
-              : net::ItemOfRecord(text, members, fields, note,
-                                  {.is_json = true, .leniency = fields.leniency});
-  if (!item.ok()) return item.status();
-  row_.object = std::move(*item);
-  return TakeItem(line, text, &row_);
+  const Result<bool> is_taken = reader_->Convert(&row_.object);
+  return is_taken.ok() && *is_taken ? TakeRow(line, text) : is_taken.status();
 }
 
 // Column flags apply to its record. Its clicks and edits stay.
@@ -149,7 +133,7 @@ Status RecordParser::TakeDumpedRecord(const Line& line, std::string_view text,
   if (kind_.reads_dumped_records && !RecordOf(dumped.item).empty()) {
     const Result<net::ItemObject> named =
         net::Derive(net::RecordText::Of(dumped.item), kind_.fields, net::Leniency::kOptional,
-                    [&](const net::Finding& found) { Note(line, WithAdvice(found)); });
+                    [&](const net::Finding& found) { Note(line.number, WithAdvice(found)); });
     if (!named.ok()) return named.status();
     net::StoredItem stored{std::move(dumped.item), dumped.weight.value_or(0)};
     stored.item.id = named->item.id;
@@ -162,18 +146,17 @@ Status RecordParser::TakeDumpedRecord(const Line& line, std::string_view text,
 }
 
 // A plain update changes the record too, or the next derivation would undo it.
-Status RecordParser::AddRecordToPatch(std::string_view text, net::ItemObject* patch) const {
+Status RecordParser::AddRecordToPatch(net::ItemObject* patch) const {
   const bool merges = options_.fields.merges;
   if (!merges && !(options_.target.collection && options_.target.collection->has_private_records()))
     return Status::Ok();
-  Result<std::string> record = table_ != nullptr ? table_->ToRecord() : net::CompactJson(text);
+  Result<std::string> record = reader_->ToRecord();
   if (record.ok() && in_force_) record = net::WithoutPaths(*record, in_force_->discarded_paths());
   if (record.ok() && record->size() > kRecordBytesMax)
     record = InvalidArgument(StrCat("the record has more than ", kRecordBytesMax, " bytes"));
   if (!record.ok()) return merges ? record.status() : Status::Ok();
   if (merges) *patch = {{patch->item.id, {}}};
-  SetOrigin({.flags = table_ != nullptr ? uint8_t{Origin::kRow} : uint8_t{0}}, *record,
-            &patch->item);
+  SetOrigin({.flags = kind_.table ? uint8_t{Origin::kRow} : uint8_t{0}}, *record, &patch->item);
   return Status::Ok();
 }
 
@@ -182,7 +165,7 @@ void RecordParser::NoteIfWhole(const Line& line) {
       std::exchange(checked_whole_, true) || options_.fields.discards_all() ||
       !options_.target.collection || !options_.target.collection->has_private_records())
     return;
-  Note(line, kWholeItemsNote);
+  Note(line.number, kWholeItemsNote);
 }
 
 // Makes room for the tag of a sync, and applies the limits of a cluster that is being upgraded.
@@ -192,7 +175,9 @@ Status RecordParser::FitToCluster(const Line& line, Item* item) {
   if (!is_early && tag.empty()) return Status::Ok();
   const size_t count = is_early ? kEarlyTagCountMax : kItemTagsMax;
   const size_t bytes = is_early ? kEarlyTagBytesMax : kItemTagBytesMax;
-  const net::NoteSink note = [&](const net::Finding& found) { Note(line, WithAdvice(found)); };
+  const net::NoteSink note = [&](const net::Finding& found) {
+    Note(line.number, WithAdvice(found));
+  };
   net::SkipSurplusTags(count, bytes, note, &item->tags);
   if (!tag.empty() && std::ranges::count(item->tags, tag) == 0) {
     net::SkipSurplusTags(count - 1, bytes - tag.size(), note, &item->tags);
@@ -252,17 +237,18 @@ Status RecordParser::TakeWord(const Line& line, net::ItemObject* entry) {
   return Status::Ok();
 }
 
-void RecordParser::Note(const Line& line, std::string_view sentence) {
+void RecordParser::Note(uint64_t line, std::string_view sentence) {
   if (noted_.size() == kRecordNotesMax || noted_.contains(sentence)) return;
-  sink_.NoteOnLine(line.number, *noted_.emplace(sentence).first);
+  sink_.NoteOnLine(line, *noted_.emplace(sentence).first);
 }
 
 void RecordParser::NoteRepeatedId(const Line& line, const Item& item) {
   const size_t hash = std::hash<std::string>()(item.id);
   if (ids_.size() < kRememberedIdsMax ? ids_.insert(hash).second : !ids_.contains(hash)) return;
-  Note(line, StrCat("rows with the same ", item.id == item.text ? "text" : "id",
-                    " are merged into one item, and the last one counts; to keep them apart, name "
-                    "a unique column with --id-field"));
+  Note(line.number,
+       StrCat("rows with the same ", item.id == item.text ? "text" : "id",
+              " are merged into one item, and the last one counts; to keep them apart, name "
+              "a unique column with --id-field"));
 }
 
 Status RecordParser::TakeItem(const Line& line, std::string_view text, ItemLine* parsed) {
@@ -275,31 +261,15 @@ Status RecordParser::TakeItem(const Line& line, std::string_view text, ItemLine*
           "the stored values are not objects, so further columns would replace them; remove those "
           "columns, or name the new value with --value-field");
     }
-    parsed->object.item.value = options_.target.values.Fit(item.value, table_ != nullptr);
-    TRIFECTA_RETURN_IF_ERROR(AddRecordToPatch(text, &parsed->object));
+    parsed->object.item.value = options_.target.values.Fit(item.value, kind_.table.has_value());
+    TRIFECTA_RETURN_IF_ERROR(AddRecordToPatch(&parsed->object));
     return TakePatch(line, net::ItemJson(object));
   }
-  const net::KnownExport* const source = kind_.table ? kind_.table->source : nullptr;
   const bool adds_row = options_.op == net::BulkOp::kAdd && !parsed->verbatim && !object.blocked;
-  if (!item.text.empty()) {
-    previous_id_ = item.id;
-    if (adds_row && source != nullptr && table_->IsDraft()) {
-      Note(line, StrCat("this ", source->name,
-                        " product is a draft or not published, and is skipped, like any others"));
-      return Status::Ok();
-    }
-  } else if (adds_row && source != nullptr && source->has_bare_variants && !previous_id_.empty()) {
-    Note(line, "this row is a variant without a text, and is skipped, like any others");
-    return Status::Ok();
-  } else if (adds_row && !item.id.empty() && item.id == previous_id_) {
-    // Shops export a product's variants and images this way.
-    Note(line, "this row repeats the previous id without a text, and is skipped, like any others");
-    return Status::Ok();
-  } else if (adds_row && kind_.table && kind_.table->word) {
+  if (adds_row && item.text.empty() && kind_.table && kind_.table->word)
     return {StatusCode::kInvalidWord, StrCat(kind_.table->Label(*kind_.table->word), " is empty")};
-  } else if (adds_row && !kind_.fields.word.empty()) {
+  if (adds_row && item.text.empty() && !kind_.fields.word.empty())
     return InvalidArgument(StrCat("no text in \"", kind_.fields.word, '"'));
-  }
   if (adds_row) TRIFECTA_RETURN_IF_ERROR(FitToCluster(line, &parsed->object.item));
   TRIFECTA_RETURN_IF_ERROR(FitToOperation(options_.op, parsed));
   if (options_.syncs) {

@@ -10,11 +10,12 @@
 #include <vector>
 
 #include "cmd/load/item_line.h"
-#include "cmd/load/line_reader.h"
 #include "cmd/load/list_kind.h"
-#include "net/table/table_reader.h"
+#include "net/file/record_reader.h"
 
 namespace trifecta::cmd {
+
+using net::Line;
 
 struct LoadEntry {
   std::string_view encoded;  // as a line of a bulk request; for a sync, as WordJson or ItemJson
@@ -40,18 +41,19 @@ class RecordParser {
 
   // Those of the collection after the load. Where a list is read by others, that is an edit.
   void ExpectFields(std::optional<net::RecordRules> fields) { in_force_ = std::move(fields); }
-  // Begins the next list. With `table`, each record is that reader's current row.
-  void Begin(const ListKind& kind, bool of_items, net::TableReader* table = nullptr);
-  // Passes the record's entry, if it has one, to the sink, or returns why it is rejected.
-  Status Parse(const Line& line);
+  // Begins the next list, and returns the plan for its reader.
+  net::ImportPlan Begin(const ListKind& kind, bool of_items, const std::string& name);
+  // Passes the entry of the reader's record, if it has one, to the sink, or returns why it is
+  // rejected. `line` is that of the reader, but counted through the whole input.
+  Status Parse(net::RecordReader* reader, const Line& line);
+  // Passes each sentence to the sink once.
+  void Note(uint64_t line, std::string_view sentence);
 
   LoadFormat format() const { return kind_.format; }
   bool EncodesJson() const {
     return IsJson() || options_.syncs ||
-           (table_ != nullptr && (of_items_ || kind_.fields.has_word_members()));
+           (kind_.table && (of_items_ || kind_.fields.has_word_members()));
   }
-  // Longer lines and JSON values are rejected unread.
-  size_t RecordBytesMax() const;
   // The records so far, valid or not, without empty ones.
   uint64_t rows() const { return rows_; }
   // Whether the input seems to end in the middle of this record, for which Parse gave `parsed`.
@@ -61,10 +63,12 @@ class RecordParser {
 
  private:
   bool IsJson() const { return format() == LoadFormat::kNdjson || format() == LoadFormat::kJson; }
+  // Longer lines and JSON values are rejected unread.
+  size_t RecordBytesMax() const;
   Status TakeRow(const Line& line, std::string_view text);
   Status TakeRecord(const Line& line, std::string_view text);
   Status TakeDumpedRecord(const Line& line, std::string_view text, net::ItemObject dumped);
-  Status AddRecordToPatch(std::string_view text, net::ItemObject* patch) const;
+  Status AddRecordToPatch(net::ItemObject* patch) const;
   void NoteIfWhole(const Line& line);
   Status FitToCluster(const Line& line, Item* item);
   Status FitToSync(ItemLine* parsed) const;
@@ -74,7 +78,6 @@ class RecordParser {
   Status TakePatch(const Line& line, std::string_view text);
   Status TakeJson(const Line& line, std::string_view text);
   std::string_view Encode(std::string_view word, uint64_t weight);
-  void Note(const Line& line, std::string_view sentence);
   void NoteRepeatedId(const Line& line, const Item& item);
   void NoteIgnoredMembers(const Line& line, std::string_view text);
 
@@ -84,14 +87,12 @@ class RecordParser {
   std::vector<std::string> field_names_;
   std::optional<net::RecordRules> in_force_;
   bool notes_edits_ = false, of_items_ = false;
-  net::TableReader* table_ = nullptr;
+  net::RecordReader* reader_ = nullptr;  // of the last Parse
   ItemLine row_;
   std::string encoded_, sample_;
   uint64_t rows_ = 0;
-  size_t member_count_ = 0;  // of the previous record
   bool noted_members_ = false, checked_whole_ = false;
   std::set<std::string, std::less<>> noted_;
-  std::string previous_id_;         // of the last item with a text
   std::unordered_set<size_t> ids_;  // hashes of the first ids
 };
 

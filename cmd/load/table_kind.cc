@@ -151,7 +151,7 @@ std::optional<ListKind> RecogniseTable(std::string_view lines, std::string_view 
   net::TablePlan plan;
   if (chooses) {
     net::ChosenTable chosen = net::ChooseTable(
-        std::move(*shape), {lines, origin.reread ? origin.reread() : nullptr, !!origin.sheet},
+        std::move(*shape), {lines, origin.reread ? origin.reread() : nullptr, origin.opened},
         fields, history, use);
     choice = std::move(chosen.choice);
     plan = std::move(chosen.plan);
@@ -209,7 +209,7 @@ std::optional<ListKind> RecogniseTable(std::string_view lines, std::string_view 
 ListKind RefuseZip(const net::ZipFile& zip) {
   constexpr size_t kNamedMax = 20;
   const auto& members = zip.members();
-  if (members.contains("mimetype") || members.contains("[Content_Types].xml")) {
+  if (net::IsOfficeDocument(zip)) {
     return NotAList("an office document that is not an xlsx workbook", "",
                     "Save the table as CSV or xlsx.");
   }

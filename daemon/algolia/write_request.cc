@@ -4,9 +4,9 @@
 #include <string>
 #include <utility>
 
-#include "daemon/api/json_splitter.h"
 #include "daemon/api/parameters.h"
 #include "net/entry_member.h"
+#include "net/file/json_reader.h"
 #include "net/json_source.h"
 #include "net/limits.h"
 #include "net/record/derive.h"
@@ -115,15 +115,12 @@ Status NotABatchOfWrites() {
 }
 
 // Splitting bounds the memory of the parser, which takes a multiple of the text that it is given.
-Status VisitJsonParts(std::string_view text, JsonSplitter::Container container, size_t bytes_max,
+Status VisitJsonParts(std::string_view text, net::JsonReader::Container container, size_t bytes_max,
                       const auto& visit) {
-  JsonSplitter parts(net::SourceOf(text), container, bytes_max);
-  if (const Result<bool> open = parts.Open(); !open.ok() || !*open) return NotABatchOfWrites();
-  while (true) {
-    const Result<bool> more = parts.Next();
-    if (!more.ok() || !*more) return more.status();
-    TRIFECTA_RETURN_IF_ERROR(visit(parts));
-  }
+  net::JsonReader parts(net::SourceOf(text), container, bytes_max);
+  if (!parts.Open()) return NotABatchOfWrites();
+  for (net::Line part; parts.Next(&part);) TRIFECTA_RETURN_IF_ERROR(visit(part));
+  return parts.status();
 }
 
 }  // namespace
@@ -149,16 +146,16 @@ Result<RecordWrite> ParseWrite(std::string_view action, std::string_view record,
 Result<std::vector<RecordWrite>> ParseWrites(std::string_view body,
                                              const TargetOfIndex& target_of) {
   std::vector<RecordWrite> writes;
-  const auto add = [&](const JsonSplitter& list) {
+  const auto add = [&](const net::Line& element) {
     if (writes.size() == kBatchWritesMax)
       return InvalidArgument(
           StrCat("a batch has at most ", kBatchWritesMax, " operations; send smaller ones"));
     const Status valid =
-        list.is_too_long()
+        element.overlong()
             ? InvalidArgument(StrCat("it has more than ", net::kBulkLineBytesMax,
                                      " bytes, and the limit of a record is ", kItemValueBytesMax))
-            : net::CheckJson(list.part());
-    const std::vector<net::MemberText> operation = net::MembersOf(list.part());
+            : net::CheckJson(element.text);
+    const std::vector<net::MemberText> operation = net::MembersOf(element.text);
     if (!valid.ok()) {
       const auto members = net::MembersOf(MemberNamed(operation, "body"));
       return InvalidWrite(writes.size(), IdAsWritten(MemberNamed(members, kRecordIdName)), valid);
@@ -174,17 +171,18 @@ Result<std::vector<RecordWrite>> ParseWrites(std::string_view body,
     return Status::Ok();
   };
   size_t lists = 0, other_bytes = 0;
-  const auto read_member = [&](const JsonSplitter& object) {
-    const auto [name, value] = net::SplitJsonMember(object.part());
+  const auto read_member = [&](const net::Line& member) {
+    const auto [name, value] = net::SplitJsonMember(member.text);
     if (net::WithoutJsonSpace(name) == R"("requests")") {
       ++lists;
-      return VisitJsonParts(value, JsonSplitter::kArray, net::kBulkLineBytesMax, add);
+      return VisitJsonParts(value, net::JsonReader::kArray, net::kBulkLineBytesMax, add);
     }
-    other_bytes += object.part().size();  // some clients add their options
+    other_bytes += member.text.size();  // some clients add their options
     return other_bytes > net::kBulkLineBytesMax ? NotABatchOfWrites()
-                                                : net::CheckJson(StrCat('{', object.part(), '}'));
+                                                : net::CheckJson(StrCat('{', member.text, '}'));
   };
-  TRIFECTA_RETURN_IF_ERROR(VisitJsonParts(body, JsonSplitter::kObject, body.size(), read_member));
+  TRIFECTA_RETURN_IF_ERROR(
+      VisitJsonParts(body, net::JsonReader::kObject, body.size(), read_member));
   if (lists != 1) return NotABatchOfWrites();
   return writes;
 }

@@ -89,30 +89,6 @@ Status BulkTimeout() {
           "the bulk request timed out; lines up to durable_through_line are stored"};
 }
 
-// Ends a body at a deadline. Every line passes through here after decompression, so this also
-// bounds the time spent on lines that never reach a batch: empty, rejected or overlong ones.
-class DeadlineReader : public net::BodyReader {
- public:
-  DeadlineReader(net::BodyReader* body, std::chrono::steady_clock::time_point deadline)
-      : body_(body), deadline_(deadline) {}
-
-  Result<size_t> Read(std::span<char> buffer) override {
-    if (expired()) return BulkTimeout();
-    const Result<size_t> read = body_->Read(buffer);
-    if (on_read) on_read();
-    return read;
-  }
-
-  void set_body(net::BodyReader* body) { body_ = body; }
-  std::function<void()> on_read;  // may be null
-
-  bool expired() const { return std::chrono::steady_clock::now() >= deadline_; }
-
- private:
-  net::BodyReader* body_;
-  const std::chrono::steady_clock::time_point deadline_;
-};
-
 // One bulk request from its first line to its answer.
 class Bulk {
  public:
@@ -122,9 +98,9 @@ class Bulk {
         call_(call),
         type_(type),
         lexicon_(context.members->lexicon()),
-        upload_(context, request, body),
-        body_(body, call.options.deadline),
-        reader_(&body_, type),
+        body_(body),
+        request_(request),
+        upload_(context, request),
         writer_(context.coordinator, context.bulk_window, context.clock, call.collection, call,
                 call.options, context.request_timeout) {}
 
@@ -143,19 +119,15 @@ class Bulk {
                  kWorkbookMediaType));
     }
     if (const Status mapped = AdoptFields(); !mapped.ok()) return net::ResponseFor(mapped);
-    if (const Status opened = OpenUpload(); !opened.ok()) return BodyProblem(opened);
     if (Patches() && !has_items_) {
       return net::ResponseFor(
           {StatusCode::kWrongCollectionType, "op=update requires a collection of items"});
     }
     if (Patches()) reader_.ReadPatches();
-    Result<bool> more = true;
-    if (type_ == BodyType::kTable) {
-      if (const Status read = reader_.BeginTable(UseOfTable(), call_.records); !read.ok())
-        more = read;
-      if (!reader_.problem().ok()) return net::ResponseFor(reader_.problem());
-    }
-    if (type_ == BodyType::kArray && (more = reader_.BeginArray()).ok() && !*more) {
+    Result<bool> more = BeginBody();
+    if (!more.ok() && call_.records) return BodyProblem(more.status());
+    if (!reader_.problem().ok()) return net::ResponseFor(reader_.problem());
+    if (more.ok() && !*more) {
       return Unsupported(
           "the body is not a JSON array: put the objects in [ ], or send one per line with "
           "'Content-Type: application/x-ndjson'");
@@ -225,7 +197,7 @@ class Bulk {
 
   // Whether the cause is the request's own timeout, not a slow client or a slow batch.
   bool TimedOut(const Status& status) const {
-    return status.code() == StatusCode::kTimeout && body_.expired();
+    return status.code() == StatusCode::kTimeout && IsOverdue();
   }
 
   void Adopt(const std::optional<CollectionSettings>& settings) {
@@ -272,7 +244,7 @@ class Bulk {
       if (!mapping.fields.empty()) reader_.SetFields(fields_ = mapping.Parse());
     };
     adopt();
-    body_.on_read = [this, adopt] {
+    on_read_ = [this, adopt] {
       writer_.RereadSettings();
       adopt();
     };
@@ -292,14 +264,40 @@ class Bulk {
     return Status::Ok();
   }
 
-  Status OpenUpload() {
-    if (!call_.records) return Status::Ok();
-    TRIFECTA_RETURN_IF_ERROR(
-        upload_.Open(type_, fields_->id.empty() ? fields_->word : fields_->id));
-    if (!upload_.note().empty()) reader_.Note(upload_.note());
-    body_.set_body(&upload_);
-    reader_.SetFormat(type_ = upload_.type(), upload_.is_workbook());
-    return Status::Ok();
+  bool IsOverdue() const { return std::chrono::steady_clock::now() >= call_.options.deadline; }
+
+  // Ends a text at the deadline. Every line passes through here after decompression, so this also
+  // bounds the time spent on lines that never reach a batch: empty, rejected or overlong ones.
+  net::ByteSource Guarded(net::ByteSource text) {
+    return [this, text = std::move(text)]() -> Result<std::string_view> {
+      if (IsOverdue()) return BulkTimeout();
+      const Result<std::string_view> piece = text();
+      if (on_read_) on_read_();
+      return piece;
+    };
+  }
+
+  // See BulkReader::Begin.
+  Result<bool> BeginBody() {
+    constexpr size_t kTableSampleBytes = size_t{256} << 10;
+    net::ByteSource bytes = SourceOfBody(body_);
+    if (call_.records) {
+      TRIFECTA_RETURN_IF_ERROR(upload_.Open(std::move(bytes), type_ != BodyType::kNdjson));
+      if (type_ == BodyType::kFile)
+        reader_.reserve = [this](size_t bytes) { return request_.Reserve(bytes); };
+      if (!upload_.note().empty()) reader_.Note(upload_.note());
+    } else if (type_ == BodyType::kTable) {
+      table_.emplace(Guarded(std::move(bytes)),
+                     net::FileText::Options{.repairs = net::FileText::Options::kNone,
+                                            .sample_bytes = kTableSampleBytes});
+      TRIFECTA_RETURN_IF_ERROR(table_->Open());
+      TRIFECTA_RETURN_IF_ERROR(table_->failure());
+    } else {
+      return reader_.Begin(Guarded(std::move(bytes)), type_);
+    }
+    return reader_.Begin(
+        table_ ? &*table_ : &upload_.text(), type_, UseOfTable(), call_.records,
+        [this] { return table_ ? table_->Take() : Guarded(upload_.text().Take()); });
   }
 
   Result<Lookup> FindStored(std::string_view id) const {
@@ -313,9 +311,10 @@ class Bulk {
   // The first lines tell, before anything is stored.
   Status CheckTextStays() {
     constexpr uint64_t kJudgedIdsMax = 16;
-    if (HasJsonObjects(type_) || type_ == BodyType::kTable || call_.operation != WriteCall::kAdd ||
-        reader_.line() > kJudgedIdsMax || !reader_.problem().ok() || !has_items_ ||
-        !ValidateWord(reader_.word()).ok() || fields_ == nullptr || fields_->id.empty()) {
+    if (HasJsonObjects(type_) || type_ == BodyType::kTable || call_.records ||
+        call_.operation != WriteCall::kAdd || reader_.line() > kJudgedIdsMax ||
+        !reader_.problem().ok() || !has_items_ || !ValidateWord(reader_.word()).ok() ||
+        fields_ == nullptr || fields_->id.empty()) {
       return Status::Ok();
     }
     const std::string_view id = reader_.word();
@@ -426,12 +425,15 @@ class Bulk {
 
   const ApiContext& context_;
   const BulkCall call_;
-  BodyType type_;
+  const BodyType type_;
   std::shared_ptr<const Lexicon> lexicon_;
   std::string given_;                               // the setting that `call_.fields` makes
   std::shared_ptr<const net::RecordRules> fields_;  // null if the collection has none
-  UploadReader upload_;
-  DeadlineReader body_;
+  net::BodyReader* const body_;
+  const Request& request_;
+  UploadReader upload_;                 // with records=true
+  std::optional<net::FileText> table_;  // of a table without that
+  std::function<void()> on_read_;       // may be null
   BulkReader reader_;
   const net::ItemObject& record_ = reader_.record();  // of the current line
   bool is_sampling_ =
@@ -457,8 +459,8 @@ std::optional<Response> TypeProblem(const net::HttpHead& head) {
   const Result<BodyType> type = BodyTypeOf(request);
   const Result<BodyCoding> coding = BodyCodingOf(request);
   if (type.ok() && MediaType(request.Header("content-type")) == kWorkbookMediaType &&
-      head.content_length > net::kUploadBytesMax)
-    return BodyProblem(net::UploadTooLarge());
+      head.content_length > kUploadBytesMax)
+    return BodyProblem(UploadTooLarge());
   if (type.ok() && coding.ok()) return std::nullopt;
   return Unsupported(type.ok() ? coding.status().message() : type.status().message());
 }

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "daemon/api/parameters.h"
-#include "net/file/upload.h"
+#include "net/file/zip_file.h"
 #include "net/http_text.h"
 #include "net/json.h"
 #include "net/json_source.h"
@@ -67,12 +67,37 @@ Result<BodyType> BodyTypeOf(const net::Request& request) {
                        "text per line); a workbook needs records=true"));
 }
 
+net::ByteSource SourceOfBody(net::BodyReader* body) {
+  return
+      [body, buffer = std::vector<char>(), is_ended = false]() mutable -> Result<std::string_view> {
+        buffer.resize(kBodyPieceBytes);
+        const Result<size_t> read = is_ended ? Result<size_t>(0) : body->Read(buffer);
+        if (!read.ok()) return read.status();
+        is_ended = *read == 0;
+        return std::string_view(buffer.data(), *read);
+      };
+}
+
+std::string_view DescribePacked(std::string_view beginning) {
+  constexpr std::pair<std::string_view, std::string_view> kKinds[] = {
+      {"\x1f\x8b", "gzip data: send it with 'Content-Encoding: gzip'"},
+      {"\x28\xb5\x2f\xfd", "zstd data: send it with 'Content-Encoding: zstd'"},
+      {"\xfd\x37zX", "xz data: decompress it first, or use 'trifecta load'"},
+      {"BZh", "bzip2 data: decompress it first, or use 'trifecta load'"},
+      {"\x04\x22\x4d\x18", "lz4 data: decompress it first, or use 'trifecta load'"},
+      {net::kZipMagic, "a workbook or zip archive: use 'trifecta load'"}};
+  for (const auto& [magic, description] : kKinds) {
+    if (beginning.starts_with(magic)) return description;
+  }
+  return {};
+}
+
 std::string OtherThanLines(std::string_view sample, BodyType type) {
   const std::vector<std::string_view> lines = net::FilledLines(sample);
   if (lines.empty()) return "";
   const std::string_view first = lines[0], second = lines.size() > 1 ? net::Trim(lines[1]) : "";
   if (!ValidateWord(first).ok()) {
-    if (const std::string_view packed = net::DescribePacked(first); !packed.empty())
+    if (const std::string_view packed = DescribePacked(first); !packed.empty())
       return std::string(packed);
   }
   if (type == BodyType::kLines) return "";

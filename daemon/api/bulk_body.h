@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "net/http/http.h"
-#include "storage/base/status.h"
+#include "net/table/byte_source.h"
 
 namespace trifecta::daemon {
 
@@ -28,6 +28,14 @@ constexpr bool HasJsonObjects(BodyType type) {
 }
 
 Result<BodyType> BodyTypeOf(const net::Request& request);
+
+// What is asked of a body at once.
+inline constexpr size_t kBodyPieceBytes = size_t{64} << 10;
+// `body` must outlive the source.
+net::ByteSource SourceOfBody(net::BodyReader* body);
+
+// If a body that begins so is compressed or an archive: which kind, and what to do. Otherwise "".
+std::string_view DescribePacked(std::string_view beginning);
 
 // What a body is whose first lines are not words, and what to do; empty if they are. Only a body
 // that is said to be text/plain may look like JSON or a table: its lines would be acknowledged as

@@ -1,12 +1,13 @@
 #include "daemon/api/bulk_reader.h"
 
 #include <algorithm>
-#include <cstring>
+#include <cassert>
+#include <utility>
 
 #include "net/entry_json.h"
 #include "net/item_patch.h"
 #include "net/limits.h"
-#include "net/record/derive.h"
+#include "net/table/table_choice.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
 #include "storage/base/word.h"
@@ -14,14 +15,19 @@
 namespace trifecta::daemon {
 namespace {
 
-// What is asked of the body at once.
-constexpr size_t kReadBytes = 64 * 1024;
+static_assert(net::kLineBytesMax == net::kBulkLineBytesMax);
 
 std::string_view CodeOfRejection(const Status& reason) {
   if (reason.code() == StatusCode::kInvalidWeight) return "invalid_weight";
   if (reason.code() == StatusCode::kInvalidValue) return "invalid_value";
   if (reason.code() == StatusCode::kInvalidItem) return "invalid_item";
   return reason.code() == StatusCode::kInvalidWord ? "invalid_word" : "bad_request";
+}
+
+std::optional<net::Layout::Form> FormOf(BodyType type) {
+  if (type == BodyType::kTable) return net::Layout::kTable;
+  if (type == BodyType::kArray) return net::Layout::kJsonArray;
+  return type == BodyType::kNdjson ? std::optional(net::Layout::kLines) : std::nullopt;
 }
 
 }  // namespace
@@ -37,42 +43,108 @@ void WriteRejectedLines(uint64_t count, std::span<const RejectedLine> first,
   json->EndArray();
 }
 
-BulkReader::BulkReader(net::BodyReader* body, BodyType format)
-    : body_(body), format_(format), buffer_(net::kBulkLineBytesMax + kReadBytes) {}
-
-Result<std::string_view> BulkReader::ReadPiece() {
-  const Result<size_t> read = ended_ ? Result<size_t>(0) : body_->Read(buffer_);
-  if (!read.ok()) return read.status();
-  ended_ = *read == 0;
-  return std::string_view(buffer_.data(), *read);
+Result<bool> BulkReader::Begin(net::ByteSource body, BodyType type) {
+  type_ = type;
+  return Start(std::move(body),
+               {{type == BodyType::kArray ? net::Layout::kJsonArray : net::Layout::kLines}});
 }
 
-Result<bool> BulkReader::BeginArray() {
-  return array_
-      .emplace([this] { return ReadPiece(); }, JsonSplitter::kArray, net::kBulkLineBytesMax)
-      .Open();
-}
-
-Result<bool> BulkReader::NextElement() {
-  const Result<bool> more = array_->Next();
-  if (!more.ok() || !*more) return more;
-  ++line_;
-  text_ = array_->is_too_long() ? std::string_view() : array_->part();
-  if (text_.empty()) {
-    problem_ =
-        InvalidArgument(StrCat("the element is longer than ", net::kBulkLineBytesMax, " bytes"));
+Result<bool> BulkReader::Begin(net::FileText* text, BodyType type, net::TableUse use,
+                               bool is_upload, const std::function<net::ByteSource()>& take) {
+  type_ = BodyType::kTable;
+  if (!HasJsonObjects(type) && text->is_whole() && net::FilledLines(text->sample(), 1).empty())
     return true;
+  std::optional<net::ImportPlan> plan;
+  if (has_records_) {
+    auto options = net::ImportOptions::Following(*fields_, use, has_patches_, leniency_);
+    options.history.is_stored = is_stored;
+    options.form = FormOf(type);
+    Result<net::ChosenImport> chosen = net::ChooseImport(text, options);
+    if (!chosen.ok()) return chosen.status();
+    has_records_ = chosen->is_stored_table || adds_ || is_upload;
+    if (has_records_) plan = Accept(std::move(*chosen));
   }
-  ParseWord(text_);
-  // After a syntax error, it is not known where the next element begins.
-  if (!problem_.ok())
-    TRIFECTA_RETURN_IF_ERROR(net::CheckJson(text_).WithContext(StrCat("element ", line_)));
-  return true;
+  if (!has_records_) plan = PlanWords(*text, use);
+  if (!plan) return true;
+  if (!plan->table)
+    type_ = plan->layout.form == net::Layout::kJsonArray ? BodyType::kArray : BodyType::kNdjson;
+  for (const size_t index : plan->table ? plan->table->Unused() : std::vector<size_t>()) {
+    if (plan->table->fields.has_records()) break;
+    const std::string& name = plan->table->shape.columns[index].name;
+    ignored_columns_.push_back(IsValidUtf8(name) ? name : "");
+  }
+  return Start(take(), std::move(*plan));
 }
 
-Result<net::ItemObject> BulkReader::ReadRecord(net::RecordText record) {
-  return has_patches_ ? net::ReadPartialRecord(record, *fields_, note_)
-                      : net::ReadWholeRecord(record, *fields_, adds_, note_, leniency_);
+// Counts the pieces within which no record has ended.
+net::ByteSource BulkReader::Reserving(net::ByteSource text) {
+  constexpr size_t kBytesPerByte = 16;  // the record, its copies, and the parser's
+  return [this, text = std::move(text), line = UINT64_MAX,
+          last = size_t{0}]() mutable -> Result<std::string_view> {
+    unfinished_bytes_ =
+        std::exchange(line, line_) == line_ ? std::min(unfinished_bytes_ + last, bytes_max_) : 0;
+    if (unfinished_bytes_ > reserved_bytes_) {
+      TRIFECTA_RETURN_IF_ERROR(reserve(kBytesPerByte * (unfinished_bytes_ - reserved_bytes_)));
+      reserved_bytes_ = unfinished_bytes_;
+    }
+    const Result<std::string_view> piece = text();
+    last = piece.ok() ? piece->size() : 0;
+    return piece;
+  };
+}
+
+Result<bool> BulkReader::Start(net::ByteSource text, net::ImportPlan plan) {
+  const net::Layout::Form form = plan.layout.form;
+  if (reserve && form != net::Layout::kTable) {
+    bytes_max_ = net::kJsonRecordBytesMax;
+    text = Reserving(std::move(text));
+  }
+  // One more for the CR of a line that is just as long as allowed.
+  plan.bytes_max = bytes_max_ + (form == net::Layout::kLines ? 1 : 0);
+  reader_.emplace(std::move(text), std::move(plan));
+  if (has_records_) reader_->on_finding = note_;
+  if (form != net::Layout::kJsonArray || reader_->OpenArray()) return true;
+  TRIFECTA_RETURN_IF_ERROR(reader_->status());
+  return false;
+}
+
+std::optional<net::ImportPlan> BulkReader::PlanWords(const net::FileText& text, net::TableUse use) {
+  const std::string_view lines = net::WholeLinesOf(text.sample(), text.is_whole());
+  std::optional<net::TableShape> shape = net::DetectKnownTable({lines, nullptr}, {}, {}, use);
+  net::ChosenImport chosen{{.layout = {net::Layout::kTable}, .use = use, .of_items = false}};
+  if (shape && shape->has_header)
+    chosen.plan.table = net::PlanTable(std::move(*shape), lines, {}, use, false);
+  return Accept(std::move(chosen));
+}
+
+std::optional<net::ImportPlan> BulkReader::Accept(net::ChosenImport chosen) {
+  std::ranges::for_each(chosen.choice.notes, note_);
+  if (chosen.plan.layout.form != net::Layout::kTable) return std::move(chosen.plan);
+  const std::optional<net::TablePlan>& table = chosen.plan.table;
+  if (!table) {
+    problem_ = InvalidArgument(
+        "no header was found; send UTF-8 text with its line breaks (curl --data-binary) and a "
+        "line such as word,weight");
+    return std::nullopt;
+  }
+  if (chosen.choice.doubt.empty() && table->problem.empty()) return std::move(chosen.plan);
+  const std::string_view remedy =
+      !has_records_ ? "name them word and weight, or use 'trifecta load'"
+      : fields_->has_records()
+          ? "name them as the setting fields does, or merge partial records with "
+            "op=update&records=true or 'trifecta load --update --records'"
+          : "name them as the setting fields does, or change parts of items with 'trifecta load "
+            "--update'";
+  problem_ = InvalidArgument(
+      StrCat(has_records_ ? "the table cannot be read: " + chosen.choice.doubt.sentence
+                          : table->problem.sentence,
+             "; the columns are ", table->ListColumns(), "; ", remedy));
+  return std::nullopt;
+}
+
+void BulkReader::SetFields(std::shared_ptr<const net::RecordRules> fields) {
+  if (reader_ && has_records_ && fields != fields_) reader_->Follow(fields);
+  fields_ = std::move(fields);
 }
 
 Result<net::ItemObject> BulkReader::ParseItem(std::string_view text) {
@@ -97,117 +169,68 @@ void BulkReader::Note(std::string_view sentence) {
     notes_.emplace(sentence);
 }
 
-Result<net::TablePlan> BulkReader::PlanRows(std::string_view lines, net::TableUse use,
-                                            bool has_records) {
-  net::LoadHistory history{.is_first = false, .must_fit = adds_, .is_stored = is_stored};
-  net::RecordRules given;
-  given.patches = given.merges = has_patches_;
-  given.leniency = leniency_;
-  if (has_records_) {
-    net::Fields& stored = history.stored.emplace(*(planned_ = fields_));
-    given.keeps_records = fields_->keeps_records;
-    given.revision = fields_->revision;
-    given.names_details = fields_->names_details;
-    // No usual name adds to what the fields would derive again.
-    if (fields_->has_records()) stored.only_named.fill(true);
-    if (fields_->has_records() && stored.weight.empty()) stored.weight = net::kNoWeightField;
-  }
-  const net::TableText text{lines, nullptr, is_workbook_};
-  bool is_recalled = false;
-  std::optional<net::TableShape> shape =
-      net::DetectKnownTable(text, given, history, use, &is_recalled);
-  if (has_records_ && !is_recalled && !adds_ && !has_records) {
-    has_records_ = false;
-    shape = net::DetectKnownTable(text, {}, {}, use);
-  }
-  if (!shape || (!shape->has_header && !has_records_)) {
-    return InvalidArgument(
-        "no header was found; send UTF-8 text with its line breaks (curl --data-binary) and a "
-        "line such as word,weight");
-  }
-  net::TablePlan plan;
-  if (has_records_) {
-    auto [sample, choice, chosen] = net::ChooseTable(std::move(*shape), text, given, history, use);
-    plan = std::move(chosen);
-    const std::string& key = fields_->id.empty() ? fields_->word : fields_->id;
-    if (!choice.is_unfit && sample.Find(key) == nullptr)
-      choice.doubt = {StrCat("it lacks the collection's id '", key, "'")};
-    if (!choice.doubt.empty())
-      plan.problem = {"the table cannot be read: " + choice.doubt.sentence};
-    std::ranges::for_each(choice.notes, note_);
+// For a merge, an increment or a deletion.
+Result<net::ItemObject> BulkReader::ReadNamingRecord() const {
+  const Result<std::string> json = reader_->ToRecord();
+  if (!json.ok()) return json.status();
+  const net::RecordText record{*json, has_table()};
+  return has_patches_ ? net::ReadPartialRecord(record, *fields_, note_)
+                      : net::ReadWholeRecord(record, *fields_, false, note_, leniency_);
+}
+
+bool BulkReader::TakeRecord() {
+  if (adds_ || (has_table() && !has_patches_)) {
+    const Result<bool> is_taken = reader_->Convert(&record_);
+    if (is_taken.ok() && !*is_taken) return false;
+    problem_ = is_taken.status();
+    if (problem_.ok() && has_table()) {
+      problem_ = ValidateItemParts(record_.item);
+    } else if (problem_.ok() && record_.item.text.empty()) {
+      problem_ = {StatusCode::kInvalidItem, StrCat("no text in \"", fields_->word, '"')};
+    }
   } else {
-    plan = net::PlanTable(std::move(*shape), lines, {}, use, false);
+    Result<net::ItemObject> named = ReadNamingRecord();
+    problem_ = named.status();
+    if (named.ok()) record_ = std::move(*named);
   }
-  if (plan.problem.empty()) return plan;
-  const std::string_view remedy =
-      !has_records_ ? "name them word and weight, or use 'trifecta load'"
-      : fields_->has_records()
-          ? "name them as the setting fields does, or merge partial records with "
-            "op=update&records=true or 'trifecta load --update --records'"
-          : "name them as the setting fields does, or change parts of items with 'trifecta load "
-            "--update'";
-  return InvalidArgument(
-      StrCat(plan.problem.sentence, "; the columns are ", plan.ListColumns(), "; ", remedy));
+  if (problem_.ok()) NoteFaults();
+  word_ = record_.item.id;
+  return true;
 }
 
-Status BulkReader::BeginTable(net::TableUse use, bool has_records) {
-  constexpr size_t kSampleBytes = 256 * 1024;
-  const net::ByteSource rest = [this] { return ReadPiece(); };
-  while (!ended_ && sample_.size() < kSampleBytes) {
-    const Result<std::string_view> piece = rest();
-    if (!piece.ok()) return piece.status();
-    sample_.append(*piece);
-  }
-  if (sample_.starts_with(kByteOrderMark)) sample_.erase(0, kByteOrderMark.size());
-  if (net::FilledLines(sample_, 1).empty() && ended_) return Status::Ok();
-  const std::string_view lines =
-      std::string_view(sample_).substr(0, ended_ ? sample_.size() : sample_.rfind('\n') + 1);
-  Result<net::TablePlan> plan = PlanRows(lines, use, has_records);
-  problem_ = plan.status();
-  if (!plan.ok()) return Status::Ok();
-  for (const size_t index : plan->Unused()) {
-    if (plan->fields.has_records()) break;
-    const std::string& name = plan->shape.columns[index].name;
-    ignored_columns_.push_back(IsValidUtf8(name) ? name : "");
-  }
-  table_.emplace(net::SourceOf(sample_, rest), std::move(*plan));
-  if (has_records_) table_->on_note = note_;
-  return Status::Ok();
+bool BulkReader::TakeRow() {
+  if (reader_->is_blank()) return false;
+  if (has_records_) return TakeRecord();
+  problem_ = reader_->Convert(&row_).status();
+  word_ = row_.item.text;
+  record_.weight = row_.weight;
+  if (has_items_ && problem_.ok()) TakeWordAsItem();
+  return true;
 }
 
-Status BulkReader::ConvertRow() {
-  if (!has_patches_ && fields_ == planned_) {
-    TRIFECTA_RETURN_IF_ERROR(table_->Convert(&record_, true));
-    return ValidateItemParts(record_.item);
-  }
-  const Result<std::string> row = table_->ToRecord();
-  Result<net::ItemObject> read = row.ok() ? ReadRecord({*row, true}) : row.status();
-  if (read.ok()) record_ = std::move(*read);
-  return read.status();
-}
-
-Result<bool> BulkReader::NextRow() {
-  while (table_ && table_->Next()) {
-    line_ = table_->last_line();
-    if (table_->row().is_blank()) continue;
-    if (has_records_ && adds_ && table_->IsDraft()) {
-      Note("products that are drafts or not published are skipped");
-      continue;
-    }
-    if (has_records_) {
-      problem_ = ConvertRow();
-      if (problem_.ok()) NoteFaults();
-      word_ = record_.item.id;
-      return true;
-    }
-    problem_ = table_->Convert(&row_);
-    word_ = row_.item.text;
-    record_.weight = row_.weight;
-    if (has_items_ && problem_.ok()) TakeWordAsItem();
+bool BulkReader::TakeLine() {
+  constexpr size_t kStartBytes = 64;
+  const bool is_element = type_ == BodyType::kArray;
+  text_ = reader_->line().text;
+  if (!is_element && text_.ends_with('\r')) text_.remove_suffix(1);
+  if (reader_->line().overlong() || text_.size() > bytes_max_) {
+    if (line_ == 1) overlong_start_ = text_.substr(0, kStartBytes);
+    text_ = {};
+    problem_ = {
+        is_element ? StatusCode::kInvalidArgument : StatusCode::kInvalidWord,
+        StrCat("the ", is_element ? "element" : "line", " is longer than ", bytes_max_, " bytes")};
     return true;
   }
-  if (table_) TRIFECTA_RETURN_IF_ERROR(table_->status());
-  return false;
+  // Excel and PowerShell begin their text with U+FEFF. A first word that really begins so has the
+  // mark before it once more.
+  if (line_ == 1 && text_.starts_with(kByteOrderMark)) text_.remove_prefix(kByteOrderMark.size());
+  if (has_records_ ? reader_->is_blank() : text_.empty()) return false;
+  if (!has_records_) {
+    ParseWord(text_);
+  } else if (!TakeRecord()) {
+    return false;
+  }
+  return problem_.ok() || type_ != BodyType::kNdjson || !net::ParseExportEnd(text_);
 }
 
 void BulkReader::TakeWordAsItem() {
@@ -216,30 +239,20 @@ void BulkReader::TakeWordAsItem() {
 }
 
 Result<bool> BulkReader::Next() {
-  if (format_ == BodyType::kTable) return NextRow();
-  if (format_ == BodyType::kArray) return NextElement();
-  while (true) {
-    std::string_view text;
-    const Result<bool> more = NextLine(&text);
-    if (!more.ok() || !*more) return more;
-    // Excel and PowerShell begin their text with U+FEFF. A first word that really begins so has the
-    // mark before it once more.
-    if (++line_ == 1 && text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
-    text_ = too_long_ ? std::string_view() : text;
-    if (too_long_) {
-      problem_ = Status(StatusCode::kInvalidWord,
-                        StrCat("the line is longer than ", net::kBulkLineBytesMax, " bytes"));
-      too_long_ = false;
-      return true;
-    }
-    if (text.empty()) continue;
-    ParseWord(text);
-    const bool is_end = !problem_.ok() && format_ == BodyType::kNdjson && net::ParseExportEnd(text);
-    if (!is_end) return true;
+  while (reader_ && reader_->Next()) {
+    line_ = reader_->line().number + reader_->line().more;
+    if (!(has_table() ? TakeRow() : TakeLine())) continue;
+    // After a syntax error, it is not known where the next element begins.
+    if (type_ == BodyType::kArray && !problem_.ok() && !text_.empty())
+      TRIFECTA_RETURN_IF_ERROR(net::CheckJson(text_).WithContext(StrCat("element ", line_)));
+    return true;
   }
+  if (reader_) TRIFECTA_RETURN_IF_ERROR(reader_->status());
+  return false;
 }
 
 void BulkReader::ReadItems() {
+  assert(has_items_ || !has_records_);
   has_items_ = true;
   if (!text_.empty()) ParseWord(text_);
 }
@@ -247,7 +260,7 @@ void BulkReader::ReadItems() {
 void BulkReader::ParseWord(std::string_view text) {
   if (!problem_.ok()) problem_ = Status::Ok();
   record_.weight.reset();
-  if (HasJsonObjects(format_)) {
+  if (HasJsonObjects(type_)) {
     problem_ = ParseObject(text);
     return;
   }
@@ -270,67 +283,13 @@ void BulkReader::ParseText(std::string_view text) {
 }
 
 Status BulkReader::ParseObject(std::string_view text) {
-  if (has_records_) TRIFECTA_RETURN_IF_ERROR(net::CheckJson(text));
-  Result<net::ItemObject> record = has_records_   ? ReadRecord({text})
-                                   : has_patches_ ? net::ParseItemPatch(text)
-                                   : has_items_   ? ParseItem(text)
-                                                  : net::ParseWordRecord(text);
+  Result<net::ItemObject> record = has_patches_ ? net::ParseItemPatch(text)
+                                   : has_items_ ? ParseItem(text)
+                                                : net::ParseWordRecord(text);
   if (!record.ok()) return record.status();
   record_ = std::move(*record);
   NoteFaults();
   word_ = record_.item.id;
-  return Status::Ok();
-}
-
-Result<bool> BulkReader::NextLine(std::string_view* text) {
-  while (true) {
-    const char* unread = buffer_.data() + begin_;
-    const size_t size = end_ - begin_;
-    const void* newline = std::memchr(unread + scanned_, '\n', size - scanned_);
-    if (newline != nullptr) {
-      const size_t length = static_cast<const char*>(newline) - unread;
-      Take(length, length + 1, text);
-      return true;
-    }
-    if (ended_) {
-      if (size == 0 && !too_long_) return false;
-      Take(size, size, text);
-      return true;
-    }
-    scanned_ = size;
-    // One more for the CR of a line that is just as long as allowed.
-    if (size > net::kBulkLineBytesMax + 1) {
-      MarkTooLong();
-      begin_ = end_ = scanned_ = 0;
-    }
-    TRIFECTA_RETURN_IF_ERROR(Fill());
-  }
-}
-
-void BulkReader::MarkTooLong() {
-  constexpr size_t kStartBytes = 64;
-  if (line_ == 0 && !too_long_) overlong_start_.assign(buffer_.data() + begin_, kStartBytes);
-  too_long_ = true;
-}
-
-void BulkReader::Take(size_t length, size_t dropped, std::string_view* text) {
-  *text = {buffer_.data() + begin_, length};
-  if (text->ends_with('\r')) text->remove_suffix(1);
-  if (text->size() > net::kBulkLineBytesMax) MarkTooLong();
-  begin_ += dropped;
-  scanned_ = 0;
-}
-
-Status BulkReader::Fill() {
-  if (buffer_.size() - end_ < kReadBytes / 2) {
-    std::memmove(buffer_.data(), buffer_.data() + begin_, end_ - begin_);
-    end_ -= begin_;
-    begin_ = 0;
-  }
-  const Result<size_t> read = body_->Read({buffer_.data() + end_, buffer_.size() - end_});
-  if (!read.ok()) return read.status();
-  ended_ = *read == 0;
-  end_ += *read;
   return Status::Ok();
 }
 

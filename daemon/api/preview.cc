@@ -15,7 +15,7 @@
 #include "daemon/api/trial_fields.h"
 #include "daemon/api/upload_reader.h"
 #include "net/fields_setting.h"
-#include "net/file/json_reader.h"
+#include "net/file/json_choice.h"
 #include "net/limits.h"
 #include "net/named_details.h"
 #include "net/record/rederive.h"
@@ -28,22 +28,8 @@ namespace trifecta::daemon {
 namespace {
 
 constexpr size_t kPreviewedItems = 10;
-// Of the text, or of the stored items, that a preview holds.
+// Of the stored items that a preview holds.
 constexpr size_t kPreviewBytesMax = size_t{16} << 20;
-
-class TextReader : public net::BodyReader {
- public:
-  explicit TextReader(std::string_view text) : unread_(text) {}
-
-  Result<size_t> Read(std::span<char> buffer) override {
-    const size_t size = unread_.copy(buffer.data(), buffer.size());
-    unread_.remove_prefix(size);
-    return size;
-  }
-
- private:
-  std::string_view unread_;
-};
 
 class Preview {
  public:
@@ -58,22 +44,23 @@ class Preview {
 
   // The body may be only the beginning of the file.
   Status ReadFile(net::BodyReader* body, bool is_truncated) {
-    is_cut_ = is_truncated;
-    UploadReader upload(context_, request_, body);
-    const std::vector<std::string> keys =
-        net::KeyFieldsOf(given_.empty() ? stored_.fields : given_);
-    TRIFECTA_RETURN_IF_ERROR(upload.OpenWhole(keys.empty() ? "" : keys[0]));
-    TRIFECTA_RETURN_IF_ERROR(ReadText(upload.text()));
-    if (const size_t end = text_.rfind('\n'); is_cut_ && end != std::string::npos)
-      text_.resize(end + 1);
-    if (!has_file()) return Status::Ok();
+    UploadReader upload(context_, request_);
+    TRIFECTA_RETURN_IF_ERROR(upload.OpenWhole(SourceOfBody(body), is_truncated));
+    net::FileText& text = upload.text();
+    has_file_ = !net::WithoutJsonSpace(text.sample()).empty();
+    if (!has_file_) return Status::Ok();
     if (!upload.note().empty()) Note(upload.note());
-    upload.type() == BodyType::kTable ? ChooseColumns(upload.is_workbook())
-                                      : ChooseMembers(upload.type());
-    return Adopt() ? DeriveFile(upload.type(), upload.is_workbook()) : Status::Ok();
+    Result<net::ChosenImport> chosen = net::ChooseImport(&text, {Given(), History()});
+    if (!chosen.ok()) return chosen.status();
+    sample_ = std::move(chosen->sample);
+    TakeChoice(chosen->choice);
+    if (Adopt()) TRIFECTA_RETURN_IF_ERROR(DeriveFile(&text));
+    if (text.failure().code() != StatusCode::kDataDamaged) return text.failure();
+    if (!is_truncated) Note(text.failure().message());
+    return Status::Ok();
   }
 
-  bool has_file() const { return !net::WithoutJsonSpace(text_).empty(); }
+  bool has_file() const { return has_file_; }
 
   Status ReadStored() {
     if (!scope_.exists) return InvalidArgument("the body is empty; send a CSV, JSON or xlsx file");
@@ -113,22 +100,6 @@ class Preview {
   }
 
  private:
-  Status ReadText(const net::ByteSource& source) {
-    constexpr size_t kLinesMax = 50 * net::kSampledRecords;
-    for (size_t lines = 0; text_.size() < kPreviewBytesMax && lines < kLinesMax;) {
-      const Result<std::string_view> piece = source();
-      if (!piece.ok() && (!has_file() || piece.status().code() != StatusCode::kDataDamaged))
-        return piece.status();
-      if (!piece.ok() && !is_cut_) notes_.insert(piece.status().message());
-      if (!piece.ok() || piece->empty()) return Status::Ok();
-      TRIFECTA_RETURN_IF_ERROR(request_.Reserve(piece->size()));
-      text_.append(*piece);
-      lines += std::ranges::count(*piece, '\n');
-    }
-    is_cut_ = true;
-    return Status::Ok();
-  }
-
   Status ReadItems(std::vector<net::StoredItem>* items) const {
     const CallOptions options =
         CallOptionsOf(request_, Consistency::kQuorum).ForPart(context_.request_timeout);
@@ -163,44 +134,6 @@ class Preview {
     if (!stored_.fields.empty()) history.stored = net::FieldsOfSetting(stored_.fields);
     history.must_fit = history.stored && !history.starts_over;
     return history;
-  }
-
-  void ChooseColumns(bool is_workbook) {
-    constexpr size_t kJudgedBytes = size_t{256} << 10;
-    const std::string_view first = std::string_view(text_).substr(0, kJudgedBytes);
-    const net::TableText text{
-        first.size() == text_.size() ? first : first.substr(0, first.rfind('\n') + 1),
-        net::SourceOf(text_), is_workbook};
-    const net::RecordRules given = Given();
-    auto shape = net::DetectKnownTable(text, given, History(), net::TableUse::kAdd);
-    if (!shape) return Doubt("the file is neither a table with a header, nor JSON objects");
-    net::ChosenTable chosen =
-        net::ChooseTable(std::move(*shape), text, given, History(), net::TableUse::kAdd);
-    sample_ = std::move(chosen.sample);
-    Doubt(chosen.plan.problem.sentence);
-    TakeChoice(chosen.choice);
-  }
-
-  void ChooseMembers(BodyType type) {
-    std::vector<std::string> paths = Given().Names();
-    for (const std::string& path : net::FieldsOfSetting(stored_.fields).Names())
-      paths.push_back(path);
-    net::RecordSample& sample = sample_.emplace(std::move(paths));
-    const auto add = [&sample](std::string_view value) {
-      if (net::CheckJson(value).ok()) sample.AddObject(value);
-      return sample.size() < net::kSampledRecords;
-    };
-    if (type == BodyType::kArray) {
-      net::JsonReader reader(net::SourceOf(text_), "");
-      for (net::Line value; reader.Next(&value) && add(value.text);) {
-      }
-    } else {
-      for (std::string_view rest = text_; !rest.empty() && add(net::NextFilledLine(&rest));) {
-      }
-    }
-    sample.is_partial = is_cut_ || sample.size() == net::kSampledRecords;
-    if (sample.size() == 0) return Doubt("the file has no valid JSON object");
-    TakeChoice(net::ChooseFields(sample, Given(), History(), net::TableUse::kAdd));
   }
 
   void TakeChoice(const net::FieldChoice& choice) {
@@ -239,33 +172,30 @@ class Preview {
   }
 
   // With the reader of bulk requests, so that it shows what one would store.
-  Status DeriveFile(BodyType type, bool is_workbook) {
-    TextReader text(text_);
-    BulkReader reader(&text, type);
-    reader.SetFormat(type, is_workbook);
+  Status DeriveFile(net::FileText* text) {
+    BulkReader reader;
+    reader.reserve = [this](size_t bytes) { return request_.Reserve(bytes); };
     reader.ReadItems();
     reader.ReadRecords();
     reader.SetFields(fields_);
     reader.AddWholeItems(net::Leniency::kOptional);
-    Result<bool> more = type != BodyType::kArray || reader.BeginArray().ok();
-    if (type == BodyType::kTable) TRIFECTA_RETURN_IF_ERROR(reader.BeginTable(net::TableUse::kAdd));
+    Result<bool> more = reader.Begin(text, BodyType::kFile, net::TableUse::kAdd, true,
+                                     [text] { return text->Reread(); });
+    if (!more.ok()) return more.status();
     Doubt(reader.problem().message());
     size_t count = 0, record_bytes = 0;
-    bool is_last_rejected = false;
     std::set<std::string> ids;
     std::vector<std::string> repeated;
     for (; count < net::kSampledRecords && (more = reader.Next()).ok() && *more; ++count) {
       const net::ItemObject& entry = reader.record();
       const Status valid = reader.problem().ok() ? ValidateItem(entry.item) : reader.problem();
       valid.ok() ? Show(entry.item, entry.weight.value_or(0)) : Reject(reader.line(), valid);
-      is_last_rejected = !valid.ok();
       if (valid.ok() && !ids.insert(entry.item.id).second) repeated.push_back(entry.item.id);
       record_bytes += valid.ok() ? entry.item.field(kRecordField).size() : 0;
     }
-    // The cut may be within a quoted cell.
-    if (is_cut_ && is_last_rejected && count < net::kSampledRecords && --rejected_ < errors_.size())
-      errors_.pop_back();
-    if (!more.ok() && !is_cut_) Doubt(more.status().message());
+    // Otherwise, the text has failed, or only its beginning was read.
+    if (!more.ok() && text->failure().ok() && more.status().code() != StatusCode::kCancelled)
+      Doubt(more.status().message());
     for (const std::string& note : reader.notes()) Note(note);
     if (!repeated.empty()) {
       Note(StrCat(repeated.size(), " of the first ", count,
@@ -321,8 +251,7 @@ class Preview {
   const Scope& scope_;
   const net::Mapping stored_;
   const std::string_view given_;
-  std::string text_;  // the beginning of the file
-  bool is_cut_ = false;
+  bool has_file_ = false;
   std::optional<net::RecordSample> sample_;
   std::string setting_, doubt_;
   std::shared_ptr<const net::RecordRules> fields_;
@@ -363,7 +292,7 @@ std::optional<net::Response> ProblemOfPreview(const net::HttpHead& head) {
   request.headers = head.headers;
   if (const Result<BodyCoding> coding = BodyCodingOf(request); !coding.ok())
     return net::ProblemResponse(415, "unsupported_media_type", coding.status().message());
-  if (head.content_length > net::kUploadBytesMax) return BodyProblem(net::UploadTooLarge());
+  if (head.content_length > kUploadBytesMax) return BodyProblem(UploadTooLarge());
   return std::nullopt;
 }
 

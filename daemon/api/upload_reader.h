@@ -1,49 +1,51 @@
-// The body of a request as net::Upload converts it, within the node's memory.
+// The file in the body of a request, as text, within the node's memory.
 #pragma once
 
+#include <cstddef>
 #include <optional>
 #include <string>
-#include <string_view>
-#include <vector>
 
 #include "daemon/api/api.h"
-#include "daemon/api/bulk_body.h"
-#include "net/file/upload.h"
+#include "net/file/file_text.h"
 
 namespace trifecta::daemon {
 
-class UploadReader : public net::BodyReader {
+// Of a workbook, which is held in memory, and of a file for a preview.
+inline constexpr size_t kUploadBytesMax = size_t{32} << 20;
+Status UploadTooLarge();
+
+class UploadReader {
  public:
-  // All outlive this. `body` is the request's, decompressed.
-  UploadReader(const ApiContext& context, const net::Request& request, net::BodyReader* body)
-      : context_(context), request_(request), body_(*body) {}
+  // Both must outlive this object.
+  UploadReader(const ApiContext& context, const net::Request& request)
+      : context_(context), request_(request) {}
 
-  // Reads the parameters `sheet` and `encoding`. `key` is net::Upload::Options::key. A failure is
-  // one for BodyProblem.
-  Status Open(BodyType declared, std::string key);
-  // The same for a preview, whose whole body is read before it waits for its turn.
-  Status OpenWhole(std::string key);
+  // These two read the parameters `sheet` and `encoding`, and refuse what is neither a text nor a
+  // workbook. `body` is decompressed. A failure is one for BodyProblem.
 
-  // After Open.
-  BodyType type() const;
-  bool is_workbook() const { return upload_->is_workbook(); }
-  const std::string& note() const { return upload_->note(); }
-  Result<size_t> Read(std::span<char> buffer) override;
-  const net::ByteSource& text() const { return upload_->text(); }
+  // `needs_sample` is false for lines of JSON, which may come slowly.
+  Status Open(net::ByteSource body, bool needs_sample);
+  // For a preview, whose whole body is read before it waits for its turn. If that `is_truncated`,
+  // the text ends with a failure, so that no reader takes the half of a record.
+  Status OpenWhole(const net::ByteSource& body, bool is_truncated);
+
+  // After either.
+  net::FileText& text() { return *text_; }
+  // Which of several sheets was chosen; empty if there was no choice.
+  std::string note() const;
 
  private:
-  net::ByteSource SourceOfBody();
-  Status Begin(net::ByteSource source, net::Upload::Form form, std::string key);
-  Status AwaitTurn();
+  Status Begin(net::ByteSource source, net::FileText::Options options);
+  Status CheckIsText() const;
+  // Fills `whole_`, and waits for the turn of this request.
+  Status ReadWhole(const net::ByteSource& source);
 
   const ApiContext& context_;
   const net::Request& request_;
-  net::BodyReader& body_;
-  std::vector<char> buffer_;
   std::string whole_;
+  size_t string_bytes_ = 0;
   BulkWindow::Slot turn_;
-  std::optional<net::Upload> upload_;
-  std::string_view unread_;
+  std::optional<net::FileText> text_;
 };
 
 }  // namespace trifecta::daemon

@@ -1,6 +1,7 @@
 #include "net/file/json_reader.h"
 
 #include <algorithm>
+#include <cassert>
 #include <utility>
 
 #include "net/json.h"
@@ -16,27 +17,81 @@ bool IsJsonDelimiter(char c) {
 
 }  // namespace
 
-JsonReader::JsonReader(Source source, std::string_view member, size_t bytes_max,
+JsonReader::JsonReader(ByteSource source, std::string_view member, size_t bytes_max,
                        std::string_view name)
     : source_(std::move(source)), member_(member), bytes_max_(bytes_max), name_(name) {}
 
+bool JsonReader::Fill() {
+  if (!text_.empty() || !status_.ok()) return status_.ok();
+  const Result<std::string_view> piece = source_();
+  status_ = piece.status();
+  if (piece.ok()) text_ = *piece;
+  offset_ += text_.size();
+  return !text_.empty();
+}
+
+bool JsonReader::SkipSpace() {
+  while (Fill()) {
+    text_.remove_prefix(std::min(text_.size(), text_.find_first_not_of(" \t\r\n")));
+    if (!text_.empty()) return true;
+  }
+  return false;
+}
+
+bool JsonReader::Open() {
+  assert(container_ != 0 && offset_ == 0);
+  for (const char mark : Fill() && text_[0] == kByteOrderMark[0] ? kByteOrderMark : "") {
+    if (!Fill() || text_[0] != mark) return false;
+    text_.remove_prefix(1);
+  }
+  in_array_ = SkipSpace() && text_[0] == container_;
+  if (in_array_) text_.remove_prefix(1);
+  return in_array_;
+}
+
+bool JsonReader::FailAsMalformed(std::string_view cause) {
+  status_ =
+      InvalidArgument(StrCat("the JSON ", container_ == kArray ? "array" : "object",
+                             " is malformed after ", offset_ - text_.size(), " bytes: ", cause));
+  return false;
+}
+
+bool JsonReader::NextPart(Line* value) {
+  if (SkipSpace() && !in_array_) return FailAsMalformed("text follows its end");
+  if (!in_array_) return false;
+  BeginValue(Kind::kPart);
+  do {
+    if (!Fill()) return status_.ok() && FailAsMalformed("it ends before its closing bracket");
+  } while (!Scan());
+  in_array_ = text_[0] == ',';
+  if (!in_array_ && text_[0] != (container_ == kArray ? ']' : '}'))
+    return FailAsMalformed("the brackets do not match");
+  if (value_bytes_ == 0 && (number_ > 0 || in_array_)) return FailAsMalformed("a value is missing");
+  text_.remove_prefix(1);
+  if (value_bytes_ == 0) return NextPart(value);
+  *value = {value_, ++number_, value_bytes_};
+  return true;
+}
+
+void JsonReader::BeginValue(Kind kind) {
+  in_value_ = true;
+  kind_ = kind;
+  depth_ = 0;
+  in_string_ = escaped_ = false;
+  value_.clear();
+  value_bytes_ = 0;
+}
+
 bool JsonReader::Next(Line* value) {
+  if (container_ != 0) return NextPart(value);
   for (;;) {
-    if (text_.empty()) {
-      auto piece = source_();
-      if (!piece.ok()) {
-        status_ = piece.status();
-        return false;
+    if (!Fill()) {
+      if (status_.ok() && (in_value_ || in_array_ || !sought_.empty())) {
+        status_ = {StatusCode::kDataDamaged,
+                   StrCat(name_, ": unexpected end of JSON input at value ", number_ + 1,
+                          "; check that the file is complete")};
       }
-      text_ = *piece;
-      if (text_.empty()) {
-        if (in_value_ || in_array_ || !sought_.empty()) {
-          status_ = {StatusCode::kDataDamaged,
-                     StrCat(name_, ": unexpected end of JSON input at value ", number_ + 1,
-                            "; check that the file is complete")};
-        }
-        return false;
-      }
+      return false;
     }
     if (!in_value_ && !Begin()) {
       if (!std::exchange(lacks_array_, false)) continue;
@@ -77,12 +132,7 @@ bool JsonReader::Begin() {
     const bool enters = Enters(c);
     const bool leaves = !enters && (in_array_ ? c == ']' : !sought_.empty() && c == '}');
     if (!enters && !leaves && !IsJsonDelimiter(c)) {
-      in_value_ = true;
-      kind_ = c == '"' ? Kind::kString : c == '[' || c == '{' ? Kind::kNested : Kind::kOther;
-      depth_ = 0;
-      in_string_ = escaped_ = false;
-      value_.clear();
-      value_bytes_ = 0;
+      BeginValue(c == '"' ? Kind::kString : c == '[' || c == '{' ? Kind::kNested : Kind::kOther);
       return true;
     }
     if (enters || leaves) has_key_ = false;
@@ -121,17 +171,18 @@ bool JsonReader::Scan() {
         escaped_ = true;
       } else if (c == '"') {
         in_string_ = false;
-        complete = depth_ == 0;
+        complete = depth_ == 0 && kind_ != Kind::kPart;
       }
     } else if (c == '"') {
       in_string_ = true;
-    } else if (kind_ == Kind::kOther && IsJsonDelimiter(c)) {
+    } else if (kind_ == Kind::kPart ? depth_ == 0 && (c == ',' || c == ']' || c == '}')
+                                    : kind_ == Kind::kOther && IsJsonDelimiter(c)) {
       complete = true;
       break;  // the delimiter is not part of the value
     } else if (c == '{' || c == '[') {
       ++depth_;
     } else if (c == '}' || c == ']') {
-      complete = --depth_ == 0;
+      complete = --depth_ == 0 && kind_ != Kind::kPart;
     }
   }
   value_.append(text_.substr(0, std::min(end, bytes_max_ - value_.size())));
@@ -156,9 +207,7 @@ bool JsonReader::IsWanted() {
 
 std::vector<std::string> FirstValues(std::string_view text, std::string_view member,
                                      std::string_view* beside) {
-  std::string_view rest = text;
-  const auto source = [&rest]() -> Result<std::string_view> { return std::exchange(rest, {}); };
-  JsonReader reader(source, member, text.size());
+  JsonReader reader(SourceOf(text), member, text.size());
   std::vector<std::string> values;
   size_t count = 0;
   for (Line value; count < kJudgedValues && reader.Next(&value);) {
@@ -198,8 +247,9 @@ std::vector<std::string> NamesOfArrays(std::string_view text) {
 }
 
 bool IsAsideName(std::string_view name) {
-  constexpr std::string_view kAsides[] = {"links",  "_links", "errors", "warnings", "included",
-                                          "facets", "tags",   "_tags",  "aliases"};
+  constexpr std::string_view kAsides[] = {"links",    "_links", "errors",  "warnings",
+                                          "included", "facets", "tags",    "_tags",
+                                          "aliases",  "images", "variants"};
   return std::ranges::count(kAsides, name) > 0;
 }
 

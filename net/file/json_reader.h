@@ -3,22 +3,20 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "net/file/line.h"
-#include "net/limits.h"
-#include "storage/base/status.h"
+#include "net/table/byte_source.h"
 
 namespace trifecta::net {
 
 // Finds where values begin and end; whether they are sound is for their parser to say. One thread.
 class JsonReader {
  public:
-  // The next bytes of the text, valid until the next call; empty at its end.
-  using Source = std::function<Result<std::string_view>()>;
+  enum Container : char { kArray = '[', kObject = '{' };
 
   // `member`: the values are the elements of the array that the objects at the top have under this
   // name, as {"results":["trial"]} has, or that objects in them have, as "a.b" in
@@ -26,8 +24,16 @@ class JsonReader {
   // without that array, an element of an array, so that no word is passed over where layouts are
   // mixed. Empty: they are the values at the top, and the elements of arrays there. The first
   // `bytes_max` bytes of a value are kept. `name` is that of the input, for errors.
-  JsonReader(Source source, std::string_view member, size_t bytes_max = kBulkLineBytesMax,
+  JsonReader(ByteSource source, std::string_view member, size_t bytes_max = kLineBytesMax,
              std::string_view name = "input");
+  // The strict mode: the text must be one container, whose elements or members are the values. All
+  // that lies between them is checked, so the text is valid if each value is. Otherwise, Next fails
+  // with kInvalidArgument.
+  JsonReader(ByteSource source, Container container, size_t bytes_max)
+      : source_(std::move(source)), bytes_max_(bytes_max), container_(container) {}
+  // In that mode, before the first Next. False if the text does not begin like the container, and
+  // on a failure.
+  bool Open();
 
   // The next value as a line: its text, its number among the values (from 1), and its length. False
   // at the end, and on a failure: see status(). kDataDamaged when the text ends within a value.
@@ -40,7 +46,15 @@ class JsonReader {
   std::string_view found_beside() const { return beside_; }
 
  private:
-  enum class Kind { kString, kNested, kOther };  // kNested: an array or object
+  enum class Kind { kString, kNested, kOther, kPart };  // kNested: an array or object
+
+  // These two make `text_` not empty. False at the end of the text, and on a failure.
+  bool Fill();
+  bool SkipSpace();
+  bool NextPart(Line* value);
+  // Returns false.
+  bool FailAsMalformed(std::string_view cause);
+  void BeginValue(Kind kind);
 
   // Whether `c` begins an object or array that holds what is sought; then it is entered.
   bool Enters(char c);
@@ -53,11 +67,13 @@ class JsonReader {
   // Takes `bytes` from `text_`, and keeps them while they may be of an object without the array.
   void Use(size_t bytes);
 
-  const Source source_;
+  const ByteSource source_;
   const std::string member_;
   const size_t bytes_max_;
   const std::string name_;
+  const char container_ = 0;
   std::string_view text_;  // read and not used yet
+  uint64_t offset_ = 0;    // of its end
   // What is sought in each object that was entered: a part of member_.
   std::vector<std::string_view> sought_;
   bool in_array_ = false;  // the one with the values

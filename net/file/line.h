@@ -1,10 +1,14 @@
 // One record of a file, as text: a line, a table's row or a JSON value.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <string_view>
 
 namespace trifecta::net {
+
+// The usual limit of a line, which is also that of a bulk request.
+inline constexpr size_t kLineBytesMax = size_t{64} << 10;
 
 struct Line {
   std::string_view text;      // without its end; of an overlong line only the beginning

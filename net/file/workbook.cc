@@ -258,6 +258,10 @@ class SheetReader {
 
 bool IsWorkbook(const ZipFile& zip) { return !FindPart(zip, kWorkbookPart).empty(); }
 
+bool IsOfficeDocument(const ZipFile& zip) {
+  return zip.members().contains("mimetype") || zip.members().contains("[Content_Types].xml");
+}
+
 Result<OpenedSheet> OpenSheet(std::unique_ptr<ZipFile> zip, const std::string& name,
                               const std::string& sheet, bool as_shown,
                               const std::function<Status(size_t bytes)>& reserve) {

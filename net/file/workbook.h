@@ -6,7 +6,7 @@
 #include <string>
 
 #include "net/file/zip_file.h"
-#include "net/table/csv_reader.h"
+#include "net/table/byte_source.h"
 #include "storage/base/status.h"
 
 namespace trifecta::net {
@@ -21,6 +21,8 @@ struct OpenedSheet {
 };
 
 bool IsWorkbook(const ZipFile& zip);
+// Whether it is a document of Microsoft Office or of LibreOffice.
+bool IsOfficeDocument(const ZipFile& zip);
 
 // `name` is the file's, which the failures of OpenedSheet::csv begin with. Each part of the
 // workbook may unpack to 100 times the file's size, or to 64 MiB if that is more.

@@ -9,13 +9,6 @@
 
 namespace trifecta::net {
 
-ByteSource SourceOf(std::string_view first, ByteSource rest) {
-  return [first, rest = std::move(rest)]() mutable -> Result<std::string_view> {
-    if (first.empty() && rest) return rest();
-    return std::exchange(first, {});
-  };
-}
-
 bool CsvRow::is_blank() const {
   return problem.ok() && std::ranges::all_of(cells, &std::string_view::empty);
 }

@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-#include "storage/base/status.h"
+#include "net/table/byte_source.h"
 
 struct csv_parser;
 
@@ -24,11 +24,6 @@ inline constexpr char kNoSeparator = '\xfe';
 
 // Most programs that separate cells with tabs or spaces give quotes no meaning.
 constexpr bool HasBareQuotes(char separator) { return separator == '\t' || separator == ' '; }
-
-// Returns the next bytes, which stay valid until the next call; none at the end.
-using ByteSource = std::function<Result<std::string_view>()>;
-// Returns `first`, which must outlive the source, and then the bytes of `rest`, if there is one.
-ByteSource SourceOf(std::string_view first, ByteSource rest = nullptr);
 
 struct CsvRow {
   std::vector<std::string_view> cells;  // without quotes, or the spaces around them

@@ -158,14 +158,8 @@ class FieldChooser {
   }
 
   void FindSource() {
-    const auto has = [this](std::string_view name) {
-      return name.empty() || sample_.Find(name) != nullptr;
-    };
-    for (const KnownExport& known : kKnownExports) {
-      if (!std::ranges::all_of(known.headers, has)) continue;
-      if (choice_.source == nullptr) choice_.source = &known;
-      if (!known.id.empty()) own_key_ = sample_.Find(known.id);
-    }
+    choice_.source = FindKnownExport([this](auto name) { return sample_.Find(name) != nullptr; });
+    own_key_ = sample_.Find(kOwnKeyName);
   }
 
   const Column* OfSource(std::string_view KnownExport::*role) const {
@@ -741,7 +735,7 @@ class FieldChooser {
   const bool picks_public_;          // see public_columns.h
   Finding id_doubt_;                 // why no column can be the id
   bool is_misspelled_ = false;       // see CheckPrivatePaths
-  const Column* own_key_ = nullptr;  // KnownExport::id
+  const Column* own_key_ = nullptr;  // see kOwnKeyName
   FieldChoice choice_;
   RecordRules& fields_ = choice_.fields;
   std::vector<std::string>& location_ = fields_.members[kLocationMember];

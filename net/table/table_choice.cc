@@ -35,9 +35,10 @@ bool HasWholeIds(const TablePlan& plan, std::string_view lines, const LoadHistor
 std::optional<TableShape> DetectKnownTable(const TableText& text, const RecordRules& given,
                                            const LoadHistory& history, TableUse use,
                                            bool* is_stored) {
-  const std::string lines = WithoutFailedCellMarks(text.is_workbook ? text.lines : "");
-  const std::string_view plain = text.is_workbook ? lines : text.lines;
-  TableHints hints{TableHints::kCertain, text.is_workbook ? ',' : '\0', given.Names(), given.items};
+  const std::string lines = WithoutFailedCellMarks(text.sheet != nullptr ? text.lines : "");
+  const std::string_view plain = text.sheet != nullptr ? lines : text.lines;
+  TableHints hints{TableHints::kCertain, text.sheet != nullptr ? ',' : '\0', given.Names(),
+                   given.items};
   std::optional<TableShape> shape = DetectStoredTable(plain, hints, given, history, use);
   if (is_stored != nullptr) *is_stored = shape.has_value();
   if (history.stored && !history.starts_over) hints.names = history.stored->Names();
@@ -48,7 +49,8 @@ ChosenTable ChooseTable(TableShape shape, const TableText& text, const RecordRul
                         const LoadHistory& history, TableUse use) {
   RecordSample sample(shape, text.source ? text.source : SourceOf(text.lines));
   FieldChoice choice = ChooseFields(sample, given, history, use);
-  TablePlan plan = PlanTable(std::move(shape), text.lines, choice.fields, use, text.is_workbook);
+  TablePlan plan =
+      PlanTable(std::move(shape), text.lines, choice.fields, use, text.sheet != nullptr);
   plan.source = choice.source;
   if (!plan.problem.empty()) return {std::move(sample), std::move(choice), std::move(plan)};
   if (given.has_records() && history.is_first && !choice.is_recalled) {

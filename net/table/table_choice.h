@@ -4,14 +4,15 @@
 #include <optional>
 #include <string_view>
 
+#include "net/file/workbook.h"
 #include "net/table/field_choice.h"
 
 namespace trifecta::net {
 
 struct TableText {
-  std::string_view lines;  // whole ones, from the beginning
-  ByteSource source;       // from the beginning too, and perhaps further
-  bool is_workbook = false;
+  std::string_view lines;              // whole ones, from the beginning
+  ByteSource source;                   // from the beginning too, and perhaps further
+  const OpenedSheet* sheet = nullptr;  // if the text is one
 };
 
 struct ChosenTable {

@@ -16,15 +16,6 @@ namespace trifecta::net {
 
 TableReader::TableReader(ByteSource source, TablePlan plan)
     : plan_(std::move(plan)), csv_(std::move(source), plan_.shape.separator) {
-  for (size_t i = 0; plan_.source != nullptr && i < plan_.shape.columns.size(); ++i) {
-    const auto is_named = [&](std::string_view name) {
-      return !name.empty() && IsSameName(name, plan_.shape.columns[i].name);
-    };
-    if (std::ranges::any_of(plan_.source->states, is_named)) states_.push_back(i);
-    if (is_named(plan_.source->parent)) parent_ = i;
-    if (is_named("SKU")) sku_ = i;
-    if (is_named("ID")) shop_id_ = i;
-  }
   if (!plan_.fields.items) plan_.fields.leniency = Leniency::kNone;
   for (const std::string& field : plan_.shape.FieldNames())
     keys_.push_back(JsonWriter().String(field).Take() + ':');
@@ -49,18 +40,6 @@ bool TableReader::Next() {
     if (row().overlong || !problem_.ok() || (is_data && !IsSkipped())) return true;
   }
   return false;
-}
-
-bool TableReader::IsDraft() {
-  if (parent_ && drafts_.contains(Cell(*parent_))) return true;
-  const bool is_draft = std::ranges::any_of(states_, [this](size_t i) {
-    return std::ranges::count(kDraftStates, LowerCase(Cell(i))) > 0;
-  });
-  if (is_draft && parent_) {
-    if (shop_id_) drafts_.insert(StrCat("id:", Cell(*shop_id_)));
-    if (sku_ && !Cell(*sku_).empty()) drafts_.emplace(Cell(*sku_));
-  }
-  return is_draft;
 }
 
 Status TableReader::ResolveQuotes() {

@@ -40,10 +40,6 @@ class TableReader {
   // The row as a JSON object of its filled cells.
   Result<std::string> ToRecord() const;
 
-  // Whether a known export marks the row as a product that its shop does not show, or as a variant
-  // of such a product above it.
-  bool IsDraft();
-
   CsvReader& csv() { return csv_; }
   // If set, receives the findings about the current row. Each kind of note comes once.
   NoteSink on_note;
@@ -71,9 +67,6 @@ class TableReader {
   std::string sheet_text_;
   std::vector<std::string> keys_;  // of the columns in a record: quoted, with the colon
   std::vector<bool> is_exact_;     // by column
-  std::vector<size_t> states_;     // the columns of KnownExport::states
-  std::optional<size_t> parent_, sku_, shop_id_;  // see KnownExport::parent
-  std::set<std::string, std::less<>> drafts_;     // as their variants name them
   size_t cells_needed_ = 0;
   uint64_t rows_ = 0;
   uint64_t weighted_rows_ = 0, sum_ = 0;  // of the converted rows

@@ -224,7 +224,7 @@ test('a replacement that is cancelled, or whose connection breaks, leaves the it
 
 test('a workbook is read, and one past the limit is refused unsent, with a command', async () => {
   const workbook = directory + "/-it's.xlsx";
-  copyFileSync(new URL('../fuzz/seeds/upload_fuzz/workbook', import.meta.url), workbook);
+  copyFileSync(new URL('../fuzz/seeds/import_workbook_fuzz/workbook', import.meta.url), workbook);
   await open('', ADMIN);
   await offer(workbook);
   await isShown('#import .results li');

@@ -40,7 +40,8 @@ struct Lines {
 
 Lines Read(trifecta::net::BodyReader* body, BodyType format) {
   Lines lines;
-  BulkReader reader(body, format);
+  BulkReader reader;
+  (void)reader.Begin(trifecta::daemon::SourceOfBody(body), format);
   while (reader.line() < kLinesMax) {
     const Result<bool> more = reader.Next();
     lines.broken_off = !more.ok();

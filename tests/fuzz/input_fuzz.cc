@@ -7,7 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "cmd/load/line_reader.h"
+#include "cmd/load/input.h"
+#include "net/file/line_reader.h"
 #include "net/inflater.h"
 
 namespace {
@@ -52,9 +53,9 @@ class Pieces : public cmd::Input {
 
 std::vector<std::string> LinesOf(std::string_view bytes, size_t piece) {
   Pieces input(bytes, piece);
-  cmd::LineReader reader(&input, '\n');
+  net::LineReader reader(input.source(), '\n');
   std::vector<std::string> lines;
-  cmd::Line line;
+  net::Line line;
   while (reader.Next(&line)) {
     lines.emplace_back(line.text);
     if (line.number != lines.size()) std::abort();

@@ -16,7 +16,7 @@ import { settingOf, spelledOut } from './roles.js';
  * @property {string[]} [notes]
  */
 
-const WORKBOOK_BYTES_MAX = 32 << 20;  // kUploadBytesMax in net/limits.h
+const WORKBOOK_BYTES_MAX = 32 << 20;  // kUploadBytesMax in upload_reader.h
 // The first preview guesses the roles. Later ones only show their effect.
 const GUESSED_BYTES = 8 << 20, PREVIEWED_BYTES = 1 << 20;
 const INDEX_POLL_MS = 100, INDEX_PATIENCE_MS = 60_000;

@@ -70,7 +70,7 @@ struct ReadBackup {
 
 inline ReadBackup ReadPlainBackup(std::string_view text, size_t piece = 4096) {
   TextInput input(text, piece);
-  LineReader lines(&input, '\n');
+  LineReader lines(input.source(), '\n');
   BackupReader reader("text", &lines);
   ReadBackup read;
   for (BackupItem item; reader.Next(&item);) read.lines.append(item.line.text).push_back('\n');
@@ -90,7 +90,7 @@ inline std::string RewrittenBackup(std::string_view text) {
     return Status::Ok();
   });
   TextInput input(text);
-  LineReader lines(&input, '\n');
+  LineReader lines(input.source(), '\n');
   BackupReader reader("text", &lines);
   for (BackupItem item; reader.Next(&item);) {
     const Status written =

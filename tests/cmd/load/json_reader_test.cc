@@ -71,13 +71,13 @@ TEST_CASE("truncated JSON is reported with the name of the input and the place")
 }
 
 TEST_CASE("of a long value only the beginning is held") {
-  const std::string text = "[\"" + std::string(3 * net::kBulkLineBytesMax, 'x') + "\",\"b\"]";
+  const std::string text = "[\"" + std::string(3 * net::kLineBytesMax, 'x') + "\",\"b\"]";
   std::string_view rest = text;
   net::JsonReader reader([&]() -> Result<std::string_view> { return std::exchange(rest, {}); }, "");
   net::Line value;
   REQUIRE(reader.Next(&value));
   CHECK(value.overlong());
-  CHECK(value.text.size() == net::kBulkLineBytesMax);
+  CHECK(value.text.size() == net::kLineBytesMax);
   REQUIRE(reader.Next(&value));
   CHECK(value.text == "\"b\"");
 }

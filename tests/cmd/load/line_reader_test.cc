@@ -1,9 +1,13 @@
-#include "cmd/load/line_reader.h"
+#include "net/file/line_reader.h"
 
+#include "cmd/load/input.h"
 #include "tests/support/catch.h"
 
 namespace trifecta::cmd {
 namespace {
+
+using net::Line;
+using net::LineReader;
 
 // An input that comes in given pieces.
 class Pieces final : public Input {
@@ -24,7 +28,7 @@ class Pieces final : public Input {
 };
 
 std::vector<std::string> LinesOf(Input* input, char terminator = '\n') {
-  LineReader reader(input, terminator);
+  LineReader reader(input->source(), terminator);
   std::vector<std::string> lines;
   for (Line line; reader.Next(&line);) {
     CHECK(line.number == lines.size() + 1);
@@ -67,9 +71,9 @@ TEST_CASE("a byte order mark is part of its line, at the start too") {
 }
 
 TEST_CASE("an overlong line is handed over in pieces, and only its first part is held") {
-  const std::string long_line(3 * net::kBulkLineBytesMax + 7, 'x');
+  const std::string long_line(3 * net::kLineBytesMax + 7, 'x');
   Pieces input({"a\n" + long_line.substr(0, 10), long_line.substr(10) + "\nb\n"});
-  LineReader reader(&input, '\n');
+  LineReader reader(input.source(), '\n');
   std::string pieces;
   reader.on_overlong = [&](std::string_view piece) { pieces += piece; };
   Line line;
@@ -79,7 +83,7 @@ TEST_CASE("an overlong line is handed over in pieces, and only its first part is
   CHECK(line.overlong());
   CHECK(line.number == 2);
   CHECK(line.bytes == long_line.size());
-  CHECK(line.text.size() == net::kBulkLineBytesMax);
+  CHECK(line.text.size() == net::kLineBytesMax);
   CHECK(pieces == long_line);
   REQUIRE(reader.Next(&line));
   CHECK(line.text == "b");
@@ -89,7 +93,7 @@ TEST_CASE("an overlong line is handed over in pieces, and only its first part is
 
 TEST_CASE("half a line before a failure is no line") {
   Pieces input({"one\ntw"}, {StatusCode::kDataDamaged, "cut"});
-  LineReader reader(&input, '\n');
+  LineReader reader(input.source(), '\n');
   Line line;
   REQUIRE(reader.Next(&line));
   CHECK_FALSE(reader.Next(&line));

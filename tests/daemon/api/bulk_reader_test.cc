@@ -17,7 +17,8 @@ using net::kBulkLineBytesMax;
 // Every line that holds something, "NUMBER:WORD" or "NUMBER!", then "=LINES" or "?LINES" where the
 // body broke off.
 std::string Lines(net::BodyReader* body, BodyType format = BodyType::kLines) {
-  BulkReader reader(body, format);
+  BulkReader reader;
+  REQUIRE(*reader.Begin(daemon::SourceOfBody(body), format));
   std::string found;
   while (true) {
     const Result<bool> more = reader.Next();
@@ -101,7 +102,8 @@ TEST_CASE("Many lines go through the buffer without loss") {
   std::string text;
   for (int i = 0; i < 50'000; ++i) text += "word" + std::to_string(i) + "\n";
   PiecewiseBody body(text, 777);
-  BulkReader reader(&body, BodyType::kLines);
+  BulkReader reader;
+  REQUIRE(*reader.Begin(daemon::SourceOfBody(&body), BodyType::kLines));
   for (int i = 0; i < 50'000; ++i) {
     const Result<bool> more = reader.Next();
     REQUIRE((more.ok() && *more));

@@ -2,7 +2,7 @@
 #include <string>
 #include <string_view>
 
-#include "net/file/upload.h"
+#include "daemon/api/upload_reader.h"
 #include "net/json_source.h"
 #include "tests/daemon/api/shop_fixture.h"
 
@@ -59,14 +59,14 @@ TEST_CASE_METHOD(KeptApi, "an upload is read as people save files") {
 }
 
 TEST_CASE_METHOD(KeptApi, "a workbook is read, but not while the node has no room or no turn") {
-  const std::string workbook =
-      *PosixFileSystem()->ReadAll(TRIFECTA_SOURCE "/tests/fuzz/seeds/upload_fuzz/workbook");
+  const std::string workbook = *PosixFileSystem()->ReadAll(
+      TRIFECTA_SOURCE "/tests/fuzz/seeds/import_workbook_fuzz/workbook");
   SetFields(R"({"text":"name"})");
   CHECK(Json(Post("team-a/bulk?records=true&sheet=a", workbook))["added"].number() == 1);
   CHECK(Post("team-a/bulk?records=true&sheet=b", workbook).status == 400);
   CHECK(Post("team-a/preview", workbook.substr(0, workbook.size() / 2)).status == 400);
   CHECK(Post("team-a/bulk", workbook).status == 415);
-  CHECK(Post("team-a/preview", std::string(net::kUploadBytesMax + 1, 'a')).status == 413);
+  CHECK(Post("team-a/preview", std::string(daemon::kUploadBytesMax + 1, 'a')).status == 413);
   context.request_timeout = std::chrono::milliseconds(1);
   auto turn = context.upload_window->Enter(1, deadline);
   CHECK(Post("team-a/preview", workbook).status == 503);
@@ -283,7 +283,7 @@ TEST_CASE_METHOD(KeptApi, "a merge without a text gets the notes of a whole reco
 
 TEST_CASE_METHOD(KeptApi, "an upload that is compressed or an ods file is refused as such") {
   const std::string ods =
-      *PosixFileSystem()->ReadAll(TRIFECTA_SOURCE "/tests/fuzz/seeds/upload_fuzz/ods");
+      *PosixFileSystem()->ReadAll(TRIFECTA_SOURCE "/tests/fuzz/seeds/import_workbook_fuzz/ods");
   for (const auto& [file, advice] :
        {std::pair<std::string, const char*>{"\x28\xb5\x2f\xfd\xa1\n\xa2\n", "Encoding: zstd"},
         {"\xfd\x37zXZ\xa1\n\xa2\n", "decompress it first"},

@@ -7,13 +7,13 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/api/json_splitter.h"
+#include "net/file/json_reader.h"
 #include "net/json.h"
 
 namespace {
 
 using trifecta::Result;
-using trifecta::daemon::JsonSplitter;
+using trifecta::net::JsonReader;
 
 std::optional<std::vector<std::string>> Split(std::string_view text, size_t piece_bytes) {
   const auto source = [&]() -> Result<std::string_view> {
@@ -21,15 +21,12 @@ std::optional<std::vector<std::string>> Split(std::string_view text, size_t piec
     text.remove_prefix(piece.size());
     return piece;
   };
-  JsonSplitter splitter(source, JsonSplitter::kArray, 32);
-  if (!*splitter.Open()) return std::nullopt;
+  JsonReader reader(source, JsonReader::kArray, 32);
+  if (!reader.Open()) return std::nullopt;
   std::vector<std::string> parts;
-  while (true) {
-    const Result<bool> more = splitter.Next();
-    if (!more.ok()) return std::nullopt;
-    if (!*more) return parts;
-    parts.emplace_back(splitter.part()).append(splitter.is_too_long() ? "..." : "");
-  }
+  for (trifecta::net::Line part; reader.Next(&part);)
+    parts.emplace_back(part.text).append(part.overlong() ? "..." : "");
+  return reader.status().ok() ? std::optional(parts) : std::nullopt;
 }
 
 }  // namespace

@@ -1,13 +1,10 @@
-#include "cmd/load/line_reader.h"
+#include "net/file/line_reader.h"
 
 #include <algorithm>
 
-namespace trifecta::cmd {
+namespace trifecta::net {
 bool LineReader::Next(Line* line) {
-  if (!started_) {
-    started_ = true;
-    if (!Refill()) return false;
-  }
+  if (piece_.empty() && !Refill()) return false;
   const size_t length = piece_.find(terminator_);
   if (length == std::string_view::npos) return NextAcrossPieces(line);
   if (length > bytes_max_) return NextAcrossPieces(line);
@@ -18,7 +15,7 @@ bool LineReader::Next(Line* line) {
 
 // Gets the next piece; false at the end or on a failure.
 bool LineReader::Refill() {
-  auto piece = input_->Read();
+  auto piece = source_();
   if (!piece.ok()) {
     status_ = piece.status();
     return false;
@@ -57,4 +54,4 @@ bool LineReader::NextAcrossPieces(Line* line) {
   }
 }
 
-}  // namespace trifecta::cmd
+}  // namespace trifecta::net

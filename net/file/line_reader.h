@@ -6,26 +6,18 @@
 #include <functional>
 #include <string>
 #include <string_view>
+#include <utility>
 
-#include "cmd/load/input.h"
 #include "net/file/line.h"
-#include "net/limits.h"
+#include "net/table/byte_source.h"
 
-namespace trifecta::cmd {
-
-using net::Line;
+namespace trifecta::net {
 
 class LineReader {
  public:
   // `terminator` ends a line: '\n' or '\0'. Nothing else is removed: a word may begin with U+FEFF.
-  // `begin` was read from the input already, and stays valid.
-  LineReader(Input* input, char terminator, std::string_view begin = {},
-             size_t bytes_max = net::kBulkLineBytesMax)
-      : input_(input),
-        terminator_(terminator),
-        bytes_max_(bytes_max),
-        piece_(begin),
-        started_(!begin.empty()) {}
+  LineReader(ByteSource source, char terminator, size_t bytes_max = kLineBytesMax)
+      : source_(std::move(source)), terminator_(terminator), bytes_max_(bytes_max) {}
 
   // The next line, valid until the next call. False at the end, and on a failure: see status().
   bool Next(Line* line);
@@ -39,15 +31,14 @@ class LineReader {
   bool NextAcrossPieces(Line* line);
   void Grow(std::string_view bytes);
 
-  Input* const input_;
+  const ByteSource source_;
   const char terminator_;
   const size_t bytes_max_;
   std::string_view piece_;  // what is left of the input's last piece
   std::string begun_;       // a line that began in an earlier piece, at most bytes_max_
   uint64_t begun_bytes_ = 0;
   uint64_t number_ = 0;
-  bool started_;
   Status status_;
 };
 
-}  // namespace trifecta::cmd
+}  // namespace trifecta::net

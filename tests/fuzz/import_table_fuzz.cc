@@ -1,0 +1,7 @@
+// The reader of files, with text that is declared to be a table.
+#include "tests/fuzz/import_fuzz.h"
+
+extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
+  trifecta::net::FuzzImport(data, size, trifecta::net::Layout::kTable);
+  return 0;
+}
