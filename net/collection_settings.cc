@@ -101,7 +101,7 @@ std::string_view Setting::In(const SettingValues& values) const {
 
 ProtocolVersion Setting::ProtocolOf(std::string_view text) const {
   if (this == &kIndexSetting && !JsonMember(text, "own").empty()) return kPolicyProtocol;
-  return this == &kFieldsSetting ? ProtocolOfFields(text) : protocol;
+  return this == &kFieldsSetting && HasMappingMembers(text) ? kMappingProtocol : protocol;
 }
 
 Result<std::string> Setting::Parse(const JsonValue& json) const {

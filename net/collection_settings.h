@@ -26,7 +26,6 @@ namespace trifecta::net {
 // Texts by the names of their settings.
 using SettingValues = std::map<std::string, std::string, std::less<>>;
 
-inline constexpr size_t kSettingBytesMax = 4096;
 inline constexpr int kSettingDepthMax = 8;  // of the objects and arrays in a value
 
 struct Setting {

@@ -2,40 +2,14 @@
 
 #include <algorithm>
 #include <cassert>
-#include <clocale>
 #include <cstdint>
-#include <cwctype>
 #include <vector>
 
-#include "net/http_text.h"
 #include "net/json.h"
 #include "net/json_source.h"
 
 namespace trifecta::net {
 namespace {
-
-wchar_t LowerTwoByteLetter(uint8_t first, uint8_t second) {
-  static const auto locale = newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
-  const wint_t letter = (first & 0x1fU) << 6 | (second & 0x3fU);
-  return static_cast<wchar_t>(locale == nullptr ? letter : towlower_l(letter, locale));
-}
-
-// The alphabets that have letter case take one or two bytes per letter in UTF-8.
-inline wchar_t TakeLowerLetter(std::string_view* text) {
-  const auto first = static_cast<uint8_t>(LowerCase(text->front()));
-  text->remove_prefix(1);
-  if (first >> 5 != 0b110 || text->empty()) return first;
-  const auto second = static_cast<uint8_t>(text->front());
-  text->remove_prefix(1);
-  return LowerTwoByteLetter(first, second);
-}
-
-// Removes the letters with which both begin.
-void SkipSameLetters(std::string_view* a, std::string_view* b) {
-  for (std::string_view x = *a, y = *b; !x.empty() && !y.empty(); *a = x, *b = y) {
-    if (TakeLowerLetter(&x) != TakeLowerLetter(&y)) return;
-  }
-}
 
 // Paths by their letters, each with a final dot. A name is looked up in one pass over its own
 // letters, however many paths there are.
@@ -168,17 +142,6 @@ class PathFilter {
 };
 
 }  // namespace
-
-std::wstring LowerLetters(std::string_view text) {
-  std::wstring letters;
-  while (!text.empty()) letters.push_back(TakeLowerLetter(&text));
-  return letters;
-}
-
-bool IsSameName(std::string_view a, std::string_view b) {
-  SkipSameLetters(&a, &b);
-  return a.empty() && b.empty();
-}
 
 std::string_view FindName(std::span<const std::string> names, std::string_view name) {
   const auto found =

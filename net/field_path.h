@@ -6,13 +6,12 @@
 #include <string>
 #include <string_view>
 
+#include "storage/base/letter_case.h"
+
 namespace trifecta::net {
 
 inline constexpr std::string_view kEveryPath = "*";
 
-// Equal for texts that differ only in letter case.
-std::wstring LowerLetters(std::string_view text);
-bool IsSameName(std::string_view a, std::string_view b);
 // The one of `names` that is the same as `name`; empty if there is none.
 std::string_view FindName(std::span<const std::string> names, std::string_view name);
 

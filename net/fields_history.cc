@@ -6,8 +6,8 @@
 #include <span>
 #include <utility>
 
-#include "net/collection_settings.h"
 #include "net/field_path.h"
+#include "net/fields_setting.h"
 #include "storage/base/key.h"
 #include "storage/base/text.h"
 

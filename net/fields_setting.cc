@@ -5,7 +5,6 @@
 #include <utility>
 #include <vector>
 
-#include "net/collection_settings.h"
 #include "net/field_path.h"
 #include "net/json.h"
 #include "net/json_source.h"
@@ -172,11 +171,10 @@ std::vector<std::string> LiftedPaths(std::string_view stored, std::string_view n
   return lifted;
 }
 
-ProtocolVersion ProtocolOfFields(std::string_view text) {
+bool HasMappingMembers(std::string_view text) {
   const auto has = [text](std::string_view name) { return HasFilledMember(text, name); };
-  const bool is_new = std::ranges::any_of(kMappingLists, has) || has(kDecimalName) ||
-                      Rederives(text) || text.find(R"("id":[)") < text.size();
-  return is_new ? kMappingProtocol : kRecordsProtocol;
+  return std::ranges::any_of(kMappingLists, has) || has(kDecimalName) || Rederives(text) ||
+         text.find(R"("id":[)") < text.size();
 }
 
 JsonValue ReplacedFields(const JsonValue& stored, JsonValue given) {
@@ -235,32 +233,6 @@ std::vector<std::string> LastingPathsBeyond(std::string_view text, std::string_v
     }
   }
   return paths;
-}
-
-Result<std::string> WithLastingListsOf(std::string_view text, std::string_view other) {
-  if (LastingPathsBeyond(other, text).empty()) return std::string(text);
-  const Result<JsonValue> own = ParseJson(text.empty() ? "{}" : text), added = ParseJson(other);
-  if (!own.ok() || !added.ok()) return InvalidArgument("invalid fields");
-  // Without its own list, it inherits the other's exact tags with their fields.
-  JsonValue merged = *own;
-  std::get<JsonValue::Object>(merged.value_).erase("exact");
-  merged = ReplacedFields(*added, std::move(merged));
-  for (const std::string_view name : kLastingLists) {
-    std::vector<std::string> paths = NamesInSetting((*added)[name]);
-    for (const std::string& path : NamesInSetting((*own)[name])) {
-      if (std::ranges::count(paths, path) == 0) paths.push_back(path);
-    }
-    // An unchanged list keeps its text, and so the fields keep their revision.
-    JsonValue list = (*own)[name];
-    if (std::ranges::count(paths, kEveryPath) > 0) {
-      list.value_ = std::string(kEveryPath);
-    } else if (paths.size() != NamesInSetting(list).size()) {
-      auto& all = list.value_.emplace<JsonValue::Array>();
-      for (std::string& path : paths) all.push_back({std::move(path)});
-    }
-    if (!paths.empty()) std::get<JsonValue::Object>(merged.value_)[std::string(name)] = list;
-  }
-  return kFieldsSetting.Parse(merged);
 }
 
 std::vector<std::string> KeyFieldsOf(std::string_view text) {

@@ -10,11 +10,11 @@
 #include <vector>
 
 #include "net/json.h"
-#include "net/protocol_version.h"
 #include "storage/base/status.h"
 
 namespace trifecta::net {
 
+inline constexpr size_t kSettingBytesMax = 4096;
 inline constexpr size_t kOrderKeysMax = 3;
 // They stay unless a change names them.
 inline constexpr std::string_view kLastingLists[] = {"exact", "hidden", "discard"};
@@ -42,15 +42,13 @@ std::vector<std::string> LiftedPaths(std::string_view stored, std::string_view n
 std::vector<std::string> KeyFieldsOf(std::string_view text);
 // The setting that replaces `stored` without inheriting from it.
 std::string NamingLastingLists(std::string text, std::string_view stored);
-ProtocolVersion ProtocolOfFields(std::string_view text);
+// Whether it has a member that release 0.4.0 refuses.
+bool HasMappingMembers(std::string_view text);
 
 // Whether it has `exact`, `hidden` or `discard`.
 bool HasLastingLists(std::string_view text);
 // The paths in those lists that `other` lacks, each like "hidden 'cost'".
 std::vector<std::string> LastingPathsBeyond(std::string_view text, std::string_view other);
-// The setting `text`, to which the paths in those lists of `other` are added. It fails with
-// kInvalidCollection if one of its roles conflicts with them.
-Result<std::string> WithLastingListsOf(std::string_view text, std::string_view other);
 
 // What the valid setting `given` becomes where it replaces `stored`, which may be null. Unless it
 // names them, `hidden` and `discard` stay, and so do the exact tags, with their fields.

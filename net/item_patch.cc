@@ -6,12 +6,13 @@
 #include <utility>
 
 #include "net/entry_member.h"
-#include "net/protocol_version.h"
 #include "storage/base/origin.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {
 namespace {
+
+constexpr ProtocolNeed kNeedOfPatches{3, "partial updates"};
 
 Status CheckPatchNames(dom::object object, std::string_view text) {
   static constexpr auto kNames = ItemNamesAnd("add_tags", "remove_tags");
@@ -176,7 +177,7 @@ Result<Item> ApplyItemPatch(const ItemView& item, const ItemPatch& patch) {
 
 ProtocolNeed ProtocolNeedOf(const ItemPatch& patch) {
   if (patch.names_details) return kNeedOfNamedDetails;
-  ProtocolNeed need{kUpdateProtocol, "partial updates"};
+  ProtocolNeed need = kNeedOfPatches;
   if (!patch.record.empty()) need = kNeedOfOrigins;
   for (const ItemMember& member : kItemMembers) {
     if (patch.names[member] && member.needs.protocol > need.protocol) need = member.needs;

@@ -173,7 +173,7 @@ void ReportChoice(const net::FieldChoice& choice, bool leaves_columns_out,
     kind->AddNote("--whole-record keeps every column, as a value that search keys can read");
   const net::LoadHistory& history = options.target.history;
   if (!history.is_first && options.fields.has_column_flags() && history.stored &&
-      !net::IsSameName(net::SettingOfFields(*history.stored), kind->setting)) {
+      !IsSameName(net::SettingOfFields(*history.stored), kind->setting)) {
     kind->AddNote(
         "a load or sync without these flags uses the collection's fields, and so undoes "
         "this choice; to keep it, run: "

@@ -58,7 +58,7 @@ std::vector<std::string> UnreadMembers(const net::RecordSample& sample, const ne
   if (is_dump) named.insert(named.end(), {"record", "origin"});
   for (const net::SampledColumn& column : sample.columns()) {
     const auto reads = [&column](const std::string& path) {
-      return net::IsSameName(path, column.field) || path.starts_with(column.field + '.');
+      return IsSameName(path, column.field) || path.starts_with(column.field + '.');
     };
     if (!column.name.empty() && std::ranges::none_of(named, reads) &&
         !net::AnyCovers(fields.discarded_paths(), column.field))
@@ -186,8 +186,8 @@ std::optional<JudgedJson> JudgeJsonItems(JsonValues values, const JsonInput& inp
   }
 
   net::RecordRules shown = kind.fields = choice.fields;
-  const bool is_native = !native.empty() && net::IsSameName(shown.word, native) &&
-                         !shown.whole_record && !(flags.patches && flags.empty());
+  const bool is_native = !native.empty() && IsSameName(shown.word, native) && !shown.whole_record &&
+                         !(flags.patches && flags.empty());
   for (const ItemMember& member : kTaggedMembers) {
     if (is_native && shown.members[member].empty() && !shown.only_named[member] &&
         sample.Find(member.name) != nullptr && std::ranges::any_of(values, HasDumpedMembers))

@@ -129,7 +129,7 @@ ListKind CheckMembers(const std::vector<std::string>& values, const MemberUses& 
   std::vector<std::string> all, unused;
   for (const auto& [name, use] : uses) {
     const auto names_it = [&name = name](std::string_view path) {
-      return net::IsSameName(path, name) || path.starts_with(name + ".");
+      return IsSameName(path, name) || path.starts_with(name + ".");
     };
     all.push_back(StrCat('"', Escaped(name), '"'));
     const bool is_default =

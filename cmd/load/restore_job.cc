@@ -17,6 +17,7 @@
 #include "cmd/load/rejects.h"
 #include "cmd/load/stored_words.h"
 #include "net/fields_setting.h"
+#include "net/lasting_lists.h"
 #include "net/record/veil.h"
 #include "storage/base/clock.h"
 #include "storage/base/text.h"

@@ -4,6 +4,7 @@
 
 #include "cmd/cli/output.h"
 #include "net/fields_setting.h"
+#include "net/lasting_lists.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {

@@ -43,7 +43,7 @@ std::string ValueShape::Fit(std::string_view value, bool cells) const {
     auto stored = members_.find(member.name);
     if (stored == members_.end()) {
       stored = std::ranges::find_if(members_, [&](const auto& one) {
-        return net::IsSameName(one.first, member.name) &&
+        return IsSameName(one.first, member.name) &&
                std::ranges::count(given, one.first, &net::MemberText::name) == 0;
       });
     }

@@ -5,6 +5,7 @@
 #include "daemon/algolia/handlers.h"
 #include "daemon/algolia/request.h"
 #include "net/json_source.h"
+#include "net/lasting_lists.h"
 
 namespace trifecta::daemon::algolia {
 namespace {

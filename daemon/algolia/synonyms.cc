@@ -103,10 +103,10 @@ Result<std::string> SearchSynonyms(IndexCall& call) {
   const Result<net::JsonValue> body = call.Json();
   Result<net::RuleGroups> groups = body.ok() ? StoredSynonyms(call, call.index) : body.status();
   if (!groups.ok()) return groups.status();
-  const std::wstring query = net::LowerLetters((*body)["query"].string());
+  const std::wstring query = LowerLetters((*body)["query"].string());
   const std::string type = net::LowerCase((*body)["type"].string());
   std::erase_if(*groups, [&](const SynonymGroup& group) {
-    return net::LowerLetters(StrJoin(group, "\t")).find(query) == std::wstring::npos ||
+    return LowerLetters(StrJoin(group, "\t")).find(query) == std::wstring::npos ||
            !(type.empty() || std::ranges::count(net::SplitAtCommas(type), "synonym") > 0);
   });
   const uint64_t size =

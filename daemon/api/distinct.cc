@@ -18,7 +18,7 @@ std::optional<std::string> DistinctValueOf(const ItemView& item, const Distinct&
                                            size_t* steps) {
   if (distinct.source == Distinct::kText) {
     *steps += item.text().size();
-    const std::wstring letters = net::LowerLetters(item.text());
+    const std::wstring letters = LowerLetters(item.text());
     return std::string(reinterpret_cast<const char*>(letters.data()),
                        letters.size() * sizeof(wchar_t));
   }

@@ -10,7 +10,7 @@
 
 #include "net/file/sheet_xml.h"
 #include "net/file/xml_parser.h"
-#include "net/record/column_names.h"
+#include "storage/base/letter_case.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {

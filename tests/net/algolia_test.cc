@@ -75,7 +75,7 @@ TEST_CASE("An order excludes a weight, a half-life and clicks, and awaits protoc
   const auto fields = [](std::string_view more) { return StrCat(R"({"text":"t",)", more, '}'); };
   const std::string ordered = fields(R"("order":["-a"])");
   CHECK(CheckFieldsSetting(ordered).ok());
-  CHECK(ProtocolOfFields(ordered) == kMappingProtocol);
+  CHECK(HasMappingMembers(ordered));
   for (const char* bad : {R"("order":["a"],"weight":"w")", R"("order":["a","b","c","d"])",
                           R"("order":["-"])", R"("order":["-a"],"discard":["a"])"})
     CHECK_FALSE(CheckFieldsSetting(fields(bad)).ok());
