@@ -9,8 +9,8 @@
 #include "net/file/decoded_text.h"
 #include "net/file/encoding.h"
 #include "net/file/zip_file.h"
-#include "net/http_text.h"
 #include "net/table/csv_reader.h"
+#include "storage/base/ascii.h"
 #include "storage/base/group_id.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
@@ -150,7 +150,7 @@ std::string_view DividingMark(std::string_view member, bool is_first, std::strin
 Status CheckRuleComment(const RuleRow& row, char separator) {
   const bool continues_list = row.comment.find_first_of("# \t", 1) != 1 &&
                               row.comment.find(separator) != std::string_view::npos &&
-                              !net::Trim(row.text).ends_with(separator);
+                              !Trim(row.text).ends_with(separator);
   if (HasDigitAt(row.comment, 1) || continues_list) {
     return InvalidArgument(
         "'#' may belong to a member; quote that member, or begin the comment with '# '");
@@ -192,7 +192,7 @@ Status ValidateSynonyms(const std::vector<std::string>& group) {
 
 // "Product ID 2" becomes "productid".
 std::string LettersOfHeader(std::string_view cell) {
-  std::string letters = net::LowerCase(cell);
+  std::string letters = LowerCase(cell);
   std::erase_if(letters, [](char c) { return c < 'a' || c > 'z'; });
   return letters;
 }
@@ -348,7 +348,7 @@ std::string RuleLine(const std::vector<std::string>& group) {
   std::string line;
   for (const std::string& member : WithoutId(group)) {
     const bool is_plain = DividingMark(member, line.empty(), ",;|\"#>[{").empty() &&
-                          ArrowIn(member).empty() && net::Trim(member) == member &&
+                          ArrowIn(member).empty() && Trim(member) == member &&
                           !member.starts_with(kByteOrderMark);
     StrAppend(&line, line.empty() ? "" : ", ", is_plain ? member : QuotedMember(member));
   }

@@ -7,9 +7,9 @@
 
 #include "net/algolia_name.h"
 #include "net/fields_setting.h"
-#include "net/http_text.h"
 #include "net/json.h"
 #include "net/search_key.h"
+#include "storage/base/ascii.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {

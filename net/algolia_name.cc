@@ -1,7 +1,7 @@
 #include "net/algolia_name.h"
 
-#include "net/http_text.h"
 #include "net/tls/hmac.h"
+#include "storage/base/ascii.h"
 #include "storage/base/key.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"

@@ -6,7 +6,7 @@
 
 #include "net/algolia_name.h"
 #include "net/fields_setting.h"
-#include "net/http_text.h"
+#include "storage/base/ascii.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {

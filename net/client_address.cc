@@ -6,7 +6,7 @@
 #include <cstddef>
 #include <optional>
 
-#include "net/http_text.h"
+#include "storage/base/ascii.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <charconv>
 
-#include "net/http_text.h"
 #include "net/url.h"
+#include "storage/base/ascii.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {

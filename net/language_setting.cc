@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "net/http_text.h"
+#include "storage/base/ascii.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {

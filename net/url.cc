@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "net/http_text.h"
 #include "net/limits.h"
+#include "storage/base/ascii.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {

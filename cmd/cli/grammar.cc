@@ -5,7 +5,7 @@
 
 #include "cmd/cli/command.h"
 #include "net/collection_settings.h"
-#include "net/http_text.h"
+#include "storage/base/ascii.h"
 #include "storage/base/item_members.h"
 
 namespace trifecta::cmd {
@@ -714,9 +714,9 @@ constexpr std::pair<std::string_view, std::string_view> kForeignNames[] = {
 
 std::string_view CommandLike(std::string_view foreign) {
   // The manual of Redis has its commands in capitals.
-  const auto found = std::find_if(
-      std::begin(kForeignNames), std::end(kForeignNames),
-      [&](const auto& names) { return net::EqualsIgnoringCase(names.first, foreign); });
+  const auto found =
+      std::find_if(std::begin(kForeignNames), std::end(kForeignNames),
+                   [&](const auto& names) { return EqualsIgnoringCase(names.first, foreign); });
   return found == std::end(kForeignNames) ? "" : found->second;
 }
 

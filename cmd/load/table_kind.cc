@@ -7,18 +7,18 @@
 
 #include "cmd/cli/output.h"
 #include "cmd/load/field_notes.h"
-#include "net/http_text.h"
 #include "net/record/column_names.h"
 #include "net/table/csv_reader.h"
 #include "net/table/failed_cell.h"
 #include "net/table/table_choice.h"
+#include "storage/base/ascii.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {
 namespace {
 
 bool HasSuffix(std::string_view name, std::string_view suffix) {
-  return net::LowerCase(name).ends_with(suffix);
+  return LowerCase(name).ends_with(suffix);
 }
 
 std::string NameOfTable(const net::TablePlan& plan, const TextOrigin& origin) {
@@ -99,7 +99,7 @@ bool HasFigureAfterGap(std::string_view line) {
   for (const std::string_view gap : {", ", "  ", "\uff0c"}) {
     for (size_t at = line.find(gap); at != std::string_view::npos; at = line.find(gap, at + 1)) {
       constexpr size_t kLookedAtBytes = 64;
-      const std::string_view rest = net::Trim(line.substr(at + gap.size(), kLookedAtBytes));
+      const std::string_view rest = Trim(line.substr(at + gap.size(), kLookedAtBytes));
       if (net::IsFigure(rest.substr(0, std::min(rest.find_first_of(" )]"), rest.find(gap))))) {
         return true;
       }
@@ -110,7 +110,7 @@ bool HasFigureAfterGap(std::string_view line) {
 
 // `pairs`: "lamp:900" and "lamp=900" are rows, and not keys such as "user:123".
 bool LooksLikeRow(std::string_view line, bool pairs) {
-  line = net::Trim(line);
+  line = Trim(line);
   if (net::IsFigure(line) && line.find(' ') == std::string_view::npos) return false;
   if (net::HasTightSeparator(line)) return true;
   const size_t first_end = line.find(' '), last_begin = line.find_last_of(pairs ? " :=" : " ");

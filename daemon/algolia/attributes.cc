@@ -4,7 +4,7 @@
 #include <variant>
 
 #include "daemon/api/parameters.h"
-#include "net/http_text.h"
+#include "storage/base/ascii.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon::algolia {
@@ -45,7 +45,7 @@ Result<std::vector<std::string>> ParseNameList(const net::JsonValue& list) {
   for (const net::JsonValue& name : list.array()) names.emplace_back(name.string());
   for (std::string_view rest = list.string(); !rest.empty();) {
     const std::string_view name = rest.substr(0, rest.find(','));
-    names.emplace_back(net::Trim(name));
+    names.emplace_back(Trim(name));
     rest.remove_prefix(std::min(rest.size(), name.size() + 1));
   }
   return names;

@@ -5,8 +5,8 @@
 #include <map>
 #include <string>
 
-#include "net/html.h"
 #include "net/json.h"
+#include "storage/base/html.h"
 #include "storage/match/fold_table.h"
 #include "storage/match/graphemes.h"
 #include "storage/match/letter_kinds.h"
@@ -130,7 +130,7 @@ void Highlighter::AppendMarked(Pieces pieces, std::string_view shown) {
     if (begin >= end) continue;
     if (i % 2 == 1) marked_.append(query_.pre_tag);
     if (is_html_) {
-      net::AppendHtmlEscaped(&marked_, {begin, end}, query_.shows_only_records);
+      AppendHtmlEscaped(&marked_, {begin, end}, query_.shows_only_records);
     } else {
       marked_.append(begin, end);
     }

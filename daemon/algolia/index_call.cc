@@ -10,7 +10,7 @@
 #include "daemon/api/parameters.h"
 #include "daemon/api/readiness.h"
 #include "net/algolia_name.h"
-#include "net/http_text.h"
+#include "storage/base/ascii.h"
 #include "storage/base/expiry.h"
 #include "storage/base/origin.h"
 #include "storage/base/text.h"
@@ -36,7 +36,7 @@ Status CheckTakesRecords(const Index& index, const CatalogRecord& record) {
   TRIFECTA_RETURN_IF_ERROR(CheckSpellingIn(record, index));
   const auto fields = record.mapping().Parse();
   if (fields->whole_record && fields->id_parts.empty() &&
-      net::EqualsIgnoringCase(fields->id, kRecordIdName))
+      EqualsIgnoringCase(fields->id, kRecordIdName))
     return Status::Ok();
   return InvalidArgument(
       StrCat("the collection '", index.collection,
@@ -91,7 +91,7 @@ Result<net::JsonValue> IndexCall::Json(size_t bytes_max) {
 }
 
 std::optional<bool> IndexCall::Flag(std::string_view name) const {
-  const std::string value = net::LowerCase(request.Query(name).value_or(""));
+  const std::string value = LowerCase(request.Query(name).value_or(""));
   if (value == "true" || value == "1") return true;
   return value == "false" || value == "0" ? std::optional(false) : std::nullopt;
 }

@@ -12,7 +12,7 @@
 #include "daemon/api/openapi.h"
 #include "daemon/api/parameters.h"
 #include "net/algolia_name.h"
-#include "net/http_text.h"
+#include "storage/base/ascii.h"
 #include "storage/base/text.h"
 #include "storage/base/utc_time.h"
 
@@ -121,7 +121,7 @@ Result<std::string> ShowOwnKey(IndexCall& call) {
   const net::Request& request = call.request;
   const std::string& key = request.segments[0];
   const auto sends_it = [&key](const auto& one) {
-    return net::EqualsIgnoringCase(one.first, kAlgoliaKeyName) && one.second == key;
+    return EqualsIgnoringCase(one.first, kAlgoliaKeyName) && one.second == key;
   };
   if (std::ranges::none_of(request.headers, sends_it) &&
       std::ranges::none_of(request.query, sends_it) &&

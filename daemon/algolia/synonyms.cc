@@ -7,8 +7,8 @@
 
 #include "daemon/algolia/handlers.h"
 #include "daemon/api/parameters.h"
-#include "net/http_text.h"
 #include "net/tls/hmac.h"
+#include "storage/base/ascii.h"
 #include "storage/base/group_id.h"
 #include "storage/base/text.h"
 
@@ -26,7 +26,7 @@ std::string ObjectIdOf(const SynonymGroup& group) {
 
 Result<SynonymGroup> ParseSynonym(const net::JsonValue& synonym) {
   if (const std::string_view type = synonym["type"].string();
-      !net::EqualsIgnoringCase(type, "synonym")) {
+      !EqualsIgnoringCase(type, "synonym")) {
     return InvalidArgument(
         StrCat("the type ", Shown(type), R"( is not supported; only "synonym" is)"));
   }
@@ -104,10 +104,10 @@ Result<std::string> SearchSynonyms(IndexCall& call) {
   Result<net::RuleGroups> groups = body.ok() ? StoredSynonyms(call, call.index) : body.status();
   if (!groups.ok()) return groups.status();
   const std::wstring query = LowerLetters((*body)["query"].string());
-  const std::string type = net::LowerCase((*body)["type"].string());
+  const std::string type = LowerCase((*body)["type"].string());
   std::erase_if(*groups, [&](const SynonymGroup& group) {
     return LowerLetters(StrJoin(group, "\t")).find(query) == std::wstring::npos ||
-           !(type.empty() || std::ranges::count(net::SplitAtCommas(type), "synonym") > 0);
+           !(type.empty() || std::ranges::count(SplitAtCommas(type), "synonym") > 0);
   });
   const uint64_t size =
       (*body)["hitsPerPage"].is_null() ? kUsualHits : (*body)["hitsPerPage"].number();

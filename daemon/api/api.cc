@@ -9,8 +9,8 @@
 #include "daemon/api/status_page_files.h"
 #include "daemon/api/visitors/visitor_errors.h"
 #include "daemon/cluster/peer_handler.h"
-#include "net/http_text.h"
 #include "net/url.h"
+#include "storage/base/ascii.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon {
@@ -33,7 +33,7 @@ std::string_view PreconditionOf(const ApiRoute& route, const net::HttpHead& head
     for (const std::string_view name : {"If-Match", "If-None-Match"}) {
       const bool is_insert = route.inserts && name == "If-None-Match" && header.second == "*";
       const bool is_known = is_insert || (route.compares_settings && name == "If-Match");
-      if (net::EqualsIgnoringCase(header.first, name) && !is_known) return name;
+      if (EqualsIgnoringCase(header.first, name) && !is_known) return name;
     }
   }
   return {};

@@ -14,8 +14,8 @@
 #include "net/algolia_key.h"
 #include "net/algolia_name.h"
 #include "net/fields_setting.h"
-#include "net/http_text.h"
 #include "net/json.h"
+#include "storage/base/ascii.h"
 #include "storage/base/clock.h"
 #include "storage/base/text.h"
 

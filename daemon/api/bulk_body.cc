@@ -6,11 +6,11 @@
 
 #include "daemon/api/parameters.h"
 #include "net/file/zip_file.h"
-#include "net/http_text.h"
 #include "net/json.h"
 #include "net/json_source.h"
 #include "net/record/column_names.h"
 #include "net/table/table_shape.h"
+#include "storage/base/ascii.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
 
@@ -19,7 +19,7 @@ namespace {
 
 // As uniq -c prints it: "      2 trial".
 bool IsCountedLine(std::string_view line) {
-  const std::string_view rest = net::Trim(line);
+  const std::string_view rest = Trim(line);
   const size_t space = rest.find(' ');
   return line.starts_with(' ') && space != std::string_view::npos &&
          ParseDecimal<uint64_t>(rest.substr(0, space));
@@ -95,7 +95,7 @@ std::string_view DescribePacked(std::string_view beginning) {
 std::string OtherThanLines(std::string_view sample, BodyType type) {
   const std::vector<std::string_view> lines = net::FilledLines(sample);
   if (lines.empty()) return "";
-  const std::string_view first = lines[0], second = lines.size() > 1 ? net::Trim(lines[1]) : "";
+  const std::string_view first = lines[0], second = lines.size() > 1 ? Trim(lines[1]) : "";
   if (!ValidateWord(first).ok()) {
     if (const std::string_view packed = DescribePacked(first); !packed.empty())
       return std::string(packed);
@@ -103,7 +103,7 @@ std::string OtherThanLines(std::string_view sample, BodyType type) {
   if (type == BodyType::kLines) return "";
   constexpr std::string_view kVerbatim =
       "; send 'Content-Type: text/plain' to store each line verbatim";
-  if (BeginsWithMarks(sample, "{\"") && (net::CheckJson(first).ok() || net::Trim(first) == "{")) {
+  if (BeginsWithMarks(sample, "{\"") && (net::CheckJson(first).ok() || Trim(first) == "{")) {
     return StrCat("JSON objects: send one per line with 'Content-Type: application/x-ndjson'",
                   kVerbatim);
   }

@@ -8,9 +8,9 @@
 #include "daemon/api/collection_request.h"
 #include "daemon/api/parameters.h"
 #include "net/collection_settings.h"
-#include "net/http_text.h"
 #include "net/json.h"
 #include "net/rule_list.h"
+#include "storage/base/ascii.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
 
@@ -98,7 +98,7 @@ std::string IfMatchOf(const Request& request) {
   constexpr size_t kBytesMax = 512;
   std::vector<std::string_view> lines;
   for (const auto& [name, value] : request.headers) {
-    if (net::EqualsIgnoringCase(name, "if-match")) lines.push_back(value);
+    if (EqualsIgnoringCase(name, "if-match")) lines.push_back(value);
   }
   const std::string all = StrJoin(lines, ",");
   return lines.empty() || (!all.empty() && all.size() <= kBytesMax && IsValidUtf8(all)) ? all : "-";

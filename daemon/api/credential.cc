@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "daemon/cluster/access_token.h"
-#include "net/http_text.h"
 #include "net/url.h"
+#include "storage/base/ascii.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon {
@@ -37,7 +37,7 @@ Credential CredentialOf(const net::HttpHead& head) {
   const bool is_algolia = head.path.starts_with(kAlgoliaPath);
   VisitParameters(head.query, [&](std::string_view name, std::string_view value) {
     if (name == kKeyParameter) sent.key = DecodedOrAsSent(value);
-    if (is_algolia && net::EqualsIgnoringCase(name, kAlgoliaKeyName))
+    if (is_algolia && EqualsIgnoringCase(name, kAlgoliaKeyName))
       sent.bearer = DecodedOrAsSent(value);
   });
   if (sent.bearer.empty() && is_algolia) sent.bearer = head.Header(kAlgoliaKeyName);
@@ -52,8 +52,8 @@ std::string WithoutCredentials(std::string_view query) {
     // Keys begin with "eyJ", which also finds one under a mistyped name or in another value. The
     // application ID and the API key are easily swapped.
     const bool is_secret = name == kKeyParameter || value.find("eyJ") != value.npos ||
-                           net::EqualsIgnoringCase(name, kAlgoliaKeyName) ||
-                           net::EqualsIgnoringCase(name, "x-algolia-application-id");
+                           EqualsIgnoringCase(name, kAlgoliaKeyName) ||
+                           EqualsIgnoringCase(name, "x-algolia-application-id");
     if (!is_secret || value.empty()) return;
     shown.append(copied, value.data()).append("REDACTED");
     copied = value.data() + value.size();

@@ -10,8 +10,8 @@
 #include "daemon/api/credential.h"
 #include "daemon/api/search_request.h"
 #include "net/collection_settings.h"
-#include "net/http_text.h"
 #include "net/json.h"
+#include "storage/base/ascii.h"
 #include "storage/base/item_members.h"
 #include "storage/base/text.h"
 
@@ -694,7 +694,7 @@ class PathWriter {
       json_->Key(operation.path).BeginObject();
       open_path_ = operation.path;
     }
-    WriteOperation(&json_->Key(net::LowerCase(operation.method)), operation, *route);
+    WriteOperation(&json_->Key(LowerCase(operation.method)), operation, *route);
   }
 
   void Close() {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
-#include "net/http_text.h"
 #include "net/limits.h"
+#include "storage/base/ascii.h"
 #include "storage/base/suggest.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
@@ -143,7 +143,7 @@ CallOptions ForClientRead(const net::Request& request, CallOptions options) {
 }
 
 std::string MediaType(std::string_view header) {
-  return net::LowerCase(net::Trim(header.substr(0, header.find(';'))));
+  return LowerCase(Trim(header.substr(0, header.find(';'))));
 }
 
 std::string MediaTypeParameter(std::string_view header, std::string_view name) {
@@ -153,15 +153,14 @@ std::string MediaTypeParameter(std::string_view header, std::string_view name) {
     semicolon = header.find(';');
     const std::string_view parameter = header.substr(0, semicolon);
     const size_t equals = parameter.find('=');
-    if (equals == std::string_view::npos ||
-        net::LowerCase(net::Trim(parameter.substr(0, equals))) != name) {
+    if (equals == std::string_view::npos || LowerCase(Trim(parameter.substr(0, equals))) != name) {
       continue;
     }
-    std::string_view value = net::Trim(parameter.substr(equals + 1));
+    std::string_view value = Trim(parameter.substr(equals + 1));
     if (value.size() >= 2 && value.starts_with('"') && value.ends_with('"')) {
       value = value.substr(1, value.size() - 2);
     }
-    return net::LowerCase(value);
+    return LowerCase(value);
   }
   return {};
 }

@@ -4,7 +4,7 @@
 
 #include "net/endpoint.h"
 #include "net/host_pattern.h"
-#include "net/http_text.h"
+#include "storage/base/ascii.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon {
@@ -26,15 +26,15 @@ std::string HostOfAuthority(std::string_view authority) {
   if (!port.empty() && port.front() != ':') return {};
   const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
   if (!port.empty() && !std::all_of(port.begin() + 1, port.end(), is_digit)) return {};
-  return net::LowerCase(host);
+  return LowerCase(host);
 }
 
 }  // namespace
 
-void SiteRules::AllowHost(std::string_view host) { hosts_.push_back(net::LowerCase(host)); }
+void SiteRules::AllowHost(std::string_view host) { hosts_.push_back(LowerCase(host)); }
 
 void SiteRules::AllowOrigin(std::string_view origin) {
-  origins_.push_back(net::LowerCase(origin));
+  origins_.push_back(LowerCase(origin));
   if (origin != "*") AllowHost(HostOfAuthority(origin.substr(origin.find("://") + 3)));
 }
 
@@ -46,7 +46,7 @@ bool SiteRules::KnowsHost(std::string_view authority) const {
 
 bool SiteRules::AllowsOrigin(std::string_view origin) const {
   if (origins_.empty()) return false;
-  const std::string lower = net::LowerCase(origin);
+  const std::string lower = LowerCase(origin);
   return std::ranges::any_of(origins_,
                              [&](const auto& one) { return net::MatchesOrigin(one, lower); });
 }
@@ -67,8 +67,8 @@ bool SiteRules::IsReadByForeignPage(const net::HttpHead& head) const {
 
 bool SiteRules::IsFromBrowser(const net::HttpHead& head) {
   return std::any_of(head.headers.begin(), head.headers.end(), [](const auto& header) {
-    return net::EqualsIgnoringCase(header.first, "origin") ||
-           net::EqualsIgnoringCase(header.first.substr(0, 10), "sec-fetch-");
+    return EqualsIgnoringCase(header.first, "origin") ||
+           EqualsIgnoringCase(header.first.substr(0, 10), "sec-fetch-");
   });
 }
 

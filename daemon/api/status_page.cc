@@ -12,7 +12,7 @@
 #include "daemon/api/readiness.h"
 #include "daemon/api/routes.h"
 #include "daemon/api/status_page_files.h"
-#include "net/html.h"
+#include "storage/base/html.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon {
@@ -22,7 +22,7 @@ using Values = std::vector<std::pair<std::string_view, std::string>>;
 
 std::string Escaped(std::string_view text) {
   std::string html;
-  net::AppendHtmlEscaped(&html, text);
+  AppendHtmlEscaped(&html, text);
   return html;
 }
 

@@ -3,8 +3,8 @@
 #include <chrono>
 #include <utility>
 
-#include "net/http_text.h"
 #include "net/tls/hmac.h"
+#include "storage/base/ascii.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -55,8 +55,8 @@ std::string WarningAboutTokens(const TokenLists& lists) {
 std::string_view BearerOf(std::string_view authorization) {
   // The scheme's name is case-insensitive (RFC 9110, section 11.1).
   constexpr std::string_view kScheme = "bearer ";
-  if (!net::EqualsIgnoringCase(authorization.substr(0, kScheme.size()), kScheme)) return {};
-  return net::Trim(authorization.substr(kScheme.size()));
+  if (!EqualsIgnoringCase(authorization.substr(0, kScheme.size()), kScheme)) return {};
+  return Trim(authorization.substr(kScheme.size()));
 }
 
 std::shared_ptr<const net::SearchKeys> AccessToken::search_keys() const {

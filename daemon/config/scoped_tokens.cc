@@ -3,8 +3,8 @@
 #include <cstddef>
 #include <vector>
 
-#include "net/http_text.h"
 #include "net/secret_file.h"
+#include "storage/base/ascii.h"
 #include "storage/base/key.h"
 #include "storage/base/small_file.h"
 #include "storage/base/text.h"
@@ -16,7 +16,7 @@ Status AddScopedLine(std::string_view line, ScopedTokens* tokens) {
   std::vector<std::string_view> fields;
   while (!line.empty() && !line.starts_with('#')) {
     fields.push_back(line.substr(0, line.find_first_of(" \t")));
-    line = net::Trim(line.substr(fields.back().size()));
+    line = Trim(line.substr(fields.back().size()));
   }
   if (fields.empty()) return Status::Ok();
   if (fields.size() < 3 || (fields[1] != "read" && fields[1] != "write")) {

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "net/http_text.h"
 #include "net/result_kind.h"
+#include "storage/base/ascii.h"
 #include "storage/base/group_id.h"
 #include "storage/base/item.h"
 #include "storage/base/limits.h"
@@ -43,7 +43,7 @@ bool IsEmptyOrMostlyQueries(const storage::Page& sample) {
 
 bool MeetsIfMatch(std::string_view header, const CatalogRecord& record) {
   return header.empty() || header == "*" ||
-         std::ranges::count(net::SplitAtCommas(header), record.SettingsTag()) > 0;
+         std::ranges::count(SplitAtCommas(header), record.SettingsTag()) > 0;
 }
 
 // Whoever names `hidden` may mean a path that Algolia's settings have already, so it must stay.

@@ -10,10 +10,10 @@
 #include <charconv>
 #include <ctime>
 
-#include "net/http_text.h"
 #include "net/limits.h"
 #include "net/name_lookup.h"
 #include "net/time_text.h"
+#include "storage/base/ascii.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {

@@ -8,7 +8,7 @@
 #include <memory>
 #include <utility>
 
-#include "net/http_text.h"
+#include "storage/base/ascii.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {

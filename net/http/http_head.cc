@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <array>
 
-#include "net/http_text.h"
 #include "net/limits.h"
 #include "net/tls/tls_session.h"
+#include "storage/base/ascii.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {

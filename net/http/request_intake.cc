@@ -4,9 +4,9 @@
 #include <string_view>
 #include <utility>
 
-#include "net/http_text.h"
 #include "net/limits.h"
 #include "net/url.h"
+#include "storage/base/ascii.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {

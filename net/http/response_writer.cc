@@ -5,8 +5,8 @@
 #include <ctime>
 #include <string_view>
 
-#include "net/http_text.h"
 #include "net/limits.h"
+#include "storage/base/ascii.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {

@@ -5,9 +5,9 @@
 #include <ctime>
 #include <utility>
 
-#include "net/http_text.h"
 #include "net/json.h"
 #include "net/json_source.h"
+#include "storage/base/ascii.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {

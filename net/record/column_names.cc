@@ -5,7 +5,7 @@
 #include <span>
 #include <string>
 
-#include "net/http_text.h"
+#include "storage/base/ascii.h"
 
 namespace trifecta::net {
 namespace {

@@ -8,8 +8,8 @@
 #include <unordered_set>
 #include <utility>
 
-#include "net/http_text.h"
 #include "net/record/cell_list.h"
+#include "storage/base/ascii.h"
 #include "storage/base/origin.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"

@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <utility>
 
-#include "net/http_text.h"
 #include "net/record/cell_list.h"
 #include "net/record/column_names.h"
 #include "net/record/record_tags.h"
 #include "net/record/weight_column.h"
+#include "storage/base/ascii.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
 

@@ -5,10 +5,10 @@
 #include <string>
 #include <vector>
 
-#include "net/http_text.h"
 #include "net/json_source.h"
 #include "net/record/cell_list.h"
 #include "net/record/column_names.h"
+#include "storage/base/ascii.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {

@@ -6,10 +6,10 @@
 #include <optional>
 #include <string>
 
-#include "net/http_text.h"
 #include "net/record/cell_list.h"
 #include "net/record/json_fields.h"
 #include "net/record/time_cell.h"
+#include "storage/base/ascii.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {

@@ -4,13 +4,13 @@
 #include <cassert>
 #include <utility>
 
-#include "net/html.h"
 #include "net/json_source.h"
 #include "net/record/cell_list.h"
 #include "net/record/detail_fit.h"
 #include "net/record/location_cell.h"
 #include "net/record/record_tags.h"
 #include "net/record/time_cell.h"
+#include "storage/base/html.h"
 #include "storage/base/nfc.h"
 #include "storage/base/tags.h"
 #include "storage/base/text.h"

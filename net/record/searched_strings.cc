@@ -5,8 +5,8 @@
 #include <string>
 #include <utility>
 
-#include "net/http_text.h"
 #include "net/record/cell_list.h"
+#include "storage/base/ascii.h"
 #include "storage/base/origin.h"
 #include "storage/base/text.h"
 

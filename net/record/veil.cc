@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "net/fields_setting.h"
-#include "net/http_text.h"
 #include "net/record/derive.h"
+#include "storage/base/ascii.h"
 #include "storage/base/nfc.h"
 #include "storage/base/tags.h"
 #include "storage/base/text.h"

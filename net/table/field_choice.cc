@@ -5,12 +5,12 @@
 #include <tuple>
 #include <utility>
 
-#include "net/http_text.h"
 #include "net/record/cell_list.h"
 #include "net/record/column_names.h"
 #include "net/table/location_choice.h"
 #include "net/table/public_columns.h"
 #include "net/table/stored_fit.h"
+#include "storage/base/ascii.h"
 #include "storage/base/tags.h"
 #include "storage/base/text.h"
 

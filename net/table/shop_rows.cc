@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <vector>
 
-#include "net/http_text.h"
 #include "net/record/json_fields.h"
+#include "storage/base/ascii.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {

@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "net/http_text.h"
 #include "net/record/weight_column.h"
+#include "storage/base/ascii.h"
 
 namespace trifecta::net {
 namespace {

@@ -4,11 +4,11 @@
 #include <array>
 #include <utility>
 
-#include "net/http_text.h"
 #include "net/record/column_names.h"
 #include "net/record/derive.h"
 #include "net/table/failed_cell.h"
 #include "net/table/stray_quotes.h"
+#include "storage/base/ascii.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
 

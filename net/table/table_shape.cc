@@ -8,11 +8,11 @@
 #include <tuple>
 #include <utility>
 
-#include "net/http_text.h"
 #include "net/record/column_names.h"
 #include "net/record/weight_column.h"
 #include "net/table/csv_reader.h"
 #include "net/table/public_columns.h"
+#include "storage/base/ascii.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
 

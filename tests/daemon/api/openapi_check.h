@@ -8,8 +8,8 @@
 #include <variant>
 
 #include "daemon/api/openapi.h"
-#include "net/http_text.h"
 #include "net/json.h"
+#include "storage/base/ascii.h"
 #include "storage/base/text.h"
 #include "tests/support/catch.h"
 
@@ -88,7 +88,7 @@ inline void CheckAgainstOpenApi(const net::Route& route, const net::Response& re
   if (!type.ends_with("json") || response.stream) return;
   for (const auto& [path, operations] : OpenApi()["paths"].object()) {
     if (daemon::RoutePatternOf(path) != route.pattern) continue;
-    const net::JsonValue& responses = operations[net::LowerCase(route.method)]["responses"];
+    const net::JsonValue& responses = operations[LowerCase(route.method)]["responses"];
     const std::string status = response.status < 400 ? std::to_string(response.status) : "default";
     if (response.status == 204) {
       CHECK(response.body.empty());

@@ -105,7 +105,7 @@ TEST_CASE("A parameter or body is marked as required if the route fails without 
                                            {"PUT", "/api/v1/words", "word"},
                                            {"GET", "/search/nodes", "q"}}) {
     CHECK(ProblemOf(api.Call(method, path)) == "400 bad_request");
-    const JsonValue& parameter = paths[path][net::LowerCase(method)]["parameters"].array().at(0);
+    const JsonValue& parameter = paths[path][LowerCase(method)]["parameters"].array().at(0);
     CHECK(parameter["name"].string() == name);
     CHECK(parameter["required"].boolean());
   }

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-namespace trifecta::net {
+namespace trifecta {
 
 // Whether `text` begins with an entity, such as "&amp;" or "&#8482;".
 inline bool BeginsWithHtmlEntity(std::string_view text) {
@@ -28,4 +28,4 @@ inline void AppendHtmlEscaped(std::string* to, std::string_view text, bool keeps
   to->append(text.substr(done));
 }
 
-}  // namespace trifecta::net
+}  // namespace trifecta

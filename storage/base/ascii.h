@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-namespace trifecta::net {
+namespace trifecta {
 
 constexpr char LowerCase(char c) {
   return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
@@ -49,4 +49,4 @@ inline std::vector<std::string> SplitAtCommas(std::string_view text) {
   return parts;
 }
 
-}  // namespace trifecta::net
+}  // namespace trifecta
