@@ -367,7 +367,7 @@ class Backup {
     const uint64_t words = writer.words();
     const double rate = seconds > 0 ? static_cast<double>(words) / seconds : 0;
     if (out_.json()) {
-      net::JsonWriter json;
+      JsonWriter json;
       json.BeginObject().Key("file").String(Escaped(path_)).Key("cluster").String(head.cluster);
       json.Key("cluster_id").String(head.cluster_id).Key("started").String(head.started);
       json.Key("words").Number(words).Key("bytes").Number(writer.bytes());

@@ -66,13 +66,13 @@ class CheckedFiles : public FileSystem {
   std::optional<upgrade::ConvertedView> converted_;
 };
 
-void WriteFault(net::JsonWriter* json, const storage::Fault& fault) {
+void WriteFault(JsonWriter* json, const storage::Fault& fault) {
   json->BeginObject().Key("path").String(Escaped(fault.path)).Key("offset").Number(fault.offset);
   json->Key("what").String(Escaped(fault.what)).EndObject();
 }
 
-std::string SummaryJson(const storage::CheckSummary& summary, net::JsonWriter* faults) {
-  net::JsonWriter json;
+std::string SummaryJson(const storage::CheckSummary& summary, JsonWriter* faults) {
+  JsonWriter json;
   json.BeginObject().Key("sound").Bool(summary.faults == 0);
   json.Key("files").Number(summary.files).Key("bytes").Number(summary.bytes);
   json.Key("words").Number(summary.words).Key("tombstones").Number(summary.tombstones);
@@ -187,7 +187,7 @@ int RunCheck(Context& context) {
                 : "--words cannot be combined with --json: it prints plain lines; omit --json",
          ""});
   }
-  net::JsonWriter faults;
+  JsonWriter faults;
   faults.BeginArray();
   const auto report = [&](const storage::Fault& fault) {
     if (context.interrupted()) return;  // what could not be read any more is not a fault

@@ -3,13 +3,11 @@
 // goes on by itself, whether somebody follows it or not.
 #include "cmd/cli/command.h"
 #include "cmd/cluster_progress.h"
-#include "net/json.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 
 namespace trifecta::cmd {
 namespace {
-
-using net::JsonValue;
 
 // A change, as the node that began it describes it.
 struct Change {
@@ -43,7 +41,7 @@ std::string PlanText(const Change& change, const JsonValue& plan) {
 }
 
 Result<Change> ParseChange(std::string verb, std::string_view document) {
-  const auto json = net::ParseJson(document);
+  const auto json = ParseJson(document);
   if (!json.ok() || (*json)["node"]["id"].string().empty()) {
     return Status(StatusCode::kInternal, "invalid response: no node is identified");
   }
@@ -60,7 +58,7 @@ Result<Change> ParseChange(std::string verb, std::string_view document) {
 int TellEnd(Context& context, const Change& change) {
   Output& out = context.out();
   if (out.json()) {
-    net::JsonWriter json;
+    JsonWriter json;
     json.BeginObject().Key("operation").String(change.verb).Key("node").BeginObject();
     json.Key("id").String(change.id).Key("address").String(change.address).EndObject();
     json.Key("done").Bool(true);

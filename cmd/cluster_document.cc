@@ -3,13 +3,11 @@
 #include <algorithm>
 
 #include "cmd/cli/output.h"
-#include "net/json.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 
 namespace trifecta::cmd {
 namespace {
-
-using net::JsonValue;
 
 // Text of the document may come from the configuration of other nodes: a terminal must not obey it.
 std::string Text(const JsonValue& value) { return Escaped(value.string()); }
@@ -70,7 +68,7 @@ const NodeEntry* ClusterDocument::self() const {
 }
 
 Result<ClusterDocument> ParseCluster(std::string_view document) {
-  auto json = net::ParseJson(document);
+  auto json = ParseJson(document);
   if (!json.ok() || (*json)["health"].string().empty()) {
     return Status(StatusCode::kInternal, "invalid response: the 'health' field is missing");
   }

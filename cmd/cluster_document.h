@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "net/json.h"
 #include "storage/base/status.h"
+#include "storage/json/json.h"
 
 namespace trifecta::cmd {
 
@@ -62,7 +62,7 @@ struct ClusterDocument {
 
 // The patterns of a node of this document or of GET /nodes, joined by commas; "" if it reports
 // none.
-std::string MirrorPatternsOf(const net::JsonValue& node);
+std::string MirrorPatternsOf(const JsonValue& node);
 
 // kInternal when `document` is something else.
 Result<ClusterDocument> ParseCluster(std::string_view document);

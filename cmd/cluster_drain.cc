@@ -7,8 +7,8 @@
 #include "cmd/cli/command.h"
 #include "cmd/cluster_document.h"
 #include "cmd/cluster_progress.h"
-#include "net/json.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -25,14 +25,14 @@ struct Drained {
 };
 
 Result<Drained> Parse(std::string_view document) {
-  auto json = net::ParseJson(document);
+  auto json = ParseJson(document);
   if (!json.ok() || (*json)["node"]["address"].string().empty()) {
     return Status(StatusCode::kInternal, "invalid response: no node is identified");
   }
   Drained node{Escaped((*json)["node"]["id"].string()),
                std::string((*json)["node"]["address"].string()),
                {}};
-  for (const net::JsonValue& note : (*json)["notes"].array()) {
+  for (const JsonValue& note : (*json)["notes"].array()) {
     node.notes.push_back(StrCat("note: ", Escaped(note.string())));
   }
   return node;
@@ -56,7 +56,7 @@ std::optional<std::string> NodeOf(Context& context, int* failed) {
 
 // The node's own sentence, when its answer to /ready says that it is drained.
 std::optional<std::string> DrainedBy(std::string_view ready) {
-  auto json = net::ParseJson(ready);
+  auto json = ParseJson(ready);
   if (!json.ok() || !(*json)["drained"].boolean()) return std::nullopt;
   const auto& reasons = (*json)["reasons"].array();
   return reasons.empty() ? "drained" : Escaped(reasons.front().string());
@@ -87,7 +87,7 @@ int Follow(Context& context, const Drained& node, bool self) {
           out.Data(StrCat("node ", Escaped(node.address), ": ", *said, "\n"));
           return kExitDone;
         }
-        net::JsonWriter json;
+        JsonWriter json;
         json.BeginObject().Key("operation").String("drain").Key("node").BeginObject();
         json.Key("id").String(node.id).Key("address").String(node.address).EndObject();
         json.Key("done").Bool(true).Key("detail").String(*said);

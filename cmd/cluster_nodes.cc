@@ -4,7 +4,7 @@
 #include "cmd/cli/command.h"
 #include "cmd/cli/table.h"
 #include "cmd/cluster_document.h"
-#include "net/json.h"
+#include "storage/json/json.h"
 
 namespace trifecta::cmd {
 
@@ -16,12 +16,12 @@ int RunClusterNodes(Context& context) {
     out.Data(*document + "\n");
     return kExitDone;
   }
-  auto json = net::ParseJson(*document);
+  auto json = ParseJson(*document);
   if (!json.ok())
     return out.Fail({kExitServerError, "not_understood", json.status().message(), ""});
   const auto& nodes = (*json)["nodes"].array();
   const bool shows_roles = std::ranges::any_of(
-      nodes, [](const net::JsonValue& node) { return node["role"].string() == "search"; });
+      nodes, [](const JsonValue& node) { return node["role"].string() == "search"; });
   std::vector<TableColumn> columns({{"NODE", TableColumn::kAlways},
                                     {"ADDRESS", TableColumn::kAlways},
                                     {"ZONE", TableColumn::kAlways}});
@@ -31,7 +31,7 @@ int RunClusterNodes(Context& context) {
   columns.push_back({"STATUS", TableColumn::kAlways});  // last, because it may have spaces
   Table table(std::move(columns));
   const auto or_dash = [](const std::string& cell) { return cell.empty() ? "-" : cell; };
-  for (const net::JsonValue& node : nodes) {
+  for (const JsonValue& node : nodes) {
     std::vector<std::string> row = {Escaped(node["id"].string()), Escaped(node["host"].string()),
                                     or_dash(Escaped(node["zone"].string()))};
     if (shows_roles)

@@ -1,7 +1,7 @@
 #include "cmd/cli/command.h"
-#include "net/json.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
+#include "storage/json/json.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -16,7 +16,7 @@ std::string_view WithoutScheme(std::string_view address) {
 // "WORD<tab>ADDRESS ADDRESS ..." a line.
 int RunClusterOwners(Context& context) {
   Output& out = context.out();
-  net::JsonWriter json;
+  JsonWriter json;
   json.BeginObject().Key("owners").BeginArray();
   for (const std::string& word : context.arguments().positional) {
     if (Status valid = ValidatePrefix(word); !valid.ok()) {

@@ -4,8 +4,8 @@
 #include <chrono>
 #include <utility>
 
-#include "net/json.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -61,7 +61,7 @@ std::optional<std::string> ChangeInTurn(Context* context, std::string_view verb,
     Result<std::string> answer = context->client().ChangeCluster(verb, body);
     if (answer.ok()) return std::move(*answer);
     *refusal = context->client().problem();
-    const auto problem = net::ParseJson(refusal->body);
+    const auto problem = ParseJson(refusal->body);
     if (!problem.ok() || !(*problem)["change_under_way"].boolean()) return std::nullopt;
     if (!std::exchange(told, true)) {
       context->out().Note("waiting for another cluster change to finish");
@@ -77,7 +77,7 @@ std::optional<std::string> ChangeInTurn(Context* context, std::string_view verb,
 }
 
 std::string NodeChangeBody(const std::string& node, bool dry_run) {
-  net::JsonWriter json;
+  JsonWriter json;
   json.BeginObject().Key("node").String(node).Key("dry_run").Bool(dry_run);
   return json.EndObject().Take();
 }

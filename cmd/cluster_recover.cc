@@ -2,13 +2,11 @@
 // command shows what is lost, asks, and names the nodes that are given up: should another one have
 // answered or fallen silent meanwhile, the cluster refuses.
 #include "cmd/cli/command.h"
-#include "net/json.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 
 namespace trifecta::cmd {
 namespace {
-
-using net::JsonValue;
 
 std::string ListOf(const JsonValue& members) {
   std::string text;
@@ -47,7 +45,7 @@ int RunClusterRecover(Context& context) {
   const bool dry_run = context.arguments().Has("dry-run");
   const auto planned = context.client().ChangeCluster("recover", R"({"dry_run":true})");
   if (!planned.ok()) return context.FailCall();
-  const auto plan = net::ParseJson(*planned);
+  const auto plan = ParseJson(*planned);
   if (!plan.ok() || (*plan)["lost"].array().empty()) {
     return out.Fail(
         {kExitServerError, "not_understood", "invalid response: no lost node is listed", ""});
@@ -58,7 +56,7 @@ int RunClusterRecover(Context& context) {
   }
   if (!out.json()) out.RawError(LossText(*plan));
   if (const auto refused = context.Confirm("continue without the lost nodes")) return *refused;
-  net::JsonWriter body;
+  JsonWriter body;
   body.BeginObject().Key("lost").BeginArray();
   for (const JsonValue& member : (*plan)["lost"].array()) body.String(member["id"].string());
   body.EndArray().EndObject();

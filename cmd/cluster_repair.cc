@@ -4,14 +4,12 @@
 
 #include "cmd/cli/command.h"
 #include "cmd/cluster_document.h"
-#include "net/json.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
+#include "storage/json/json.h"
 
 namespace trifecta::cmd {
 namespace {
-
-using net::JsonValue;
 
 // From one look at a node's repair to the next.
 constexpr std::chrono::milliseconds kRepairPause{200};
@@ -55,12 +53,12 @@ class RepairCommand {
   void Repair(NodeRepair* repair) {
     const std::unique_ptr<net::Client> client =
         context_.MakeClientOf(repair->node->address, repair->node->self);
-    net::JsonWriter body;
+    JsonWriter body;
     body.BeginObject().Key("prefix").String(prefix_).Key("dry_run").Bool(dry_run_).EndObject();
     auto answer = client->ChangeCluster("repair", body.Take());
     for (uint64_t run = 0;;) {
       if (!answer.ok()) return Fail(*client, repair);
-      auto json = net::ParseJson(*answer);
+      auto json = ParseJson(*answer);
       if (!json.ok() || (*json)["run"].is_null()) {
         return repair->failures.push_back("invalid response");
       }
@@ -128,7 +126,7 @@ class RepairCommand {
   }
 
   void WriteJson(uint64_t entries, size_t whole) {
-    net::JsonWriter json;
+    JsonWriter json;
     json.BeginObject().Key("operation").String("repair").Key("prefix").String(prefix_);
     json.Key("dry_run").Bool(dry_run_).Key("entries").Number(entries);
     json.Key("whole").Bool(whole == done_.size()).Key("nodes").BeginArray();

@@ -1,15 +1,15 @@
 // cluster replace: the next node that joins takes the place of a dead one.
 #include "cmd/cli/command.h"
 #include "cmd/cluster_progress.h"
-#include "net/json.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 
 namespace trifecta::cmd {
 
 int RunClusterReplace(Context& context) {
   Output& out = context.out();
   const bool dry_run = context.arguments().Has("dry-run");
-  net::JsonWriter body;
+  JsonWriter body;
   body.BeginObject().Key("node").String(context.arguments().positional.at(0));
   body.Key("dry_run").Bool(dry_run).EndObject();
   net::Problem refusal;
@@ -19,7 +19,7 @@ int RunClusterReplace(Context& context) {
     out.Data(*answer + "\n");
     return kExitDone;
   }
-  const auto json = net::ParseJson(*answer);
+  const auto json = ParseJson(*answer);
   const std::string address = json.ok() ? Escaped((*json)["node"]["address"].string()) : "";
   if (address.empty()) {
     return out.Fail(

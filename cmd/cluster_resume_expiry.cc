@@ -1,6 +1,6 @@
 // cluster resume-expiry: confirms the cluster time after a large step forward.
 #include "cmd/cli/command.h"
-#include "net/json.h"
+#include "storage/json/json.h"
 
 namespace trifecta::cmd {
 
@@ -8,13 +8,13 @@ int RunClusterResumeExpiry(Context& context) {
   Output& out = context.out();
   const auto response = context.client().ChangeCluster("resume-expiry", "{}");
   if (!response.ok()) return context.FailCall();
-  const Result<net::JsonValue> json = net::ParseJson(*response);
+  const Result<JsonValue> json = ParseJson(*response);
   if (!json.ok()) return out.Fail({kExitServerError, "not_understood", "invalid response", ""});
-  const net::JsonValue::Array& unconfirmed = (*json)["notes"].array();
+  const JsonValue::Array& unconfirmed = (*json)["notes"].array();
   if (out.json()) {
     out.Data(*response + "\n");
   } else {
-    for (const net::JsonValue& note : unconfirmed) out.Note(note.string());
+    for (const JsonValue& note : unconfirmed) out.Note(note.string());
     if (unconfirmed.empty()) out.Data("expiry runs on all nodes\n");
   }
   return unconfirmed.empty() ? kExitDone : kExitPartial;

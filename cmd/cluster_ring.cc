@@ -1,13 +1,13 @@
 #include "cmd/cli/command.h"
-#include "net/json.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 
 namespace trifecta::cmd {
 namespace {
 
-std::string Joined(const net::JsonValue& addresses) {
+std::string Joined(const JsonValue& addresses) {
   std::string line;
-  for (const net::JsonValue& address : addresses.array()) {
+  for (const JsonValue& address : addresses.array()) {
     line += StrCat(line.empty() ? "" : " ", Escaped(address.string()));
   }
   return line;
@@ -25,12 +25,12 @@ int RunClusterRing(Context& context) {
     out.Data(*document + "\n");
     return kExitDone;
   }
-  auto json = net::ParseJson(*document);
+  auto json = ParseJson(*document);
   if (!json.ok()) {
     return out.Fail({kExitServerError, "not_understood", json.status().message(), ""});
   }
   std::string text;
-  for (const net::JsonValue& partition : (*json)["partitions"].array()) {
+  for (const JsonValue& partition : (*json)["partitions"].array()) {
     text += StrCat(partition["partition"].number(), "\t", Escaped(partition["begin"].string()),
                    "\t", partition["bytes"].number(), "\t", Joined(partition["owners"]));
     if (!partition["moving_to"].is_null()) {

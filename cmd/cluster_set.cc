@@ -1,8 +1,8 @@
 // cluster set: changes a setting that belongs to the whole cluster.
 #include "cmd/cli/command.h"
 #include "cmd/cluster_progress.h"
-#include "net/json.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 
 namespace trifecta::cmd {
 
@@ -10,7 +10,7 @@ int RunClusterSet(Context& context) {
   Output& out = context.out();
   const std::string& key = context.arguments().positional.at(0);
   const std::string& value = context.arguments().positional.at(1);
-  net::JsonWriter body;
+  JsonWriter body;
   body.BeginObject().Key("key").String(key).Key("value").String(value).EndObject();
   net::Problem refusal;
   const auto answer = ChangeInTurn(&context, "set", body.Take(), &refusal);
@@ -20,9 +20,9 @@ int RunClusterSet(Context& context) {
     return kExitDone;
   }
   out.Data(StrCat(key, " is ", value.empty() ? "empty" : value, " for the whole cluster\n"));
-  const auto json = net::ParseJson(*answer);
+  const auto json = ParseJson(*answer);
   if (!json.ok()) return kExitDone;
-  for (const net::JsonValue& note : (*json)["notes"].array()) out.Note(note.string());
+  for (const JsonValue& note : (*json)["notes"].array()) out.Note(note.string());
   return kExitDone;
 }
 

@@ -9,10 +9,10 @@
 #include "cmd/load/settings_change.h"
 #include "cmd/rederive.h"
 #include "net/fields_setting.h"
-#include "net/json.h"
-#include "net/json_source.h"
 #include "storage/base/key.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
+#include "storage/json/json_source.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -30,8 +30,8 @@ std::optional<int> RefuseCollectionName(Context& context) {
 std::string_view LabelOf(const net::Setting& setting) { return setting.flag().substr(2); }
 
 // Leaves the object open.
-net::JsonWriter CollectionJson(const net::CollectionInfo& collection) {
-  net::JsonWriter json;
+JsonWriter CollectionJson(const net::CollectionInfo& collection) {
+  JsonWriter json;
   net::WriteSettings(collection.settings, json.BeginObject().Key("name").String(collection.name));
   return json;
 }
@@ -54,7 +54,7 @@ int RunCollectionList(Context& context) {
   Table table({{"NAME", TableColumn::kAlways},
                {"TYPE", TableColumn::kAlways},
                {"COUNT", TableColumn::kAlways, true}});
-  net::JsonWriter json;
+  JsonWriter json;
   json.BeginObject().Key("collections").BeginArray();
   std::string after;
   do {
@@ -129,7 +129,7 @@ int RunCollectionSet(Context& context) {
   if (arguments.Has("no-wait") && !rederives)
     return context.FailUsage(InvalidArgument("--no-wait requires --rederive"));
   std::string& text = values.begin()->second;
-  if (rederives) text = net::WithMember(net::WithoutJsonSpace(text), "rederive", "true");
+  if (rederives) text = net::WithMember(WithoutJsonSpace(text), "rederive", "true");
   if (arguments.Has("dry-run")) return PreviewFields(context, name, text);
   if (sets_fields) NoteOnFields(context, name, text);
   const auto changed = context.client().ChangeCollection(name, values);
@@ -169,7 +169,7 @@ int RunCollectionShow(Context& context) {
   const std::vector<std::string> ignored =
       net::IndexSetting::Of(net::kIndexSetting.In(shown->settings))->Ignored();
   if (out.json()) {
-    net::JsonWriter json = CollectionJson(*shown);
+    JsonWriter json = CollectionJson(*shown);
     if (!ignored.empty()) json.Key("ignored").Strings(ignored);
     if (shown->is_sealed) json.Key("sealed").Bool(true);
     if (!shown->moving_to.empty()) json.Key("moving_to").String(shown->moving_to);
@@ -216,7 +216,7 @@ int RunCollectionDrop(Context& context) {
     return out.Fail(error);
   }
   if (out.json()) {
-    net::JsonWriter json;
+    JsonWriter json;
     json.BeginObject().Key("name").String(name).Key("existed").Bool(*existed);
     out.Data(json.EndObject().Take() + "\n");
   } else {

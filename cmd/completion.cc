@@ -41,10 +41,10 @@ std::vector<std::string> GlobalsOf(const std::vector<std::string>& line) {
 
 std::vector<std::string> MatchingNodes(Context* context, const std::string& begin) {
   const auto document = context->client().Nodes();
-  const auto json = document.ok() ? net::ParseJson(*document) : document.status();
+  const auto json = document.ok() ? ParseJson(*document) : document.status();
   if (!json.ok()) return {};
   std::vector<std::string> addresses;
-  for (const net::JsonValue& node : (*json)["nodes"].array()) {
+  for (const JsonValue& node : (*json)["nodes"].array()) {
     const std::string_view address = node["host"].string();
     if (address.starts_with(begin)) addresses.emplace_back(address);
   }

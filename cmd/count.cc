@@ -1,9 +1,9 @@
 #include "cmd/cli/command.h"
 #include "cmd/tag_option.h"
 #include "cmd/word_hints.h"
-#include "net/json.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
+#include "storage/json/json.h"
 
 namespace trifecta::cmd {
 
@@ -19,7 +19,7 @@ int RunCount(Context& context) {
   auto count = context.client().Count(prefix);
   if (!count.ok()) return context.FailCall();
   if (out.json()) {
-    net::JsonWriter json;
+    JsonWriter json;
     json.BeginObject().Key("prefix").String(prefix).Key("count").Number(*count);
     out.Data(json.EndObject().Take() + "\n");
   } else {

@@ -57,7 +57,7 @@ class Dump {
       std::string text(count_ > 0 ? "," : DumpJsonBegin(false));
       if (weights_)
         text += net::WordJson({word.word, word.weight.value_or(0), {}, "", {}, word.lifetime});
-      if (!weights_) net::AppendJsonString(&text, word.word);
+      if (!weights_) AppendJsonString(&text, word.word);
       printed = out_.Data(text);
     } else {
       printed = out_.Word(word.word, terminator_, weights_ ? word.weight.value_or(0) : kNoWeight);

@@ -48,7 +48,7 @@ std::string LookupJson(const std::string& word, const net::WordLookup& entry, bo
     std::string json = net::ItemJson({entry.item, entry.weight, {}, {}});
     return json.insert(json.size() - 1, R"(,"found":true)");
   }
-  net::JsonWriter json;
+  JsonWriter json;
   json.BeginObject().Key(is_item ? "id" : "word").String(word).Key("found").Bool(entry.found);
   if (entry.found) json.Key("weight").Number(entry.weight);
   if (!entry.value.empty()) json.Key("value").Raw(entry.value);
@@ -72,7 +72,7 @@ int RunGet(Context& context) {
   }
   context.ApplyRecordsOption();
   bool any = false, refused = false, items = false;
-  net::JsonWriter json;
+  JsonWriter json;
   json.BeginArray();
   for (const std::string& word : context.arguments().positional) {
     if (Status valid = ValidateWord(word); !valid.ok()) {

@@ -1,6 +1,6 @@
 #include "cmd/node_state.h"
-#include "net/json.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 
 namespace trifecta::cmd {
 
@@ -10,7 +10,7 @@ int RunHealth(Context& context) {
   Output& out = context.out();
   const std::string node = context.client().node();
   if (out.json()) {
-    net::JsonWriter json;
+    JsonWriter json;
     json.BeginObject().Key("healthy").Bool(state->healthy()).Key("node").String(node);
     json.Key("ready").Bool(state->ready).Key("detail").String(state->Sentence());
     out.Data(json.EndObject().Take() + "\n");

@@ -1,10 +1,10 @@
 #include "cmd/cli/command.h"
 #include "cmd/lifetime_options.h"
 #include "cmd/word_hints.h"
-#include "net/json.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
 #include "storage/base/word.h"
+#include "storage/json/json.h"
 
 namespace trifecta::cmd {
 
@@ -33,7 +33,7 @@ int RunIncrement(Context& context) {
   const bool found = weight->has_value();
   const bool items = context.client().scope().items;
   if (out.json()) {
-    net::JsonWriter json;
+    JsonWriter json;
     json.BeginObject().Key(items ? "id" : "word").String(word).Key("found").Bool(found);
     if (found) json.Key("weight").Number(**weight);
     if (blocked) json.Key("blocked").Bool(true);

@@ -8,12 +8,12 @@
 #include "cmd/cli/command.h"
 #include "cmd/lifetime_options.h"
 #include "cmd/tag_option.h"
-#include "net/json.h"
 #include "net/search_key.h"
 #include "net/secret_file.h"
 #include "storage/base/clock.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
+#include "storage/json/json.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -33,7 +33,7 @@ Result<net::SearchScope> ScopeOfKey(const Context& context) {
 }
 
 int PrintKey(Output& out, const std::string& key, std::optional<uint64_t> expires) {
-  net::JsonWriter json;
+  JsonWriter json;
   json.BeginObject().Key("key").String(key).Key("expires");
   (expires ? json.Number(*expires) : json.Null()).EndObject();
   out.Data((out.json() ? json.Take() : key) + "\n");

@@ -2,17 +2,17 @@
 #include <algorithm>
 
 #include "cmd/cli/command.h"
-#include "net/json_source.h"
 #include "net/result_kind.h"
 #include "storage/base/text.h"
+#include "storage/json/json_source.h"
 
 namespace trifecta::cmd {
 namespace {
 
 std::string KindOfMiss(const net::FoundItem& item) {
-  const Result<net::JsonValue> tags = net::ParseJson(net::JsonMember(item.json, "tags"));
+  const Result<JsonValue> tags = ParseJson(JsonMember(item.json, "tags"));
   if (!tags.ok()) return "";
-  for (const net::JsonValue& tag : tags->array()) {
+  for (const JsonValue& tag : tags->array()) {
     if (std::ranges::count(net::kResultTags, tag.string()) > 0)
       return std::string(tag.string().substr(net::kResultTagPrefix.size()));
   }
@@ -21,7 +21,7 @@ std::string KindOfMiss(const net::FoundItem& item) {
 
 int PrintMisses(Output& out, const net::SearchPage& page) {
   const size_t count = page.items ? std::min(page.items->size(), page.weights.size()) : 0;
-  net::JsonWriter json;
+  JsonWriter json;
   json.BeginObject().Key("misses").BeginArray();
   for (size_t i = 0; page.items && i < count; ++i) {
     const std::string kind = KindOfMiss((*page.items)[i]);

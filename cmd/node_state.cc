@@ -1,16 +1,16 @@
 #include "cmd/node_state.h"
 
-#include "net/json.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 
 namespace trifecta::cmd {
 namespace {
 
 std::vector<std::string> ReasonsOf(const std::string& body) {
-  auto json = net::ParseJson(body);
+  auto json = ParseJson(body);
   std::vector<std::string> reasons;
   if (!json.ok()) return reasons;
-  for (const net::JsonValue& reason : (*json)["reasons"].array()) {
+  for (const JsonValue& reason : (*json)["reasons"].array()) {
     reasons.push_back(Escaped(reason.string()));
   }
   if (reasons.empty() && !(*json)["detail"].string().empty()) {

@@ -3,8 +3,8 @@
 
 #include "cmd/cli/command.h"
 #include "cmd/node_state.h"
-#include "net/json.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -39,7 +39,7 @@ int RunPing(Context& context) {
   const auto average = sum / *count;
   const std::string node = context.client().node();
   if (context.out().json()) {
-    net::JsonWriter json;
+    JsonWriter json;
     json.BeginObject().Key("node").String(node).Key("count").Number(*count);
     json.Key("min_ms").Raw(Milliseconds(min)).Key("avg_ms").Raw(Milliseconds(average));
     json.Key("max_ms").Raw(Milliseconds(max));

@@ -7,9 +7,9 @@
 
 #include "cmd/load/progress.h"
 #include "net/fields_setting.h"
-#include "net/json_source.h"
 #include "net/record/veil.h"
 #include "storage/base/text.h"
+#include "storage/json/json_source.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -20,9 +20,9 @@ std::string CountOfItems(uint64_t count) {
   return StrCat(Thousands(count), count == 1 ? " item" : " items");
 }
 
-void WarnOfFailures(const net::JsonValue& errors, Output* out) {
+void WarnOfFailures(const JsonValue& errors, Output* out) {
   for (size_t i = 0; i < std::min(errors.array().size(), kShownFailures); ++i) {
-    const net::JsonValue& error = errors.array()[i];
+    const JsonValue& error = errors.array()[i];
     const std::string item = error["id"].is_null() ? ""
                                                    : StrCat("item '", error["id"].string(), "', ",
                                                             error["member"].string(), ": ");
@@ -31,7 +31,7 @@ void WarnOfFailures(const net::JsonValue& errors, Output* out) {
 }
 
 void PrintNotesOf(std::string_view preview, Output* out) {
-  const Result<net::JsonValue> notes = net::ParseJson(net::JsonMember(preview, "notes"));
+  const Result<JsonValue> notes = ParseJson(JsonMember(preview, "notes"));
   for (size_t i = 0; notes.ok() && i < notes->array().size(); ++i)
     out->Note("note: " + Escaped(notes->array()[i].string()));
 }
@@ -54,8 +54,8 @@ Result<std::string> PollDerivation(Context& context, const std::string& name) {
       });
   for (auto pause = kPauseMin;; pause = std::min(2 * pause, kPauseMax)) {
     Result<std::string> report = client.Derivation(name);
-    if (!report.ok() || net::JsonMember(*report, "done") == "true") return report;
-    const uint64_t left = ParseDecimal<uint64_t>(net::JsonMember(*report, "stale")).value_or(0);
+    if (!report.ok() || JsonMember(*report, "done") == "true") return report;
+    const uint64_t left = ParseDecimal<uint64_t>(JsonMember(*report, "stale")).value_or(0);
     stale_max = std::max(left, stale_max.load());
     if (stale.exchange(left) == left) {
       const auto found = client.FindCollection(name);
@@ -74,17 +74,17 @@ int PreviewFields(Context& context, const std::string& name, const std::string& 
   const Result<std::string> preview = context.client().Preview(name, fields);
   if (!preview.ok()) return context.FailCall();
   const auto part = [&preview](std::string_view member) {
-    Result<net::JsonValue> json = net::ParseJson(net::JsonMember(*preview, member));
-    return json.ok() ? std::move(*json) : net::JsonValue();
+    Result<JsonValue> json = ParseJson(JsonMember(*preview, member));
+    return json.ok() ? std::move(*json) : JsonValue();
   };
-  if (const net::JsonValue doubt = part("doubt"); !doubt.is_null())
+  if (const JsonValue doubt = part("doubt"); !doubt.is_null())
     return out.Fail({kExitRefused, "invalid_collection", Escaped(doubt.string()), ""});
   const uint64_t failed = part("rejected").number();
   if (out.json()) {
     out.Data(*preview + "\n");
     return failed > 0 ? kExitPartial : kExitDone;
   }
-  for (const std::string_view item : net::JsonParts(net::JsonMember(*preview, "items")))
+  for (const std::string_view item : JsonParts(JsonMember(*preview, "items")))
     out.Json(StrCat(item, '\n'));
   out.Flush();
   WarnOfFailures(part("errors"), &out);
@@ -108,12 +108,11 @@ void NoteOnFields(Context& context, const std::string& name, const std::string& 
     PrintNotesOf(*preview, &context.out());
 }
 
-int AwaitDerivation(Context& context, const std::string& name, bool withholds,
-                    net::JsonWriter summary) {
+int AwaitDerivation(Context& context, const std::string& name, bool withholds, JsonWriter summary) {
   Output& out = context.out();
   context.client().LearnNodes();
   const Result<std::string> text = PollDerivation(context, name);
-  const Result<net::JsonValue> report = text.ok() ? net::ParseJson(*text) : text.status();
+  const Result<JsonValue> report = text.ok() ? ParseJson(*text) : text.status();
   if (report.status().code() == StatusCode::kConflict)
     return out.Fail({kExitPartial, "conflict", report.status().message(), ""});
   if (!report.ok()) {

@@ -15,7 +15,6 @@ void NoteOnFields(Context& context, const std::string& name, const std::string& 
 
 // Waits until no item is stale, and reports. Returns the exit status. `summary` is an open JSON
 // object, which is printed with --json. `withholds`: the collection has the setting `withheld`.
-int AwaitDerivation(Context& context, const std::string& name, bool withholds,
-                    net::JsonWriter summary);
+int AwaitDerivation(Context& context, const std::string& name, bool withholds, JsonWriter summary);
 
 }  // namespace trifecta::cmd

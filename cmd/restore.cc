@@ -7,8 +7,8 @@
 #include "cmd/load/load_failure.h"
 #include "cmd/load/load_summary.h"
 #include "cmd/load/restore_job.h"
-#include "net/json.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -113,7 +113,7 @@ class Restore {
   // Says what is in a whole backup.
   int Tell() {
     if (out_.json()) {
-      net::JsonWriter json;
+      JsonWriter json;
       json.BeginObject().Key("cluster").String(head_.cluster);
       json.Key("cluster_id").String(head_.cluster_id).Key("started").String(head_.started);
       json.Key("finished").String(end_.finished).Key("words").Number(end_.words);

@@ -309,8 +309,8 @@ bool AreRulesInJson(std::string_view text) {
 
 Result<net::RuleGroups> ParseRuleJson(const net::RuleList& list, std::string_view text) {
   const auto json =
-      net::ParseJson(text.find('[') < text.find('{') ? StrCat("{\"", list.name, "\":", text, '}')
-                                                     : std::string(text));
+      ParseJson(text.find('[') < text.find('{') ? StrCat("{\"", list.name, "\":", text, '}')
+                                                : std::string(text));
   Result<net::RuleGroups> groups = json.ok() ? list.Parse(*json) : json.status();
   if (!groups.ok())
     return InvalidArgument(

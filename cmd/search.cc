@@ -5,11 +5,11 @@
 #include "cmd/cli/command.h"
 #include "cmd/tag_option.h"
 #include "cmd/word_hints.h"
-#include "net/json.h"
-#include "net/json_source.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
 #include "storage/base/word.h"
+#include "storage/json/json.h"
+#include "storage/json/json_source.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -67,21 +67,21 @@ std::string Highlighted(const Output& out, const std::string& text, const net::F
 }
 
 // An explanation's scalar.
-std::string ExplainedValue(const net::JsonValue& value) {
+std::string ExplainedValue(const JsonValue& value) {
   if (!value.string().empty()) return Escaped(value.string());
   if (std::holds_alternative<bool>(value.value_)) return value.boolean() ? "true" : "false";
   return (std::ostringstream() << std::setprecision(9) << value.real()).str();
 }
 
 // Release 0.3.0 reports only whole costs.
-std::string ExplainedCost(const net::JsonValue& of) {
+std::string ExplainedCost(const JsonValue& of) {
   return ExplainedValue(of[of["exact_cost"].is_null() ? "cost" : "exact_cost"]);
 }
 
 // Indented lines: one per term, and one for the item.
-std::string Explanation(const net::JsonValue& explain) {
+std::string Explanation(const JsonValue& explain) {
   std::string text;
-  for (const net::JsonValue& term : explain["terms"].array()) {
+  for (const JsonValue& term : explain["terms"].array()) {
     StrAppend(&text, "  ", ExplainedValue(term["term"]), ": ", ExplainedValue(term["match"]));
     if (!term["text"].string().empty()) StrAppend(&text, " ", Quoted(term["text"].string()));
     if (!term["in"].is_null())
@@ -188,7 +188,7 @@ class Search {
       const uint64_t weight = i < page.weights.size() ? page.weights[i] : kNoWeight;
       if (out_.json()) {
         std::string text(any_ ? "," : "");
-        net::AppendJsonString(&text, word);
+        AppendJsonString(&text, word);
         if (!out_.Data(text)) return false;
         if (weight != kNoWeight) weights_ += StrCat(any_ ? "," : "", weight);
         if (request_.values) values_ += StrCat(any_ ? "," : "", page.values[i]);
@@ -233,8 +233,8 @@ class Search {
   // After an empty line, each tag with its count.
   void PrintFacets() {
     if (any_) out_.Data({&terminator_, 1});
-    for (const net::MemberText& facet : net::MembersOf(counted_.facets)) {
-      for (const net::MemberText& value : net::MembersOf(facet.value))
+    for (const MemberText& facet : MembersOf(counted_.facets)) {
+      for (const MemberText& value : MembersOf(facet.value))
         out_.Word(StrCat(facet.name, '=', value.name), terminator_,
                   ParseDecimal<uint64_t>(value.value).value_or(0));
     }
@@ -256,7 +256,7 @@ class Search {
                   ",\"exhaustive\":", counted_.exhaustive ? "true" : "false");
       end += ",\"next\":";
       if (more_) {
-        net::AppendJsonString(&end, request_.after);
+        AppendJsonString(&end, request_.after);
       } else {
         end += "null";
       }

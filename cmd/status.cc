@@ -1,6 +1,6 @@
 #include "cmd/node_state.h"
-#include "net/json.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -24,7 +24,7 @@ void PrintNode(Output* out, const NodeState& state) {
 }
 
 std::string VersionOf(const std::string& document) {
-  auto json = net::ParseJson(document);
+  auto json = ParseJson(document);
   return json.ok() ? Escaped((*json)["version"].string()) : "";
 }
 
@@ -39,7 +39,7 @@ int RunStatus(Context& context) {
   Output& out = context.out();
   const std::string node = context.client().node();
   if (out.json()) {
-    net::JsonWriter json;
+    JsonWriter json;
     json.BeginObject().Key("node").String(node).Key("version").String(version);
     json.Key("ready").Bool(state->ready).Key("detail").String(state->Sentence());
     json.Key("cluster").Raw(state->document);

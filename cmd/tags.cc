@@ -1,6 +1,6 @@
 #include "cmd/cli/command.h"
 #include "cmd/tag_option.h"
-#include "net/json.h"
+#include "storage/json/json.h"
 
 namespace trifecta::cmd {
 
@@ -18,11 +18,11 @@ int RunTags(Context& context) {
   if (!body.ok()) return context.FailCall();
 
   Output& out = context.out();
-  const net::JsonValue found = *net::ParseJson(*body);
+  const JsonValue found = *ParseJson(*body);
   if (out.json()) {
     out.Json(*body + "\n");
   } else {
-    for (const net::JsonValue& tag : found["tags"].array())
+    for (const JsonValue& tag : found["tags"].array())
       out.Word(tag["value"].string(), '\n', tag["count"].number());
     out.Flush();
     if (!found["exhaustive"].is_null() && !found["exhaustive"].boolean())

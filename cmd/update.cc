@@ -2,17 +2,17 @@
 #include "cmd/lifetime_options.h"
 #include "cmd/words.h"
 #include "net/item_patch.h"
-#include "net/json_source.h"
 #include "net/named_details.h"
 #include "storage/base/nfc.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
+#include "storage/json/json_source.h"
 
 namespace trifecta::cmd {
 namespace {
 
 Result<std::string> PatchOfArguments(const Arguments& arguments) {
-  net::JsonWriter json;
+  JsonWriter json;
   json.BeginObject();
   if (arguments.Has("text")) json.Key("text").String(arguments.Value("text"));
   if (arguments.Has("weight")) {
@@ -27,7 +27,7 @@ Result<std::string> PatchOfArguments(const Arguments& arguments) {
     if (!arguments.Has(member.option.key())) continue;
     net::ItemObject part;
     TRIFECTA_RETURN_IF_ERROR(ReadMemberOption(arguments, member, &part.item));
-    const std::string content(net::JsonMember(net::ItemJson(part), member.name));
+    const std::string content(JsonMember(net::ItemJson(part), member.name));
     json.Key(member.name).Raw(content.empty() ? "null" : content);
   }
   if (arguments.Has("detail")) {
@@ -82,7 +82,7 @@ int RunUpdate(Context& context) {
   const auto item = context.client().UpdateItem(id, *patch);
   if (!item.ok()) return context.FailCall();
   if (out.json()) {
-    net::JsonWriter missing;
+    JsonWriter missing;
     missing.BeginObject().Key("id").String(id).Key("found").Bool(false).EndObject();
     out.Data(item->value_or(missing.Take()) + "\n");
   } else {

@@ -86,7 +86,7 @@ Result<std::string> ValueOfArguments(const Context& context) {
   if (!arguments.Has("value")) return std::string();
   const std::string text = arguments.Value("value");
   if (!IsValidUtf8(text)) return Status(StatusCode::kInvalidValue, "not valid UTF-8");
-  return net::ParseValue(net::JsonWriter().String(text).Take(), member);
+  return net::ParseValue(JsonWriter().String(text).Take(), member);
 }
 
 Result<std::optional<Item>> ItemPartsOf(const Context& context) {
@@ -200,7 +200,7 @@ Status SendTogether(net::Client* client, const WordWrite& write,
 }
 
 void PrintJson(Output* out, const Tally& tally, const Names& names) {
-  net::JsonWriter json;
+  JsonWriter json;
   json.BeginObject();
   json.Key(names.changed).Number(tally.changed);
   if (names.unchanged != nullptr) json.Key(names.unchanged).Number(tally.unchanged);

@@ -8,7 +8,7 @@ trifecta_compile_by_folder(trifecta_net)
 set_source_files_properties(http/peer_server.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 # Boost.Beast is slow to compile, and this file seldom changes.
 set_source_files_properties(peer/http_reply_parser.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-target_link_libraries(trifecta_net PUBLIC trifecta_storage
+target_link_libraries(trifecta_net PUBLIC trifecta_records
                       PRIVATE PkgConfig::HTTPLIB PkgConfig::SIMDJSON PkgConfig::ZLIB
                               PkgConfig::ZSTD PkgConfig::OPENSSL ${LIBCSV} PkgConfig::LIBARCHIVE
                               PkgConfig::EXPAT)

@@ -7,10 +7,10 @@
 
 #include "net/algolia_name.h"
 #include "net/fields_setting.h"
-#include "net/json.h"
 #include "net/search_key.h"
 #include "storage/base/ascii.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 
 namespace trifecta::net {
 namespace {

@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "net/half_life.h"
-#include "net/json_source.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
+#include "storage/json/json_source.h"
 
 namespace trifecta::net {
 namespace {

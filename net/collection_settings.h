@@ -16,10 +16,10 @@
 #include "net/algolia_setting.h"
 #include "net/fields_history.h"
 #include "net/fields_setting.h"
-#include "net/json.h"
 #include "net/language_setting.h"
 #include "net/protocol_version.h"
 #include "storage/base/key.h"
+#include "storage/json/json.h"
 
 namespace trifecta::net {
 

@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
-#include "net/json.h"
 #include "storage/base/details.h"
+#include "storage/json/json.h"
 
 namespace trifecta::net {
 

@@ -11,9 +11,9 @@
 #include <vector>
 
 #include "net/entry_json.h"
-#include "net/json_document.h"
-#include "net/json_source.h"
 #include "net/named_details.h"
+#include "storage/json/json_document.h"
+#include "storage/json/json_source.h"
 
 namespace trifecta::net {
 

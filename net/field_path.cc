@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <vector>
 
-#include "net/json.h"
-#include "net/json_source.h"
+#include "storage/json/json.h"
+#include "storage/json/json_source.h"
 
 namespace trifecta::net {
 namespace {

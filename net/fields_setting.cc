@@ -6,11 +6,11 @@
 #include <vector>
 
 #include "net/field_path.h"
-#include "net/json.h"
-#include "net/json_source.h"
 #include "storage/base/item_members.h"
 #include "storage/base/tags.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
+#include "storage/json/json_source.h"
 
 namespace trifecta::net {
 namespace {

@@ -9,8 +9,8 @@
 #include <string_view>
 #include <vector>
 
-#include "net/json.h"
 #include "storage/base/status.h"
+#include "storage/json/json.h"
 
 namespace trifecta::net {
 

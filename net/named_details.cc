@@ -4,8 +4,8 @@
 #include <set>
 #include <utility>
 
-#include "net/json.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 
 namespace trifecta::net {
 

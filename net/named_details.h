@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "net/json_document.h"
 #include "storage/base/details.h"
+#include "storage/json/json_document.h"
 
 namespace trifecta::net {
 

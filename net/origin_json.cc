@@ -4,11 +4,11 @@
 #include <utility>
 #include <vector>
 
-#include "net/json.h"
-#include "net/json_source.h"
 #include "net/named_details.h"
 #include "storage/base/entry.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
+#include "storage/json/json_source.h"
 
 namespace trifecta::net {
 namespace {

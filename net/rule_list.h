@@ -9,8 +9,8 @@
 #include <string_view>
 #include <vector>
 
-#include "net/json.h"
 #include "net/protocol_version.h"
+#include "storage/json/json.h"
 
 namespace trifecta::net {
 

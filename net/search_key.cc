@@ -7,9 +7,9 @@
 #include <variant>
 
 #include "net/algolia_key.h"
-#include "net/json.h"
 #include "net/secret_file.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 
 namespace trifecta::net {
 namespace {

@@ -1,6 +1,6 @@
 # Options of the product's libraries in sanitized builds.
 if(TRIFECTA_FUZZ)
-  foreach(library storage net client replication upgrade daemon cmd)
+  foreach(library storage records net client replication upgrade daemon cmd)
     target_compile_options(trifecta_${library} PRIVATE -fsanitize=fuzzer-no-link)
     if(TRIFECTA_TESTS)
       # Tracing comparisons helps a long fuzz run, but slows every test down.

@@ -24,7 +24,7 @@ std::string Seal(std::string_view line, uint32_t crc) {
 }
 
 std::string SettingsObject(const BackupCollection& collection, const RuleMemberCounts& members) {
-  net::JsonWriter json;
+  JsonWriter json;
   json.BeginObject().Key("collection").String(collection.name);
   net::WriteSettings(net::ShownSettings(collection.settings), json);
   for (const net::RuleList& list : net::kRuleLists) {
@@ -35,7 +35,7 @@ std::string SettingsObject(const BackupCollection& collection, const RuleMemberC
 }
 
 std::string RuleMemberObject(const net::RuleList& list, std::string_view member, uint64_t group) {
-  net::JsonWriter json;
+  JsonWriter json;
   json.BeginObject().Key(list.singular).String(member).Key("group").Number(group);
   return json.EndObject().Take();
 }
@@ -63,7 +63,7 @@ uint64_t BackupCollection::WeightAt(uint64_t weight, uint64_t now) const {
 }
 
 std::string HeadLine(const BackupHead& head) {
-  net::JsonWriter json;
+  JsonWriter json;
   json.BeginObject().Key(kVersionKey).Number(head.format);
   json.Key("cluster").String(head.cluster).Key("cluster_id").String(head.cluster_id);
   json.Key("started").String(head.started).EndObject();
@@ -91,7 +91,7 @@ std::string RuleMemberLines(const BackupCollection& collection) {
 }
 
 std::string EndLine(const BackupEnd& end, uint32_t crc, uint64_t format) {
-  net::JsonWriter json;
+  JsonWriter json;
   json.BeginObject().Key("words").Number(end.words);
   if (format > 1) json.Key("blocks").Number(end.blocks).Key("collections").Number(end.collections);
   json.Key("finished").String(end.finished);
@@ -100,7 +100,7 @@ std::string EndLine(const BackupEnd& end, uint32_t crc, uint64_t format) {
 }
 
 Result<BackupHead> ParseHeadLine(std::string_view line) {
-  const auto json = net::ParseJson(line);
+  const auto json = ParseJson(line);
   if (!json.ok() || (*json)[kVersionKey].is_null()) {
     return InvalidArgument("not a Trifecta backup");
   }
@@ -117,7 +117,7 @@ Result<BackupHead> ParseHeadLine(std::string_view line) {
 
 Result<BackupCollection> ParseCollectionLine(std::string_view line, RuleMemberCounts* members) {
   const Status corrupt(StatusCode::kDataDamaged, "invalid collection");
-  const auto json = net::ParseJson(line);
+  const auto json = ParseJson(line);
   if (!json.ok()) return corrupt;
   const Result<net::SettingValues> settings = net::ParseSettings(*json, true);
   if (!settings.ok()) return corrupt;
@@ -137,7 +137,7 @@ Result<BackupCollection> ParseCollectionLine(std::string_view line, RuleMemberCo
 
 bool ParseRuleMemberLine(const net::RuleList& list, std::string_view line,
                          net::RuleGroups* groups) {
-  const auto json = net::ParseJson(line);
+  const auto json = ParseJson(line);
   if (!json.ok()) return false;
   if (groups->empty() || (*json)["group"].number() > groups->size()) groups->emplace_back();
   const std::string& member = groups->back().emplace_back((*json)[list.singular].string());
@@ -146,7 +146,7 @@ bool ParseRuleMemberLine(const net::RuleList& list, std::string_view line,
 
 Result<BackupEnd> ParseEndLine(std::string_view line, uint32_t crc) {
   const size_t crc_at = line.rfind(kBeforeCrc);
-  const auto json = net::ParseJson(line);
+  const auto json = ParseJson(line);
   if (crc_at == std::string_view::npos || !json.ok()) {
     return Status(StatusCode::kDataDamaged, "the backup is truncated or corrupt");
   }

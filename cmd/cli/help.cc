@@ -4,9 +4,9 @@
 
 #include "cmd/cli/command.h"
 #include "cmd/cli/table.h"
-#include "net/json.h"
 #include "storage/base/suggest.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -139,7 +139,7 @@ std::string GroupHelp(std::string_view group) {
   return text;
 }
 
-void WriteOptions(net::JsonWriter* json, std::span<const OptionSpec> options) {
+void WriteOptions(JsonWriter* json, std::span<const OptionSpec> options) {
   json->Key("options").BeginArray();
   for (const OptionSpec& option : options) {
     json->BeginObject().Key("names").BeginArray();
@@ -151,7 +151,7 @@ void WriteOptions(net::JsonWriter* json, std::span<const OptionSpec> options) {
   json->EndArray();
 }
 
-void WriteCommand(net::JsonWriter* json, const CommandSpec& command) {
+void WriteCommand(JsonWriter* json, const CommandSpec& command) {
   json->BeginObject();
   json->Key("name").String(command.name);
   json->Key("arguments").String(command.arguments);
@@ -162,7 +162,7 @@ void WriteCommand(net::JsonWriter* json, const CommandSpec& command) {
 }
 
 std::string JsonHelp(const CommandSpec* command, std::string_view group) {
-  net::JsonWriter json;
+  JsonWriter json;
   json.BeginObject().Key("commands").BeginArray();
   for (const CommandSpec& each : Commands()) {
     const bool wanted =
@@ -189,7 +189,7 @@ void PrintHelp(Output* out, const CommandSpec* command, std::string_view group, 
 void PrintVersion(Output* out) {
   if (out->json()) {
     out->Data(
-        net::JsonWriter().BeginObject().Key("version").String(TRIFECTA_VERSION).EndObject().Take() +
+        JsonWriter().BeginObject().Key("version").String(TRIFECTA_VERSION).EndObject().Take() +
         "\n");
   } else {
     out->Data("trifecta " TRIFECTA_VERSION "\n");

@@ -7,9 +7,9 @@
 #include <cerrno>
 #include <cstdio>
 
-#include "net/json.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
+#include "storage/json/json.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -152,7 +152,7 @@ int Output::Fail(const Error& error) {
     if (!error.hint.empty()) RawError(error.hint + "\n");
     return error.exit_status;
   }
-  net::JsonWriter json;
+  JsonWriter json;
   json.BeginObject().Key("error").BeginObject();
   json.Key("code").String(error.code);
   json.Key("message").String(error.message);

@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "cmd/load/table_kind.h"
-#include "net/json_source.h"
 #include "storage/base/text.h"
+#include "storage/json/json_source.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -36,11 +36,11 @@ std::string NameOf(const BegunInput& begun) {
 
 bool IsGuessedListOfTexts(const BegunInput& begun, const LoadOptions& options) {
   const ListKind& kind = begun.kind;
-  const std::string_view sample = net::WithoutJsonSpace(begun.sample());
+  const std::string_view sample = WithoutJsonSpace(begun.sample());
   if (kind.refused || kind.table || sample.empty() || options.format == LoadFormat::kLines)
     return false;
   if (kind.format == LoadFormat::kLines || kind.format == LoadFormat::kCounts) return true;
-  return net::WithoutJsonSpace(sample.substr(sample.starts_with('[') ? 1 : 0)).starts_with('"');
+  return WithoutJsonSpace(sample.substr(sample.starts_with('[') ? 1 : 0)).starts_with('"');
 }
 
 }  // namespace

@@ -6,13 +6,13 @@
 #include <utility>
 #include <vector>
 
-#include "net/json_source.h"
 #include "net/named_details.h"
 #include "net/record/column_names.h"
 #include "net/record/json_fields.h"
 #include "storage/base/item.h"
 #include "storage/base/origin.h"
 #include "storage/base/text.h"
+#include "storage/json/json_source.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -22,7 +22,7 @@ bool NamesMember(std::string_view object, std::string_view name) {
   size_t at = object.find(name, 1);
   while (at < object.size() && !is_quoted(at)) at = object.find(name, at + 1);
   return (at < object.size() || object.find("\\u00") < object.size()) &&
-         std::ranges::count(net::MembersOf(object), name, &net::MemberText::name) > 0;
+         std::ranges::count(MembersOf(object), name, &MemberText::name) > 0;
 }
 
 bool NamesTaggedMember(std::string_view object) {
@@ -57,7 +57,7 @@ class ItemMembers {
               std::span<const std::string> named)
       : object_(object),
         fields_(fields),
-        members_(net::MembersOf(object)),
+        members_(MembersOf(object)),
         named_(named),
         is_dumped_(HasDumpedMembers(object)) {}
 
@@ -98,7 +98,7 @@ class ItemMembers {
   }
 
   std::string_view Exact(std::string_view name) {
-    return std::ranges::count(members_, name, &net::MemberText::name) > 0 ? Find(name) : "";
+    return std::ranges::count(members_, name, &MemberText::name) > 0 ? Find(name) : "";
   }
 
   // The member, unless a field gives it another role.
@@ -149,7 +149,7 @@ class ItemMembers {
   void NoteForeignMembers(const net::NoteSink& note) const {
     constexpr std::string_view kOwn[] = {"id",        "text",    "weight",
                                          "increment", "blocked", net::kNamedDetailsName};
-    for (const net::MemberText& member : members_) {
+    for (const MemberText& member : members_) {
       if (std::ranges::count(named_, member.name) + std::ranges::count(kOwn, member.name) > 0)
         continue;
       if (const ItemMember* known = FindItemMember(member.name)) {
@@ -165,7 +165,7 @@ class ItemMembers {
 
   const std::string_view object_;
   const net::RecordRules& fields_;
-  const std::vector<net::MemberText> members_;
+  const std::vector<MemberText> members_;
   const std::span<const std::string> named_;
   const bool is_dumped_;
   net::Record record_{.is_json = true, .is_item = true};
@@ -210,7 +210,7 @@ Result<net::WordObject> ParseLoadedWord(std::string_view value) {
 
 bool LooksLikeItem(std::string_view value) {
   if (ParseApiItem(value)) return true;
-  const auto json = net::ParseJson(value);
+  const auto json = ParseJson(value);
   return json.ok() && std::holds_alternative<std::string>((*json)["text"].value_) &&
          (*json)["word"].is_null() && (*json)["results"].is_null();
 }
@@ -222,8 +222,8 @@ Result<ItemLine> ParseItemLine(std::string_view value, const net::RecordRules& f
     Result<net::WordObject> word = ParseLoadedWord(value);
     if (word.ok()) return ItemLine{net::ItemOfWord(std::move(*word))};
   }
-  TRIFECTA_RETURN_IF_ERROR(net::CheckJson(value));
-  value = net::WithoutJsonSpace(value);
+  TRIFECTA_RETURN_IF_ERROR(CheckJson(value));
+  value = WithoutJsonSpace(value);
   ItemLine line;
   if (value.starts_with('"') && fields.id.empty()) {
     const net::Record record{.is_json = true, .is_item = true, .text{"text", value}};

@@ -33,7 +33,7 @@ std::string RecordInDump(std::string_view value) {
 // Whether the members are those of the API's patches, be they valid or not.
 bool LooksLikePatch(const std::string& value) {
   bool are_own = true;
-  for (const net::MemberText& member : net::MembersOf(value)) {
+  for (const MemberText& member : MembersOf(value)) {
     const std::string& name = member.name;
     if (name == "add_tags" || name == "remove_tags") return true;
     are_own &= name == "id" || name == "text" || name == "weight" || name == "ttl" ||

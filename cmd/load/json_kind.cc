@@ -38,11 +38,11 @@ ListKind Ndjson(std::string name) {
 
 // Adds a flag for each member that could hold the words, the object's own first. `within`: the
 // members that lead to the object, each with a dot after it.
-void ListTextFields(const net::JsonValue& object, const std::string& within,
+void ListTextFields(const JsonValue& object, const std::string& within,
                     std::vector<std::string>* flags) {
   for (const auto& [name, value] : object.object()) {
     if (name.starts_with('$')) continue;  // a value of MongoDB, as in "_id":{"$oid":"6b2b.."}
-    const net::JsonValue& first = value.array().empty() ? value : value.array().front();
+    const JsonValue& first = value.array().empty() ? value : value.array().front();
     if (!std::holds_alternative<std::string>(first.value_)) continue;
     flags->push_back(
         StrCat(flags->empty() ? "" : "or ", "--field ", Escaped(ShellWord(within + name))));
@@ -51,7 +51,7 @@ void ListTextFields(const net::JsonValue& object, const std::string& within,
     ListTextFields(value, StrCat(within, name, "."), flags);
 }
 
-std::string AdviceOn(const net::JsonValue& object) {
+std::string AdviceOn(const JsonValue& object) {
   constexpr size_t kSuggestedMax = 40;
   std::vector<std::string> flags;
   ListTextFields(object, "", &flags);
@@ -72,7 +72,7 @@ MemberUses CountMembers(const std::vector<std::string>& values, std::vector<std:
   MemberUses uses;
   for (const std::string& value : values) {
     const bool is_dumped = HasDumpedMembers(value);
-    for (const auto& [name, text, quoted_name] : net::MembersOf(value)) {
+    for (const auto& [name, text, quoted_name] : MembersOf(value)) {
       if (!uses.contains(name)) names->push_back(name);
       MemberUse& use = uses[name];
       use.is_dumped |= is_dumped;
@@ -143,7 +143,7 @@ ListKind CheckMembers(const std::vector<std::string>& values, const MemberUses& 
   }
   for (const std::string& path : named) {
     const bool exists = std::ranges::any_of(values, [&path](const std::string& value) {
-      const auto member = net::FindMembers(net::MembersOf(value), path);
+      const auto member = net::FindMembers(MembersOf(value), path);
       return !member.ok() || !member->empty();
     });
     if (exists || uses.empty() || path == kind.json_member) continue;
@@ -171,7 +171,7 @@ std::string DescribeGuesses(const net::Fields& chosen, const net::Fields& given)
 ListKind RefuseWordless(std::string_view value, const MemberUses& uses, std::string_view field) {
   // As elasticdump writes them.
   const bool wrapped = uses.contains("_source");
-  const auto first = net::ParseJson(value);
+  const auto first = ParseJson(value);
   return NotAList(StrCat("JSON objects without a string \"",
                          field.empty() ? R"(word" or "text)" : Escaped(field), "\""),
                   wrapped ? "jq -c ._source %" : "",
@@ -238,7 +238,7 @@ JudgedJson JudgeValues(std::vector<std::string> values, const JsonInput& input, 
     kind = JudgeEntries(values, input.options, kind);
     return {kind, kind.refused};
   }
-  if (const auto first = net::ParseJson(values[0]); first.ok() && items->lacks_text) {
+  if (const auto first = ParseJson(values[0]); first.ok() && items->lacks_text) {
     if (!(*first)["_source"].is_null())
       return {RefuseWordless(values[0], {{"_source", {}}}, input.options.fields.word), true};
     if (const std::string advice = AdviceOn(*first); !advice.empty() && !items->kind.is_unfit)
@@ -250,9 +250,9 @@ JudgedJson JudgeValues(std::vector<std::string> values, const JsonInput& input, 
 std::optional<ListKind> JudgeArray(std::string_view text, bool whole, const JsonInput& input) {
   const std::vector<std::string> values = net::FirstValues(text, "");
   if (values.empty()) {
-    const auto json = whole ? net::ParseJson(text) : Result<net::JsonValue>(InvalidArgument(""));
+    const auto json = whole ? ParseJson(text) : Result<JsonValue>(InvalidArgument(""));
     if (!json.ok() && (input.options.fields.items || input.options.recalls_fields()) &&
-        net::WithoutJsonSpace(text.substr(1)).starts_with('{')) {
+        WithoutJsonSpace(text.substr(1)).starts_with('{')) {
       return NotAList("an array of objects that are not valid JSON", "",
                       "Check that it is complete, that it has null in place of NaN, and that its "
                       "first object ends within 1 MiB.");
@@ -290,7 +290,7 @@ std::optional<ListKind> JudgeNames(std::string_view text) {
       first = StrCat(text.substr(0, i), "}");
     }
   }
-  const auto object = net::ParseJson(first);
+  const auto object = ParseJson(first);
   if (!object.ok() || object->object().size() < 2) return std::nullopt;
   bool weights = true;
   for (const auto& [name, value] : object->object()) {
@@ -307,7 +307,7 @@ std::optional<ListKind> JudgeNames(std::string_view text) {
 
 // A sole object without a text holds the records, so a flag for one of its members would lose them.
 ListKind RefuseContainer(std::string_view object, ListKind refusal) {
-  const std::vector<net::MemberText> members = net::MembersOf(object);
+  const std::vector<MemberText> members = MembersOf(object);
   const auto all_begin = [&members](char first) {
     return members.size() > 2 && std::ranges::all_of(members, [first](const auto& one) {
              return one.value.starts_with(first);
@@ -398,7 +398,7 @@ std::optional<ListKind> JudgeObjects(std::string_view text, const std::vector<st
 std::optional<ListKind> JudgeStrings(std::string_view text) {
   // CSV doubles a quote.
   for (const std::string_view line : net::FilledLines(text)) {
-    if (line.find("\"\"", 1) != std::string_view::npos && !net::CheckJson(line).ok())
+    if (line.find("\"\"", 1) != std::string_view::npos && !CheckJson(line).ok())
       return std::nullopt;
   }
   const std::vector<std::string> values = net::FirstValues(text, "");
@@ -413,7 +413,7 @@ std::optional<ListKind> JudgeStrings(std::string_view text) {
       }
       return Json("quoted strings");
     }
-    if (!net::CheckJson(line).ok()) return std::nullopt;
+    if (!CheckJson(line).ok()) return std::nullopt;
   }
   return Ndjson("quoted strings, one per line");
 }

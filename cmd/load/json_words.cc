@@ -9,13 +9,13 @@ namespace trifecta::cmd {
 
 Result<net::WordObject> WordOfJson(std::string_view value, const std::string& field,
                                    bool with_weight) {
-  TRIFECTA_RETURN_IF_ERROR(net::CheckJson(value));
+  TRIFECTA_RETURN_IF_ERROR(CheckJson(value));
   const std::string_view name = field.empty() ? "word" : std::string_view(field);
-  const bool is_object = !net::MembersOf(value).empty();
+  const bool is_object = !MembersOf(value).empty();
   std::string_view parent;  // the object that has the word
   const Result<std::string_view> word = is_object ? net::FindMember(value, name, &parent) : value;
   if (!word.ok()) return word.status();
-  const auto json = net::ParseJson(word->empty() ? "null" : *word);
+  const auto json = ParseJson(word->empty() ? "null" : *word);
   if (!json.ok()) return json.status();
   if (!std::holds_alternative<std::string>(json->value_)) {
     return InvalidArgument(is_object ? StrCat("no string field \"", name, "\"")
@@ -31,10 +31,9 @@ Result<net::ItemObject> EntryOfJson(std::string_view value, const net::RecordRul
   Result<net::WordObject> word = WordOfJson(value, fields.word, fields.weight.empty());
   if (!word.ok()) return word.status();
   std::string text;
-  net::AppendJsonString(&text, word->word);
+  AppendJsonString(&text, word->word);
   net::Record record{.is_json = true, .text{fields.word, text}, .weight = word->weight};
-  TRIFECTA_RETURN_IF_ERROR(
-      net::ApplyFields(net::MembersOf(value), fields, net::IgnoreNote, &record));
+  TRIFECTA_RETURN_IF_ERROR(net::ApplyFields(MembersOf(value), fields, net::IgnoreNote, &record));
   net::ItemObject entry;
   TRIFECTA_RETURN_IF_ERROR(net::ConvertRecord(record, fields, net::IgnoreNote, &entry));
   return entry;
@@ -42,12 +41,12 @@ Result<net::ItemObject> EntryOfJson(std::string_view value, const net::RecordRul
 
 bool HasJsonMember(std::string_view value, std::string_view name) {
   if (value.find(StrCat("\"", name, "\"")) == std::string_view::npos) return false;
-  const auto json = net::ParseJson(value);
+  const auto json = ParseJson(value);
   return json.ok() && !(*json)[name].is_null();
 }
 
 bool HasForeignMember(std::string_view value) {
-  const auto json = net::ParseJson(value);
+  const auto json = ParseJson(value);
   return json.ok() && std::ranges::any_of(json->object(), [](const auto& member) {
            const std::string& name = member.first;
            return name != "word" && name != "weight" && name != "value" && name != "blocked";

@@ -6,17 +6,17 @@
 
 #include "cmd/load/field_notes.h"
 #include "net/fields_setting.h"
-#include "net/json_source.h"
 #include "net/record/veil.h"
 #include "storage/base/origin.h"
 #include "storage/base/text.h"
+#include "storage/json/json_source.h"
 
 namespace trifecta::cmd {
 
 namespace {
 
 Result<std::string> CheckedFields(const std::string& setting) {
-  const Result<net::JsonValue> json = net::ParseJson(setting);
+  const Result<JsonValue> json = ParseJson(setting);
   return json.ok() ? net::kFieldsSetting.Parse(*json) : json.status();
 }
 
@@ -43,7 +43,7 @@ std::string LoadFields::SettingOver(std::string_view stored) const {
     policy.AdoptPolicyOf(net::FieldsOfSetting(stored));
     const std::string lists = net::SettingOfFields(policy);
     for (const std::string_view name : {"search", "hidden", "discard"})
-      setting = net::WithMember(setting, name, net::JsonMember(lists, name));
+      setting = net::WithMember(setting, name, JsonMember(lists, name));
     if (StopsDeriving(stored)) setting = net::WithMember(setting, "rederive", "");
   }
   return setting;
@@ -89,8 +89,7 @@ bool LoadFields::WithholdsItems() const {
   if (!collection || !options_.target.keeps_records || net::Rederives(stored_)) return false;
   // The node also knows of earlier fields, but only tells once a path of those is hidden.
   return collection->settings.contains(net::kWithheldSetting.name) ||
-         (!chosen_.empty() &&
-          net::JsonMember(chosen_, "hidden") != net::JsonMember(stored_, "hidden"));
+         (!chosen_.empty() && JsonMember(chosen_, "hidden") != JsonMember(stored_, "hidden"));
 }
 
 bool LoadFields::Create() {
@@ -170,7 +169,7 @@ void LoadFields::Describe(std::string_view item) const {
   std::string note = "each item keeps its whole record, so the fields can change later";
   if (!unsearched_.empty()) {
     std::string list;
-    net::AppendJsonStrings(&list, std::vector{unsearched_});
+    AppendJsonStrings(&list, std::vector{unsearched_});
     StrAppend(&note, "; to search '", Escaped(unsearched_),
               "' or another column without the file (visitors do not see it, but can guess it), "
               "run:\n  trifecta collection set ",

@@ -186,7 +186,7 @@ class LoadJob final : RecordParser::Sink {
     for (std::chrono::milliseconds age{0}; age < kPatience;) {
       const Result<std::string> report = context_.client().Indexing(context_.settings().collection);
       if (!report.ok() ||
-          ParseDecimal<int64_t>(net::JsonMember(*report, "lag_ms")).value_or(0) <= age.count() ||
+          ParseDecimal<int64_t>(JsonMember(*report, "lag_ms")).value_or(0) <= age.count() ||
           !context_.Pause(std::max(kPause, age / 10)))
         return;
       age = std::chrono::floor<std::chrono::milliseconds>(steady_clock::now() - stored_at);

@@ -1,7 +1,7 @@
 #include "cmd/load/load_summary.h"
 
-#include "net/json.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -107,7 +107,7 @@ std::string SummaryJson(const LoadTotals& totals, const LoadOptions& options,
                         const std::vector<ShownWord>& first_words) {
   const bool adding = options.op != net::BulkOp::kDelete;
   const double rate = totals.seconds > 0 ? static_cast<double>(totals.words) / totals.seconds : 0;
-  net::JsonWriter json;
+  JsonWriter json;
   json.BeginObject().Key("lines").Number(totals.lines).Key("words").Number(totals.words);
   if (options.syncs) {
     const Synced synced = totals.synced.value_or(Synced());

@@ -1,8 +1,8 @@
 #include "cmd/load/load_target.h"
 
 #include "cmd/load/load_job.h"
-#include "net/json_source.h"
 #include "storage/base/text.h"
+#include "storage/json/json_source.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -23,7 +23,7 @@ ValueShape SampleValues(net::Client& client) {
   const Result<net::SearchPage> page = client.Search(request);
   if (!page.ok()) return shape;
   for (const net::FoundItem& item : page->items.value_or(std::vector<net::FoundItem>()))
-    shape.Observe(net::JsonMember(item.json, "value"));
+    shape.Observe(JsonMember(item.json, "value"));
   return shape;
 }
 
@@ -31,7 +31,7 @@ ValueShape SampleValues(net::Client& client) {
 
 uint64_t ProtocolOfCluster(net::Client& client, const std::string& name) {
   if (const Result<std::string> cluster = client.Cluster(); cluster.ok()) {
-    const Result<net::JsonValue> json = net::ParseJson(*cluster);
+    const Result<JsonValue> json = ParseJson(*cluster);
     return json.ok() ? (*json)["protocol_version"].number() : 0;
   }
   // A scoped token cannot read that. A patch of an absent item tells as much, and changes nothing.

@@ -10,13 +10,13 @@
 #include "net/entry_json.h"
 #include "net/entry_member.h"
 #include "net/item_patch.h"
-#include "net/json_source.h"
 #include "net/record/json_fields.h"
 #include "net/record/record_tags.h"
 #include "net/record/rederive.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
+#include "storage/json/json_source.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -82,13 +82,13 @@ Status RecordParser::Parse(net::RecordReader* reader, const Line& line) {
   if (!of_items_) return TakeJson(line, text);
   if (kind_.fields.patches && !kind_.fields.merges && options_.fields.empty() &&
       (kind_.fields.empty() || net::ParseItemPatch(text).ok())) {
-    if (!net::CheckJson(text).ok() || !NamesLifetime(text) || HasDumpedMembers(text))
+    if (!CheckJson(text).ok() || !NamesLifetime(text) || HasDumpedMembers(text))
       return TakePatch(line, text);
     if (kind_.fields.empty()) return InvalidArgument("an expiry is read only with --expires-field");
   }
   if (auto dumped = kind_.fields.patches ? std::nullopt : ParseDumpedRecord(text))
     return TakeDumpedRecord(line, text, std::move(*dumped));
-  const bool is_object = net::WithoutJsonSpace(text).starts_with('{');
+  const bool is_object = WithoutJsonSpace(text).starts_with('{');
   if (kind_.fields.is_chosen && is_object && !kind_.reads_dumped_records)
     return TakeRecord(line, text);
   const net::NoteSink note = [&](const net::Finding& found) {
@@ -114,7 +114,7 @@ size_t RecordParser::RecordBytesMax() const {
 bool RecordParser::IsCutOff(const Line& line, const Status& parsed) const {
   if (!line.unterminated) return false;
   if (!parsed.ok() && !IsValidUtf8(line.text)) return true;
-  if (!kind_.table) return IsJson() && !parsed.ok() && !net::CheckJson(line.text).ok();
+  if (!kind_.table) return IsJson() && !parsed.ok() && !CheckJson(line.text).ok();
   return !reader_->is_blank() && reader_->row()->cells.size() < kind_.table->shape.columns.size();
 }
 

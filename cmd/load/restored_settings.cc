@@ -73,7 +73,7 @@ SettingsFor SettingsToRestore(BackupCollection collection, RestoreMode mode, boo
 }
 
 std::string UsesOfHiddenPaths(std::string_view own, std::string_view both) {
-  const Result<net::JsonValue> before = net::ParseJson(own), after = net::ParseJson(both);
+  const Result<JsonValue> before = ParseJson(own), after = ParseJson(both);
   if (!before.ok() || !after.ok()) return "";
   std::vector<std::string> uses;
   for (const std::string_view role : {"search", "details", "tags", "weight", "order"}) {

@@ -7,9 +7,9 @@
 #include <utility>
 
 #include "net/entry_json.h"
-#include "net/json.h"
-#include "net/json_source.h"
 #include "storage/base/clock.h"
+#include "storage/json/json.h"
+#include "storage/json/json_source.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -53,7 +53,7 @@ double IgnoredFading(uint32_t half_life) {
 
 // The JSON before its member `name`; all of it but the brace if it has none.
 std::string_view PartBefore(std::string_view json, std::string_view name) {
-  const std::string_view member = net::JsonMember(json, name);
+  const std::string_view member = JsonMember(json, name);
   constexpr size_t kMarks = std::string_view(R"(,"":)").size();
   return member.empty() ? json.substr(0, json.size() - 1)
                         : json.substr(0, member.data() - json.data() - name.size() - kMarks);
@@ -63,15 +63,15 @@ std::string_view PartBefore(std::string_view json, std::string_view name) {
 // back, and a whole item that equals the stored one leaves its record alone.
 bool HaveSameContent(std::string_view given, std::string_view stored) {
   if (given == stored) return true;
-  if (net::JsonMember(stored, "origin").empty()) return false;
+  if (JsonMember(stored, "origin").empty()) return false;
   const std::string_view own = PartBefore(given, "origin");
   return own == PartBefore(stored, "origin") ||
-         (net::JsonMember(given, "record").empty() && own == PartBefore(stored, "record"));
+         (JsonMember(given, "record").empty() && own == PartBefore(stored, "record"));
 }
 
 bool HasExpired(const SyncRow& row) {
   if (row.json.find(R"(,"expires":")") == std::string_view::npos) return false;
-  const std::string_view quoted = net::JsonMember(row.json, kExpiresMember.name);
+  const std::string_view quoted = JsonMember(row.json, kExpiresMember.name);
   if (quoted.empty()) return false;
   const std::optional<uint64_t> expiry = ParseUtcTime(quoted.substr(1, quoted.size() - 2));
   return expiry && *expiry <= SystemClock()->WallMilliseconds() / 1000;
@@ -105,7 +105,7 @@ SyncPlan::SyncPlan(SyncOptions options, uint32_t half_life, const std::string& d
       deletions(directory),
       options_(std::move(options)),
       directory_(directory),
-      tag_json_(net::JsonWriter().String(options_.tag).Take()),
+      tag_json_(JsonWriter().String(options_.tag).Take()),
       fading_(IgnoredFading(half_life)),
       stored_{Spool(directory)},
       blocks_{Spool(directory)} {}

@@ -3,15 +3,15 @@
 #include <algorithm>
 #include <vector>
 
-#include "net/json.h"
-#include "net/json_source.h"
 #include "net/record/column_names.h"
+#include "storage/json/json.h"
+#include "storage/json/json_source.h"
 
 namespace trifecta::cmd {
 namespace {
 
 bool IsNumberOrBoolean(std::string_view json) {
-  return json.substr(0, 1).find_first_of("-0123456789tf") == 0 && net::CheckJson(json).ok();
+  return json.substr(0, 1).find_first_of("-0123456789tf") == 0 && CheckJson(json).ok();
 }
 
 }  // namespace
@@ -30,21 +30,20 @@ std::string_view ValueShape::Types::Fit(std::string_view json) const {
 void ValueShape::Observe(std::string_view value) {
   whole_.Observe(value);
   has_plain_values_ |= !value.empty() && !value.starts_with('{');
-  for (const net::MemberText& member : net::MembersOf(value))
-    members_[member.name].Observe(member.value);
+  for (const MemberText& member : MembersOf(value)) members_[member.name].Observe(member.value);
 }
 
 std::string ValueShape::Fit(std::string_view value, bool cells) const {
   if (!value.starts_with('{')) return std::string(cells ? whole_.Fit(value) : value);
-  const std::vector<net::MemberText> given = net::MembersOf(value);
-  net::JsonWriter json;
+  const std::vector<MemberText> given = MembersOf(value);
+  JsonWriter json;
   json.BeginObject();
-  for (const net::MemberText& member : given) {
+  for (const MemberText& member : given) {
     auto stored = members_.find(member.name);
     if (stored == members_.end()) {
       stored = std::ranges::find_if(members_, [&](const auto& one) {
         return IsSameName(one.first, member.name) &&
-               std::ranges::count(given, one.first, &net::MemberText::name) == 0;
+               std::ranges::count(given, one.first, &MemberText::name) == 0;
       });
     }
     const bool is_known = stored != members_.end();

@@ -28,21 +28,21 @@ Result<size_t> TakeSnippetWords(std::string_view* name) {
 
 }  // namespace
 
-Result<std::vector<std::string>> ParseNameList(const net::JsonValue& list) {
-  const auto is_string = [](const net::JsonValue& value) {
+Result<std::vector<std::string>> ParseNameList(const JsonValue& list) {
+  const auto is_string = [](const JsonValue& value) {
     return std::holds_alternative<std::string>(value.value_);
   };
   if (list.string().starts_with('[')) {
-    const Result<net::JsonValue> parsed = net::ParseJson(list.string());
+    const Result<JsonValue> parsed = ParseJson(list.string());
     if (!parsed.ok()) return parsed.status();
     return ParseNameList(*parsed);
   }
-  const bool is_array = std::holds_alternative<net::JsonValue::Array>(list.value_);
+  const bool is_array = std::holds_alternative<JsonValue::Array>(list.value_);
   if (is_array ? !std::ranges::all_of(list.array(), is_string) : !is_string(list))
     return InvalidArgument("expected a list of names");
   std::vector<std::string> names;
   names.reserve(list.array().size());
-  for (const net::JsonValue& name : list.array()) names.emplace_back(name.string());
+  for (const JsonValue& name : list.array()) names.emplace_back(name.string());
   for (std::string_view rest = list.string(); !rest.empty();) {
     const std::string_view name = rest.substr(0, rest.find(','));
     names.emplace_back(Trim(name));
@@ -51,7 +51,7 @@ Result<std::vector<std::string>> ParseNameList(const net::JsonValue& list) {
   return names;
 }
 
-Result<Attributes> Attributes::Parse(const net::JsonValue& list, Kind kind) {
+Result<Attributes> Attributes::Parse(const JsonValue& list, Kind kind) {
   const Result<std::vector<std::string>> names = ParseNameList(list);
   if (!names.ok()) return names.status();
   Attributes attributes(kNone);

@@ -9,13 +9,13 @@
 #include <string_view>
 #include <vector>
 
-#include "net/json.h"
 #include "storage/base/status.h"
+#include "storage/json/json.h"
 
 namespace trifecta::daemon::algolia {
 
 // An array of strings, its JSON text, or names with commas between them.
-Result<std::vector<std::string>> ParseNameList(const net::JsonValue& list);
+Result<std::vector<std::string>> ParseNameList(const JsonValue& list);
 
 // Maps a path, such as `author.name`, to the number of words that are wanted of its strings. A path
 // passes through arrays, and covers all that is below it. The longest one that applies counts.
@@ -27,7 +27,7 @@ class Attributes {
 
   // A list of `*`, `PATH` and `-PATH`. For snippets, each may end in `:WORDS`.
   enum class Kind { kWholeStrings, kSnippets };
-  static Result<Attributes> Parse(const net::JsonValue& list, Kind kind);
+  static Result<Attributes> Parse(const JsonValue& list, Kind kind);
 
   bool empty() const { return unnamed_ == kNone && !has_paths(); }
   bool has_paths() const { return !words_.empty(); }

@@ -60,7 +60,7 @@ std::vector<std::string_view> BatchWriter::indexes() const {
   return names;
 }
 
-void BatchWriter::AppendNotes(net::JsonWriter* json) const {
+void BatchWriter::AppendNotes(JsonWriter* json) const {
   if (!notes_.empty()) json->Key("notes").Strings(notes_);
 }
 

@@ -26,7 +26,7 @@ class BatchWriter {
   // As they were sent.
   std::vector<std::string_view> indexes() const;
   // Adds to an open object what the items of other collections than native indexes lack.
-  void AppendNotes(net::JsonWriter* json) const;
+  void AppendNotes(JsonWriter* json) const;
 
  private:
   struct Target {

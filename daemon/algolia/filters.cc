@@ -188,20 +188,20 @@ Status AddListed(std::string_view filter, FilterList kind, Clauses* clauses) {
   return AddFilter(attribute, value, is_negated, clauses);
 }
 
-bool IsFilterList(const net::JsonValue& value) {
-  return std::holds_alternative<net::JsonValue::Array>(value.value_);
+bool IsFilterList(const JsonValue& value) {
+  return std::holds_alternative<JsonValue::Array>(value.value_);
 }
 
 // The strings of nested lists, with "" for any other value.
-std::vector<std::string_view> FiltersIn(const net::JsonValue& value) {
+std::vector<std::string_view> FiltersIn(const JsonValue& value) {
   if (!IsFilterList(value)) return {value.string()};
   std::vector<std::string_view> filters;
-  for (const net::JsonValue& one : value.array())
+  for (const JsonValue& one : value.array())
     std::ranges::copy(FiltersIn(one), std::back_inserter(filters));
   return filters;
 }
 
-Status AddListedClause(const net::JsonValue& any, FilterList kind, Clauses* clauses) {
+Status AddListedClause(const JsonValue& any, FilterList kind, Clauses* clauses) {
   Clauses alternatives;
   for (const std::string_view filter : FiltersIn(any))
     TRIFECTA_RETURN_IF_ERROR(AddListed(filter, kind, &alternatives));
@@ -232,11 +232,11 @@ Status ParseFilterExpression(std::string_view text, Clauses* clauses) {
   return ExpressionParser(text).Parse(clauses);
 }
 
-Status ParseFilterList(const net::JsonValue& list, FilterList kind, Clauses* clauses) {
+Status ParseFilterList(const JsonValue& list, FilterList kind, Clauses* clauses) {
   if (const auto* const text = std::get_if<std::string>(&list.value_)) {
     if (text->empty()) return Status::Ok();
     if (text->starts_with('[')) {
-      const Result<net::JsonValue> parsed = net::ParseJson(*text);
+      const Result<JsonValue> parsed = ParseJson(*text);
       return parsed.ok() ? ParseFilterList(*parsed, kind, clauses) : parsed.status();
     }
     if (text->starts_with('(') || text->find(',') != std::string::npos) {
@@ -244,12 +244,12 @@ Status ParseFilterList(const net::JsonValue& list, FilterList kind, Clauses* cla
     }
   }
   if (list.array().empty()) return AddListedClause(list, kind, clauses);
-  for (const net::JsonValue& any : list.array())
+  for (const JsonValue& any : list.array())
     TRIFECTA_RETURN_IF_ERROR(AddListedClause(any, kind, clauses));
   return Status::Ok();
 }
 
-Status ParseFilter(std::string_view name, const net::JsonValue& value, Clauses* clauses) {
+Status ParseFilter(std::string_view name, const JsonValue& value, Clauses* clauses) {
   using enum FilterList;
   if (name != "filters") {
     return ParseFilterList(value,
@@ -270,11 +270,11 @@ Status ParseSignedFilter(std::string_view name, const std::string& text, Clauses
         "the client has joined the list by commas, which loses its AND and OR; sign the parameter "
         "filters instead, as in team:red AND kind:doc");
   }
-  const Result<net::JsonValue> value = is_list ? net::ParseJson(text) : net::JsonValue{text};
+  const Result<JsonValue> value = is_list ? ParseJson(text) : JsonValue{text};
   if (!value.ok()) return value.status();
   const size_t before = clauses->size();
   TRIFECTA_RETURN_IF_ERROR(ParseFilter(name, *value, clauses));
-  for (const net::JsonValue& any : value->array()) {
+  for (const JsonValue& any : value->array()) {
     if (std::ranges::any_of(any.array(), IsFilterList))
       return InvalidArgument("a key takes two levels of lists; sign the parameter filters instead");
   }
@@ -335,9 +335,9 @@ Result<std::vector<storage::Clause>> SimplifyClauses(Clauses clauses) {
 
 // Algolia sorts by the score before the weight, so the greatest score gets the greatest factor. The
 // exponents are proportional to the scores, so that products of factors order like sums of scores.
-std::vector<storage::Clause> BoostsOf(const net::JsonValue& list) {
+std::vector<storage::Clause> BoostsOf(const JsonValue& list) {
   if (list.string().starts_with('[')) {
-    const Result<net::JsonValue> parsed = net::ParseJson(list.string());
+    const Result<JsonValue> parsed = ParseJson(list.string());
     return parsed.ok() ? BoostsOf(*parsed) : std::vector<storage::Clause>();
   }
   ScoredTags tags;

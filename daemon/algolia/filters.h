@@ -8,9 +8,9 @@
 #include <string_view>
 #include <vector>
 
-#include "net/json.h"
 #include "net/record/mapping.h"
 #include "storage/base/status.h"
+#include "storage/json/json.h"
 #include "storage/query/clause.h"
 
 namespace trifecta::daemon::algolia {
@@ -32,10 +32,10 @@ Status ParseFilterExpression(std::string_view text, Clauses* clauses);
 enum class FilterList { kFacets, kTags, kNumbers };
 // `facetFilters`, `tagFilters` or `numericFilters`: a list whose inner lists, however deep, mean
 // OR, its JSON text, or one filter.
-Status ParseFilterList(const net::JsonValue& list, FilterList kind, Clauses* clauses);
+Status ParseFilterList(const JsonValue& list, FilterList kind, Clauses* clauses);
 
 // One of net::kFilterParameters.
-Status ParseFilter(std::string_view name, const net::JsonValue& value, Clauses* clauses);
+Status ParseFilter(std::string_view name, const JsonValue& value, Clauses* clauses);
 // The same in a secured key, where whatever might widen the key by mistake is an error.
 Status ParseSignedFilter(std::string_view name, const std::string& text, Clauses* clauses);
 
@@ -46,6 +46,6 @@ Result<std::vector<storage::Clause>> SimplifyClauses(Clauses clauses);
 Status CheckTagsAreMapped(std::span<const storage::Clause> clauses, const net::Mapping& mapping);
 
 // `optionalFilters`. These rule nothing out, so whatever is not a tag is skipped.
-std::vector<storage::Clause> BoostsOf(const net::JsonValue& list);
+std::vector<storage::Clause> BoostsOf(const JsonValue& list);
 
 }  // namespace trifecta::daemon::algolia

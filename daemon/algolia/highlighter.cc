@@ -5,8 +5,8 @@
 #include <map>
 #include <string>
 
-#include "net/json.h"
 #include "storage/base/html.h"
+#include "storage/json/json.h"
 #include "storage/match/fold_table.h"
 #include "storage/match/graphemes.h"
 #include "storage/match/letter_kinds.h"
@@ -70,7 +70,7 @@ void Highlighter::Append(std::string_view text, size_t words, std::string* json)
   AppendMarked(pieces, shown);
   if (shown.end() != text.end()) marked_.append(query_.ellipsis);
 
-  net::AppendJsonString(&json->append(R"({"value":)"), marked_);
+  AppendJsonString(&json->append(R"({"value":)"), marked_);
   json->append(R"(,"matchLevel":)");
   if (pieces.size() == 1) {
     json->append(R"("none")");
@@ -81,7 +81,7 @@ void Highlighter::Append(std::string_view text, size_t words, std::string* json)
     json->append(R"(,"matchedWords":[)");
     for (size_t i = 1; i < pieces.size(); i += 2) {
       if (i > 1) json->push_back(',');
-      net::AppendJsonString(json, pieces[i]);
+      AppendJsonString(json, pieces[i]);
     }
     json->push_back(']');
   }

@@ -5,8 +5,8 @@
 #include <optional>
 
 #include "daemon/algolia/json_cursor.h"
-#include "net/json.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 
 namespace trifecta::daemon::algolia {
 namespace {
@@ -98,10 +98,10 @@ void HitWriter::AppendRankingInfo(const ItemView& item, uint64_t weight,
 
 void HitWriter::ListMembers(const ItemView& item, uint64_t weight, bool is_pinned) {
   for (std::string* const json : {&id_, &text_, &weight_, &tags_}) json->clear();
-  net::AppendJsonString(&id_, item.id());
-  net::AppendJsonString(&text_, item.text());
+  AppendJsonString(&id_, item.id());
+  AppendJsonString(&text_, item.text());
   StrAppend(&weight_, weight);
-  net::AppendJsonStrings(&tags_, item.tags());
+  AppendJsonStrings(&tags_, item.tags());
   std::array<Member, 4> own = {{{kQuotedObjectId, id_, false},
                                 {R"("text")", text_},
                                 {R"("weight")", weight_},

@@ -83,10 +83,10 @@ Result<std::string_view> IndexCall::Body(size_t bytes_max) {
   return body ? Result<std::string_view>(*body) : InvalidArgument("unreadable body");
 }
 
-Result<net::JsonValue> IndexCall::Json(size_t bytes_max) {
+Result<JsonValue> IndexCall::Json(size_t bytes_max) {
   const Result<std::string_view> body = Body(bytes_max);
   if (!body.ok()) return body.status();
-  Result<net::JsonValue> json = net::ParseJson(body->empty() ? "{}" : *body);
+  Result<JsonValue> json = ParseJson(body->empty() ? "{}" : *body);
   return json.ok() ? std::move(json) : json.status().WithContext("request body");
 }
 
@@ -96,8 +96,8 @@ std::optional<bool> IndexCall::Flag(std::string_view name) const {
   return value == "false" || value == "0" ? std::optional(false) : std::nullopt;
 }
 
-net::JsonWriter IndexCall::BeginTask(TaskId id) const {
-  net::JsonWriter json;
+JsonWriter IndexCall::BeginTask(TaskId id) const {
+  JsonWriter json;
   json.BeginObject().Key("taskID").Number(uint64_t{id});
   json.Key(request.method == "DELETE" ? "deletedAt" : "updatedAt");
   json.String(FormatUtcTime(context.clock->WallMilliseconds() / 1000));

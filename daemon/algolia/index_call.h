@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "daemon/api/routes.h"
-#include "net/json.h"
+#include "storage/json/json.h"
 
 namespace trifecta::daemon::algolia {
 
@@ -50,11 +50,11 @@ class IndexCall {
   Result<std::string_view> Body(size_t bytes_max = net::kBufferedBodyBytes);
   void ReleaseBody() { std::string().swap(body_room_); }
   // An empty body is an empty object.
-  Result<net::JsonValue> Json(size_t bytes_max = net::kBufferedBodyBytes);
+  Result<JsonValue> Json(size_t bytes_max = net::kBufferedBodyBytes);
   // Of the query; nothing if it is absent.
   std::optional<bool> Flag(std::string_view name) const;
   // Leaves the object open.
-  net::JsonWriter BeginTask(TaskId id = kFinishedTask) const;
+  JsonWriter BeginTask(TaskId id = kFinishedTask) const;
   std::string Task(TaskId id = kFinishedTask) const { return BeginTask(id).EndObject().Take(); }
 
   // Fails unless the credential has that right to the index.

@@ -337,7 +337,7 @@ Status CopyScope(const IndexCall& call, const Index& destination,
 }  // namespace
 
 Result<std::string> CopyOrMove(IndexCall& call) {
-  const Result<net::JsonValue> body = call.Json();
+  const Result<JsonValue> body = call.Json();
   if (!body.ok()) return body.status();
   const bool is_move = (*body)["operation"].string() == "move";
   if (!is_move && (*body)["operation"].string() != "copy")

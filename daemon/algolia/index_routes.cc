@@ -41,8 +41,7 @@ Result<std::string> DeleteIndex(IndexCall& call) {
   return call.Task();
 }
 
-Status AppendIndex(const IndexCall& call, const replication::NamedRecord& one,
-                   net::JsonWriter* json) {
+Status AppendIndex(const IndexCall& call, const replication::NamedRecord& one, JsonWriter* json) {
   const CatalogRecord& record = one.record;
   const auto count =
       call.context.coordinator->Count(LeadOfWords(one.name, record.generation), call.Part());
@@ -74,7 +73,7 @@ Result<std::string> ListIndexes(IndexCall& call) {
                                            kPageEntriesMax, call.Part())
                              : size.status();
   if (!all.ok()) return all.status();
-  net::JsonWriter json;
+  JsonWriter json;
   json.BeginObject().Key("items").BeginArray();
   for (size_t i = *page * *size; i < std::min(all->size(), (*page + 1) * *size); ++i)
     TRIFECTA_RETURN_IF_ERROR(AppendIndex(call, (*all)[i], &json));
@@ -131,7 +130,7 @@ Result<std::string> ShowOwnKey(IndexCall& call) {
   const bool writes =
       grant.everywhere == net::Permission::kWrite ||
       std::ranges::count(grant.rules, net::Permission::kWrite, &net::Grant::Rule::permission) > 0;
-  net::JsonWriter json;
+  JsonWriter json;
   json.BeginObject().Key("value").String(key).Key("acl");
   json.Raw(StrCat(R"(["search","browse","listIndexes","settings")",
                   writes ? R"(,"addObject","deleteObject","deleteIndex","editSettings"])" : "]"));

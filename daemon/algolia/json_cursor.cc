@@ -5,7 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "net/json_source.h"
+#include "storage/json/json_source.h"
 #include "storage/match/letter_kinds.h"
 
 namespace trifecta::daemon::algolia {
@@ -49,12 +49,12 @@ bool JsonCursor::NextPart() {
 }
 
 std::string_view JsonCursor::TakeName() {
-  const auto [name, rest] = net::SplitJsonMember(rest_);
+  const auto [name, rest] = SplitJsonMember(rest_);
   rest_ = rest;
   return name;
 }
 
-std::string_view JsonCursor::TakeValue() { return TakeFront(&rest_, net::EndOfPart(rest_)); }
+std::string_view JsonCursor::TakeValue() { return TakeFront(&rest_, EndOfPart(rest_)); }
 
 std::string_view UnquoteJson(std::string_view quoted, std::string* room) {
   if (quoted.size() < 2) return {};

@@ -8,16 +8,16 @@
 #include "daemon/algolia/hit_writer.h"
 #include "daemon/api/authorization.h"
 #include "net/algolia_name.h"
-#include "net/json_source.h"
 #include "storage/base/origin.h"
 #include "storage/base/text.h"
+#include "storage/json/json_source.h"
 
 namespace trifecta::daemon::algolia {
 namespace {
 
 // Settings are stored without white space, so a search need not parse them.
 bool ValuesAreRecords(const Scope& scope) {
-  return net::JsonMember(scope.record.Get(net::SettingNamed("fields")), "value") == R"("*")";
+  return JsonMember(scope.record.Get(net::SettingNamed("fields")), "value") == R"("*")";
 }
 
 storage::CountRequest CountOf(const Query& query, bool has_items) {
@@ -84,7 +84,7 @@ Status ObeySettings(const Scope& scope, Query* query) {
 
 bool IsNativeIndex(const CatalogRecord& record) {
   return !record.Get(net::kIndexSetting).empty() &&
-         net::JsonMember(record.Get(net::kFieldsSetting), "text").empty();
+         JsonMember(record.Get(net::kFieldsSetting), "text").empty();
 }
 
 void RequireDerivedItems(const net::Mapping& mapping, std::vector<storage::Clause>* clauses) {

@@ -27,12 +27,12 @@ Status AppendRecord(const IndexCall& call, const Entry& entry, const Attributes&
     const std::string_view name = from.TakeName(), value = from.TakeValue();
     if (UnquoteJson(name, &room) != "objectID") projection.Append(name, value);
   }
-  net::AppendJsonString(&json->append(R"("objectID":)"), item.id());
+  AppendJsonString(&json->append(R"("objectID":)"), item.id());
   json->push_back('}');
   return Status::Ok();
 }
 
-Result<Attributes> RetrievedOf(const net::JsonValue& list) {
+Result<Attributes> RetrievedOf(const JsonValue& list) {
   if (list.string().empty() && list.array().empty()) return Attributes(Attributes::kWhole);
   Result<Attributes> parsed = Attributes::Parse(list, Attributes::Kind::kWholeStrings);
   return parsed.ok() ? std::move(parsed) : parsed.status().WithContext("attributesToRetrieve");
@@ -104,9 +104,9 @@ Result<std::string> GetRecord(IndexCall& call) {
 }
 
 Result<std::string> GetRecords(IndexCall& call) {
-  const Result<net::JsonValue> body = call.Json(kListBytesMax);
+  const Result<JsonValue> body = call.Json(kListBytesMax);
   if (!body.ok()) return body.status();
-  const auto* const requests = std::get_if<net::JsonValue::Array>(&(*body)["requests"].value_);
+  const auto* const requests = std::get_if<JsonValue::Array>(&(*body)["requests"].value_);
   if (!call.index.name.empty() || requests == nullptr || requests->size() > kHitsMax) {
     return InvalidArgument(
         StrCat("expected /1/indexes/*/objects, with a list of up to ", kHitsMax, " requests"));
@@ -114,7 +114,7 @@ Result<std::string> GetRecords(IndexCall& call) {
   std::vector<WantedRecord> wanted;
   wanted.reserve(requests->size());
   std::map<std::string, std::vector<WantedRecord*>> by_collection;
-  for (const net::JsonValue& one : *requests) {
+  for (const JsonValue& one : *requests) {
     const Result<Index> index = call.Authorize(one["indexName"].string(), net::Permission::kRead);
     Result<Attributes> retrieved =
         index.ok() ? RetrievedOf(one["attributesToRetrieve"]) : index.status();
@@ -127,7 +127,7 @@ Result<std::string> GetRecords(IndexCall& call) {
   }
   for (const auto& [collection, some] : by_collection)
     TRIFECTA_RETURN_IF_ERROR(ReadRecords(call, {collection, collection}, some));
-  net::JsonWriter json;
+  JsonWriter json;
   json.BeginObject().Key("results").BeginArray();
   for (WantedRecord& one : wanted) json.Raw(std::exchange(one.json, {}));
   return json.EndArray().EndObject().Take();

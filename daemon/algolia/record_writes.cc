@@ -30,7 +30,7 @@ Result<std::string> WriteOne(IndexCall& call, std::string_view action) {
   if (!write.ok()) return write.status();
   std::vector writes = {std::move(*write)};
   TRIFECTA_RETURN_IF_ERROR(batch.Write(&writes));
-  net::JsonWriter json = call.BeginTask();
+  JsonWriter json = call.BeginTask();
   if (!deletes) json.Key(kRecordIdName).String(writes[0].record.item.id);
   if (!has_id)
     json.Key("createdAt").String(FormatUtcTime(call.context.clock->WallMilliseconds() / 1000));
@@ -85,7 +85,7 @@ Result<std::string> WriteBatch(IndexCall& call) {
   call.ReleaseBody();
   if (!writes.ok()) return writes.status();
   TRIFECTA_RETURN_IF_ERROR(batch.Write(&*writes));
-  net::JsonWriter json;
+  JsonWriter json;
   json.BeginObject().Key("taskID");
   if (is_mixed) {
     json.BeginObject();

@@ -12,15 +12,13 @@
 #include "daemon/api/parameters.h"
 #include "net/algolia_key.h"
 #include "net/algolia_name.h"
-#include "net/json.h"
 #include "net/url.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
+#include "storage/json/json.h"
 
 namespace trifecta::daemon::algolia {
 namespace {
-
-using net::JsonValue;
 
 constexpr size_t kHighlightTagBytesMax = 128;  // a response repeats the tags for every match
 
@@ -253,7 +251,7 @@ Status ReadQuery(std::string_view index, std::string_view facet, const JsonValue
 }  // namespace
 
 Result<std::vector<Query>> ParseBatch(std::string_view body) {
-  const Result<JsonValue> json = net::ParseJson(body);
+  const Result<JsonValue> json = ParseJson(body);
   if (!json.ok()) return json.status().WithContext("request body");
   const auto* const requests = std::get_if<JsonValue::Array>(&(*json)["requests"].value_);
   if (requests == nullptr || requests->size() > kBatchQueriesMax) {
@@ -271,7 +269,7 @@ Result<std::vector<Query>> ParseBatch(std::string_view body) {
 
 Result<std::vector<Query>> ParseSingle(std::string_view index, std::string_view body,
                                        std::string_view facet) {
-  const Result<JsonValue> json = net::ParseJson(body.empty() ? "{}" : body);
+  const Result<JsonValue> json = ParseJson(body.empty() ? "{}" : body);
   if (!json.ok()) return json.status().WithContext("request body");
   std::vector<Query> queries(1);
   TRIFECTA_RETURN_IF_ERROR(ReadQuery(index, facet, *json, &queries.front()));

@@ -65,7 +65,7 @@ Result<std::vector<Query>> ParseSingle(std::string_view index, std::string_view 
                                        std::string_view facet = {});
 
 // Sets the net::kSearchDefaults among `settings` that the query has not given itself.
-Status ApplyDefaults(const net::JsonValue& settings, Query* query);
+Status ApplyDefaults(const JsonValue& settings, Query* query);
 // Adds those of a secured key, and what CompileQuery has to check of any key.
 Status AddKeyFilters(const net::Grant& grant, Query* query);
 

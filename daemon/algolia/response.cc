@@ -11,11 +11,11 @@
 #include "daemon/api/current_weight.h"
 #include "daemon/api/routes.h"
 #include "daemon/api/search_response.h"
-#include "net/json.h"
 #include "net/url.h"
 #include "storage/base/key.h"
 #include "storage/base/tags.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 #include "storage/match/deadline.h"
 
 namespace trifecta::daemon::algolia {
@@ -56,7 +56,7 @@ void AppendFacetCounts(const Query& query, const storage::TagCounts& counts, std
         std::ranges::count(query.uncounted, facet) > 0)
       continue;
     if (body->back() != '{') body->push_back(',');
-    net::AppendJsonString(body, facet);
+    AppendJsonString(body, facet);
     AppendValueCounts(std::span(counts.tags).subspan(first, next - first), &body->append(":"));
   }
   AppendFacetsExhaustive(counts, &body->append("}"));
@@ -94,8 +94,8 @@ Status AppendFacetHits(const Query& query, const storage::TagCounts& counts,
   body->append(R"({"facetHits":[)");
   for (const storage::TagCount& tag : counts.WithPrefix(PrefixOfFacet(query.facet))) {
     if (body->back() != '[') body->push_back(',');
-    net::AppendJsonString(&body->append(R"({"value":)"), tag.value());
-    net::AppendJsonString(&body->append(R"(,"highlighted":)"), highlighter.Mark(tag.value()));
+    AppendJsonString(&body->append(R"({"value":)"), tag.value());
+    AppendJsonString(&body->append(R"(,"highlighted":)"), highlighter.Mark(tag.value()));
     StrAppend(body, R"(,"count":)", tag.count, '}');
     if (!meter->Spend(highlighter.TakeSteps(), body->size())) return storage::Deadline::Exceeded();
   }
@@ -144,8 +144,8 @@ Status AppendResult(const Query& query, const SearchResult& result, uint64_t now
   AppendTotals(query, result.plan, page, &body->append("]"));
   StrAppend(body, R"(,"processingTimeMS":)", took.count(), R"(,"params":"query=)",
             net::PercentEncode(query.text), R"(","index":)");
-  net::AppendJsonString(body, query.index);
-  net::AppendJsonString(&body->append(R"(,"query":)"), query.text);
+  AppendJsonString(body, query.index);
+  AppendJsonString(&body->append(R"(,"query":)"), query.text);
   if (query.is_range()) StrAppend(body, R"(,"offset":)", begin, R"(,"length":)", query.hit_count());
   body->push_back('}');
   return meter.Finish(body->size());
@@ -175,7 +175,7 @@ std::string_view WithoutHostSuffix(std::string_view path) {
 
 void RewriteError(std::string_view path, net::Response* error) {
   if (!path.starts_with(kAlgoliaPath)) return;
-  const Result<net::JsonValue> problem = net::ParseJson(error->body);
+  const Result<JsonValue> problem = ParseJson(error->body);
   std::string_view message =
       problem.ok() ? (*problem)["detail"].string() : net::ReasonPhrase(error->status);
   if (error->status == 413)
@@ -183,7 +183,7 @@ void RewriteError(std::string_view path, net::Response* error) {
   if (PathWithoutCredentials(path) != path &&
       (error->status == 400 || error->status == 404 || error->status == 405))
     message = "keys cannot be managed here; only GET /1/keys/KEY is supported";
-  net::JsonWriter json;
+  JsonWriter json;
   json.BeginObject().Key("message").String(message).Key("status").Number(int64_t{error->status});
   error->body = json.EndObject().Take();
   error->content_type = net::Response().content_type;

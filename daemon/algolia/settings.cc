@@ -4,8 +4,8 @@
 
 #include "daemon/algolia/handlers.h"
 #include "daemon/algolia/request.h"
-#include "net/json_source.h"
 #include "net/lasting_lists.h"
+#include "storage/json/json_source.h"
 
 namespace trifecta::daemon::algolia {
 namespace {
@@ -15,15 +15,15 @@ net::IndexSetting IndexSettingOf(const CatalogRecord& record) {
 }
 
 // The record has fields.
-net::JsonValue FieldsOf(const CatalogRecord& record) {
-  return *net::ParseJson(record.Get(net::kFieldsSetting));
+JsonValue FieldsOf(const CatalogRecord& record) {
+  return *ParseJson(record.Get(net::kFieldsSetting));
 }
 
 // Without empty lists, as they are stored.
-net::JsonValue Tidied(net::JsonValue fields) { return net::ReplacedFields({}, std::move(fields)); }
+JsonValue Tidied(JsonValue fields) { return net::ReplacedFields({}, std::move(fields)); }
 
 // What the collection's owner has written, beside what its settings give.
-net::JsonValue OwnFieldsOf(const CatalogRecord& record) {
+JsonValue OwnFieldsOf(const CatalogRecord& record) {
   net::IndexSetting none;
   return Tidied(net::WithIndexSettings(FieldsOf(record), IndexSettingOf(record), &none));
 }
@@ -32,7 +32,7 @@ net::JsonValue OwnFieldsOf(const CatalogRecord& record) {
 // `before` gave. They are a result of net::WithImpliedSettings, and each differs from the record's.
 Result<net::SettingValues> ChangesOf(const IndexCall& call, const CatalogRecord& record,
                                      const Index& index, const net::IndexSetting& before,
-                                     net::JsonValue settings, net::JsonValue fields) {
+                                     JsonValue settings, JsonValue fields) {
   net::SettingValues changes;
   const std::string name = IndexSettingOf(record).name;
   net::IndexSetting after{name.empty() ? index.name : name, std::move(settings)};
@@ -43,7 +43,7 @@ Result<net::SettingValues> ChangesOf(const IndexCall& call, const CatalogRecord&
     if (!text.ok()) return text.status();
     if (*text != record.Get(net::kIndexSetting)) changes.emplace(net::kIndexSetting.name, *text);
   }
-  std::get<net::JsonValue::Object>(fields.value_)["rederive"].value_ = true;
+  std::get<JsonValue::Object>(fields.value_)["rederive"].value_ = true;
   const Result<std::string> text = net::kFieldsSetting.Parse(Tidied(std::move(fields)));
   if (!text.ok()) return text.status();
   const std::string_view former = record.Get(net::kFieldsSetting);
@@ -53,7 +53,7 @@ Result<net::SettingValues> ChangesOf(const IndexCall& call, const CatalogRecord&
 }
 
 Result<net::SettingValues> MergeSettings(const IndexCall& call, const Result<CatalogRecord>& record,
-                                         const net::JsonValue& given) {
+                                         const JsonValue& given) {
   if (!record.ok()) return record.status();
   const net::IndexSetting before = IndexSettingOf(*record);
   net::IndexSetting after = before;
@@ -68,13 +68,12 @@ Result<net::SettingValues> MergeSettings(const IndexCall& call, const Result<Cat
 Result<std::string> GetSettings(IndexCall& call) {
   const Result<Scope> scope = call.Read(call.index);
   if (!scope.ok()) return scope.status();
-  const std::string_view settings =
-      net::JsonMember(scope->record.Get(net::kIndexSetting), "settings");
+  const std::string_view settings = JsonMember(scope->record.Get(net::kIndexSetting), "settings");
   return std::string(settings.empty() ? "{}" : settings);
 }
 
 Result<std::string> ChangeSettings(IndexCall& call) {
-  const Result<net::JsonValue> given = call.Json();
+  const Result<JsonValue> given = call.Json();
   if (!given.ok()) return given.status();
   TRIFECTA_RETURN_IF_ERROR(MergeSettings(call, call.Preview(call.index), *given).status());
   const Result<BulkWindow::Slot> turn = call.AwaitTurn();
@@ -98,7 +97,7 @@ Status ChangeIndex(const IndexCall& call, const Index& index,
 
 Result<net::SettingValues> SettingsFrom(const IndexCall& call, const CatalogRecord& source,
                                         const Index& index, const CatalogRecord& record) {
-  net::JsonValue settings = IndexSettingOf(source).settings, fields = OwnFieldsOf(record);
+  JsonValue settings = IndexSettingOf(source).settings, fields = OwnFieldsOf(record);
   const Result<std::string> written = net::kFieldsSetting.Parse(OwnFieldsOf(source));
   const bool has_own_fields = !written.ok() || *written != net::kIndexFields;
   if (settings.is_null() && !has_own_fields) return net::SettingValues();
@@ -109,7 +108,7 @@ Result<net::SettingValues> SettingsFrom(const IndexCall& call, const CatalogReco
                                      : kept.ok()   ? net::WithLastingListsOf(*written, *kept)
                                                    : kept;
     if (!both.ok()) return both.status();
-    fields = *net::ParseJson(*both);
+    fields = *ParseJson(*both);
   }
   Result<net::SettingValues> changes = ChangesOf(call, record, index, {}, settings, fields);
   const net::Setting& strings = net::kTagStringsSetting;

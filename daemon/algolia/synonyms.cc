@@ -24,13 +24,13 @@ std::string ObjectIdOf(const SynonymGroup& group) {
                       : net::Sha256Hex(StrJoin(group, "\t")).substr(0, kDigits);
 }
 
-Result<SynonymGroup> ParseSynonym(const net::JsonValue& synonym) {
+Result<SynonymGroup> ParseSynonym(const JsonValue& synonym) {
   if (const std::string_view type = synonym["type"].string();
       !EqualsIgnoringCase(type, "synonym")) {
     return InvalidArgument(
         StrCat("the type ", Shown(type), R"( is not supported; only "synonym" is)"));
   }
-  const net::JsonValue& id = synonym["objectID"];
+  const JsonValue& id = synonym["objectID"];
   const auto* const number = std::get_if<int64_t>(&id.value_);
   SynonymGroup group = net::NamesInSetting(synonym["synonyms"]);
   if (group.size() != synonym["synonyms"].array().size() ||
@@ -61,9 +61,9 @@ Status StoreSynonyms(const IndexCall& call, const Index& index, net::RuleGroups 
 }  // namespace
 
 Result<std::string> SaveSynonyms(IndexCall& call) {
-  const Result<net::JsonValue> body = call.Json(kListBytesMax);
+  const Result<JsonValue> body = call.Json(kListBytesMax);
   if (!body.ok()) return body.status();
-  if (!std::holds_alternative<net::JsonValue::Array>(body->value_))
+  if (!std::holds_alternative<JsonValue::Array>(body->value_))
     return InvalidArgument("request body: expected a list of synonyms");
   net::RuleGroups given;
   for (size_t i = 0; i < body->array().size(); ++i) {
@@ -100,7 +100,7 @@ Result<std::string> ClearSynonyms(IndexCall& call) {
 
 Result<std::string> SearchSynonyms(IndexCall& call) {
   constexpr uint64_t kUsualHits = 20;
-  const Result<net::JsonValue> body = call.Json();
+  const Result<JsonValue> body = call.Json();
   Result<net::RuleGroups> groups = body.ok() ? StoredSynonyms(call, call.index) : body.status();
   if (!groups.ok()) return groups.status();
   const std::wstring query = LowerLetters((*body)["query"].string());
@@ -111,7 +111,7 @@ Result<std::string> SearchSynonyms(IndexCall& call) {
   });
   const uint64_t size =
       (*body)["hitsPerPage"].is_null() ? kUsualHits : (*body)["hitsPerPage"].number();
-  net::JsonWriter json;
+  JsonWriter json;
   json.BeginObject().Key("hits").BeginArray();
   for (size_t i = 0; i < groups->size() && size > 0; ++i) {
     if (i / size != (*body)["page"].number()) continue;

@@ -7,11 +7,11 @@
 #include "daemon/api/parameters.h"
 #include "net/entry_member.h"
 #include "net/file/json_reader.h"
-#include "net/json_source.h"
 #include "net/limits.h"
 #include "net/record/derive.h"
 #include "net/tls/hmac.h"
 #include "storage/base/text.h"
+#include "storage/json/json_source.h"
 
 namespace trifecta::daemon::algolia {
 namespace {
@@ -31,14 +31,14 @@ constexpr WriteAction kWriteActions[] = {
 };
 
 // Its source text; empty if it is absent.
-std::string_view MemberNamed(const std::vector<net::MemberText>& members, std::string_view name) {
-  const auto found = std::ranges::find(members, name, &net::MemberText::name);
+std::string_view MemberNamed(const std::vector<MemberText>& members, std::string_view name) {
+  const auto found = std::ranges::find(members, name, &MemberText::name);
   return found == members.end() ? std::string_view() : found->value;
 }
 
 // Empty unless `json` is a string.
 std::string StringOf(std::string_view json) {
-  const Result<net::JsonValue> given = net::ParseJson(json.starts_with('"') ? json : "null");
+  const Result<JsonValue> given = ParseJson(json.starts_with('"') ? json : "null");
   return std::string(given.ok() ? given->string() : "");
 }
 
@@ -49,7 +49,7 @@ std::string_view IdAsWritten(std::string_view json) {
 
 std::string WithRecordId(std::string_view record, std::string_view id) {
   return net::WithMembersReplaced(
-      record, {net::JsonWriter().BeginObject().Key(kRecordIdName).String(id).EndObject().Take()});
+      record, {JsonWriter().BeginObject().Key(kRecordIdName).String(id).EndObject().Take()});
 }
 
 Result<WriteCall> CallOfAction(std::string_view name) {
@@ -63,12 +63,12 @@ Result<WriteCall> CallOfAction(std::string_view name) {
 }
 
 // A client sends a batch again if it gets no response.
-Status CheckRepeatable(const std::vector<net::MemberText>& record) {
+Status CheckRepeatable(const std::vector<MemberText>& record) {
   if (MemberNamed(record, kRecordIdName).find_first_of("\"-0123456789") != 0) {
     return InvalidArgument("the body needs a string or an integer as its objectID");
   }
-  for (const net::MemberText& member : record) {
-    if (MemberNamed(net::MembersOf(member.value), "_operation").empty()) continue;
+  for (const MemberText& member : record) {
+    if (MemberNamed(MembersOf(member.value), "_operation").empty()) continue;
     return InvalidArgument(StrCat(
         Shown(member.name),
         ": _operation is not supported, because a retry would repeat it; send the new value"));
@@ -82,7 +82,7 @@ Result<RecordWrite> ReadWrite(std::string_view action, std::string_view body,
   constexpr size_t kGeneratedIdDigits = 32;
   const Result<WriteCall> call = CallOfAction(action);
   if (!call.ok()) return call.status();
-  const std::vector<net::MemberText> members = net::MembersOf(body);
+  const std::vector<MemberText> members = MembersOf(body);
   const std::string_view id_json = MemberNamed(members, kRecordIdName);
   *id = IdAsWritten(id_json);
   if (action == "addObject" && body.starts_with('{') && (id_json.empty() || id_json == "null")) {
@@ -133,8 +133,8 @@ Status InvalidWrite(size_t index, std::string_view id, const Status& cause) {
 
 Result<RecordWrite> ParseWrite(std::string_view action, std::string_view record,
                                const net::RecordRules& fields, std::string_view id) {
-  TRIFECTA_RETURN_IF_ERROR(net::CheckJson(record).WithContext("request body"));
-  record = net::WithoutJsonSpace(record);
+  TRIFECTA_RETURN_IF_ERROR(CheckJson(record).WithContext("request body"));
+  record = WithoutJsonSpace(record);
   if (!record.starts_with('{')) return InvalidArgument("request body: expected an object");
   if (!id.empty()) TRIFECTA_RETURN_IF_ERROR(ValidateItemId(id));
   std::string_view written_id;
@@ -154,10 +154,10 @@ Result<std::vector<RecordWrite>> ParseWrites(std::string_view body,
         element.overlong()
             ? InvalidArgument(StrCat("it has more than ", net::kBulkLineBytesMax,
                                      " bytes, and the limit of a record is ", kItemValueBytesMax))
-            : net::CheckJson(element.text);
-    const std::vector<net::MemberText> operation = net::MembersOf(element.text);
+            : CheckJson(element.text);
+    const std::vector<MemberText> operation = MembersOf(element.text);
     if (!valid.ok()) {
-      const auto members = net::MembersOf(MemberNamed(operation, "body"));
+      const auto members = MembersOf(MemberNamed(operation, "body"));
       return InvalidWrite(writes.size(), IdAsWritten(MemberNamed(members, kRecordIdName)), valid);
     }
     const Result<WriteTarget> target = target_of(StringOf(MemberNamed(operation, "indexName")));
@@ -172,14 +172,14 @@ Result<std::vector<RecordWrite>> ParseWrites(std::string_view body,
   };
   size_t lists = 0, other_bytes = 0;
   const auto read_member = [&](const net::Line& member) {
-    const auto [name, value] = net::SplitJsonMember(member.text);
-    if (net::WithoutJsonSpace(name) == R"("requests")") {
+    const auto [name, value] = SplitJsonMember(member.text);
+    if (WithoutJsonSpace(name) == R"("requests")") {
       ++lists;
       return VisitJsonParts(value, net::JsonReader::kArray, net::kBulkLineBytesMax, add);
     }
     other_bytes += member.text.size();  // some clients add their options
     return other_bytes > net::kBulkLineBytesMax ? NotABatchOfWrites()
-                                                : net::CheckJson(StrCat('{', member.text, '}'));
+                                                : CheckJson(StrCat('{', member.text, '}'));
   };
   TRIFECTA_RETURN_IF_ERROR(
       VisitJsonParts(body, net::JsonReader::kObject, body.size(), read_member));

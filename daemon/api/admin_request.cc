@@ -4,17 +4,15 @@
 
 #include "daemon/admin/cluster_setting.h"
 #include "daemon/api/parameters.h"
-#include "net/json.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
+#include "storage/json/json.h"
 
 namespace trifecta::daemon {
 namespace {
 
-using net::JsonValue;
-
 Result<JsonValue> ParseObject(std::string_view body) {
-  Result<JsonValue> json = net::ParseJson(body);
+  Result<JsonValue> json = ParseJson(body);
   if (!json.ok()) return json.status().WithContext("request body");
   if (!std::holds_alternative<JsonValue::Object>(json->value_)) return BadBody("not a JSON object");
   return json;
@@ -78,7 +76,7 @@ Result<AdminRequest> ParseRecoverRequest(std::string_view body) {
 }
 
 Result<SettingRequest> ParseSettingRequest(std::string_view body) {
-  const Result<JsonValue> json = net::ParseJson(body);
+  const Result<JsonValue> json = ParseJson(body);
   if (!json.ok()) return json.status().WithContext("request body");
   const JsonValue& value = (*json)["value"];
   const bool number = std::holds_alternative<int64_t>(value.value_);

@@ -14,10 +14,10 @@
 #include "net/algolia_key.h"
 #include "net/algolia_name.h"
 #include "net/fields_setting.h"
-#include "net/json.h"
 #include "storage/base/ascii.h"
 #include "storage/base/clock.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -277,7 +277,7 @@ bool AwaitsKeyOfBody(const net::Request& request) { return request.grant == &Gra
 
 net::GrantPtr AuthorizeKeyOfBody(const ApiContext& context, std::string_view body,
                                  net::Response* refusal) {
-  const Result<net::JsonValue> json = net::ParseJson(body);
+  const Result<JsonValue> json = ParseJson(body);
   const std::string_view key = json.ok() ? (*json)["apiKey"].string() : "";
   const auto keys = context.token->search_keys();
   const Result<net::GrantPtr> verified =

@@ -15,12 +15,12 @@
 #include "daemon/api/trial_fields.h"
 #include "daemon/api/upload_reader.h"
 #include "net/entry_json.h"
-#include "net/json_source.h"
 #include "net/limits.h"
 #include "net/url.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
+#include "storage/json/json_source.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -57,7 +57,7 @@ Result<BulkCall> ParseCall(const Request& request) {
   call.records = *records == 1;
   if (!call.records && (request.Query("sheet") || request.Query("encoding")))
     return InvalidArgument("sheet and encoding require records=true");
-  call.fields = net::WithoutJsonSpace(request.Query("fields").value_or(""));
+  call.fields = WithoutJsonSpace(request.Query("fields").value_or(""));
   TRIFECTA_RETURN_IF_ERROR(CheckTrialFields(call.fields));
   if (!call.fields.empty() &&
       !(call.records && collection->generation && call.operation == WriteCall::kAdd))
@@ -71,7 +71,7 @@ Result<BulkCall> ParseCall(const Request& request) {
 
 // What an NDJSON line makes of a collection that does not exist; nothing if it is of neither type.
 std::optional<CollectionSettings> SettingsFor(std::string_view line) {
-  const Result<net::JsonValue> json = net::ParseJson(line);
+  const Result<JsonValue> json = ParseJson(line);
   const auto has = [&json](std::string_view name) {
     return json.ok() && json->object().contains(name);
   };
@@ -383,7 +383,7 @@ class Bulk {
   std::string Counters(bool cut_short) const {
     const BulkWriter::Totals totals = writer_.totals();
     const uint64_t fresh = totals.words - totals.existed;
-    net::JsonWriter json;
+    JsonWriter json;
     json.BeginObject().Key("lines").Number(stopped_ ? errors_.back().line : reader_.line());
     if (call_.operation == WriteCall::kDelete) {
       json.Key("deleted").Number(totals.existed).Key("missing").Number(fresh);

@@ -6,13 +6,13 @@
 
 #include "daemon/api/parameters.h"
 #include "net/file/zip_file.h"
-#include "net/json.h"
-#include "net/json_source.h"
 #include "net/record/column_names.h"
 #include "net/table/table_shape.h"
 #include "storage/base/ascii.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
+#include "storage/json/json.h"
+#include "storage/json/json_source.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -28,7 +28,7 @@ bool IsCountedLine(std::string_view line) {
 // Whether the lines begin with these characters, apart from white space.
 bool BeginsWithMarks(std::string_view lines, std::string_view marks) {
   for (const char mark : marks) {
-    lines = net::WithoutJsonSpace(lines);
+    lines = WithoutJsonSpace(lines);
     if (!lines.starts_with(mark)) return false;
     lines.remove_prefix(1);
   }
@@ -103,7 +103,7 @@ std::string OtherThanLines(std::string_view sample, BodyType type) {
   if (type == BodyType::kLines) return "";
   constexpr std::string_view kVerbatim =
       "; send 'Content-Type: text/plain' to store each line verbatim";
-  if (BeginsWithMarks(sample, "{\"") && (net::CheckJson(first).ok() || Trim(first) == "{")) {
+  if (BeginsWithMarks(sample, "{\"") && (CheckJson(first).ok() || Trim(first) == "{")) {
     return StrCat("JSON objects: send one per line with 'Content-Type: application/x-ndjson'",
                   kVerbatim);
   }

@@ -32,8 +32,7 @@ std::optional<net::Layout::Form> FormOf(BodyType type) {
 
 }  // namespace
 
-void WriteRejectedLines(uint64_t count, std::span<const RejectedLine> first,
-                        net::JsonWriter* json) {
+void WriteRejectedLines(uint64_t count, std::span<const RejectedLine> first, JsonWriter* json) {
   json->Key("rejected").Number(count).Key("errors").BeginArray();
   for (const RejectedLine& error : first) {
     json->BeginObject().Key("line").Number(error.line);
@@ -244,7 +243,7 @@ Result<bool> BulkReader::Next() {
     if (!(has_table() ? TakeRow() : TakeLine())) continue;
     // After a syntax error, it is not known where the next element begins.
     if (type_ == BodyType::kArray && !problem_.ok() && !text_.empty())
-      TRIFECTA_RETURN_IF_ERROR(net::CheckJson(text_).WithContext(StrCat("element ", line_)));
+      TRIFECTA_RETURN_IF_ERROR(CheckJson(text_).WithContext(StrCat("element ", line_)));
     return true;
   }
   if (reader_) TRIFECTA_RETURN_IF_ERROR(reader_->status());

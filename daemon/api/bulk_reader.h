@@ -26,7 +26,7 @@ struct RejectedLine {
 };
 
 // The members "rejected" and "errors" of a response.
-void WriteRejectedLines(uint64_t count, std::span<const RejectedLine> first, net::JsonWriter* json);
+void WriteRejectedLines(uint64_t count, std::span<const RejectedLine> first, JsonWriter* json);
 
 // Lines end with LF or CRLF; the last one may lack its end. Lines without a character are counted
 // and skipped, and so is the line that ends an export as NDJSON; a byte order mark at the start of

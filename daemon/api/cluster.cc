@@ -9,15 +9,14 @@
 #include "daemon/api/collection_request.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/routes.h"
-#include "net/json.h"
 #include "net/ring/preference.h"
 #include "storage/base/key.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 
 namespace trifecta::daemon {
 namespace {
 
-using net::JsonWriter;
 using net::Request;
 using net::Response;
 

@@ -19,13 +19,12 @@
 #include "daemon/api/parameters.h"
 #include "daemon/api/readiness.h"
 #include "daemon/api/routes.h"
-#include "net/json.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 
 namespace trifecta::daemon {
 namespace {
 
-using net::JsonWriter;
 using net::Request;
 using net::Response;
 

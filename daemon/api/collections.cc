@@ -8,17 +8,15 @@
 #include "daemon/api/collection_request.h"
 #include "daemon/api/parameters.h"
 #include "net/collection_settings.h"
-#include "net/json.h"
 #include "net/rule_list.h"
 #include "storage/base/ascii.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
+#include "storage/json/json.h"
 
 namespace trifecta::daemon {
 namespace {
 
-using net::JsonValue;
-using net::JsonWriter;
 using net::Request;
 using net::Response;
 using Names = std::vector<std::string_view>;
@@ -48,7 +46,7 @@ std::optional<JsonValue> ReadObject(const Request& request, const Names& members
   std::string room;
   const std::optional<std::string_view> text = SmallBodyOf(request, &room, response, bytes_max);
   if (!text) return std::nullopt;
-  Result<JsonValue> body = net::ParseJson(text->empty() ? "{}" : *text);
+  Result<JsonValue> body = ParseJson(text->empty() ? "{}" : *text);
   Status status = body.status();
   if (body.ok() && !std::holds_alternative<JsonValue::Object>(body->value_)) {
     status = InvalidArgument("not an object");

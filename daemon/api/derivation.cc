@@ -10,9 +10,9 @@
 #include "daemon/api/collection_request.h"
 #include "daemon/api/parameters.h"
 #include "daemon/coordinator/block_list.h"
-#include "net/json.h"
 #include "net/limits.h"
 #include "net/record/rederive.h"
+#include "storage/json/json.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -99,7 +99,7 @@ class DerivationReport {
   const Scope& scope_;
   const net::Mapping mapping_;
   const CallOptions options_;
-  net::JsonWriter json_;
+  JsonWriter json_;
 };
 
 void ShowDerivation(const ApiContext& context, const net::Request& request,
@@ -125,7 +125,7 @@ void ShowIndexing(const ApiContext& context, const net::Request& request, net::R
   uint64_t lag_ms = 0;
   for (const NodeSnapshot& node : SnapshotOf(context, request).nodes)
     lag_ms = std::max(lag_ms, node.status ? node.status->index_lag_ms : 0);
-  response.body = net::JsonWriter().BeginObject().Key("lag_ms").Number(lag_ms).EndObject().Take();
+  response.body = JsonWriter().BeginObject().Key("lag_ms").Number(lag_ms).EndObject().Take();
 }
 
 }  // namespace

@@ -30,7 +30,7 @@ std::optional<std::string> DistinctValueOf(const ItemView& item, const Distinct&
     }
   } else {
     *steps += item.value().size() / 2;
-    value = net::JsonMember(item.value(), distinct.name);
+    value = JsonMember(item.value(), distinct.name);
   }
   if (distinct.source == Distinct::kMember && value.empty()) {
     *steps += item.value().size() * (1 + std::ranges::count(distinct.name, '.'));

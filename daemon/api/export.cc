@@ -158,11 +158,11 @@ class Export {
   void AppendMembers(const Entry& entry, uint64_t now, std::string* to) const {
     const std::string_view name = TextOf(entry.word);
     if (scope_.settings.type == CollectionType::kWords) {
-      net::AppendJsonString(&to->append(R"("word":)"), name);
+      AppendJsonString(&to->append(R"("word":)"), name);
       if (weights_) StrAppend(to, R"(,"weight":)", entry.weight);
       net::AppendWordMembers(to, entry.value);
     } else if (blocked_ && entry.value.empty()) {
-      net::AppendJsonString(&to->append(R"("id":)"), name);
+      AppendJsonString(&to->append(R"("id":)"), name);
     } else {
       const ItemView item(name, entry.value.bytes());
       net::AppendItemMembers(to, item, raw_weights_ ? entry.weight : CurrentWeight(entry, now));

@@ -12,14 +12,13 @@
 #include "daemon/api/routes.h"
 #include "daemon/api/visitors/query_log.h"
 #include "daemon/api/visitors/visitor_limits.h"
-#include "net/json.h"
 #include "storage/base/file_system.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 
 namespace trifecta::daemon {
 namespace {
 
-using net::JsonWriter;
 using net::Request;
 using net::Response;
 

@@ -22,7 +22,7 @@ using net::Request;
 using net::Response;
 
 std::string ItemWritten(const SingleWrite& write, const MutationResult& done) {
-  net::JsonWriter json;
+  JsonWriter json;
   json.BeginObject().Key("id").String(write.record.item.id);
   if (done.state.blocked) return json.Key("blocked").Bool(true).EndObject().Take();
   if (write.checked.kind == MutationKind::kDelete)

@@ -9,19 +9,19 @@
 #include "daemon/api/collection_request.h"
 #include "daemon/api/parameters.h"
 #include "daemon/cluster/node_identity.h"
-#include "net/json.h"
 #include "net/search_key.h"
 #include "storage/base/expiry.h"
 #include "storage/base/item.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 
 namespace trifecta::daemon {
 namespace {
 
-Status ReadKeyTags(const net::JsonValue& list, std::vector<std::string>* tags) {
+Status ReadKeyTags(const JsonValue& list, std::vector<std::string>* tags) {
   if (list.array().empty())
     return InvalidArgument("expected a list of at least one tag; omit it for a key that finds all");
-  for (const net::JsonValue& tag : list.array()) {
+  for (const JsonValue& tag : list.array()) {
     if (!std::holds_alternative<std::string>(tag.value_))
       return InvalidArgument("expected strings");
     TRIFECTA_RETURN_IF_ERROR(ValidateTag(tag.string()));
@@ -32,7 +32,7 @@ Status ReadKeyTags(const net::JsonValue& list, std::vector<std::string>* tags) {
 
 // A member that is not understood is an error, null too: ignoring it would widen the key.
 Result<std::string> SignRequestedKey(const ApiContext& context, const net::SearchKeys& keys,
-                                     const net::JsonValue& body, const Scope& collection) {
+                                     const JsonValue& body, const Scope& collection) {
   if (collection.record.is_log()) {
     return InvalidArgument(
         "this collection is a query log, with what all visitors have typed; copy reviewed queries "
@@ -72,8 +72,8 @@ void CreateKey(const ApiContext& context, const net::Request& request, net::Resp
   std::string room;
   const std::optional<std::string_view> text = SmallBodyOf(request, &room, &response);
   if (!text) return;
-  Result<net::JsonValue> body = net::ParseJson(text->empty() ? "{}" : *text);
-  if (body.ok() && !std::holds_alternative<net::JsonValue::Object>(body->value_))
+  Result<JsonValue> body = ParseJson(text->empty() ? "{}" : *text);
+  if (body.ok() && !std::holds_alternative<JsonValue::Object>(body->value_))
     body = InvalidArgument("not an object");
   const Result<CollectionRef> collection = CollectionOf(request);
   if (Refuses(&response, collection.status(), body.status().WithContext("request body"))) return;
@@ -86,7 +86,7 @@ void CreateKey(const ApiContext& context, const net::Request& request, net::Resp
                                     StrCat("cannot sign a key: ", key.status().message()));
     return;
   }
-  response.body = net::JsonWriter().BeginObject().Key("key").String(*key).EndObject().Take();
+  response.body = JsonWriter().BeginObject().Key("key").String(*key).EndObject().Take();
   response.headers.emplace_back("Cache-Control", "no-store");
 }
 

@@ -10,15 +10,13 @@
 #include "daemon/api/credential.h"
 #include "daemon/api/search_request.h"
 #include "net/collection_settings.h"
-#include "net/json.h"
 #include "storage/base/ascii.h"
 #include "storage/base/item_members.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 
 namespace trifecta::daemon {
 namespace {
-
-using net::JsonWriter;
 
 constexpr std::string_view kText = "text/plain", kHtml = "text/html",
                            kList = "text/plain application/x-ndjson";

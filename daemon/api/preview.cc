@@ -47,7 +47,7 @@ class Preview {
     UploadReader upload(context_, request_);
     TRIFECTA_RETURN_IF_ERROR(upload.OpenWhole(SourceOfBody(body), is_truncated));
     net::FileText& text = upload.text();
-    has_file_ = !net::WithoutJsonSpace(text.sample()).empty();
+    has_file_ = !WithoutJsonSpace(text.sample()).empty();
     if (!has_file_) return Status::Ok();
     if (!upload.note().empty()) Note(upload.note());
     Result<net::ChosenImport> chosen = net::ChooseImport(&text, {Given(), History()});
@@ -70,7 +70,7 @@ class Preview {
     for (const net::StoredItem& one : items)
       sample_->AddObject(RecordOf(one.item).empty() ? one.item.value : RecordOf(one.item));
     setting_ = net::CheckFieldsSetting(given_).ok() ? given_ : stored_.fields;
-    for (const net::MemberText& member : net::MembersOf(given_))
+    for (const MemberText& member : MembersOf(given_))
       setting_ = net::WithMember(setting_, member.name, member.value);
     if (!net::CheckFieldsSetting(setting_).ok() && stored_.fields.empty())
       TakeChoice(net::ChooseFields(*sample_, Given(), History(), net::TableUse::kAdd));
@@ -88,7 +88,7 @@ class Preview {
   }
 
   std::string Json() const {
-    net::JsonWriter json;
+    JsonWriter json;
     json.BeginObject().Key("fields").Raw(setting_.empty() ? "{}" : setting_);
     json.Key("columns").BeginArray();
     for (size_t i = 0; sample_ && i < sample_->columns().size(); ++i)
@@ -139,7 +139,7 @@ class Preview {
   void TakeChoice(const net::FieldChoice& choice) {
     setting_ = net::SettingOfFields(choice.fields);
     // The parameter has the last word, also where it clears what the collection has.
-    for (const net::MemberText& member : net::MembersOf(given_)) {
+    for (const MemberText& member : MembersOf(given_)) {
       if (member.name != "tags") setting_ = net::WithMember(setting_, member.name, member.value);
     }
     for (const net::Finding& note : choice.notes) Note(note.sentence);
@@ -235,12 +235,12 @@ class Preview {
     if (doubt_.empty()) doubt_ = sentence;
   }
 
-  void WriteColumn(const net::SampledColumn& column, net::JsonWriter* json) const {
+  void WriteColumn(const net::SampledColumn& column, JsonWriter* json) const {
     json->BeginObject().Key("name").String(column.field).Key("filled").Number(column.filled);
     json->Key("examples").BeginArray();
     for (const std::string& example : column.examples) {
       // A sample has the strings of JSON with their escapes.
-      const auto decoded = net::ParseJson(sample_->is_json() ? StrCat('"', example, '"') : "");
+      const auto decoded = ParseJson(sample_->is_json() ? StrCat('"', example, '"') : "");
       if (IsValidUtf8(example)) json->String(decoded.ok() ? decoded->string() : example);
     }
     json->EndArray().EndObject();
@@ -264,7 +264,7 @@ class Preview {
 
 void RunPreview(const ApiContext& context, const net::Request& request, net::Response& response) {
   Result<CollectionRef> collection = CollectionOf(request);
-  const std::string_view given = net::WithoutJsonSpace(request.Query("fields").value_or(""));
+  const std::string_view given = WithoutJsonSpace(request.Query("fields").value_or(""));
   const Result<size_t> truncated = ChoiceParameter(request, "truncated", {"false", "true"});
   if (Refuses(&response, collection.status(), CheckTrialFields(given), truncated.status(),
               context.coordinator->CheckProtocol(kNeedOfOrigins)))

@@ -12,8 +12,8 @@
 #include "daemon/api/search_cursor.h"
 #include "daemon/api/search_response.h"
 #include "daemon/api/visitors/query_log.h"
-#include "net/json.h"
 #include "storage/base/word.h"
+#include "storage/json/json.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -126,7 +126,7 @@ void Count(const ApiContext& context, const Request& request, Response& response
     response = net::ResponseFor(count.status());
     return;
   }
-  net::JsonWriter json;
+  JsonWriter json;
   json.BeginObject().Key("prefix").String(filter->prefix).Key("count").Number(*count).EndObject();
   response.body = json.Take();
 }

@@ -13,18 +13,18 @@
 #include "daemon/api/search_cursor.h"
 #include "daemon/api/veiled_result.h"
 #include "net/entry_json.h"
-#include "net/json.h"
 #include "storage/base/clock.h"
 #include "storage/base/key.h"
 #include "storage/base/tags.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 #include "storage/query/item_matcher.h"
 #include "storage/query/ranker.h"
 
 namespace trifecta::daemon {
 namespace {
 
-void WriteCost(unsigned eighths, net::JsonWriter* json) {
+void WriteCost(unsigned eighths, JsonWriter* json) {
   constexpr std::string_view kFractions[storage::kCostUnit] = {"",   ".125", ".25", ".375",
                                                                ".5", ".625", ".75", ".875"};
   json->Key("cost").Number(uint64_t{storage::RoundedUp(eighths)});
@@ -32,7 +32,7 @@ void WriteCost(unsigned eighths, net::JsonWriter* json) {
       .Raw(StrCat(eighths / storage::kCostUnit, kFractions[eighths % storage::kCostUnit]));
 }
 
-void WriteFactor(std::string_view name, uint64_t log, net::JsonWriter* json) {
+void WriteFactor(std::string_view name, uint64_t log, JsonWriter* json) {
   constexpr int kDigits = 7;
   if (log == storage::LogOf(1)) return;
   std::array<char, 32> text{};
@@ -43,7 +43,7 @@ void WriteFactor(std::string_view name, uint64_t log, net::JsonWriter* json) {
 }
 
 std::string ExplanationJson(const storage::Explanation& explanation, const storage::Lift& lift) {
-  net::JsonWriter json;
+  JsonWriter json;
   WriteCost(explanation.cost, &json.BeginObject());
   if (explanation.is_code) json.Key("exact_code").Bool(true);
   json.Key("strength").String(storage::NameOf(explanation.strength));
@@ -96,10 +96,10 @@ void AppendMatchedFields(const ItemView& whole, std::span<const storage::MatchMa
       whole, marks, [&](std::string_view name, std::span<const std::string_view> pieces) {
         to->append(to->size() == before ? R"(,"matched_fields":[{)" : ",{");
         if (!name.empty()) {
-          net::AppendJsonString(&to->append(R"("name":)"), name);
+          AppendJsonString(&to->append(R"("name":)"), name);
           to->push_back(',');
         }
-        net::AppendJsonStrings(&to->append(R"("matched":)"), pieces);
+        AppendJsonStrings(&to->append(R"("matched":)"), pieces);
         to->push_back('}');
       });
   if (to->size() > before) to->push_back(']');
@@ -120,7 +120,7 @@ Status AppendFoundItems(const SearchResult& result, size_t count, bool explain, 
       return storage::Deadline::Exceeded();
     const ItemView item(TextOf(result.page.word(i)), state.value.bytes());
     if (i > 0) body->push_back(',');
-    net::AppendJsonString(body, item.text());
+    AppendJsonString(body, item.text());
     items.append(i > 0 ? ",{" : "{");
     net::AppendShownMembers(
         &items, item,
@@ -128,10 +128,10 @@ Status AppendFoundItems(const SearchResult& result, size_t count, bool explain, 
     if (const auto meters = clauses.MetersTo(item)) StrAppend(&items, R"(,"distance":)", *meters);
     if (i < result.pinned()) items.append(R"(,"pinned":true)");
     const auto marks = result.page.marks(i);
-    net::AppendJsonStrings(&items.append(R"(,"matched":)"),
-                           matcher.Highlight(item, result.page.grading(i), marks));
+    AppendJsonStrings(&items.append(R"(,"matched":)"),
+                      matcher.Highlight(item, result.page.grading(i), marks));
     if (const auto pieces = matcher.HighlightDetails(item, marks); !pieces.empty())
-      net::AppendJsonStrings(&items.append(R"(,"matched_details":)"), pieces);
+      AppendJsonStrings(&items.append(R"(,"matched_details":)"), pieces);
     const auto whole = [&] {
       const bool is_veiled = i < result.unveiled.size() && !result.unveiled[i].empty();
       return ItemView(item.id(), (is_veiled ? result.unveiled[i] : state.value).bytes());
@@ -139,7 +139,7 @@ Status AppendFoundItems(const SearchResult& result, size_t count, bool explain, 
     if (std::ranges::count(marks, storage::MatchMark::kDetails, &storage::MatchMark::kind) > 0)
       AppendMatchedFields(whole(), marks, &matcher, &items);
     if (const auto missing = matcher.Missing(marks); !missing.empty())
-      net::AppendJsonStrings(&items.append(R"(,"missing":)"), missing);
+      AppendJsonStrings(&items.append(R"(,"missing":)"), missing);
     if (explain && terms.parsed->relevance() != nullptr &&
         result.page.grading(i).tier != storage::SortKey::kNoMatch)
       StrAppend(&items, R"(,"explain":)", Explain(whole(), item, marks, &matcher));
@@ -152,7 +152,7 @@ Status AppendFoundItems(const SearchResult& result, size_t count, bool explain, 
 void AppendWords(const storage::Page& page, size_t count, std::string* to) {
   for (size_t i = 0; i < count; ++i) {
     if (i > 0) to->push_back(',');
-    net::AppendJsonString(to, TextOf(page.word(i)));
+    AppendJsonString(to, TextOf(page.word(i)));
   }
 }
 
@@ -174,7 +174,7 @@ void AppendFacets(const storage::CountRequest& request, const storage::TagCounts
   body->append(R"(,"facets":{)");
   for (const std::string& prefix : request.prefixes) {
     if (body->back() != '{') body->push_back(',');
-    net::AppendJsonString(body, NameOfTag(prefix));
+    AppendJsonString(body, NameOfTag(prefix));
     AppendValueCounts(counts.WithPrefix(prefix), &body->append(":"));
   }
   StrAppend(body, R"(},"total":)", counts.total, R"(,"exhaustive":)",
@@ -182,7 +182,7 @@ void AppendFacets(const storage::CountRequest& request, const storage::TagCounts
 }
 
 std::string CompletedTagsJson(const storage::TagCounts& counts) {
-  net::JsonWriter json;
+  JsonWriter json;
   json.BeginObject().Key("tags").BeginArray();
   for (const storage::TagCount& tag : counts.tags)
     json.BeginObject().Key("value").String(tag.value()).Key("count").Number(tag.count).EndObject();
@@ -245,7 +245,7 @@ void AppendValueCounts(std::span<const storage::TagCount> tags, std::string* bod
   body->push_back('{');
   for (const storage::TagCount& tag : tags) {
     if (&tag != tags.data()) body->push_back(',');
-    net::AppendJsonString(body, tag.value());
+    AppendJsonString(body, tag.value());
     StrAppend(body, ':', tag.count);
   }
   body->push_back('}');
@@ -298,7 +298,7 @@ Status WriteSearchResult(const SearchRequest& request, const SearchResult& resul
                                          : FormatCursor(result, shown);
   }
   if (next) {
-    net::AppendJsonString(&body->append(R"(,"next":)"), *next);
+    AppendJsonString(&body->append(R"(,"next":)"), *next);
   } else if (format.paged) {
     body->append(R"(,"next":null)");
   }
@@ -306,8 +306,7 @@ Status WriteSearchResult(const SearchRequest& request, const SearchResult& resul
   if (!result.missing.empty()) {
     body->append(R"(,"complete":false,"missing":)");
     // The boundaries of partitions are the beginnings of ids, whatever their tags.
-    net::AppendJsonStrings(body,
-                           format.shows_boundaries ? result.missing : std::vector<std::string>(1));
+    AppendJsonStrings(body, format.shows_boundaries ? result.missing : std::vector<std::string>(1));
   }
   body->push_back('}');
   return meter.Finish(body->size());

@@ -2,22 +2,22 @@
 
 #include "net/collection_settings.h"
 #include "net/fields_setting.h"
-#include "net/json_source.h"
 #include "net/record/fields.h"
 #include "storage/base/text.h"
+#include "storage/json/json_source.h"
 
 namespace trifecta::daemon {
 
 Status CheckTrialFields(std::string_view given) {
   if (given.empty()) return Status::Ok();
-  Status valid = net::CheckJson(given);
+  Status valid = CheckJson(given);
   if (valid.ok() && !given.starts_with('{')) valid = InvalidArgument("expected a JSON object");
   if (valid.ok()) valid = net::CheckSomeFields(given, false);
   return valid.ok() ? valid : InvalidArgument(StrCat("fields: ", valid.message()));
 }
 
 Result<std::string> SettingIn(const Scope& scope, std::string_view json) {
-  const Result<net::JsonValue> fields = net::ParseJson(json);
+  const Result<JsonValue> fields = ParseJson(json);
   const Result<std::string> text =
       fields.ok() ? net::kFieldsSetting.Parse(*fields) : fields.status();
   if (!text.ok()) return text.status();

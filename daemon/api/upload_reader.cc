@@ -7,10 +7,10 @@
 #include <utility>
 
 #include "daemon/api/bulk_body.h"
-#include "net/json_source.h"
 #include "storage/base/ascii.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
+#include "storage/json/json_source.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -103,7 +103,7 @@ Status UploadReader::CheckIsText() const {
   if (const std::string_view packed = DescribePacked(begin); !packed.empty())
     return InvalidArgument(StrCat("the file is ", packed));
   for (const std::string_view markup : {"<!doctype", "<html", "<?xml"}) {
-    if (EqualsIgnoringCase(net::WithoutJsonSpace(begin).substr(0, markup.size()), markup))
+    if (EqualsIgnoringCase(WithoutJsonSpace(begin).substr(0, markup.size()), markup))
       return InvalidArgument("the file is HTML or XML; send CSV, JSON or xlsx");
   }
   if (request_.Query("sheet").value_or("").empty()) return Status::Ok();

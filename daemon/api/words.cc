@@ -25,7 +25,7 @@ ItemObject RecordOfWord(std::string_view word) { return {{std::string(word), {}}
 std::string WordWritten(const SingleWrite& write, const MutationResult& done) {
   thread_local std::string quoted;  // keeps its memory: 6 KiB at most
   quoted.clear();
-  net::AppendJsonString(&quoted, write.record.item.id);
+  AppendJsonString(&quoted, write.record.item.id);
   const std::string_view escaped = std::string_view(quoted).substr(1, quoted.size() - 2);
   const auto body = [escaped](std::string_view before, std::string_view after, auto... members) {
     return StrCat(R"({"message":")", before, escaped, after, R"(","word":)", quoted, members...,
@@ -75,7 +75,7 @@ void Get(const ApiContext& context, const Request& request, ItemObject&& given,
     response = EntryNotFound(CollectionType::kWords, given.item.id, found->blocked);
   } else {
     response.body = R"({"word":)";
-    net::AppendJsonString(&response.body, given.item.id);
+    AppendJsonString(&response.body, given.item.id);
     StrAppend(&response.body, R"(,"weight":)", found->weight);
     net::AppendWordMembers(&response.body, found->value);
     response.body.push_back('}');

@@ -4,10 +4,10 @@
 #include <utility>
 
 #include "net/item_patch.h"
-#include "net/json_source.h"
 #include "net/record/rederive.h"
 #include "storage/base/decay.h"
 #include "storage/base/expiry.h"
+#include "storage/json/json_source.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -99,8 +99,7 @@ bool MayKeepHiddenWeight(const Mutation& mutation, const Item& item, const Scope
   const std::string_view withheld = scope.record.Get(net::kWithheldSetting);
   return !withheld.empty() && mutation.kind == MutationKind::kPut && mutation.weight == kNoWeight &&
          !RecordOf(item).empty() &&
-         !(net::JsonMember(withheld, "weight").empty() &&
-           net::JsonMember(withheld, "order").empty());
+         !(JsonMember(withheld, "weight").empty() && JsonMember(withheld, "order").empty());
 }
 
 }  // namespace

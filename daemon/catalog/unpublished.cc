@@ -22,7 +22,7 @@ Unpublished Unpublished::Of(const CatalogRecord& record) {
     const Generation generation = DecodeGeneration(rest.substr(1, kGenerationBytes)).value_or(0);
     rest.remove_prefix(1 + kGenerationBytes);
     if (mark == kStagedMark) {
-      const Result<net::JsonValue> json = net::ParseJson(rest);
+      const Result<JsonValue> json = ParseJson(rest);
       const auto settings = json.ok() ? net::ParseSettings(*json, false) : json.status();
       if (settings.ok() && generation > record.generation) {
         all.staged = generation;
@@ -46,7 +46,7 @@ void Unpublished::StoreIn(CatalogRecord* record, Generation revision) const {
   }
   if (staged != 0) {
     const net::SettingValues none;
-    net::JsonWriter json;
+    JsonWriter json;
     StrAppend(
         &text, kStagedMark, EncodeGeneration(staged),
         net::WriteSettings(abandoned.contains(staged) ? none : staged_settings, json.BeginObject())

@@ -49,12 +49,12 @@ bool MeetsIfMatch(std::string_view header, const CatalogRecord& record) {
 // Whoever names `hidden` may mean a path that Algolia's settings have already, so it must stay.
 Status NoteOwnPaths(const net::SettingValues& given, const CatalogRecord& record,
                     net::SettingValues* all) {
-  const Result<net::JsonValue> fields = net::ParseJson(net::kFieldsSetting.In(given));
+  const Result<JsonValue> fields = ParseJson(net::kFieldsSetting.In(given));
   const std::string_view stored = record.Get(net::kIndexSetting);
   if (!fields.ok() || stored.empty() || given.contains(net::kIndexSetting.name))
     return Status::Ok();
   net::IndexSetting index = *net::IndexSetting::Of(stored);
-  index.NoteOwnFields({net::JsonValue::Object{{"hidden", (*fields)["hidden"]}}});
+  index.NoteOwnFields({JsonValue::Object{{"hidden", (*fields)["hidden"]}}});
   const Result<std::string> text = net::kIndexSetting.Parse(index.Json());
   if (text.ok()) all->emplace(net::kIndexSetting.name, *text);
   return text.status();

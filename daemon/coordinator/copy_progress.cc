@@ -14,7 +14,7 @@ WordState CopyProgress::Encode() const {
   for (const uint64_t number : {generation, items, uint64_t{checksum}, uint64_t{may_expire},
                                 source_generation, basis, revision})
     bytes += EncodeGeneration(number);
-  net::JsonWriter json;
+  JsonWriter json;
   StrAppend(&bytes, source, net::WriteSettings(settings, json.BeginObject()).EndObject().Take());
   return WordState::Added({1, 0}, kNoWeight, Value(bytes));
 }
@@ -28,7 +28,7 @@ Result<CopyProgress> CopyProgress::Decode(const Lookup& state) {
     rest.remove_prefix(std::min(rest.size(), kGenerationBytes));
   }
   const std::string_view source = rest.substr(0, rest.find('{'));
-  const Result<net::JsonValue> json = net::ParseJson(rest.substr(source.size()));
+  const Result<JsonValue> json = ParseJson(rest.substr(source.size()));
   if (const auto settings = json.ok() ? net::ParseSettings(*json, false) : json.status();
       settings.ok()) {
     CopyProgress progress{numbers[0],      numbers[1],          static_cast<uint32_t>(numbers[2]),

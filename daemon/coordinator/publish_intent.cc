@@ -8,7 +8,7 @@ WordState PublishIntent::Encode() const {
   std::string bytes =
       EncodeGeneration(std::max(generation, floor)) + EncodeGeneration(milliseconds);
   if (!settings.empty() || !if_match.empty() || floor > generation) {
-    net::JsonWriter json;
+    JsonWriter json;
     net::WriteSettings(settings, json.BeginObject()).Key("if_match").String(if_match);
     StrAppend(&bytes, EncodeGeneration(generation), json.EndObject().Take());
   }
@@ -27,7 +27,7 @@ Result<PublishIntent> PublishIntent::Decode(const Lookup& state) {
   intent.floor = intent.generation;
   if (!rest.empty()) {
     intent.generation = take();
-    if (const Result<net::JsonValue> json = net::ParseJson(rest); json.ok()) {
+    if (const Result<JsonValue> json = ParseJson(rest); json.ok()) {
       if (const auto given = net::ParseSettings(*json, false); given.ok()) intent.settings = *given;
       intent.if_match = (*json)["if_match"].string();
     }

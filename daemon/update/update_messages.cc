@@ -49,7 +49,7 @@ void ReadMergedMembers(FieldReader* from, Mutation* update) {
   const auto patch = std::make_shared<net::ItemPatch>();
   patch->text = from->Bytes(kItemValueBytesMax, "a record is too long");
   update->patch = patch;
-  if (!net::CheckJson(patch->text).ok() || !HasValidFields(*update)) from->Fail("invalid merge");
+  if (!CheckJson(patch->text).ok() || !HasValidFields(*update)) from->Fail("invalid merge");
 }
 
 Mutation ReadUpdate(FieldReader* from, uint64_t kind) {

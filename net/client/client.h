@@ -28,11 +28,11 @@
 #include "net/collection_settings.h"
 #include "net/endpoint.h"
 #include "net/entry_json.h"
-#include "net/json.h"
 #include "net/rule_list.h"
 #include "storage/base/entry.h"
 #include "storage/base/item.h"
 #include "storage/base/status.h"
+#include "storage/json/json.h"
 
 namespace trifecta::net {
 

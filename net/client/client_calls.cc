@@ -3,10 +3,10 @@
 
 #include "net/client/client.h"
 #include "net/entry_json.h"
-#include "net/json_source.h"
-#include "net/known_members.h"
 #include "net/url.h"
 #include "storage/base/text.h"
+#include "storage/json/json_source.h"
+#include "storage/json/known_members.h"
 
 namespace trifecta::net {
 namespace {

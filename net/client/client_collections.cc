@@ -2,9 +2,9 @@
 #include <chrono>
 
 #include "net/client/client.h"
-#include "net/json.h"
-#include "net/json_source.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
+#include "storage/json/json_source.h"
 
 namespace trifecta::net {
 namespace {

@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "net/file/json_reader.h"
-#include "net/json.h"
 #include "net/table/table_shape.h"
+#include "storage/json/json.h"
 
 namespace trifecta::net {
 namespace {

@@ -4,8 +4,8 @@
 #include <cassert>
 #include <utility>
 
-#include "net/json.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 
 namespace trifecta::net {
 namespace {

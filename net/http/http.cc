@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "net/json.h"
+#include "storage/json/json.h"
 
 namespace trifecta::net {
 namespace {

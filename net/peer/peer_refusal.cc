@@ -1,8 +1,8 @@
 #include "net/peer/peer_refusal.h"
 
-#include "net/json.h"
 #include "net/peer/peer_envelope.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 
 namespace trifecta::net {
 

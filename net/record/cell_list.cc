@@ -5,10 +5,10 @@
 #include <ctime>
 #include <utility>
 
-#include "net/json.h"
-#include "net/json_source.h"
 #include "storage/base/ascii.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
+#include "storage/json/json_source.h"
 
 namespace trifecta::net {
 namespace {

@@ -6,9 +6,9 @@
 #include <string>
 #include <string_view>
 
-#include "net/json_source.h"
 #include "net/record/record.h"
 #include "storage/base/origin.h"
+#include "storage/json/json_source.h"
 
 namespace trifecta::net {
 

@@ -4,10 +4,10 @@
 #include <utility>
 
 #include "net/fields_setting.h"
-#include "net/json.h"
 #include "net/record/column_names.h"
 #include "storage/base/tags.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 
 namespace trifecta::net {
 

@@ -5,11 +5,11 @@
 #include <string>
 #include <vector>
 
-#include "net/json_source.h"
 #include "net/record/cell_list.h"
 #include "net/record/column_names.h"
 #include "storage/base/ascii.h"
 #include "storage/base/text.h"
+#include "storage/json/json_source.h"
 
 namespace trifecta::net {
 namespace {

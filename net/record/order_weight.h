@@ -4,8 +4,8 @@
 #include <cstdint>
 #include <vector>
 
-#include "net/json_source.h"
 #include "net/record/fields.h"
+#include "storage/json/json_source.h"
 
 namespace trifecta::net {
 

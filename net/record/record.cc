@@ -4,7 +4,6 @@
 #include <cassert>
 #include <utility>
 
-#include "net/json_source.h"
 #include "net/record/cell_list.h"
 #include "net/record/detail_fit.h"
 #include "net/record/location_cell.h"
@@ -16,6 +15,7 @@
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
 #include "storage/base/word.h"
+#include "storage/json/json_source.h"
 
 namespace trifecta::net {
 namespace {

@@ -8,9 +8,9 @@
 #include <string_view>
 #include <vector>
 
-#include "net/json_source.h"
 #include "net/record/record.h"
 #include "storage/base/status.h"
+#include "storage/json/json_source.h"
 
 namespace trifecta::net {
 

@@ -4,9 +4,9 @@
 #include <cstdint>
 #include <vector>
 
-#include "net/json_source.h"
 #include "net/record/record_rules.h"
 #include "storage/base/details.h"
+#include "storage/json/json_source.h"
 
 namespace trifecta::net {
 

@@ -43,7 +43,7 @@ Result<uint64_t> WeightOf(double number) {
   if (number >= 0 && number <= static_cast<double>(kWeightMax) && std::trunc(number) == number) {
     return static_cast<uint64_t>(number);
   }
-  // Also what stands for a number that no double can hold (net/json.cc).
+  // Also what stands for a number that no double can hold (storage/json/json.cc).
   if (std::fabs(number) >= std::numeric_limits<double>::max()) {
     return Refuse("of more than 308 digits");
   }

@@ -5,11 +5,11 @@
 #include <string>
 #include <vector>
 
-#include "net/json.h"
 #include "storage/base/clock.h"
 #include "storage/base/expiry.h"
 #include "storage/base/text.h"
 #include "storage/due_scan.h"
+#include "storage/json/json.h"
 #include "tests/bench/common/die.h"
 #include "tests/bench/common/loaded_cluster.h"
 #include "tests/bench/common/positive_flags.h"
@@ -102,7 +102,7 @@ double SecondsToLoad(LoadedCluster& cluster, const std::string& file) {
 bool IsEmpty(const LoadedCluster& cluster) {
   return std::ranges::all_of(cluster.ports(), [](uint16_t port) {
     const auto json =
-        Must(net::ParseJson(test::RawClient(port).Get("/api/v1/count?consistency=one").body));
+        Must(ParseJson(test::RawClient(port).Get("/api/v1/count?consistency=one").body));
     return !json["count"].is_null() && json["count"].number() == 0;
   });
 }

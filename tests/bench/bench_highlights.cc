@@ -87,8 +87,8 @@ struct HighlightTraffic {
   void Check(const LoadResult& result) {
     for (const LoadSample& sample : result.samples) {
       ++responses;
-      const net::JsonValue response = Must(net::ParseJson(sample.body));
-      for (const net::JsonValue& hit : response["hits"].array()) {
+      const JsonValue response = Must(ParseJson(sample.body));
+      for (const JsonValue& hit : response["hits"].array()) {
         ++hits;
         if (hit[highlights]["maker"]["motto"].is_null()) Die(route + ": a hit lacks highlights");
       }

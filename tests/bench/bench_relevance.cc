@@ -147,8 +147,8 @@ class Judge {
 
  private:
   // A query that the server rejects has no results.
-  const net::JsonValue::Array& Search(std::string_view text, size_t limit,
-                                      std::string_view parameters = "") {
+  const JsonValue::Array& Search(std::string_view text, size_t limit,
+                                 std::string_view parameters = "") {
     net::HttpCall call;
     call.target = StrCat(api_.Target(text), "&limit=", limit, parameters);
     const auto [page, is_new] = pages_.try_emplace(call.target);
@@ -159,10 +159,10 @@ class Judge {
     } else if (reply.status != 200) {
       Die(StrCat(call.target, " failed: ", reply.body));
     }
-    return page->second = Must(net::ParseJson(reply.body))[api_.results].array();
+    return page->second = Must(ParseJson(reply.body))[api_.results].array();
   }
 
-  double Grade(const JudgedQuery& query, const net::JsonValue& item) const {
+  double Grade(const JudgedQuery& query, const JsonValue& item) const {
     const std::string id(item["id"].string());
     const auto found =
         query.grades.find(positions_ != nullptr ? positions_->at(std::stoul(id)).id : id);
@@ -257,7 +257,7 @@ class Judge {
   const SearchApi api_;
   const Items* const positions_;
   std::set<std::string>* const misses_;
-  std::map<std::string, net::JsonValue::Array> pages_;  // by request target
+  std::map<std::string, JsonValue::Array> pages_;  // by request target
 };
 
 // Sets `wanted`. Exits if a query refers to an item that the catalog lacks.

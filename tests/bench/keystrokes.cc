@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "net/json.h"
 #include "net/url.h"
 #include "storage/base/random.h"
+#include "storage/json/json.h"
 #include "storage/match/query.h"
 #include "tests/bench/common/die.h"
 
@@ -67,7 +67,7 @@ namespace {
 
 // Folding can fill a page with heavier phrases that differ from the query in their hyphens.
 bool FirstResultMatches(std::string_view body, std::string_view query) {
-  const net::JsonValue json = Must(net::ParseJson(body));
+  const JsonValue json = Must(ParseJson(body));
   const std::string_view first = json["results"].array().front().string();
   return storage::Query(query, true, 0).ClosenessOf(first) != storage::Closeness::kNone;
 }
@@ -117,8 +117,8 @@ std::string ValueOf(std::string_view phrase) {
 
 void CheckValues(const std::vector<LoadSample>& samples) {
   for (const LoadSample& sample : samples) {
-    const net::JsonValue json = Must(net::ParseJson(sample.body));
-    const auto same = [](const net::JsonValue& word, const net::JsonValue& value) {
+    const JsonValue json = Must(ParseJson(sample.body));
+    const auto same = [](const JsonValue& word, const JsonValue& value) {
       return ValueOf(word.string()) == JsonString(value.string());
     };
     if (!std::ranges::equal(json["results"].array(), json["values"].array(), same)) {

@@ -116,13 +116,13 @@ RoundResult Tenants::Search(const LoadedCluster& cluster, Layout layout, size_t 
 }
 
 void Tenants::Check(const LoadSample& sample, Layout layout) const {
-  const net::JsonValue json = Must(net::ParseJson(sample.body));
-  const net::JsonValue::Array& results = json["results"].array();
+  const JsonValue json = Must(ParseJson(sample.body));
+  const JsonValue::Array& results = json["results"].array();
   bool right = !results.empty();
   if (layout == Layout::kSeparate) {
     const size_t number = std::stoull(sample.target.substr(CollectionRoute("t").size()));
     const std::vector<size_t> own = PhrasesOf(number - kFirstNumber);
-    right = right && std::ranges::all_of(results, [&](const net::JsonValue& result) {
+    right = right && std::ranges::all_of(results, [&](const JsonValue& result) {
               return std::ranges::binary_search(own, result.string(), {},
                                                 [&](size_t i) { return list_.phrases()[i]; });
             });

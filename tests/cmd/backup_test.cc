@@ -5,8 +5,8 @@
 #include <filesystem>
 #include <thread>
 
-#include "net/json.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 #include "tests/cmd/backup/backup_text.h"
 #include "tests/cmd/bulk_node.h"
 #include "tests/cmd/load/compressed.h"
@@ -210,7 +210,7 @@ TEST_CASE("a backup goes to standard output, but not beside JSON") {
   CHECK(backup.status == 0);
   const ToolResult checked =
       RunTool({"restore", "--dry-run", "--json", "-"}, {.input = backup.output});
-  const auto json = net::ParseJson(checked.output);
+  const auto json = ParseJson(checked.output);
   REQUIRE(json.ok());
   CHECK((*json)["words"].number() == 1);
   CHECK((*json)["cluster"].string() == "trifecta");
@@ -218,7 +218,7 @@ TEST_CASE("a backup goes to standard output, but not beside JSON") {
 
   test::TempDir folder;
   const auto summary =
-      net::ParseJson(RunWith(node, {"backup", "--json", folder.File("words.zst")}).output);
+      ParseJson(RunWith(node, {"backup", "--json", folder.File("words.zst")}).output);
   REQUIRE(summary.ok());
   CHECK((*summary)["words"].number() == 1);
   CHECK((*summary)["bytes"].number() == std::filesystem::file_size(folder.File("words.zst")));

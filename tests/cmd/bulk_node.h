@@ -50,7 +50,7 @@ class BulkNode {
   test::CannedAnswer Export() const {
     std::string body;
     for (const std::string& word : words) {
-      body += net::JsonWriter().BeginObject().Key("word").String(word).EndObject().Take() + "\n";
+      body += JsonWriter().BeginObject().Key("word").String(word).EndObject().Take() + "\n";
     }
     return test::Answer(200,
                         body + "{\"end\":true,\"count\":" + std::to_string(words.size()) + "}\n");

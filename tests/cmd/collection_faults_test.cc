@@ -16,7 +16,7 @@ const test::CannedAnswer kLostResponse{"", true};
 
 test::CannedAnswer CannedProblem(int status, const std::string& code,
                                  const std::string& detail = "x") {
-  net::JsonWriter json;
+  JsonWriter json;
   json.BeginObject().Key("code").String(code).Key("detail").String(detail).EndObject();
   return test::Answer(status, json.Take());
 }

@@ -4,7 +4,7 @@
 
 #include "cmd/cli/grammar.h"
 #include "net/client/client.h"
-#include "net/json.h"
+#include "storage/json/json.h"
 #include "tests/cmd/tool.h"
 #include "tests/support/canned_server.h"
 #include "tests/support/catch.h"
@@ -46,7 +46,7 @@ TEST_CASE("usage errors are two lines and end with 2") {
 TEST_CASE("a usage error is JSON when that was asked for anywhere") {
   const ToolResult result = RunTool({"--json", "serch"});
   CHECK(result.status == 2);
-  auto json = net::ParseJson(result.error);
+  auto json = ParseJson(result.error);
   REQUIRE(json.ok());
   CHECK((*json)["error"]["code"].string() == "usage");
   CHECK((*json)["error"]["exit_status"].number() == 2);
@@ -171,7 +171,7 @@ TEST_CASE("every command ends with 3 when no node can be reached") {
     CHECK(result.output.empty());
     std::vector<std::string> json = words;
     json.push_back("--json");
-    auto error = net::ParseJson(RunAtNodes(node, json).error);
+    auto error = ParseJson(RunAtNodes(node, json).error);
     REQUIRE(error.ok());
     CHECK((*error)["error"]["code"].string() == "unreachable");
   }
@@ -192,7 +192,7 @@ TEST_CASE("what the server refuses ends with 4, what it cannot do with 5") {
         "trifecta: " + server.address() +
         (exit_status == 4 ? " refused the request" : " could not complete the request") +
         ": the reason\\x1b\n"));
-    auto json = net::ParseJson(RunAtNodes(server.address(), {"count", "--json"}).error);
+    auto json = ParseJson(RunAtNodes(server.address(), {"count", "--json"}).error);
     REQUIRE(json.ok());
     CHECK((*json)["error"]["code"].string() == "some_code");
     CHECK((*json)["error"]["http_status"].number() == static_cast<uint64_t>(http_status));

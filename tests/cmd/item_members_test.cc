@@ -3,7 +3,7 @@
 #include <utility>
 #include <vector>
 
-#include "net/json.h"
+#include "storage/json/json.h"
 #include "tests/cmd/live_node.h"
 #include "tests/support/catch.h"
 #include "tests/support/member_samples.h"
@@ -131,7 +131,7 @@ TEST_CASE("a match in the details is marked, explained and paged") {
   node.Ok(
       {"-C", "c", "load", "--items", "--format=csv", "--detail-field=x"},
       "id,text,weight,x\n1,Spare Battery,1,\n2,Phone,9,long battery life\n3,Buttery,99,TS-100\n");
-  const auto page = net::ParseJson(node.Ok({"-C", "c", "search", "battery", "-n2", "--json"}));
+  const auto page = ParseJson(node.Ok({"-C", "c", "search", "battery", "-n2", "--json"}));
   CHECK(node.Ok({"-C", "c", "search", "battery", "--after",
                  std::string((*page)["next"].string())}) == "Buttery\n");
   CHECK(Mentions(node.Ok({"-C", "c", "search", "life", "--explain", "--json"}),
@@ -227,7 +227,7 @@ TEST_CASE("a decomposed tag selects the items that have it, or else those with i
 
 TEST_CASE("every item member is in the OpenAPI schemas and in shell completion") {
   LiveNode node;
-  const auto api = net::ParseJson(test::RawClient(node.port()).Get("/openapi.json").body);
+  const auto api = ParseJson(test::RawClient(node.port()).Get("/openapi.json").body);
   REQUIRE(api.ok());
   const std::string completion = node.Ok({"completion", "bash"});
   for (const ItemMember& member : kItemMembers) {

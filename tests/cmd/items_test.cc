@@ -3,13 +3,13 @@
 #include <utility>
 #include <vector>
 
-#include "net/json.h"
 #include "storage/base/clock.h"
 #include "storage/base/crc32c.h"
 #include "storage/base/decay.h"
 #include "storage/base/item.h"
 #include "storage/base/key.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 #include "tests/cmd/bulk_node.h"
 #include "tests/cmd/live_node.h"
 #include "tests/cmd/load/compressed.h"
@@ -98,7 +98,7 @@ TEST_CASE("search finds items by any term, with typos and tags, and pages them")
   CHECK(node.In({"search", "yrok", "--typos", "0"}).status == 1);
   CHECK(node.Out({"search", "munchen", "--ids", "-w", "--values"}) == "3\tMunich\t120\t\"/m\"\n");
 
-  const auto first = net::ParseJson(node.Out({"search", "", "-n", "1", "--json"}));
+  const auto first = ParseJson(node.Out({"search", "", "-n", "1", "--json"}));
   REQUIRE(first.ok());
   CHECK((*first)["items"].array().at(0)["id"].string() == "1");
   CHECK(node.Out({"search", "", "--all", "--after", std::string((*first)["next"].string())}) ==
@@ -318,7 +318,7 @@ TEST_CASE("cluster-status counts only words and items, and cluster owners takes 
   node.Out({"block", "3", "unknown"});
   node.Ok({"add", "kind", "rude"});
   node.Ok({"block", "rude"});
-  const auto status = net::ParseJson(node.Ok({"cluster-status", "--json"}));
+  const auto status = ParseJson(node.Ok({"cluster-status", "--json"}));
   CHECK((*status)["words"].number() == 3);
   CHECK((*status)["nodes"].array()[0]["words"].number() == 3);
   CHECK(node.Out({"cluster", "owners", "1"}) == StrCat("1\t127.0.0.1:", node.port(), "\n"));

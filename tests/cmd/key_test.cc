@@ -1,9 +1,9 @@
 #include <fstream>
 #include <string>
 
-#include "net/json.h"
 #include "net/search_key.h"
 #include "storage/base/clock.h"
+#include "storage/json/json.h"
 #include "tests/cmd/tool.h"
 #include "tests/support/catch.h"
 #include "tests/support/temp_dir.h"
@@ -37,7 +37,7 @@ TEST_CASE("key --expires limits the key's lifetime, and --json says when it ends
   const std::string secret = "first";
   constexpr uint64_t kMonth = uint64_t{30} * 86'400;
   const uint64_t before = SystemClock()->WallMilliseconds() / 1000;
-  const auto json = net::ParseJson(RunKeyWith(secret, {"--expires", "30d", "--json"}).output);
+  const auto json = ParseJson(RunKeyWith(secret, {"--expires", "30d", "--json"}).output);
   REQUIRE(json.ok());
   const uint64_t expires = (*json)["expires"].number();
   CHECK(expires >= before + kMonth);
@@ -61,7 +61,7 @@ TEST_CASE("key restricts the key to the collection and the tags") {
   const std::string secret = "first";
   const ToolResult result =
       RunKeyWith(secret, {"-C", "shop", "--tag", "a=\"1\"", "--tag", "b=2", "--json"});
-  const auto json = net::ParseJson(result.output);
+  const auto json = ParseJson(result.output);
   REQUIRE(json.ok());
   CHECK((*json)["key"].string() ==
         net::SearchKeys({&secret, 1}).Sign(std::nullopt, {{"shop"}, {"a=\"1\"", "b=2"}}));

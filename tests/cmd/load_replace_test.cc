@@ -1,7 +1,7 @@
 // load --replace: the words of the list become the only ones, and nothing is deleted too early.
 #include <unistd.h>
 
-#include "net/json.h"
+#include "storage/json/json.h"
 #include "tests/cmd/bulk_node.h"
 #include "tests/cmd/load/compressed.h"
 #include "tests/support/catch.h"
@@ -146,7 +146,7 @@ TEST_CASE("with --json a replacement says what was added, deleted and kept") {
   BulkNode node;
   node.words = {"a", "b", "c"};
   const ToolResult result = node.Run({"load", "--replace", "--json"}, {.input = "d\nb\n"});
-  const auto json = net::ParseJson(result.output);
+  const auto json = ParseJson(result.output);
   REQUIRE(json.ok());
   CHECK((*json)["added"].number() == 1);
   CHECK((*json)["deleted"].number() == 2);
@@ -167,7 +167,7 @@ TEST_CASE("a batch that is sent again is counted as far as that can be known, an
     const ToolResult result = node.Run({"load", "--replace"}, {.input = "a\nb\nc\n"});
     CHECK(result.error.ends_with(": at least 2 added, 2 deleted, at most 1 kept\n"));
     const ToolResult json = node.Run({"load", "--json"}, {.input = "a\n"});
-    CHECK((*net::ParseJson(json.output))["exact"].boolean());
+    CHECK((*ParseJson(json.output))["exact"].boolean());
   }
   SECTION("of what is deleted") {
     node.before = [&](int request) {

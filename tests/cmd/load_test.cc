@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <future>
 
-#include "net/json.h"
+#include "storage/json/json.h"
 #include "tests/cmd/bulk_node.h"
 #include "tests/cmd/load/compressed.h"
 #include "tests/cmd/tool.h"
@@ -411,7 +411,7 @@ TEST_CASE("with --json the summary is one object, with the rejected lines") {
   const ToolResult result = node.Run({"load", "--json"}, {.input = "a\n\nb\xff\n"});
   CHECK(result.status == 6);
   CHECK(result.error.empty());
-  auto json = net::ParseJson(result.output);
+  auto json = ParseJson(result.output);
   REQUIRE(json.ok());
   CHECK((*json)["lines"].number() == 3);
   CHECK((*json)["words"].number() == 1);

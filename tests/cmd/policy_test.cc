@@ -3,8 +3,8 @@
 #include <string>
 #include <vector>
 
-#include "net/json_source.h"
 #include "storage/base/text.h"
+#include "storage/json/json_source.h"
 #include "tests/cmd/live_node.h"
 #include "tests/support/await.h"
 #include "tests/support/raw_client.h"
@@ -23,7 +23,7 @@ struct PolicyNode : LiveNode {
   }
   void SetFields(const std::string& json) { Ok({"collection", "set", "shop", "fields", json}); }
   std::string Shown(std::string_view member) {
-    return std::string(net::JsonMember(Ok({"--json", "collection", "show", "shop"}), member));
+    return std::string(JsonMember(Ok({"--json", "collection", "show", "shop"}), member));
   }
   ToolResult Restore(std::vector<std::string> flags) {
     flags.insert(flags.begin(), {"--json", "restore", "-"});
@@ -94,7 +94,7 @@ TEST_CASE_METHOD(PolicyNode, "after a rollback to other fields, no item is stale
 TEST_CASE_METHOD(PolicyNode, "a replacement that fails changes no field, and its space returns") {
   const std::string fields = Shown("fields");
   const auto stored_words = [this] {
-    const auto cluster = net::ParseJson(Ok({"--json", "cluster-status"}));
+    const auto cluster = ParseJson(Ok({"--json", "cluster-status"}));
     return (*cluster)["nodes"].array().at(0)["words"].number() == 1;
   };
   const ToolResult failed =

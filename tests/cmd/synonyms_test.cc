@@ -174,7 +174,7 @@ TEST_CASE("every setting survives a load, a sync, a replacement, a backup and a 
   CAPTURE(name, type);
   LiveNode node;
   const auto shown = [&] {
-    return net::SettingsOfJson(*net::ParseJson(node.Ok({"collection", "show", "c", "--json"})));
+    return net::SettingsOfJson(*ParseJson(node.Ok({"collection", "show", "c", "--json"})));
   };
   const net::SettingValues expected = net::EffectiveSettings({{"type", type}, {name, example}});
   std::vector<std::string> create = {"collection",      "create",          "c", "--type", type,

@@ -5,7 +5,7 @@
 
 #include <cstdlib>
 
-#include "net/json.h"
+#include "storage/json/json.h"
 #include "tests/support/catch.h"
 
 namespace trifecta::daemon {
@@ -60,7 +60,7 @@ TEST_CASE("the journal gets priorities and no time") {
 
 TEST_CASE("a line of JSON is one object, whatever is in the sentence") {
   const std::string line = Logged(LogFormat::kJson, LogLevel::kError, "a \"b\" \\ \n\xff é");
-  const auto parsed = net::ParseJson(line);
+  const auto parsed = ParseJson(line);
   REQUIRE(parsed.ok());
   CHECK((*parsed)["time"].string() == "2024-11-25T17:35:01.123Z");
   CHECK((*parsed)["level"].string() == "error");

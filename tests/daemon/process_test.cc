@@ -13,7 +13,7 @@
 #include <sstream>
 
 #include "net/client/http_client.h"
-#include "net/json.h"
+#include "storage/json/json.h"
 #include "tests/support/await.h"
 #include "tests/support/catch.h"
 #include "tests/support/daemon_process.h"
@@ -537,7 +537,7 @@ TEST_CASE("each line of a JSON log is an object") {
   int count = 0;
   for (std::string line; std::getline(lines, line); ++count) {
     INFO(line);
-    CHECK(net::ParseJson(line).ok());
+    CHECK(ParseJson(line).ok());
   }
   CHECK(count >= 4);
 }

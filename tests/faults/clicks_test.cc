@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "net/client/http_client.h"
-#include "net/json.h"
 #include "storage/base/mutex.h"
+#include "storage/json/json.h"
 #include "tests/faults/fault_cluster.h"
 #include "tests/sim/key_order.h"
 #include "tests/support/catch.h"
@@ -61,12 +61,12 @@ class Clickers {
       sim::KeyEvent event{sim::KeyEvent::kIncrement, ++ticks_};
       const auto reply = connections[node]->Send(call);
       if (reply.ok() && reply->status == 200) {
-        const auto answer = net::ParseJson(reply->body);
+        const auto answer = ParseJson(reply->body);
         Record({event.kind, event.begin, ++ticks_, "clicked",
                 answer.ok() ? (*answer)["weight"].number() : 0});
         ++counted_;
       } else if (reply.ok() || connections[node]->may_have_arrived()) {
-        const auto answer = net::ParseJson(reply.ok() ? reply->body : "");
+        const auto answer = ParseJson(reply.ok() ? reply->body : "");
         const bool refused = answer.ok() && (*answer)["outcome"].string() != "unknown";
         unknown_ += !refused;
         if (!refused) Record(event);
@@ -96,7 +96,7 @@ uint64_t Weight(const FaultCluster& cluster) {
   const auto reply = client.Send(call);
   REQUIRE(reply.ok());
   INFO(reply->body);
-  const auto answer = net::ParseJson(reply->body);
+  const auto answer = ParseJson(reply->body);
   REQUIRE(answer.ok());
   return (*answer)["weight"].number();
 }

@@ -11,8 +11,8 @@ using namespace std::chrono_literals;
 // Another node shows about that offset of the node's clock: it is wrong indeed, and people can see
 // it.
 bool SeesOffset(Scene* scene, size_t node, int64_t milliseconds) {
-  const net::JsonValue status = scene->cluster().Status(node == 2 ? 0 : 2);
-  for (const net::JsonValue& one : status["nodes"].array()) {
+  const JsonValue status = scene->cluster().Status(node == 2 ? 0 : 2);
+  for (const JsonValue& one : status["nodes"].array()) {
     if (one["address"].string() != scene->cluster().address(node)) continue;
     const double off = one["clock_offset_ms"].real() - static_cast<double>(milliseconds);
     return off > -2'000 && off < 2'000;

@@ -55,7 +55,7 @@ CollectionResponse CollectionClient::Send(size_t node, const CollectionRequest& 
   if (auto reply = connections_[node]->Send(call); reply.ok()) {
     response.status = reply->status;
     response.body = std::move(reply->body);
-    if (auto json = net::ParseJson(response.body); json.ok()) response.json = std::move(*json);
+    if (auto json = ParseJson(response.body); json.ok()) response.json = std::move(*json);
   } else {
     response.in_flight = connections_[node]->may_have_arrived();
     response.body = reply.status().message();

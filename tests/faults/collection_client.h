@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "net/client/http_client.h"
-#include "net/json.h"
 #include "storage/base/random.h"
+#include "storage/json/json.h"
 #include "tests/faults/fault_cluster.h"
 
 namespace trifecta::faults {
@@ -39,7 +39,7 @@ struct CollectionResponse {
   int status = 0;  // 0: there was none
   // Without a response, the node may still execute the request at any later time.
   bool in_flight = false;
-  net::JsonValue json;
+  JsonValue json;
   std::string body;
   std::string description;  // the request, the node and the response
 

@@ -67,7 +67,7 @@ class ChangingShop {
     INFO(found.description);
     const size_t role = i % kRoles;
     std::vector<std::string> tags;
-    for (const net::JsonValue& tag : found.json["tags"].array()) tags.emplace_back(tag.string());
+    for (const JsonValue& tag : found.json["tags"].array()) tags.emplace_back(tag.string());
     REQUIRE(StrJoin(tags, " ") ==
             StrCat(role == kRewritten || role == kMerged ? "maker=Bolt" : "maker=Acme",
                    role == kPatched ? " team=red" : ""));

@@ -275,7 +275,7 @@ TEST_CASE("a node that joins with a full disk says so, and joins once there is r
     return ready.find(full) != std::string::npos || ready.find(R"("ready")") != std::string::npos;
   }));
   CHECK(Await([&] {
-    const net::JsonValue status = cluster.Status(0);
+    const JsonValue status = cluster.Status(0);
     return status["next_step"].string().starts_with("free space on the disk of " +
                                                     cluster.address(3)) &&
            status["operation"]["seconds_left"].is_null();

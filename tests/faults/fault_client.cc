@@ -1,8 +1,8 @@
 #include "tests/faults/fault_client.h"
 
-#include "net/json.h"
 #include "net/url.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 
 namespace trifecta::faults {
 namespace {
@@ -51,7 +51,7 @@ net::HttpCall CallOf(const Question& question, std::string* body) {
 }
 
 // What an answer means. Only what is surely so is "failed"; the rest may have been stored in part.
-Outcome OutcomeOf(const Question& question, int status, const net::JsonValue& answer) {
+Outcome OutcomeOf(const Question& question, int status, const JsonValue& answer) {
   if (status == 200) return Outcome::kOk;
   const bool word_was_not_there = status == 404 && answer["code"].string() == "word_not_found";
   if (word_was_not_there) return Outcome::kOk;
@@ -63,8 +63,8 @@ Outcome OutcomeOf(const Question& question, int status, const net::JsonValue& an
 }
 
 void Understand(const Question& question, const net::HttpReply& reply, Record* record) {
-  auto parsed = net::ParseJson(reply.body);
-  const net::JsonValue answer = parsed.ok() ? std::move(*parsed) : net::JsonValue();
+  auto parsed = ParseJson(reply.body);
+  const JsonValue answer = parsed.ok() ? std::move(*parsed) : JsonValue();
   record->outcome = OutcomeOf(question, reply.status, answer);
   if (record->outcome != Outcome::kOk) {
     record->reason = StrCat(reply.status, " ", answer["detail"].string());

@@ -13,8 +13,8 @@
 
 #include "net/client/client.h"
 #include "net/client/http_client.h"
-#include "net/json.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 #include "tests/support/catch.h"
 
 namespace trifecta::faults {
@@ -137,16 +137,16 @@ void FaultCluster::TakeOut(size_t asked, std::string_view how, size_t node) {
   options.timeout = kStatusPatience;
   net::Client client(std::move(options));
   const auto begun = client.ChangeCluster(
-      how, net::JsonWriter().BeginObject().Key("node").String(address(node)).EndObject().Take());
+      how, JsonWriter().BeginObject().Key("node").String(address(node)).EndObject().Take());
   if (!begun.ok()) FAIL(how << " of node " << node << ": " << begun.status().message() << Logs());
 }
 
 bool FaultCluster::Recover(size_t asked, const std::vector<size_t>& lost) {
   const bool recovered = Await([&] {
-    net::JsonWriter body;
+    JsonWriter body;
     body.BeginObject().Key("lost").BeginArray();
-    const net::JsonValue status = Status(asked);
-    for (const net::JsonValue& one : status["nodes"].array()) {
+    const JsonValue status = Status(asked);
+    for (const JsonValue& one : status["nodes"].array()) {
       const bool is_lost = std::any_of(lost.begin(), lost.end(), [&](size_t node) {
         return one["address"].string() == address(node);
       });
@@ -206,14 +206,14 @@ double FaultCluster::Metric(size_t node, std::string_view series) {
   return at == std::string::npos ? -1 : std::stod(metrics.substr(at + start.size()));
 }
 
-net::JsonValue FaultCluster::Status(size_t node) {
-  auto document = net::ParseJson(Get(node, "/api/v1/cluster"));
-  return document.ok() ? std::move(*document) : net::JsonValue();
+JsonValue FaultCluster::Status(size_t node) {
+  auto document = ParseJson(Get(node, "/api/v1/cluster"));
+  return document.ok() ? std::move(*document) : JsonValue();
 }
 
 std::string FaultCluster::StateOf(size_t asked, size_t node) {
-  const net::JsonValue status = Status(asked);
-  for (const net::JsonValue& one : status["nodes"].array()) {
+  const JsonValue status = Status(asked);
+  for (const JsonValue& one : status["nodes"].array()) {
     if (one["address"].string() == address(node)) {
       return std::string(one["state"].string());
     }
@@ -227,7 +227,7 @@ bool FaultCluster::AwaitState(size_t asked, size_t node, std::string_view state,
 }
 
 std::string FaultCluster::MissingAt(size_t node, size_t members, uint64_t* epoch) {
-  const net::JsonValue status = Status(node);
+  const JsonValue status = Status(node);
   const std::string name = StrCat("node ", node, ": ");
   if (status.is_null()) return name + "no answer";
   if (status["health"].string() != "healthy") {
@@ -235,10 +235,10 @@ std::string FaultCluster::MissingAt(size_t node, size_t members, uint64_t* epoch
     for (const auto& note : status["notes"].array()) text += StrCat("; ", note.string());
     return text;
   }
-  const net::JsonValue::Array& nodes = status["nodes"].array();
+  const JsonValue::Array& nodes = status["nodes"].array();
   if (nodes.size() != members) return StrCat(name, nodes.size(), " nodes");
   uint64_t copies = 0;
-  for (const net::JsonValue& one : nodes) {
+  for (const JsonValue& one : nodes) {
     if (one["state"].string() != "up") return StrCat(name, one["address"].string(), " is not up");
     if (one["hints"].number() != 0) return StrCat(name, one["address"].string(), " has hints");
     if (*epoch == 0) *epoch = one["ring_epoch"].number();
@@ -268,9 +268,9 @@ std::string FaultCluster::MissingBesideCollections() {
     words = own;
     asked = node;
   }
-  const auto ring = net::ParseJson(Get(asked, "/api/v1/ring"));
+  const auto ring = ParseJson(Get(asked, "/api/v1/ring"));
   if (!ring.ok()) return StrCat("node ", asked, ": no ring");
-  const net::JsonValue::Array& partitions = (*ring)["partitions"].array();
+  const JsonValue::Array& partitions = (*ring)["partitions"].array();
   std::map<std::string_view, uint64_t> expected;
   std::set<std::string_view> with_collections;
   std::istringstream lines(words);
@@ -282,14 +282,14 @@ std::string FaultCluster::MissingBesideCollections() {
     for (; lines && (last || word < partitions[i + 1]["begin"].string()); ++count) {
       std::getline(lines, word);
     }
-    for (const net::JsonValue& owner : partitions[i]["owners"].array()) {
+    for (const JsonValue& owner : partitions[i]["owners"].array()) {
       expected[owner.string()] += count;
       if (partitions[i]["begin"].string().empty()) with_collections.insert(owner.string());
     }
   }
-  const net::JsonValue status = Status(asked);
+  const JsonValue status = Status(asked);
   if (status.is_null()) return StrCat("node ", asked, ": no answer");
-  for (const net::JsonValue& one : status["nodes"].array()) {
+  for (const JsonValue& one : status["nodes"].array()) {
     const std::string_view address = one["address"].string();
     const uint64_t stored = one["words"].number(), owned = expected[address];
     if (with_collections.contains(address) ? stored < owned : stored != owned) {

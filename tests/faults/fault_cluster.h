@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "net/endpoint.h"
-#include "net/json.h"
+#include "storage/json/json.h"
 #include "tests/faults/fault_network.h"
 #include "tests/support/await.h"
 #include "tests/support/daemon_process.h"
@@ -99,7 +99,7 @@ class FaultCluster {
   // The value of a series, with its labels; -1 if the node does not report it.
   double Metric(size_t node, std::string_view series);
   // What /api/v1/cluster of the node says; a null value when it does not answer.
-  net::JsonValue Status(size_t node);
+  JsonValue Status(size_t node);
   // Waits until every node that was started finds the cluster healthy, with all nodes up, by the
   // same ring, and every copy of every word is there. No client writes. "", or what is missing.
   std::string AwaitWhole(std::chrono::seconds patience = kPatience);

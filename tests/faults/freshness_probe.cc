@@ -72,7 +72,7 @@ void FreshnessProbe::Read(const Reader& reader, std::atomic<size_t>* seen,
     if (response.failed()) continue;
     size_t counter = response.json["weight"].number();
     bool has_deleted = false;
-    for (const net::JsonValue& item : response.json["items"].array()) {
+    for (const JsonValue& item : response.json["items"].array()) {
       if (item["id"].string() == "counter") {
         *seen = counter = item["weight"].number();
       } else if (item["weight"].number() <= due) {

@@ -124,7 +124,7 @@ void GenerationWorkload::CheckSearch(size_t collection, size_t oldest,
     return violations_->Add("unexpected response: " + response.description);
   }
   Contents found;
-  for (const net::JsonValue& word : response.json["results"].array()) found.emplace(word.string());
+  for (const JsonValue& word : response.json["results"].array()) found.emplace(word.string());
   const std::lock_guard lock(mutex_);
   const std::vector<Contents>& all = histories_[collection].contents;
   // A search is not a snapshot: it may see a concurrent block, and miss the add before that.

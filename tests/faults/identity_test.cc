@@ -297,8 +297,8 @@ TEST_CASE("a node ends whose cluster was put back to before its join, and has go
 }
 
 bool TellsOfLoss(FaultCluster* cluster) {
-  const net::JsonValue status = cluster->Status(0);
-  return std::ranges::any_of(status["notes"].array(), [](const net::JsonValue& note) {
+  const JsonValue status = cluster->Status(0);
+  return std::ranges::any_of(status["notes"].array(), [](const JsonValue& note) {
     return note.string().find("words may be permanently lost") != std::string_view::npos;
   });
 }
@@ -328,9 +328,9 @@ TEST_CASE("a member that has moved to the address of a dead one is not to be sto
   for (const size_t node : {0, 1}) cluster.Start(node);
   PutCopyBack(&cluster, 3);
   CHECK(Await([&] {
-    const net::JsonValue status = cluster.Status(0);
+    const JsonValue status = cluster.Status(0);
     const auto in_state = [&](std::string_view state) {
-      return std::ranges::count_if(status["nodes"].array(), [&](const net::JsonValue& node) {
+      return std::ranges::count_if(status["nodes"].array(), [&](const JsonValue& node) {
         return node["address"].string() == cluster.address(3) && node["state"].string() == state;
       });
     };

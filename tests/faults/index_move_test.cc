@@ -39,7 +39,7 @@ class NightlyMove {
   // The one name that the destination's records have. Its first and last ones are written far
   // apart.
   std::string NameOfAll() {
-    const net::JsonValue found =
+    const JsonValue found =
         Must(
             {"POST", "/1/indexes/*/objects",
              R"({"requests":[{"indexName":"shop","objectID":"0"},{"indexName":"shop","objectID":"999"}]})"})

@@ -53,7 +53,7 @@ void InsertWorkload::Verify(size_t node, CollectionClient* client) {
   std::map<std::string, Race> unseen = races_;
   std::istringstream lines(response.body);
   for (std::string line; std::getline(lines, line) && !net::ParseExportEnd(line);) {
-    const auto json = net::ParseJson(line);
+    const auto json = ParseJson(line);
     if (!json.ok()) return violations_->Add("malformed export: " + response.description);
     const auto found = unseen.extract(std::string((*json)["word"].string()));
     if (found.empty()) {

@@ -11,7 +11,7 @@ ItemOperation Served(ItemOperation::Kind kind, uint64_t begin, uint64_t end,
                      std::string_view body = "{}") {
   ItemOperation operation{kind, begin, end};
   operation.response.status = 200;
-  operation.response.json = *net::ParseJson(body);
+  operation.response.json = *ParseJson(body);
   return operation;
 }
 

@@ -26,8 +26,8 @@ struct ScriptedCluster {
   }
   std::string FirstTwo() const { return StrCat(cluster.address(0), ",", cluster.address(1)); }
   bool HasNote(size_t node, std::string_view start) {
-    const net::JsonValue status = cluster.Status(node);
-    return std::ranges::any_of(status["notes"].array(), [&](const net::JsonValue& note) {
+    const JsonValue status = cluster.Status(node);
+    return std::ranges::any_of(status["notes"].array(), [&](const JsonValue& note) {
       return note.string().starts_with(start);
     });
   }
@@ -37,7 +37,7 @@ struct ScriptedCluster {
     }
     REQUIRE(cluster.AwaitWhole().empty());
   }
-  net::JsonValue Must(size_t node, const CollectionRequest& request) {
+  JsonValue Must(size_t node, const CollectionRequest& request) {
     CollectionResponse response = client.Send(node, request);
     INFO(response.description);
     REQUIRE(response.status / 100 == 2);
@@ -233,7 +233,7 @@ TEST_CASE_METHOD(ScriptedCluster,
 
   const std::string named = "the clock of node " + cluster.address(wrong);
   CHECK(Await([&] {
-    const net::JsonValue status = cluster.Status(right);
+    const JsonValue status = cluster.Status(right);
     return status["notes"].array().size() == 1 &&
            status["notes"].array()[0].string().starts_with(named);
   }));

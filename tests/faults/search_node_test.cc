@@ -176,10 +176,10 @@ TEST_CASE_METHOD(MirroredCluster,
       published = publish.wait_for(std::chrono::milliseconds(10)) == std::future_status::ready;
       if (published) REQUIRE(publish.get().ok());
       const CollectionResponse response = Must(kBounded, search);
-      const net::JsonValue::Array& results = response.json["results"].array();
+      const JsonValue::Array& results = response.json["results"].array();
       REQUIRE(results.size() == 20);
       const std::string_view expected = published ? text : results[0].string();
-      for (const net::JsonValue& result : results) REQUIRE(result.string() == expected);
+      for (const JsonValue& result : results) REQUIRE(result.string() == expected);
     }
   }
   Verify();

@@ -118,14 +118,14 @@ void ValueWorkload::Search(CollectionClient* client) {
       client->Send({"GET", StrCat(collection_, "/search?values=true&limit=50&q=",
                                   kQueries[client->random().Below(std::size(kQueries))])});
   if (response.failed() || (values_ == 0 && response.Is("collection_not_found"))) return;
-  const net::JsonValue::Array& words = response.json[has_items_ ? "items" : "results"].array();
-  const net::JsonValue::Array& values = response.json["values"].array();
+  const JsonValue::Array& words = response.json[has_items_ ? "items" : "results"].array();
+  const JsonValue::Array& values = response.json["values"].array();
   if (!response.ok() || words.size() != values.size() ||
-      std::ranges::any_of(values, &net::JsonValue::is_null)) {
+      std::ranges::any_of(values, &JsonValue::is_null)) {
     return violations_->Add("unexpected response: " + response.description);
   }
   for (size_t i = 0; i < words.size(); ++i) {
-    const net::JsonValue& word = has_items_ ? words[i]["id"] : words[i];
+    const JsonValue& word = has_items_ ? words[i]["id"] : words[i];
     Expect(std::string(word.string()), {std::string(values[i].string())}, response);
   }
 }
@@ -143,7 +143,7 @@ void ValueWorkload::Verify(size_t node, CollectionClient* client) {
     if (!response.ok()) return violations_->Add("cannot export: " + response.description);
     std::istringstream lines(response.body);
     for (std::string line; std::getline(lines, line) && !net::ParseExportEnd(line);) {
-      const auto json = net::ParseJson(line);
+      const auto json = ParseJson(line);
       if (!json.ok()) return violations_->Add("malformed export: " + response.description);
       const std::string word((*json)[key_member_].string());
       Expect(word, {std::string((*json)["value"].string()), blocked}, response);

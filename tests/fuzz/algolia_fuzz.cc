@@ -12,11 +12,11 @@
 #include "daemon/algolia/request.h"
 #include "daemon/algolia/response.h"
 #include "net/entry_member.h"
-#include "net/json.h"
 #include "storage/base/item.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
 #include "storage/collect/item_count.h"
+#include "storage/json/json.h"
 #include "storage/query/ranker.h"
 
 namespace trifecta {
@@ -30,7 +30,7 @@ void CheckHit(daemon::algolia::Query query, std::string_view value, storage::Ran
   query.has_whole_records = ranking == storage::Ranking::kRelevance;
   if (!plan.ok()) return;
   if (plan->limit > daemon::algolia::kHitsMax + 1) std::abort();
-  const bool is_json = !value.starts_with(kByteOrderMark) && net::CheckJson(value).ok();
+  const bool is_json = !value.starts_with(kByteOrderMark) && CheckJson(value).ok();
   Item item{"1", "<Drill> & bit", {}, {"vendor=<Big> \"Co\"", "vendor=", "sale"}};
   item.Set(kLocationMember, {"-0.5,180"});
   item.value = is_json ? net::CompactJson(value) : std::string(value);
@@ -43,15 +43,14 @@ void CheckHit(daemon::algolia::Query query, std::string_view value, storage::Ran
   std::atomic<size_t> bytes = 0;
   if (!daemon::algolia::AppendResult(query, result, 0, {}, &bytes, &json).ok()) std::abort();
   // The parser limits the depth, to which a result adds two levels.
-  if (is_json && net::ParseJson(StrCat("[[", value, "]]")).ok() && !net::ParseJson(json).ok())
-    std::abort();
+  if (is_json && ParseJson(StrCat("[[", value, "]]")).ok() && !ParseJson(json).ok()) std::abort();
 }
 
 void CheckUnquoting(std::string_view text) {
   const std::string quoted = StrCat('"', text, '"');
   std::string room;
   const std::string_view unquoted = daemon::algolia::UnquoteJson(quoted, &room);
-  const auto parsed = net::ParseJson(quoted);
+  const auto parsed = ParseJson(quoted);
   if (parsed.ok() && parsed->string() != unquoted) std::abort();
 }
 

@@ -18,17 +18,16 @@ namespace trifecta {
 namespace {
 
 void CheckSettings(std::string_view text) {
-  const Result<net::JsonValue> json = net::ParseJson(text);
+  const Result<JsonValue> json = ParseJson(text);
   if (!json.ok()) return;
   net::Fields ordered;
   ordered.order = {"-a", "b.c"};
-  if (net::OrderWeight(net::MembersOf(text), ordered, false) >> 52 != 1) std::abort();
+  if (net::OrderWeight(MembersOf(text), ordered, false) >> 52 != 1) std::abort();
   net::IndexSetting index, none;
   if (!index.Merge(*json).ok()) return;
   daemon::algolia::Query query;
   (void)daemon::algolia::ApplyDefaults(index.settings, &query);
-  const net::JsonValue fields =
-      net::WithIndexSettings(*net::ParseJson(net::kIndexFields), {}, &index);
+  const JsonValue fields = net::WithIndexSettings(*ParseJson(net::kIndexFields), {}, &index);
   // Resetting all settings must leave nothing of them.
   const auto reset = net::kFieldsSetting.Parse(
       net::ReplacedFields({}, net::WithIndexSettings(fields, index, &none)));

@@ -5,7 +5,7 @@
 #include "net/collection_settings.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  using trifecta::net::ParseJson;
+  using trifecta::ParseJson;
   using trifecta::net::Setting;
   const auto json = ParseJson({reinterpret_cast<const char*>(data), size});
   if (!json.ok()) return 0;

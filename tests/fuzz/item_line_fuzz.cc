@@ -27,15 +27,14 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
       if (!again.ok() || trifecta::net::ItemJson(*again) != sent) std::abort();
     }
   }
-  if (!trifecta::net::CheckJson(text).ok()) return 0;
+  if (!trifecta::CheckJson(text).ok()) return 0;
   static const trifecta::net::RecordRules kStored =
       trifecta::net::RecordRules::Of(trifecta::net::FieldsOfSetting(
           R"({"id":"id","text":["text","t"],"weight":"w","tags":["a.b"],"value":"*"})"));
-  const auto record =
-      trifecta::net::ItemOfRecord(text, trifecta::net::MembersOf(text), kStored, ignore);
+  const auto record = trifecta::net::ItemOfRecord(text, trifecta::MembersOf(text), kStored, ignore);
   if (!record.ok() || record->item.value.empty()) return 0;
   trifecta::cmd::ValueShape shape;
   shape.Observe(R"({"ID":1,"w":true})");
-  if (!trifecta::net::CheckJson(shape.Fit(record->item.value, true)).ok()) std::abort();
+  if (!trifecta::CheckJson(shape.Fit(record->item.value, true)).ok()) std::abort();
   return 0;
 }

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "net/file/json_reader.h"
-#include "net/json.h"
+#include "storage/json/json.h"
 
 namespace {
 
@@ -35,7 +35,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   const auto parts = Split(text, size);
   if (parts != Split(text, 1 + size % 5)) std::abort();
-  const auto json = trifecta::net::ParseJson(text);
+  const auto json = trifecta::ParseJson(text);
   if (json.ok() && text.starts_with('[') && (!parts || parts->size() != json->array().size()))
     std::abort();
   return 0;

@@ -4,18 +4,18 @@
 #include <cstdlib>
 
 #include "net/entry_json.h"
-#include "net/json_source.h"
-#include "net/known_members.h"
+#include "storage/json/json_source.h"
+#include "storage/json/known_members.h"
 
-using trifecta::net::AppendJsonString;
-using trifecta::net::JsonValue;
+using trifecta::AppendJsonString;
+using trifecta::JsonValue;
 
 namespace {
 
 void MustReadBack(std::string_view text) {
   std::string quoted;
   AppendJsonString(&quoted, text);
-  const auto again = trifecta::net::ParseJson(quoted);
+  const auto again = trifecta::ParseJson(quoted);
   if (!again.ok() || again->string() != text) std::abort();
 }
 
@@ -32,21 +32,21 @@ void CheckStrings(const JsonValue& value) {
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);
-  const auto json = trifecta::net::ParseJson(text);
+  const auto json = trifecta::ParseJson(text);
   if (json.ok()) CheckStrings(*json);
 
   const auto word = trifecta::net::ParseWordObject(text);
   if (word.ok() && json.ok() && (*json)["word"].string() != word->word) std::abort();
 
   for (const bool is_item : {false, true}) {
-    const auto known = trifecta::net::WithoutUnknownMembers(text, is_item);
-    if (known && trifecta::net::WithoutUnknownMembers(known->json, is_item)) std::abort();
+    const auto known = trifecta::WithoutUnknownMembers(text, is_item);
+    if (known && trifecta::WithoutUnknownMembers(known->json, is_item)) std::abort();
   }
 
-  (void)trifecta::net::JsonMember(text, "value");
+  (void)trifecta::JsonMember(text, "value");
   const auto minified = trifecta::net::ParseValue(text);
   if (json.ok() && minified.ok() &&
-      trifecta::net::JsonParts(*minified).size() != json->array().size() + json->object().size()) {
+      trifecta::JsonParts(*minified).size() != json->array().size() + json->object().size()) {
     std::abort();
   }
   return 0;

@@ -14,7 +14,7 @@ namespace {
 using namespace trifecta;
 
 void Check(const Item& item) {
-  if (!ValidateItem(item).ok() || (!item.value.empty() && !net::CheckJson(item.value).ok()) ||
+  if (!ValidateItem(item).ok() || (!item.value.empty() && !CheckJson(item.value).ok()) ||
       ItemView(item.id, EncodeItem(item).bytes()).ToItem() != item ||
       !net::ParseItemObject(net::ItemJson({item})).ok()) {
     std::abort();
@@ -54,7 +54,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   }
   while (!rest.empty()) {
     const std::string_view line = next_line();
-    if (!net::CheckJson(line).ok()) continue;
+    if (!CheckJson(line).ok()) continue;
     Apply(net::ReadPartialRecord({line}, fields), fields, &stored);
     Apply(net::ReadWholeRecord({line}, fields, false), fields, &stored);
     Apply(net::ReadWholeRecord({line, true}, fields, true, nullptr, net::Leniency::kOptional),

@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "net/json.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 #include "tests/support/catch.h"
 
 namespace trifecta::net {

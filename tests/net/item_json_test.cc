@@ -2,8 +2,8 @@
 #include <string>
 
 #include "net/entry_json.h"
-#include "net/json_source.h"
 #include "storage/base/text.h"
+#include "storage/json/json_source.h"
 #include "tests/support/catch.h"
 
 namespace trifecta::net {

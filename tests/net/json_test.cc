@@ -1,4 +1,4 @@
-#include "net/json.h"
+#include "storage/json/json.h"
 
 #include <cmath>
 #include <limits>

@@ -14,16 +14,16 @@
 #include "daemon/api/entry_write.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/visitors/visitor_limits.h"
-#include "net/json.h"
 #include "storage/base/item.h"
 #include "storage/base/tags.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 
 namespace trifecta::daemon {
 namespace {
 
 Result<std::string> ClickedId(std::string_view body) {
-  const Result<net::JsonValue> json = net::ParseJson(body);
+  const Result<JsonValue> json = ParseJson(body);
   if (!json.ok()) return json.status();
   const auto& id = (*json)["id"].value_;
   if (const auto* const number = std::get_if<int64_t>(&id)) return StrCat(*number);

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "daemon/api/authorization.h"
-#include "net/json_source.h"
+#include "storage/json/json_source.h"
 
 namespace trifecta::daemon {
 
@@ -23,7 +23,7 @@ void HideServerErrorCause(net::Response* response) {
     };
   }
   if (response->status < 500) return;
-  const std::string_view detail = net::JsonMember(response->body, "detail");
+  const std::string_view detail = JsonMember(response->body, "detail");
   if (detail.empty()) return;
   response->body.replace(detail.data() - response->body.data(), detail.size(),
                          "\"the service cannot complete the request now; its operator can see why "

@@ -42,8 +42,8 @@ class ApiConnection {
 
 std::string CollectionRoute(std::string_view name) { return StrCat("/api/v1/collections/", name); }
 
-net::JsonValue Send(const LoadedCluster& cluster, const ApiRequest& request) {
-  return Must(net::ParseJson(ApiConnection(cluster, 0).Send(request)));
+JsonValue Send(const LoadedCluster& cluster, const ApiRequest& request) {
+  return Must(ParseJson(ApiConnection(cluster, 0).Send(request)));
 }
 
 void SendAll(const LoadedCluster& cluster, size_t count, size_t connections,

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "net/json.h"
+#include "storage/json/json.h"
 #include "tests/bench/common/loaded_cluster.h"
 
 namespace trifecta::bench {
@@ -23,7 +23,7 @@ struct ApiRequest {
 };
 
 // Sends a request to the first node, and returns the response.
-net::JsonValue Send(const LoadedCluster& cluster, const ApiRequest& request);
+JsonValue Send(const LoadedCluster& cluster, const ApiRequest& request);
 
 // Sends request(0) to request(count - 1) to all nodes in turn. `request` is called on one thread
 // per connection.

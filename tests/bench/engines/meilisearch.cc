@@ -93,8 +93,8 @@ void Meilisearch::WaitUntilIdle() const {
   if (!AwaitSlowly(idle, std::chrono::minutes(1))) Die("Meilisearch is still busy after a minute");
 }
 
-net::JsonValue Meilisearch::Call(const std::string& method, const std::string& target,
-                                 std::string_view body, const char* type) const {
+JsonValue Meilisearch::Call(const std::string& method, const std::string& target,
+                            std::string_view body, const char* type) const {
   net::HttpCall call;
   call.method = method;
   call.target = target;
@@ -103,12 +103,12 @@ net::JsonValue Meilisearch::Call(const std::string& method, const std::string& t
   if (!body.empty()) call.headers.emplace_back("Content-Type", type);
   const net::HttpReply reply = Must(net::HttpClient({"127.0.0.1", port_}, {}).Send(call));
   if (reply.status / 100 != 2) Die(StrCat("Meilisearch: ", target, " failed: ", reply.body));
-  return Must(net::ParseJson(reply.body));
+  return Must(ParseJson(reply.body));
 }
 
-void Meilisearch::AwaitTask(const net::JsonValue& enqueued) const {
+void Meilisearch::AwaitTask(const JsonValue& enqueued) const {
   const auto succeeded = [&] {
-    const net::JsonValue task = Call("GET", StrCat("/tasks/", enqueued["taskUid"].number()));
+    const JsonValue task = Call("GET", StrCat("/tasks/", enqueued["taskUid"].number()));
     if (!task["error"].is_null()) Die(StrCat("Meilisearch: ", task["error"]["message"].string()));
     return task["status"].string() == "succeeded";
   };

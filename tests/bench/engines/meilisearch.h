@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "net/json.h"
+#include "storage/json/json.h"
 #include "tests/bench/common/flags.h"
 #include "tests/support/process.h"
 
@@ -42,9 +42,9 @@ class Meilisearch {
   void WaitUntilIdle() const;
 
  private:
-  net::JsonValue Call(const std::string& method, const std::string& target,
-                      std::string_view body = {}, const char* type = "application/json") const;
-  void AwaitTask(const net::JsonValue& enqueued) const;
+  JsonValue Call(const std::string& method, const std::string& target, std::string_view body = {},
+                 const char* type = "application/json") const;
+  void AwaitTask(const JsonValue& enqueued) const;
 
   const std::string directory_;
   const uint16_t port_;

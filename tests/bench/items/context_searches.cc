@@ -9,7 +9,7 @@ namespace trifecta::bench {
 namespace {
 
 using Key = const ContextKeystroke&;
-using Json = const net::JsonValue&;
+using Json = const JsonValue&;
 
 std::string PlainTarget(Key key) { return TrifectaApi("&ranking=relevance").Target(key.text); }
 std::string NearTarget(Key key) { return PlainTarget(key) + "&near=" + key.user.location; }

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "net/json.h"
+#include "storage/json/json.h"
 #include "tests/bench/common/target_table.h"
 #include "tests/bench/items/geography.h"
 
@@ -22,8 +22,8 @@ struct ContextSearch {
   std::string results;      // the member of the response that lists them
   std::string (*target)(const ContextKeystroke&);
   // Whether one result of a response shows that the parameters had their effect.
-  bool (*is_valid)(const ContextKeystroke&, const net::JsonValue& response,
-                   const net::JsonValue& result) = nullptr;
+  bool (*is_valid)(const ContextKeystroke&, const JsonValue& response,
+                   const JsonValue& result) = nullptr;
   Bound bound = {};   // of our CPU: divided by that of a plain search, or by Meilisearch's
   size_t stride = 1;  // a slow search gets only one keystroke in so many
 };

@@ -36,7 +36,7 @@ std::string ItemJson(const std::string& id, const WeightedItem& item, ItemShape 
   if (!item.tag.empty()) StrAppend(&json, R"(,"tags":[)", JsonString(item.tag), "]");
   if (!item.aliases.empty()) {
     json += R"(,"aliases":)";
-    net::AppendJsonStrings(&json, item.aliases);
+    AppendJsonStrings(&json, item.aliases);
   }
   if (!item.location.empty() && shape.location != LocationForm::kNone) {
     const bool is_ours = shape.location == LocationForm::kTrifecta;
@@ -238,10 +238,10 @@ void ItemTraffic::AppendClick(std::string* text) {
 void ItemTraffic::Check(const LoadResult& result) {
   for (const LoadSample& sample : result.samples) {
     ++sampled_;
-    const net::JsonValue response = Must(net::ParseJson(sample.body));
-    const net::JsonValue& found = sample.target.starts_with(kAlgoliaRoute)
-                                      ? response["results"].array().at(0)["hits"]
-                                      : response[apis_[0].results];
+    const JsonValue response = Must(ParseJson(sample.body));
+    const JsonValue& found = sample.target.starts_with(kAlgoliaRoute)
+                                 ? response["results"].array().at(0)["hits"]
+                                 : response[apis_[0].results];
     if (found.array().empty()) ++empty_;
   }
   // Every query is taken from an item, so only a typo excuses an empty response.

@@ -72,7 +72,7 @@ struct ContextSeries {
   }
 
   bool is_peer() const { return node == nullptr; }
-  net::JsonValue Get(const ContextKeystroke& key) { return server.Get(search.target(key)); }
+  JsonValue Get(const ContextKeystroke& key) { return server.Get(search.target(key)); }
 
   // Returns the mean CPU time in microseconds.
   double Measure(ContextKeystrokes keys) {
@@ -88,8 +88,8 @@ struct ContextSeries {
     double pages = 0, results = 0;
     const size_t step = (keys.size() / kCheckedSearches + 1) * search.stride;
     for (size_t i = 0; i < keys.size(); i += step, ++pages) {
-      const net::JsonValue response = Get(keys[i]);
-      for (const net::JsonValue& result : response[search.results].array()) {
+      const JsonValue response = Get(keys[i]);
+      for (const JsonValue& result : response[search.results].array()) {
         ++results;
         if (search.is_valid == nullptr || search.is_valid(keys[i], response, result)) continue;
         Die(StrCat(search.title, ": wrong or incomplete response to ", search.target(keys[i])));
@@ -148,7 +148,7 @@ size_t KeystrokesUntilShown(const std::string& name, const std::string& id, cons
                             ContextSeries* series) {
   size_t count = 1;
   for (const std::string& text : TypeQueries({&name, 1}, name.size())) {
-    const net::JsonValue response = series->Get({text, user});
+    const JsonValue response = series->Get({text, user});
     const auto& results = response[series->search.results].array();
     for (size_t i = 0; i < std::min(results.size(), kShownTowns); ++i) {
       if (results[i]["id"].string() == id) return count;

@@ -76,10 +76,10 @@ std::vector<std::string> SearchInTurns(Texts keystrokes, std::vector<Searched*> 
 
 // Follows SearchPlan::Relaxed: of a query with several terms, the matches without a correction
 // neither fill the page nor begin with a phrase of whole words.
-bool WasRelaxed(const std::string& query, const net::JsonValue& explained) {
+bool WasRelaxed(const std::string& query, const JsonValue& explained) {
   const auto& items = explained["items"].array();
   if (items.empty()) return TypedTerms(query).size() > 1;
-  const net::JsonValue& best = items.front()["explain"];
+  const JsonValue& best = items.front()["explain"];
   if (best["terms"].array().size() < 2) return false;
   if (items.back()["explain"]["exact_cost"].number() >= 1) return true;
   return items.size() < kPageItems &&
@@ -94,14 +94,14 @@ std::string PercentOf(ptrdiff_t part, size_t whole) {
 std::string RelaxedPercent(LoadedCluster& node, Texts queries) {
   Searched explained("", node, StrCat(kByRelevance, "&explain=true"));
   const auto relaxes = [&](const std::string& query) {
-    return WasRelaxed(query, Must(net::ParseJson(explained.server.Search(query).reply.body)));
+    return WasRelaxed(query, Must(ParseJson(explained.server.Search(query).reply.body)));
   };
   return PercentOf(std::ranges::count_if(queries, relaxes), queries.size());
 }
 
 std::string EmptyPercent(const Searched& one) {
   const auto is_empty = [&](const std::string& page) {
-    return Must(net::ParseJson(page))[one.results].array().empty();
+    return Must(ParseJson(page))[one.results].array().empty();
   };
   return PercentOf(std::ranges::count_if(one.pages, is_empty), one.pages.size());
 }

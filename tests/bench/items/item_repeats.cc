@@ -58,7 +58,7 @@ std::string RuleGroups(const QueryPair& pair, const Items& titles) {
       const std::string synonym = StrJoin(words, " ");
       if (used.insert(synonym).second) group.push_back(synonym);
     }
-    net::AppendJsonStrings(&groups.emplace_back(), group);
+    AppendJsonStrings(&groups.emplace_back(), group);
   }
   return StrJoin(groups, ",");
 }

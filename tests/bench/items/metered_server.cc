@@ -77,10 +77,10 @@ double MeteredServer::SearchConcurrently(std::span<const std::string> queries) {
   return GetConcurrently(targets);
 }
 
-net::JsonValue MeteredServer::Get(const std::string& target) {
+JsonValue MeteredServer::Get(const std::string& target) {
   const net::HttpReply reply = Exchange(clients_[0], target);
   CheckReply(reply, target);
-  return Must(net::ParseJson(reply.body));
+  return Must(ParseJson(reply.body));
 }
 
 double MeteredServer::GetConcurrently(std::span<const std::string> targets) {

@@ -36,7 +36,7 @@ class MeteredServer {
   // The same for whole request targets.
   double GetConcurrently(std::span<const std::string> targets);
   // Measures nothing. Exits if the request fails.
-  net::JsonValue Get(const std::string& target);
+  JsonValue Get(const std::string& target);
 
   // Increments `at_once` random items, and from then on `per_second` for each second that is spent
   // on searches. `items` must outlive the object.

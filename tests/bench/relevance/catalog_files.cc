@@ -10,8 +10,8 @@
 
 #include "cmd/load/input.h"
 #include "net/file/decoded_text.h"
-#include "net/json.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 #include "tests/bench/common/die.h"
 
 namespace trifecta::bench {
@@ -75,10 +75,10 @@ Items ReadCatalog(const std::string& path) {
   Items items;
   std::set<std::string> ids;
   const auto parse = [&](const std::string& line) {
-    const Result<net::JsonValue> parsed = net::ParseJson(line);
+    const Result<JsonValue> parsed = ParseJson(line);
     if (!parsed.ok()) return false;
-    const net::JsonValue &json = *parsed, &id = json["id"], &weight = json["weight"];
-    const auto is_count = [](const net::JsonValue& value) {
+    const JsonValue &json = *parsed, &id = json["id"], &weight = json["weight"];
+    const auto is_count = [](const JsonValue& value) {
       return value.number() > 0 ||
              (value.real() == 0 && (std::holds_alternative<int64_t>(value.value_) ||
                                     std::holds_alternative<uint64_t>(value.value_)));
@@ -99,7 +99,7 @@ Items ReadCatalog(const std::string& path) {
 ColumnCatalog ReadColumnCatalog(const std::string& path) {
   ColumnCatalog catalog;
   ParseLines(path, "a JSON object with a title and an author", [&](const std::string& line) {
-    const Result<net::JsonValue> json = net::ParseJson(line);
+    const Result<JsonValue> json = ParseJson(line);
     if (!json.ok() || (*json)["title"].string().empty()) return false;
     for (const auto& [name, value] : json->object()) {
       if (catalog.records.empty() && name != "title" && name != "author" && name != "weight" &&

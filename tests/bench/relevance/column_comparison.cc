@@ -52,7 +52,7 @@ struct ColumnServer {
 std::string RecordLines(const ColumnCatalog& catalog) {
   std::string lines;
   for (const ColumnRecord& record : catalog.records) {
-    net::JsonWriter json;
+    JsonWriter json;
     json.BeginObject().Key("id").String(StrCat(&record - catalog.records.data()));
     json.Key("title").String(record.title).Key("author").String(record.author);
     for (size_t i = 0; i < record.others.size(); ++i)
@@ -64,7 +64,7 @@ std::string RecordLines(const ColumnCatalog& catalog) {
 
 std::string NamesAfter(std::vector<std::string> names, const ColumnCatalog& catalog) {
   names.insert(names.end(), catalog.others.begin(), catalog.others.end());
-  return net::JsonWriter().Strings(names).Take();
+  return JsonWriter().Strings(names).Take();
 }
 
 double Measure(const ColumnMeasure& measure, const JudgedQueries& queries, bool lists_misses,
@@ -72,7 +72,7 @@ double Measure(const ColumnMeasure& measure, const JudgedQueries& queries, bool 
   double right = 0, all = 0;
   for (const JudgedQuery& query : queries) {
     if (query.kind != measure.kind) continue;
-    const net::JsonValue response = one->server.Get(one->api.Target(query.text));
+    const JsonValue response = one->server.Get(one->api.Target(query.text));
     const std::span page(response[one->api.results].array());
     const auto found = static_cast<size_t>(std::ranges::count_if(
         page.first(std::min(page.size(), measure.places)),

@@ -4,7 +4,7 @@
 #include <chrono>
 #include <fstream>
 
-#include "net/json.h"
+#include "storage/json/json.h"
 #include "tests/cmd/tool.h"
 #include "tests/support/await.h"
 #include "tests/support/catch.h"
@@ -120,7 +120,7 @@ TEST_CASE("completion offers collections, and the words of the collection on the
 // `words`. Returns the arguments that the command then receives after `get`, one per line.
 std::string ArgumentsAfterTyping(const std::string& keys, const std::vector<std::string>& words,
                                  const std::string& locale = "C.UTF-8") {
-  net::JsonWriter json;
+  JsonWriter json;
   json.BeginObject().Key("results").BeginArray();
   for (const std::string& word : words) json.String(word);
   const std::string body = json.EndArray().EndObject().Take();

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "cmd/cli/options.h"
-#include "net/json.h"
+#include "storage/json/json.h"
 #include "tests/cmd/tool.h"
 #include "tests/support/catch.h"
 
@@ -85,11 +85,11 @@ TEST_CASE("the version is a line, or JSON") {
 }
 
 TEST_CASE("help is JSON too when asked for") {
-  auto json = net::ParseJson(RunTool({"help", "search", "--json"}).output);
+  auto json = ParseJson(RunTool({"help", "search", "--json"}).output);
   REQUIRE(json.ok());
   REQUIRE((*json)["commands"].array().size() == 1);
   CHECK((*json)["commands"].array()[0]["name"].string() == "search");
-  auto all = net::ParseJson(RunTool({"--help", "--json"}).output);
+  auto all = ParseJson(RunTool({"--help", "--json"}).output);
   REQUIRE(all.ok());
   CHECK((*all)["commands"].array().size() == Commands().size());
 }

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "cmd/cli/shell_line.h"
-#include "net/json_source.h"
+#include "storage/json/json_source.h"
 #include "tests/cmd/backup/backup_text.h"
 #include "tests/cmd/load/table_loader.h"
 
@@ -469,8 +469,8 @@ TEST_CASE("a row's weight with groups of digits is the same when it is derived a
                                .dump;
   CHECK(dump.starts_with(DumpedItem("1", "A", "", 1234)));
   const std::string shown = loader.node.Ok({"collection", "show", "c1", "--json"});
-  loader.node.Ok({"collection", "set", "c1", "fields",
-                  std::string(net::JsonMember(shown, "fields")), "--rederive"});
+  loader.node.Ok({"collection", "set", "c1", "fields", std::string(JsonMember(shown, "fields")),
+                  "--rederive"});
   CHECK(loader.node.Ok({"-C", "c1", "dump"}) == dump);
 }
 

@@ -1,8 +1,8 @@
 #include "tests/cmd/load/three_ways.h"
 
-#include "net/json.h"
-#include "net/json_source.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
+#include "storage/json/json_source.h"
 #include "tests/support/raw_client.h"
 
 namespace trifecta::cmd {
@@ -23,20 +23,20 @@ void CheckPreviewAndUpload(LiveNode* node, const std::string& loaded, const std:
   };
   const std::string preview = post("preview");
   INFO(preview);
-  CHECK(net::JsonMember(preview, "doubt") == "null");
-  if (net::JsonMember(preview, "doubt") != "null") return;
-  const std::string fields(net::JsonMember(preview, "fields"));
+  CHECK(JsonMember(preview, "doubt") == "null");
+  if (JsonMember(preview, "doubt") != "null") return;
+  const std::string fields(JsonMember(preview, "fields"));
   const std::string shown = node->Ok({"--json", "collection", "show", loaded});
-  if (!net::JsonMember(shown, "fields").empty()) CHECK(net::JsonMember(shown, "fields") == fields);
+  if (!JsonMember(shown, "fields").empty()) CHECK(JsonMember(shown, "fields") == fields);
 
   node->Ok({"collection", "create", uploaded, "--type", "items", "--fields", fields});
   post("bulk?records=true");
   const std::string dump = node->Ok({"-C", loaded, "dump", "-w"});
   CHECK(node->Ok({"-C", uploaded, "dump", "-w"}) == dump);
-  const auto items = net::JsonParts(net::JsonMember(preview, "items"));
+  const auto items = JsonParts(JsonMember(preview, "items"));
   CHECK(items.empty() == dump.empty());
   for (const std::string_view item : items)
-    CHECK_THAT(dump, Catch::Contains(StrCat(R"({"id":)", net::JsonMember(item, "id"), ',')));
+    CHECK_THAT(dump, Catch::Contains(StrCat(R"({"id":)", JsonMember(item, "id"), ',')));
 }
 
 }  // namespace trifecta::cmd

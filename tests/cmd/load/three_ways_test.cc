@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "net/json_source.h"
+#include "storage/json/json_source.h"
 #include "tests/cmd/load/table_loader.h"
 #include "tests/support/catch.h"
 
@@ -15,7 +15,7 @@ namespace {
 std::string TextsIn(const std::string& dump) {
   std::string texts;
   std::istringstream lines(dump);
-  for (std::string line; std::getline(lines, line);) texts += net::JsonMember(line, "text");
+  for (std::string line; std::getline(lines, line);) texts += JsonMember(line, "text");
   return texts;
 }
 

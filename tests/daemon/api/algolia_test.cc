@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "daemon/api/credential.h"
-#include "net/json_source.h"
+#include "storage/json/json_source.h"
 #include "tests/daemon/api/shop_fixture.h"
 #include "tests/support/daemon_process.h"
 #include "tests/support/fake_client.h"
@@ -30,7 +30,7 @@ struct AlgoliaApi : ShopApi {
   }
   // The ids of the hits, or the status and the message.
   std::string Ids(std::string_view params) {
-    const net::JsonValue result = Json(Query(params));
+    const JsonValue result = Json(Query(params));
     if (result["hits"].is_null())
       return StrCat(result["status"].number(), " ", result["message"].string());
     std::string ids;
@@ -38,7 +38,7 @@ struct AlgoliaApi : ShopApi {
     return ids;
   }
   std::string Highlight(std::string_view params, std::string_view index = "shop") {
-    const net::JsonValue result = Json(Query(params, index));
+    const JsonValue result = Json(Query(params, index));
     return std::string(result["hits"].array().at(0)["_highlightResult"]["text"]["value"].string());
   }
 
@@ -49,14 +49,14 @@ struct AlgoliaApi : ShopApi {
   std::string Hit(std::string_view params, std::string_view index = "shop") {
     const net::Response response = Query(params, index);
     INFO(response.body);
-    REQUIRE(net::CheckJson(response.body).ok());
-    return std::string(net::JsonParts(net::JsonMember(response.body, "hits")).at(0));
+    REQUIRE(CheckJson(response.body).ok());
+    return std::string(JsonParts(JsonMember(response.body, "hits")).at(0));
   }
   // The highlights or snippets of the first hit, each reduced to its value.
   std::string Marked(std::string_view params, std::string_view member = "_highlightResult") {
-    return Outline((*net::ParseJson(Hit(params)))[member]);
+    return Outline((*ParseJson(Hit(params)))[member]);
   }
-  static std::string Outline(const net::JsonValue& json) {
+  static std::string Outline(const JsonValue& json) {
     if (!json["matchLevel"].is_null()) return std::string(json["value"].string());
     std::vector<std::string> parts;
     for (const auto& element : json.array()) parts.push_back(Outline(element));
@@ -137,8 +137,7 @@ TEST_CASE("Each string of an Algolia hit is marked by itself, with typos only if
                  R"("value":{"all":"power drill tool","near":"powder"}})");
   for (const char* settings : {R"({"ranking":"weight"})", R"({"ranking":"relevance"})"}) {
     api.Admin("PATCH", "shop", settings);
-    const auto marks =
-        (*net::ParseJson(api.Hit(R"("query":"drill power tool")")))["_highlightResult"];
+    const auto marks = (*ParseJson(api.Hit(R"("query":"drill power tool")")))["_highlightResult"];
     CHECK(marks["text"]["value"].string() == "<em>Drill</em> Bit");
     CHECK(marks["text"]["matchLevel"].string() == "partial");
     CHECK(marks["all"]["matchLevel"].string() == "full");
@@ -196,9 +195,9 @@ TEST_CASE("Algolia's lists of attributes select members by their paths") {
 
 TEST_CASE("An Algolia hit without a value has its text as the query of a suggestion") {
   AlgoliaApi api;
-  CHECK(net::JsonMember(api.Hit("", "queries"), "query") == R"("drill press")");
+  CHECK(JsonMember(api.Hit("", "queries"), "query") == R"("drill press")");
   CHECK(api.Marked(R"("query":"saw")") == "{query:<em>Saw</em>,text:<em>Saw</em>}");
-  CHECK(net::JsonMember(api.Hit(""), "query").empty());
+  CHECK(JsonMember(api.Hit(""), "query").empty());
 }
 
 TEST_CASE("A whole record keeps its text, weight and tags in an Algolia hit, but no highlights") {
@@ -397,7 +396,7 @@ TEST_CASE("Algolia's routes count words, and exclude them by objectID") {
             .number() == 4);
   const std::string params =
       R"("query":"dr","hitsPerPage":1,"facetFilters":[["objectID:-drill press"],["objectID:-dry"]])";
-  CHECK(net::JsonMember(api.Hit(params, "queries"), "objectID") == R"("drill")");
+  CHECK(JsonMember(api.Hit(params, "queries"), "objectID") == R"("drill")");
   CHECK(Json(api.Query(params, "queries"))["nbHits"].number() == 2);
 }
 
@@ -405,7 +404,7 @@ TEST_CASE("Algolia's facets are counted by name or all together, within the key'
   AlgoliaApi api;
   const auto facets = [&](std::string_view params) {
     return std::string(
-        net::JsonMember(api.Query(StrCat(R"("hitsPerPage":0,"facets":)", params)).body, "facets"));
+        JsonMember(api.Query(StrCat(R"("hitsPerPage":0,"facets":)", params)).body, "facets"));
   };
   CHECK(facets(R"("vendor")") == R"({"vendor":{"acme":2,"Big Co":1}})");
   CHECK(facets(R"(["*"],"maxValuesPerFacet":1)") == R"({"size":{"-1":1},"vendor":{"acme":2}})");
@@ -421,8 +420,7 @@ TEST_CASE("Algolia's facet searches complete and highlight the values of the mat
   AlgoliaApi api;
   api.AddProduct(R"({"id":"4","text":"Nail","tags":["vendor=<A> & B"]})");
   const auto hits = [&](std::string_view body) {
-    return std::string(
-        net::JsonMember(api.Post("shop/facets/vendor/query", body).body, "facetHits"));
+    return std::string(JsonMember(api.Post("shop/facets/vendor/query", body).body, "facetHits"));
   };
   CHECK(hits(R"({"params":"facetQuery=a&query=nai"})") ==
         R"([{"value":"<A> & B","highlighted":"&lt;<em>A</em>&gt; &amp; B","count":1}])");
@@ -465,18 +463,18 @@ TEST_CASE("Every object of an Algolia response has the members that its specific
   api.Admin("PATCH", "shop", R"({"ranking":"relevance"})");
   api.AddProduct(R"({"id":"4","text":"Store","weight":7,"location":{"lat":48,"lon":11}})");
   api.Admin("PUT", "shop/pins", R"({"pins":[{"query":"stoer","ids":["3"]}]})");
-  const auto check = [](const net::JsonValue& object, std::initializer_list<const char*> names) {
+  const auto check = [](const JsonValue& object, std::initializer_list<const char*> names) {
     for (const char* name : names) {
       INFO(name);
       CHECK_FALSE(object[name].is_null());
     }
   };
-  const net::JsonValue result = Json(api.Query(
+  const JsonValue result = Json(api.Query(
       R"("query":"stoer","aroundLatLng":"48,11","getRankingInfo":true,"attributesToSnippet":["text:2"])"));
   check(result, {"hits", "query", "params", "processingTimeMS", "page", "nbHits", "nbPages",
                  "hitsPerPage"});
   REQUIRE(result["hits"].array().size() == 2);
-  for (const net::JsonValue& hit : result["hits"].array()) {
+  for (const JsonValue& hit : result["hits"].array()) {
     check(hit, {"objectID"});
     check(hit["_highlightResult"]["text"], {"value", "matchLevel", "matchedWords"});
     check(hit["_snippetResult"]["text"], {"value", "matchLevel"});
@@ -485,7 +483,7 @@ TEST_CASE("Every object of an Algolia response has the members that its specific
   }
   CHECK(result["hits"].array()[1]["_rankingInfo"]["nbTypos"].number() == 1);
   CHECK(result["hits"].array()[1]["_rankingInfo"]["userScore"].number() == 7);
-  const net::JsonValue values = Json(api.Post("shop/facets/vendor/query", "{}"));
+  const JsonValue values = Json(api.Post("shop/facets/vendor/query", "{}"));
   check(values, {"facetHits", "exhaustiveFacetsCount"});
   check(values["facetHits"].array().at(0), {"value", "highlighted", "count"});
 }

@@ -23,9 +23,9 @@
 #include "daemon/coordinator/hybrid_clock.h"
 #include "daemon/replication/replica.h"
 #include "net/http/router.h"
-#include "net/json.h"
 #include "net/ring/ring_change.h"
 #include "net/url.h"
+#include "storage/json/json.h"
 #include "tests/daemon/api/openapi_check.h"
 #include "tests/support/catch.h"
 #include "tests/support/fake_store.h"
@@ -291,8 +291,8 @@ class Api {
 };
 
 // The answer as JSON. It must be JSON.
-inline net::JsonValue Json(const net::Response& response) {
-  auto json = net::ParseJson(response.body);
+inline JsonValue Json(const net::Response& response) {
+  auto json = ParseJson(response.body);
   INFO("body " << response.body);
   REQUIRE(json.ok());
   return *json;
@@ -301,7 +301,7 @@ inline net::JsonValue Json(const net::Response& response) {
 // "404 word_not_found": a problem's status and code, after checking that it is a whole one.
 inline std::string ProblemOf(const net::Response& response) {
   CHECK(response.content_type == "application/problem+json");
-  const net::JsonValue json = Json(response);
+  const JsonValue json = Json(response);
   CHECK(json["type"].string() == "urn:trifecta:problem:" + std::string(json["code"].string()));
   CHECK(json["status"].number() == static_cast<uint64_t>(response.status));
   CHECK_FALSE(json["title"].string().empty());

@@ -500,7 +500,7 @@ TEST_CASE("A timeout ends a stalled upload, and the response says what is stored
       Numbered(1, 15'000));
   const RawAnswer answer = client.Read();
   REQUIRE(net::ProblemOf(answer) == "504 timeout");
-  const net::JsonValue json = *net::ParseJson(answer.body);
+  const JsonValue json = *ParseJson(answer.body);
   CHECK(json["durable_through_line"].number() == 10'000);
   CHECK(WordCount(api) == 10'000);
   CHECK(json["outcome"].string() == "unknown");

@@ -23,9 +23,9 @@ struct LocatedShop : ShopApi {
   std::string Ids(std::string_view query, std::string_view credential = "full") {
     const net::Response response = Find(query, credential);
     if (response.status != 200) return response.body;
-    const net::JsonValue page = Json(response);
+    const JsonValue page = Json(response);
     std::string ids;
-    for (const net::JsonValue& item : page["items"].array()) ids += item["id"].string();
+    for (const JsonValue& item : page["items"].array()) ids += item["id"].string();
     return ids;
   }
 };

@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "daemon/coordinator/catalog_keeper.h"
-#include "net/json_source.h"
+#include "storage/json/json_source.h"
 #include "tests/daemon/api/index_fixture.h"
 
 namespace trifecta::test {
@@ -22,7 +22,7 @@ struct DetailsApi : IndexApi {
     Admin("PUT", "team-a", R"({"type":"items","ranking":"relevance"})");
     if (!roles.empty()) SetRoles(roles);
   }
-  net::JsonValue SetRoles(std::string_view roles) {
+  JsonValue SetRoles(std::string_view roles) {
     return Admin("PATCH", "team-a", StrCat(R"({"fields":{"id":"id","text":"title",)", roles, "}}"));
   }
   net::Response Request(std::string_view method, std::string_view target, std::string_view body) {
@@ -39,7 +39,7 @@ struct DetailsApi : IndexApi {
   }
   void Patch(std::string_view json) { Admin("PATCH", "team-a/items/1", StrCat('{', json, '}')); }
   std::string Stored(std::string_view member) {
-    return std::string(net::JsonMember(Native("team-a/items/1?records=true"), member));
+    return std::string(JsonMember(Native("team-a/items/1?records=true"), member));
   }
   // The first line of an export.
   std::string Dump(std::string_view query = "records=true") {
@@ -52,13 +52,13 @@ struct DetailsApi : IndexApi {
         Call("GET", StrCat("/api/v1/collections/team-a/search?explain=true&q=", query), {},
              AsBearer(SignedKey(R"({"collection":["team-a"]})")));
     REQUIRE(response.status == 200);
-    const auto items = net::JsonParts(net::JsonMember(response.body, "items"));
+    const auto items = JsonParts(JsonMember(response.body, "items"));
     return items.empty() ? "" : std::string(items[0]);
   }
   std::string MatchedFields(std::string_view query) {
     const std::string first = First(query);
     REQUIRE_FALSE(first.empty());
-    return std::string(net::JsonMember(first, "matched_fields"));
+    return std::string(JsonMember(first, "matched_fields"));
   }
   void CheckFindsUnseen(std::string_view query, const char* name, const char* text) {
     CHECK_THAT(First(query), Contains("The Hobbit") && !Contains(name) && !Contains(text));
@@ -265,7 +265,7 @@ TEST_CASE_METHOD(DetailsApi, "on Algolia's routes, a later attribute ranks below
   Save({R"({"objectID":"d3","name":"d3","keywords":["chart","svg"],"stars":900})",
         R"({"objectID":"chart","name":"Chart.js","keywords":["canvas"],"stars":1})"});
   CHECK(Ids(R"("query":"chart")") == "chart d3");
-  const net::JsonValue result = Query(R"("query":"canvsa")");
+  const JsonValue result = Query(R"("query":"canvsa")");
   REQUIRE(IdsOf(result) == "chart");
   CHECK(result["hits"].array()[0]["_highlightResult"]["keywords"].array()[0]["value"].string() ==
         "<em>canvas</em>");
@@ -295,7 +295,7 @@ TEST_CASE_METHOD(DetailsApi, "details that were private before an upgrade wait f
   UseProtocol(6);
   Load();
   CheckFindsUnseen("tolkein", "author", "Tolkien");
-  CHECK(net::JsonMember(Native("team-a"), "withheld_details") == R"(["author"])");
+  CHECK(JsonMember(Native("team-a"), "withheld_details") == R"(["author"])");
   CHECK_THAT(std::string(SetRoles(roles)["notes"].array().at(0).string()),
              Contains("now show 'author'"));
   CHECK(MatchedFields("tolkein") == kByTolkien);

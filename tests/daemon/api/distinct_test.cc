@@ -16,7 +16,7 @@ struct DistinctApi : IndexApi {
   std::string Pages(std::string_view query, std::string_view collection = "shop") {
     std::vector<std::string> pages;
     for (std::string after; pages.empty() || !after.empty();) {
-      const net::JsonValue page = Json(Search(StrCat(query, "&after=", after), collection));
+      const JsonValue page = Json(Search(StrCat(query, "&after=", after), collection));
       std::vector<std::string_view> ids;
       for (const auto& item : page["items"].array()) ids.push_back(item["id"].string());
       pages.push_back(StrJoin(ids, " "));
@@ -72,7 +72,7 @@ TEST_CASE_METHOD(DistinctApi, "Algolia's distinct keeps N hits for each value of
   CHECK(Ids() == "1000 1005 1010 x y");
   CHECK(Ids(R"("distinct":2,"hitsPerPage":3,"page":1)") == "1006 1010 1011");
   CHECK(Query(R"("distinct":false)")["nbHits"].number() == 14);
-  const net::JsonValue counted = Query(R"("facets":["name"],"hitsPerPage":1)");
+  const JsonValue counted = Query(R"("facets":["name"],"hitsPerPage":1)");
   CHECK(counted["nbHits"].number() == 5);
   CHECK(counted["exhaustiveNbHits"].boolean());
   CHECK(counted["facets"]["name"]["a"].number() == 14);

@@ -3,7 +3,7 @@
 #include <string_view>
 
 #include "daemon/coordinator/catalog_keeper.h"
-#include "net/json_source.h"
+#include "storage/json/json_source.h"
 #include "tests/daemon/api/index_fixture.h"
 
 namespace trifecta::test {
@@ -43,9 +43,9 @@ struct FormerApi : IndexApi {
   }
   std::string Found(std::string_view query, std::string_view member = "items") {
     return std::string(
-        net::JsonMember(Visit(StrCat("/api/v1/collections/team-a/search?", query)), member));
+        JsonMember(Visit(StrCat("/api/v1/collections/team-a/search?", query)), member));
   }
-  std::string Withheld() { return std::string(net::JsonMember(Native("team-a"), "withheld")); }
+  std::string Withheld() { return std::string(JsonMember(Native("team-a"), "withheld")); }
   void CheckShowsNoSecret() {
     const std::string all =
         Visit("/api/v1/collections/team-a/search?q=&weights=true&values=true&facet=c&limit=1") +
@@ -143,7 +143,7 @@ TEST_CASE_METHOD(FormerApi, "a write without a weight keeps the clicks, but no h
   Admin("PATCH", "team-a", R"({"records":true})");
   for (int repeat = 0; repeat < 2; ++repeat) {
     if (is_single) {
-      const net::JsonValue done =
+      const JsonValue done =
           Admin("POST", "team-a/items", StrCat(R"({"id":"1","text":"Lamp","record":)", kLamp, '}'));
       CHECK(done["id"].string() == "1");
     } else {

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "net/json_source.h"
+#include "storage/json/json_source.h"
 #include "tests/daemon/api/shop_fixture.h"
 
 namespace trifecta::test {
@@ -48,10 +48,10 @@ struct IndexApi : ShopApi {
   void Set(std::string_view settings, std::string_view index = "Team-A") {
     Must("PUT", StrCat(index, "/settings"), StrCat('{', settings, '}'));
   }
-  net::JsonValue Query(std::string_view parameters, std::string_view index = "Team-A") {
-    return *net::ParseJson(Must("POST", StrCat(index, "/query"), StrCat('{', parameters, '}')));
+  JsonValue Query(std::string_view parameters, std::string_view index = "Team-A") {
+    return *ParseJson(Must("POST", StrCat(index, "/query"), StrCat('{', parameters, '}')));
   }
-  static std::string IdsOf(const net::JsonValue& result) {
+  static std::string IdsOf(const JsonValue& result) {
     std::vector<std::string_view> ids;
     for (const auto& hit : result["hits"].array()) ids.push_back(hit["objectID"].string());
     return StrJoin(ids, " ");
@@ -63,7 +63,7 @@ struct IndexApi : ShopApi {
     return Call("GET", StrCat("/api/v1/collections/", target), {}, AsBearer("full")).body;
   }
   std::string Fields(std::string_view collection = "team-a") {
-    return std::string(net::JsonMember(Native(collection), "fields"));
+    return std::string(JsonMember(Native(collection), "fields"));
   }
   bool Exists(std::string_view index) {
     return Send("GET", StrCat(index, "/settings")).status == 200;

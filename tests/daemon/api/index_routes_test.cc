@@ -83,7 +83,7 @@ TEST_CASE_METHOD(IndexApi, "an empty collection of items becomes an index, and w
 
 TEST_CASE_METHOD(IndexApi, "single records are written, merged, read as written, and deleted") {
   const std::string added = Must("POST", "Team-A", R"({"name":"Drill"})");
-  const std::string id((*net::ParseJson(added))["objectID"].string());
+  const std::string id((*ParseJson(added))["objectID"].string());
   CHECK(added.find("createdAt") != std::string::npos);
   Save({R"({ "name": "Drill" })"});
   CHECK(Ids() == id);
@@ -124,7 +124,7 @@ TEST_CASE_METHOD(IndexApi,
                  "a browse follows its cursor alone, and fails once the index is replaced") {
   Set(R"("attributesForFaceting":["group"],"unretrievableAttributes":["n"])");
   SaveNumbered(1001, "a");
-  net::JsonValue page = Json(Send("POST", "Team-A/browse"));
+  JsonValue page = Json(Send("POST", "Team-A/browse"));
   CHECK(page["hits"].array().size() == 1000);
   const auto next = [&page] { return StrCat(R"({"cursor":")", page["cursor"].string(), "\"}"); };
   CHECK(Must("POST", "Team-A/browse", next())
@@ -132,7 +132,7 @@ TEST_CASE_METHOD(IndexApi,
   page = Json(Send("POST", "Team-A/browse",
                    R"({"filters":"group=3","hitsPerPage":3,"attributesToRetrieve":["n"]})"));
   CHECK(IdsOf(page) == "1015 1016 1017");
-  const net::JsonValue last = Json(Send("POST", "Team-A/browse", next()));
+  const JsonValue last = Json(Send("POST", "Team-A/browse", next()));
   CHECK(IdsOf(last) == "1018 1019");
   CHECK(last["cursor"].is_null());
   CHECK(last["hits"].array()[0].object().size() == 2);
@@ -313,7 +313,7 @@ TEST_CASE_METHOD(IndexApi,
   credential = "team";
   Save({R"({"objectID":"1"})"}, "Team-%C3%84%20Shop");
   CHECK(Send("POST", "%20Other", "{}").status == 403);
-  const net::JsonValue list = Json(Send("GET", "/1/indexes?hitsPerPage=1&page=2"));
+  const JsonValue list = Json(Send("GET", "/1/indexes?hitsPerPage=1&page=2"));
   CHECK(list["nbPages"].number() == 3);
   CHECK(list["items"].array().at(0)["name"].string() == "Team-Ä Shop");
   CHECK(list["items"].array().at(0)["entries"].number() == 1);
@@ -400,12 +400,12 @@ TEST_CASE_METHOD(IndexApi,
   Set(R"("attributesForFaceting":["group"])");
   SaveNumbered(12, "a");
   const auto browse = [this](std::string_view body) {
-    return *net::ParseJson(Must("POST", "Team-A/browse", body));
+    return *ParseJson(Must("POST", "Team-A/browse", body));
   };
   CHECK(IdsOf(browse(R"({"offset":3,"length":2})")) == "1003 1004");
   CHECK(IdsOf(browse(R"({"params":"page=1&hitsPerPage=3&filters=group:1"})")) == "1008 1009");
   CHECK(IdsOf(browse(R"({"page":1})")).empty());
-  const net::JsonValue page = browse(R"({"page":2,"hitsPerPage":2})");
+  const JsonValue page = browse(R"({"page":2,"hitsPerPage":2})");
   CHECK(IdsOf(page) == "1004 1005");
   const std::string_view cursor = page["cursor"].string();
   for (const std::string& body : {StrCat(R"({"page":2,"cursor":")", cursor, R"("})"),
@@ -554,7 +554,7 @@ struct BlockedRecord : IndexApi {
     // After a publish, only the index of blocks remembers the item.
     if (GENERATE(false, true)) Must("POST", "Team-A/clear");
   }
-  net::JsonValue Bulk(std::string_view query, std::string_view line) {
+  JsonValue Bulk(std::string_view query, std::string_view line) {
     Headers headers = AsBearer("full");
     headers.emplace_back("content-type", "application/x-ndjson");
     return Json(Call("POST", StrCat("/api/v1/collections/team-a/bulk?", query), line, headers));
@@ -564,7 +564,7 @@ struct BlockedRecord : IndexApi {
     CHECK(Ids().empty());
     if (!Admin("PUT", "team-a/items/a", R"({"blocked":false})")["created"].boolean()) return "";
     const std::string item = Native("team-a/items/a");
-    return StrCat(net::JsonMember(item, "tags"), net::JsonMember(item, "weight"));
+    return StrCat(JsonMember(item, "tags"), JsonMember(item, "weight"));
   }
 };
 

@@ -53,7 +53,7 @@ struct ItemsApi : Api {
     return Json(In("GET", StrCat("/items/", id)))["weight"].number();
   }
 
-  net::JsonValue Search(std::string_view typed, std::string_view parameters = {}) {
+  JsonValue Search(std::string_view typed, std::string_view parameters = {}) {
     const net::Response response =
         In("GET", StrCat("/search?q=", net::PercentEncode(typed), parameters));
     INFO(response.body);
@@ -66,17 +66,17 @@ struct ItemsApi : Api {
   }
   // The pieces of the first result, separated by bars.
   std::string Matched(std::string_view typed) {
-    const net::JsonValue found = Search(typed);
+    const JsonValue found = Search(typed);
     std::string pieces;
-    for (const net::JsonValue& piece : found["items"].array().at(0)["matched"].array()) {
+    for (const JsonValue& piece : found["items"].array().at(0)["matched"].array()) {
       StrAppend(&pieces, "|", piece.string());
     }
     return pieces.substr(1);
   }
 
-  static std::string IdsOf(const net::JsonValue& found) {
+  static std::string IdsOf(const JsonValue& found) {
     std::vector<std::string_view> ids;
-    for (const net::JsonValue& item : found["items"].array()) ids.push_back(item["id"].string());
+    for (const JsonValue& item : found["items"].array()) ids.push_back(item["id"].string());
     return StrJoin(ids, "|");
   }
 };
@@ -231,7 +231,7 @@ TEST_CASE("If words win the race for a collection's type, its items remain reada
   const std::string raced = "/api/v1/collections/raced";
   CHECK(api.Call("GET", raced).body == R"({"name":"raced","type":"words","count":1})");
   CHECK(Json(api.Call("GET", raced + "/words/2867714"))["weight"].number() == 1260391);
-  const net::JsonValue found = Json(api.Call("GET", raced + "/search?q=28&values=true"));
+  const JsonValue found = Json(api.Call("GET", raced + "/search?q=28&values=true"));
   CHECK(found["results"].array().at(0).string() == "2867714");
   const std::string lines =
       Streamed(api.Call("GET", raced + "/export", "", {{"accept", "application/x-ndjson"}}));
@@ -423,13 +423,13 @@ TEST_CASE("Pages of items join up, with and without typos and tags") {
        {"lamp red", "&ranking=relevance&tolerance=wide", 30},
        {"lamp", "&typos=2&tag=odd=1", 15}}));
   CAPTURE(typed, parameters);
-  const net::JsonValue all = api.Search(typed, parameters + "&limit=100");
+  const JsonValue all = api.Search(typed, parameters + "&limit=100");
   CHECK(all["items"].array().size() == count);
   CHECK(all.object().at("next").is_null());
   for (const int limit : {1, 4}) {
     std::string joined, after;
     for (size_t pages = 0; pages <= count; ++pages) {
-      const net::JsonValue page = api.Search(typed, StrCat(parameters, "&limit=", limit, after));
+      const JsonValue page = api.Search(typed, StrCat(parameters, "&limit=", limit, after));
       if (!page["items"].array().empty()) joined += "|" + ItemsApi::IdsOf(page);
       if (page["next"].is_null()) break;
       after = "&after=" + net::PercentEncode(page["next"].string());
@@ -600,7 +600,7 @@ TEST_CASE("The first line of a bulk load decides the type of a new collection") 
 TEST_CASE("A bulk load of items rejects single lines, and keeps the weights that it omits") {
   ItemsApi api;
   api.Add({kMunich});
-  const net::JsonValue counters = Json(api.Bulk(R"({"id":2867714,"text":"Monaco"}
+  const JsonValue counters = Json(api.Bulk(R"({"id":2867714,"text":"Monaco"}
 {"id":"1"}
 {"id":"2","text":"first","weight":3}
 {"text":"a","weight":-1}
@@ -609,7 +609,7 @@ TEST_CASE("A bulk load of items rejects single lines, and keeps the weights that
 {"id":"2","text":"last","weight":1}
 )"));
   std::string errors;
-  for (const net::JsonValue& error : counters["errors"].array()) {
+  for (const JsonValue& error : counters["errors"].array()) {
     StrAppend(&errors, error["line"].number(), " ", error["code"].string(), ";");
   }
   CHECK(errors == "2 invalid_item;4 invalid_weight;5 bad_request;6 bad_request;");

@@ -3,7 +3,7 @@
 #include <string_view>
 
 #include "daemon/api/upload_reader.h"
-#include "net/json_source.h"
+#include "storage/json/json_source.h"
 #include "tests/daemon/api/shop_fixture.h"
 
 namespace trifecta::test {
@@ -29,7 +29,7 @@ struct KeptApi : ShopApi {
     return Call(method, target, body, AsBearer(SignedKey(R"({"collection":["team-a"]})")));
   }
   static std::string Part(const net::Response& response, std::string_view name) {
-    return std::string(net::JsonMember(response.body, name));
+    return std::string(JsonMember(response.body, name));
   }
 };
 
@@ -195,13 +195,13 @@ TEST_CASE_METHOD(KeptApi,
                  "hidden and discard outlast other fields, and refuse what is shown or read") {
   SetFields(R"({"id":"sku","text":"name","hidden":["cost"],"discard":["html"]})");
   SetFields(R"({"id":"sku","text":"title"})");
-  CHECK(net::JsonMember(Get("team-a"), "fields") ==
+  CHECK(JsonMember(Get("team-a"), "fields") ==
         R"({"discard":["html"],"hidden":["cost"],"id":"sku","text":"title"})");
   for (const char* bad :
        {R"({"fields":{"text":"cost"}})", R"({"fields":{"text":"a","tags":"html"}})"})
     CHECK(Call("PATCH", "/api/v1/collections/team-a", bad, AsBearer("full")).status == 422);
   SetFields(R"({"text":"cost","hidden":[],"discard":[]})");
-  CHECK(net::JsonMember(Get("team-a"), "fields") == R"({"text":"cost"})");
+  CHECK(JsonMember(Get("team-a"), "fields") == R"({"text":"cost"})");
 }
 
 TEST_CASE_METHOD(KeptApi, "before protocol 5, no record is stored and what needs one gets 503") {
@@ -241,7 +241,7 @@ struct MergedRow : KeptApi {
                 "application/json");
   }
   std::string Stored(std::string_view member) {
-    return std::string(net::JsonMember(Get("team-a/items/A"), member));
+    return std::string(JsonMember(Get("team-a/items/A"), member));
   }
 };
 
@@ -322,8 +322,7 @@ TEST_CASE_METHOD(KeptApi, "with rederive, lines that wait for their batch follow
   CallWith("POST",
            StrCat("/api/v1/collections/team-a/bulk?records=true&op=", GENERATE("add", "update")),
            &body, headers);
-  CHECK(net::JsonMember(Get("team-a/items/1?records=true"), "record") ==
-        R"({"sku":"1","name":"A"})");
+  CHECK(JsonMember(Get("team-a/items/1?records=true"), "record") == R"({"sku":"1","name":"A"})");
   CHECK(Get("team-a/items/1") == R"({"id":"1","text":"A","weight":0})");
   CHECK(Admin("GET", "team-a/derivation")["done"].boolean());
 }

@@ -8,8 +8,6 @@
 namespace trifecta::test {
 namespace {
 
-using net::JsonValue;
-
 // "GET /api/v1/words/*"
 std::string NameOf(std::string_view method, std::string_view path) {
   std::string name(method);
@@ -86,7 +84,7 @@ TEST_CASE("The document has the operations and parameters that the routes have")
 }
 
 TEST_CASE("Every parameter that is described is one of a route") {
-  const JsonValue document = *net::ParseJson(daemon::OpenApiDocument(daemon::PublicRoutes(), "1"));
+  const JsonValue document = *ParseJson(daemon::OpenApiDocument(daemon::PublicRoutes(), "1"));
   std::set<std::string_view> known(std::begin(daemon::kGatedParameters),
                                    std::end(daemon::kGatedParameters));
   for (const daemon::ApiRoute& route : daemon::PublicRoutes()) {
@@ -169,7 +167,7 @@ TEST_CASE("The schemas accept any JSON as a value, and describe the bodies of co
   const auto violations = [](const char* method, const std::string& route, std::string_view body) {
     const JsonValue& operation = OpenApi()["paths"]["/api/v1/collections/{name}" + route][method];
     return SchemaViolations(operation["requestBody"]["content"]["application/json"]["schema"],
-                            *net::ParseJson(body), "body");
+                            *ParseJson(body), "body");
   };
   for (const std::string_view value : {"null", "1.5", R"("text")", "[1,{}]", R"({"id":null})"}) {
     CHECK(violations("post", "/words", StrCat(R"({"word":"a","value":)", value, "}")).empty());
@@ -202,7 +200,7 @@ TEST_CASE("The schema of a cluster change describes the body that its route take
   const auto violations = [](const std::string& change, std::string_view body) {
     const JsonValue& operation = OpenApi()["paths"]["/api/v1/cluster/" + change]["post"];
     return SchemaViolations(operation["requestBody"]["content"]["application/json"]["schema"],
-                            *net::ParseJson(body), change);
+                            *ParseJson(body), change);
   };
   for (const std::string change : {"decommission", "remove", "replace"}) {
     CHECK(violations(change, R"({"node":"db1","dry_run":true})").empty());

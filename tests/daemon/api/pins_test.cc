@@ -15,16 +15,16 @@ struct PinnedShop : ShopApi {
   }
 
   // A pinned one is followed by "*".
-  static std::string IdsIn(const net::JsonValue& items, std::string_view id = "id") {
+  static std::string IdsIn(const JsonValue& items, std::string_view id = "id") {
     std::string ids;
-    for (const net::JsonValue& item : items.array())
+    for (const JsonValue& item : items.array())
       StrAppend(&ids, item[id].string(), item["pinned"].boolean() ? "*" : "");
     return ids;
   }
   std::string Ids(std::string_view query) {
     return IdsIn(Admin("GET", StrCat("shop/search?explain=true&q=", query))["items"]);
   }
-  net::JsonValue Hits(std::string_view params, std::string_view bearer = "full") {
+  JsonValue Hits(std::string_view params, std::string_view bearer = "full") {
     return Json(Call("POST", "/1/indexes/shop/query", StrCat(R"({"params":")", params, "\"}"),
                      AsBearer(bearer)));
   }
@@ -71,7 +71,7 @@ TEST_CASE_METHOD(PinnedShop, "A beginning has no pin if it is finished, or an it
   CHECK(Ids("dril+") == "1245");
   std::string ids, after;
   do {
-    const net::JsonValue page = Admin("GET", "shop/search?q=drill&limit=1&after=" + after);
+    const JsonValue page = Admin("GET", "shop/search?q=drill&limit=1&after=" + after);
     ids += IdsIn(page["items"]);
     after = page["next"].string();
   } while (!after.empty());
@@ -87,14 +87,13 @@ TEST_CASE_METHOD(PinnedShop, "Pages with pins join up on both routes, whatever t
   const size_t limit = GENERATE(range(1U, 7U));
   std::string own, paged, ranged, after;
   for (size_t first = 0; first < 5; first += limit) {
-    const net::JsonValue page =
+    const JsonValue page =
         Admin("GET", StrCat("shop/search?q=drill&facet=vendor&limit=", limit, "&after=", after));
     own += IdsIn(page["items"]);
     after = page["next"].string();
     CHECK(page["total"].number() == 5);
     CHECK(page["facets"]["vendor"]["acme"].number() == 2);
-    const net::JsonValue hits =
-        Hits(StrCat("query=drill&hitsPerPage=", limit, "&page=", first / limit));
+    const JsonValue hits = Hits(StrCat("query=drill&hitsPerPage=", limit, "&page=", first / limit));
     CHECK(hits["nbHits"].number() == 5);
     paged += IdsIn(hits["hits"], "objectID");
     ranged +=

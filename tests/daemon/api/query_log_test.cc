@@ -28,8 +28,8 @@ struct LoggedShop : ShopApi {
   std::string Logged() {
     Pause();
     std::vector<std::string> lines;
-    const net::JsonValue found = Admin("GET", "log/search?limit=100");
-    for (const net::JsonValue& item : found["items"].array()) {
+    const JsonValue found = Admin("GET", "log/search?limit=100");
+    for (const JsonValue& item : found["items"].array()) {
       REQUIRE(item["tags"].array().size() == 1);
       lines.push_back(StrCat(item["id"].string(), ' ', item["weight"].number(), ' ',
                              item["tags"].array()[0].string().substr(7)));

@@ -118,8 +118,8 @@ TEST_CASE_METHOD(RecordsApi, "a bulk array is read in any pieces, and a bad elem
       StrCat(kByteOrderMark, " [\n", R"({"id":"1","text":"a\"],{\\"} , 7,")",
              std::string(net::kBulkLineBytesMax, 'x'), R"(",{"text":"b","tags":["c","d"]} ] )");
   PiecewiseBody body(array, GENERATE(1U, 7U, 100'000U));
-  const net::JsonValue counters = Json(CallWith("POST", "/api/v1/collections/r/bulk", &body,
-                                                {{"content-type", "application/json"}}));
+  const JsonValue counters = Json(CallWith("POST", "/api/v1/collections/r/bulk", &body,
+                                           {{"content-type", "application/json"}}));
   CHECK(counters["added"].number() == 2);
   CHECK(counters["errors"].array().at(1)["line"].number() == 3);
   CHECK(Json(Get("1"))["text"].string() == R"(a"],{\)");

@@ -120,7 +120,7 @@ TEST_CASE("Hidden paths are charged to a key's budget, but only for the hits tha
   CostlyIndex api(100, kLongMember, R"(,"unretrievableAttributes":["body"])");
   CHECK(api.StatusWithin(4, R"("query":"x","hitsPerPage":100)") == 422);
   REQUIRE(api.StatusWithin(4, R"("query":"x","hitsPerPage":1,"page":99)") == 200);
-  const net::JsonValue last = api.Query(R"("query":"x","hitsPerPage":1,"page":99)", "large");
+  const JsonValue last = api.Query(R"("query":"x","hitsPerPage":1,"page":99)", "large");
   CHECK(api.IdsOf(last) == "1099");
   CHECK(last["hits"].array()[0]["body"].is_null());
   const auto native = [&api](int limit) {
@@ -175,8 +175,8 @@ TEST_CASE_METHOD(IndexApi, "By default, only searched and retrieved attributes a
   Save({R"({"objectID":"1","name":"Lamp","color":"red","email":"a@example.com",)"
         R"("maker":{"city":"Bonn","phone":"1"}})"});
   const auto highlighted = [this](std::string_view params) {
-    const net::JsonValue result = Query(StrCat(R"("query":"lamp")", params));
-    const net::JsonValue& all = result["hits"].array().at(0)["_highlightResult"];
+    const JsonValue result = Query(StrCat(R"("query":"lamp")", params));
+    const JsonValue& all = result["hits"].array().at(0)["_highlightResult"];
     std::vector<std::string> names;
     for (const auto& [name, value] : all.object()) names.push_back(name);
     for (const auto& [name, value] : all["maker"].object()) names.push_back("maker." + name);

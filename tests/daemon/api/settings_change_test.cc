@@ -7,7 +7,7 @@
 #include "daemon/catalog/dead_generations.h"
 #include "daemon/catalog/unpublished.h"
 #include "daemon/coordinator/catalog_keeper.h"
-#include "net/json_source.h"
+#include "storage/json/json_source.h"
 #include "tests/daemon/api/index_fixture.h"
 
 namespace trifecta::test {
@@ -135,7 +135,7 @@ TEST_CASE_METHOD(SettingsApi,
         R"({"fields":{"id":"objectID","text":"name","value":"*","hidden":["cost"]}})");
   reindex(R"(["cost","n"])");
   reindex("[]");
-  CHECK(net::JsonMember(Fields(), "hidden") == R"(["cost"])");
+  CHECK(JsonMember(Fields(), "hidden") == R"(["cost"])");
 }
 
 TEST_CASE_METHOD(SettingsApi,
@@ -160,7 +160,7 @@ TEST_CASE_METHOD(SettingsApi,
   const std::string generation = Stage("?temporary=true", '{' + by_ean + '}');
   CHECK(Publish(generation).status == 200);
   CHECK(Native("team-b/derivation").starts_with(R"({"done":false,"stale":1)"));
-  CHECK(net::JsonMember(Native("team-b?former=true"), "former") == R"({"id":["ean"]})");
+  CHECK(JsonMember(Native("team-b?former=true"), "former") == R"({"id":["ean"]})");
 }
 
 TEST_CASE_METHOD(SettingsApi, "a block that completes a publish stores its fields too") {

@@ -33,8 +33,7 @@ struct ShopApi : Api {
   }
 
   // A request under /api/v1/collections/ that must succeed.
-  net::JsonValue Admin(std::string_view method, std::string_view target,
-                       std::string_view body = {}) {
+  JsonValue Admin(std::string_view method, std::string_view target, std::string_view body = {}) {
     const net::Response response =
         Call(method, StrCat("/api/v1/collections/", target), body, AsBearer("full"));
     INFO(response.body);

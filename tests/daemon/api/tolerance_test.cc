@@ -13,15 +13,13 @@ struct LightingShop : ShopApi {
     AddProduct(R"({"id":"e","text":"Laminate Floor","weight":3})");
   }
 
-  net::JsonValue Search(std::string_view query) {
-    return Admin("GET", StrCat("shop/search?q=", query));
-  }
+  JsonValue Search(std::string_view query) { return Admin("GET", StrCat("shop/search?q=", query)); }
   // Of all pages.
   std::string Ids(std::string_view query, std::string after = "") {
     std::string ids;
     do {
-      const net::JsonValue page = Search(StrCat(query, "&after=", after));
-      for (const net::JsonValue& item : page["items"].array()) ids += item["id"].string();
+      const JsonValue page = Search(StrCat(query, "&after=", after));
+      for (const JsonValue& item : page["items"].array()) ids += item["id"].string();
       after = page["next"].string();
     } while (!after.empty());
     return ids;
@@ -85,7 +83,7 @@ TEST_CASE_METHOD(LightingShop, "Totals and facets count no item that is too fain
 TEST_CASE_METHOD(LightingShop, "An explanation has the strength") {
   for (const auto& [query, strength] :
        {std::pair{"lamp", "close"}, {"damp", "weak"}, {"stool", "faint"}}) {
-    const net::JsonValue found = Search(StrCat(query, "&tolerance=wide&explain=true"));
+    const JsonValue found = Search(StrCat(query, "&tolerance=wide&explain=true"));
     CHECK(found["items"].array().at(0)["explain"]["strength"].string() == strength);
   }
 }

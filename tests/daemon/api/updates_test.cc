@@ -14,7 +14,7 @@ struct LampShop : Api {
                      std::string_view query = {}) {
     return Call(method, StrCat("/api/v1/collections/shop/items/a", query), body);
   }
-  net::JsonValue Lamp() { return *net::ParseJson(Send("GET").body); }
+  JsonValue Lamp() { return *ParseJson(Send("GET").body); }
 
   // Counts the writes to the store, each of which is one sync of the log.
   std::string Load(std::string_view query, std::string_view lines) {
@@ -61,7 +61,7 @@ TEST_CASE_METHOD(LampShop, "a patch whose result is too large is rejected, alone
              "\n{\"weight\":2}\n{\"id\":\"a\",\"weight\":3}\n"),
       {{"content-type", "application/x-ndjson"}});
   INFO(response.body);
-  const net::JsonValue summary = *net::ParseJson(response.body);
+  const JsonValue summary = *ParseJson(response.body);
   CHECK(response.status == (stops ? 422 : 200));
   CHECK(summary["missing"].number() == 1);
   CHECK(summary["existing"].number() == (stops ? 0 : 1));
@@ -79,7 +79,7 @@ TEST_CASE_METHOD(LampShop,
       StrCat(R"({"id":"a",)", GENERATE(false, true) ? tags + ']' : value, '}');
   UseProtocol(net::kUpdateProtocol);
   CHECK(ProblemOf(Send("PATCH", patch)) == "503 unavailable");
-  CHECK((*net::ParseJson(Load("op=update", patch)))["rejected"].number() == 1);
+  CHECK((*ParseJson(Load("op=update", patch)))["rejected"].number() == 1);
   CHECK(Send("GET").body == kLamp);
   UseProtocol(net::kRecordsProtocol);
   CHECK(Send("PATCH", patch).status == 200);
@@ -146,7 +146,7 @@ TEST_CASE_METHOD(LampShop, "bulk patches that stop at an error share one sync") 
     const std::string note(line == 21 ? limit - 16 : 1, 'x');
     StrAppend(&lines, R"({"id":"a","weight":)", line, R"(,"value":{"note":")", note, "\"}}\n");
   }
-  const net::JsonValue summary = *net::ParseJson(Load("op=update&on_error=stop", lines));
+  const JsonValue summary = *ParseJson(Load("op=update&on_error=stop", lines));
   CHECK(summary["lines"].number() == 21);
   CHECK(summary["durable_through_line"].number() == 21);
   CHECK(summary["existing"].number() == 20);

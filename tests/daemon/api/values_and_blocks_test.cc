@@ -63,8 +63,7 @@ TEST_CASE("A value may have 4,096 bytes, and a larger one costs only its own lin
     return StrCat(R"({"word":")", word, R"(","value":")", std::string(bytes - 2, 'x'), "\"}\n");
   };
   CHECK(ProblemOf(api.Post(line("a", 4097))) == "422 invalid_value");
-  const net::JsonValue result =
-      Json(api.Bulk(line("b", 4096) + line("c", 4097) + R"({"word":"d"})"));
+  const JsonValue result = Json(api.Bulk(line("b", 4096) + line("c", 4097) + R"({"word":"d"})"));
   CHECK(result["errors"].array().at(0)["code"].string() == "invalid_value");
   CHECK(api.Words() == "b d");
   CHECK(api.StoredValue("b").size() == 4096);
@@ -122,7 +121,7 @@ TEST_CASE("A block hides a word from everything until it is lifted, which restor
 
 TEST_CASE("Bulk lines block and unblock in the order in which they come") {
   ValuesApi api;
-  const net::JsonValue result = Json(api.Bulk(R"({"word":"a","weight":1}
+  const JsonValue result = Json(api.Bulk(R"({"word":"a","weight":1}
 {"word":"a","blocked":true}
 {"word":"b","blocked":true}
 {"word":"a","weight":2}

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "daemon/data_folder.h"
-#include "net/json.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 #include "tests/daemon/cluster/node_process.h"
 #include "tests/support/await.h"
 #include "tests/support/catch.h"

@@ -3,10 +3,10 @@
 #include <memory>
 #include <string>
 
-#include "net/json.h"
 #include "net/protocol_version.h"
 #include "net/url.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 #include "tests/daemon/cluster/node_process.h"
 #include "tests/support/catch.h"
 
@@ -22,8 +22,8 @@ std::string PagedPlaces(DaemonProcess& node, const std::string& query, int limit
                                        after.empty() ? "" : "&after=", after));
     INFO(reply.body);
     REQUIRE(reply.status == 200);
-    const net::JsonValue page = *net::ParseJson(reply.body);
-    for (const net::JsonValue& item : page["items"].array())
+    const JsonValue page = *ParseJson(reply.body);
+    for (const JsonValue& item : page["items"].array())
       StrAppend(&found, item["id"].string(), '@', item["distance"].number(), ' ');
     after = net::PercentEncode(page["next"].string());
   } while (!after.empty());

@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "net/json.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 #include "tests/daemon/cluster/node_process.h"
 #include "tests/support/catch.h"
 
@@ -32,9 +32,9 @@ RawAnswer Recover(DaemonProcess& node) {
   const RawAnswer planned = PostTo(node, "/api/v1/cluster/recover", R"({"dry_run":true})");
   INFO(planned.body);
   REQUIRE(planned.status == 200);
-  const auto plan = net::ParseJson(planned.body);
+  const auto plan = ParseJson(planned.body);
   std::string lost;
-  for (const net::JsonValue& member : (*plan)["lost"].array()) {
+  for (const JsonValue& member : (*plan)["lost"].array()) {
     lost += StrCat(lost.empty() ? "" : ",", "\"", member["id"].string(), "\"");
   }
   return PostTo(node, "/api/v1/cluster/recover", StrCat("{\"lost\":[", lost, "]}"));
@@ -183,13 +183,13 @@ TEST_CASE("what one node alone has of three that are left of seven is found by a
     for (const int i : {0, 1, 2}) REQUIRE(GetUntil(*nodes[i], "/api/v1/cluster", "down"));
     const RawAnswer planned = PostTo(*nodes[0], "/api/v1/cluster/recover", R"({"dry_run":true})");
     done.status = planned.status;
-    const auto plan = net::ParseJson(planned.body);
+    const auto plan = ParseJson(planned.body);
     if (planned.status == 200 && (*plan)["nodes"].array().size() == 3) done = Recover(*nodes[0]);
   } while (done.status == 409 || done.body.empty());
   INFO(done.body);
   REQUIRE(done.status == 200);
   // A node that has not heard of the new cluster yet refuses to be read by it.
-  const auto recovered = net::ParseJson(done.body);
+  const auto recovered = ParseJson(done.body);
   REQUIRE(recovered.ok());
   const std::string id((*recovered)["id"].string());
   for (const int i : {0, 1, 2}) REQUIRE(GetUntil(*nodes[i], "/api/v1/cluster", id));

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "net/http/http_server.h"
-#include "net/json.h"
+#include "storage/json/json.h"
 #include "tests/support/catch.h"
 #include "tests/support/raw_client.h"
 

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "net/json.h"
+#include "storage/json/json.h"
 #include "tests/support/catch.h"
 
 namespace trifecta::net {

@@ -316,7 +316,7 @@ class CollectionJudge {
     }
     for (const CollectionRequest* read : requests) {
       if (patches.empty() || !IsAcknowledged(*read) || !LeftLive(*read)) continue;
-      const auto value = net::ParseJson(ItemView("", read->entries.state(0).value.bytes()).value());
+      const auto value = ParseJson(ItemView("", read->entries.state(0).value.bytes()).value());
       for (const auto& [begin, patch] : patches) {
         if ((EndOf(*patch) > read->begin && patch != read) || !LeftLive(*patch)) continue;
         const auto found =

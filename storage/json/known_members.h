@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-namespace trifecta::net {
+namespace trifecta {
 
 struct KnownMembers {
   std::string json;           // the object without its unknown members, also those of "origin"
@@ -16,4 +16,4 @@ struct KnownMembers {
 // Empty unless `text` is a JSON object with a member that a word or an item cannot have.
 std::optional<KnownMembers> WithoutUnknownMembers(std::string_view text, bool is_item);
 
-}  // namespace trifecta::net
+}  // namespace trifecta

@@ -1,13 +1,13 @@
-#include "net/json_source.h"
+#include "storage/json/json_source.h"
 
 #include <algorithm>
 #include <cstddef>
 #include <string>
 
-#include "net/json.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 
-namespace trifecta::net {
+namespace trifecta {
 namespace {
 
 // The offset of the quote that closes the string which opens at `begin`, or npos.
@@ -105,4 +105,4 @@ std::string_view JsonMember(std::string_view object, std::string_view name) {
   return {};
 }
 
-}  // namespace trifecta::net
+}  // namespace trifecta

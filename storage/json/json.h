@@ -10,7 +10,7 @@
 
 #include "storage/base/status.h"
 
-namespace trifecta::net {
+namespace trifecta {
 
 // Appends `text` as a JSON string, quotes included. `text` must be valid UTF-8.
 void AppendJsonString(std::string* to, std::string_view text);
@@ -81,4 +81,4 @@ Result<JsonValue> ParseJson(std::string_view text);
 // Checks only the syntax, so it accepts repeated names and \u0000.
 Status CheckJson(std::string_view text);
 
-}  // namespace trifecta::net
+}  // namespace trifecta

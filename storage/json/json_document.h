@@ -8,11 +8,11 @@
 
 #include "storage/base/status.h"
 
-namespace trifecta::net {
+namespace trifecta {
 
 namespace dom = simdjson::dom;
 
 // Parses `text` with the thread's parser and returns `use(root)`. The root is invalid afterwards.
 Status WithDocument(std::string_view text, const std::function<Status(dom::element)>& use);
 
-}  // namespace trifecta::net
+}  // namespace trifecta

@@ -1,4 +1,4 @@
-#include "net/json.h"
+#include "storage/json/json.h"
 
 #include <charconv>
 #include <cmath>
@@ -8,11 +8,11 @@
 #include <memory>
 #include <utility>
 
-#include "net/json_document.h"
-#include "net/json_source.h"
 #include "storage/base/text.h"
+#include "storage/json/json_document.h"
+#include "storage/json/json_source.h"
 
-namespace trifecta::net {
+namespace trifecta {
 namespace {
 
 // What a thread keeps to parse with: simdjson's parser and a copy of the text that has the padding
@@ -241,4 +241,4 @@ Status CheckJson(std::string_view text) {
   return WithDocument(text, [](dom::element) { return Status::Ok(); });
 }
 
-}  // namespace trifecta::net
+}  // namespace trifecta

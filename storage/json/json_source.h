@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-namespace trifecta::net {
+namespace trifecta {
 
 // Without the white space around it, and without a byte order mark.
 std::string_view WithoutJsonSpace(std::string_view text);
@@ -34,4 +34,4 @@ std::pair<std::string_view, std::string_view> SplitJsonMember(std::string_view m
 // The first number outside strings, or the empty end of `text`.
 std::string_view FirstNumber(std::string_view text);
 
-}  // namespace trifecta::net
+}  // namespace trifecta

@@ -1,10 +1,10 @@
-#include "net/known_members.h"
+#include "storage/json/known_members.h"
 
 #include "net/entry_member.h"
 #include "net/origin_json.h"
 #include "storage/base/text.h"
 
-namespace trifecta::net {
+namespace trifecta {
 namespace {
 
 // `value_of` gives the value to keep for a member, or "" if the member is unknown.
@@ -38,4 +38,4 @@ std::optional<KnownMembers> WithoutUnknownMembers(std::string_view text, bool is
   return known;
 }
 
-}  // namespace trifecta::net
+}  // namespace trifecta

@@ -3,10 +3,10 @@
 #include <cmath>
 #include <cstring>
 
-#include "net/json.h"
 #include "storage/base/text.h"
+#include "storage/json/json.h"
 
-namespace trifecta::net {
+namespace trifecta {
 namespace {
 
 // Eight bytes at a time: false only when none of them is a quote, a backslash or below a space.
@@ -128,4 +128,4 @@ JsonWriter& JsonWriter::Bool(bool value) { return Raw(value ? "true" : "false");
 
 JsonWriter& JsonWriter::Null() { return Raw("null"); }
 
-}  // namespace trifecta::net
+}  // namespace trifecta
