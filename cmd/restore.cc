@@ -80,7 +80,7 @@ class Restore {
           .size = (*input)->size(),
           .seconds = std::chrono::duration<double>(steady_clock::now() - start).count()};
     });
-    net::LineReader lines((*input)->source(), '\n');
+    LineReader lines((*input)->source(), '\n');
     BackupReader backup((*input)->name(), &lines);
     const std::string& selected = context_.settings().collection;
     bool counts = selected.empty();

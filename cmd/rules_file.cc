@@ -6,19 +6,19 @@
 #include <span>
 #include <utility>
 
-#include "net/file/decoded_text.h"
-#include "net/file/encoding.h"
-#include "net/file/zip_file.h"
-#include "net/table/csv_reader.h"
 #include "storage/base/ascii.h"
 #include "storage/base/group_id.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
+#include "storage/format/csv_reader.h"
+#include "storage/format/decoded_text.h"
+#include "storage/format/encoding.h"
+#include "storage/format/zip_file.h"
 
 namespace trifecta::cmd {
 namespace {
 
-Result<std::string> ReadRulesText(const net::RuleList& list, const net::ByteSource& source,
+Result<std::string> ReadRulesText(const net::RuleList& list, const ByteSource& source,
                                   const std::string& name) {
   std::string text;
   while (text.size() <= net::kRulesJsonBytesMax) {
@@ -42,13 +42,12 @@ std::vector<std::string_view> SplitAtLineEnds(std::string_view text) {
 
 // Empty if the text is to be read as UTF-8.
 std::string_view EncodingOfRules(std::string_view text) {
-  if (!net::EncodingOfMark(text).empty() || IsValidUtf8(text)) return net::EncodingOfMark(text);
+  if (!EncodingOfMark(text).empty() || IsValidUtf8(text)) return EncodingOfMark(text);
   const bool has_utf8 = std::ranges::any_of(SplitAtLineEnds(text), [](std::string_view line) {
     return IsValidUtf8(line) && CountCharacters(line) < line.size();
   });
-  return !has_utf8 && !text.starts_with(kByteOrderMark) &&
-                 net::GuessCodePage(text) == net::kWesternCodePage
-             ? net::kWesternCodePage
+  return !has_utf8 && !text.starts_with(kByteOrderMark) && GuessCodePage(text) == kWesternCodePage
+             ? kWesternCodePage
              : "";
 }
 
@@ -84,7 +83,7 @@ struct RuleRow {
 // The line, if its comment begins at `end`.
 Result<RuleRow> RuleRowUpTo(std::string_view line, size_t end, char separator) {
   RuleRow row{line.substr(0, end), line.substr(end), {}};
-  net::CsvReader reader(net::SourceOf(row.text), separator);
+  CsvReader reader(SourceOf(row.text), separator);
   if (!reader.Next()) return row;
   TRIFECTA_RETURN_IF_ERROR(reader.row().problem);
   for (const std::string_view cell : reader.row().cells) {
@@ -329,11 +328,11 @@ Result<net::RuleGroups> ParseRuleJson(const net::RuleList& list, std::string_vie
 Result<net::RuleGroups> ReadRulesFile(const net::RuleList& list, Input* input, RuleSource* lines) {
   Result<std::string> text = ReadRulesText(list, input->source(), input->name());
   if (!text.ok()) return text.status();
-  if (text->starts_with(net::kZipMagic))
+  if (text->starts_with(kZipMagic))
     return InvalidArgument(
         StrCat(input->name(), ": a workbook or zip archive; save the table as CSV"));
   if (const std::string encoding(EncodingOfRules(*text)); !encoding.empty()) {
-    const auto decoded = net::DecodedText(*text, input->source(), encoding, input->name());
+    const auto decoded = DecodedText(*text, input->source(), encoding, input->name());
     text = decoded.ok() ? ReadRulesText(list, *decoded, input->name()) : decoded.status();
     if (!text.ok()) return text.status();
   }

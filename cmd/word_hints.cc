@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "net/file/encoding.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
+#include "storage/format/encoding.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -67,7 +67,7 @@ void NoteOnBlockInAdvance(Context* context, const std::string& word) {
 
 void NoteOnOtherForm(Context* context, const std::string& word) {
   const std::string other = FindFolded(context, word);
-  const size_t given = net::CountLetterParts(word), found = net::CountLetterParts(other);
+  const size_t given = CountLetterParts(word), found = CountLetterParts(other);
   // With as many letters it is no longer than the word.
   if (other.empty() || CountCharacters(word) - given != CountCharacters(other) - found) return;
   context->out().Note(StrCat("note: ", Quoted(other), " exists but ",
@@ -78,7 +78,7 @@ void NoteOnOtherForm(Context* context, const std::string& word) {
 void NoteOnOtherBeginning(Context* context, const std::string& prefix) {
   const std::string other = FindFolded(context, prefix);
   if (other.empty()) return;
-  const bool parts = (net::CountLetterParts(prefix) > 0) != (net::CountLetterParts(other) > 0);
+  const bool parts = (CountLetterParts(prefix) > 0) != (CountLetterParts(other) > 0);
   context->out().Note(StrCat("note: ", Quoted(other), " exists but ",
                              parts ? kOtherForm : kOtherLetters, "; --fold finds it"));
 }

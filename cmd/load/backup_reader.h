@@ -9,13 +9,10 @@
 
 #include "cmd/backup/backup_format.h"
 #include "cmd/load/input.h"
-#include "net/file/line_reader.h"
 #include "storage/base/status.h"
+#include "storage/format/line_reader.h"
 
 namespace trifecta::cmd {
-
-using net::Line;
-using net::LineReader;
 
 // A word, a block, or the beginning of a named collection.
 struct BackupItem {

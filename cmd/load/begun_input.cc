@@ -9,8 +9,8 @@
 
 #include "cmd/load/spool.h"
 #include "cmd/load/table_kind.h"
-#include "net/file/zip_file.h"
 #include "storage/base/text.h"
+#include "storage/format/zip_file.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -21,13 +21,13 @@ constexpr uint64_t kZipBytesMax = uint64_t{1} << 30;
 
 // `bytes` are those of `input`. A zip's directory is at its end, so piped or compressed input is
 // first copied to an unnamed file in `directory`.
-Result<std::unique_ptr<net::ZipFile>> OpenZipOf(const Input* input, const net::ByteSource& bytes,
-                                                const std::string& directory) {
+Result<std::unique_ptr<ZipFile>> OpenZipOf(const Input* input, const ByteSource& bytes,
+                                           const std::string& directory) {
   const Status too_large =
       InvalidArgument("a workbook or zip archive must not exceed 1 GiB; save the table as CSV");
   if (input->size() > 0 && input->UnpackCommand().empty() && input->FileName().empty()) {
     if (input->size() > kZipBytesMax) return too_large;
-    return net::ZipFile::Open(input->fd(), input->size());
+    return ZipFile::Open(input->fd(), input->size());
   }
   const std::string action = StrCat("cannot copy the archive to ", directory, " (set TMPDIR)");
   const Descriptor file(OpenUnnamedFile(directory));
@@ -37,7 +37,7 @@ Result<std::unique_ptr<net::ZipFile>> OpenZipOf(const Input* input, const net::B
     if (piece.empty()) {
       const Result<std::string_view> next = bytes();
       if (!next.ok()) return next.status();
-      if (next->empty()) return net::ZipFile::Open(file.get(), size);
+      if (next->empty()) return ZipFile::Open(file.get(), size);
       piece = *next;
     }
     if (size + piece.size() > kZipBytesMax) return too_large;
@@ -52,12 +52,12 @@ Result<std::unique_ptr<net::ZipFile>> OpenZipOf(const Input* input, const net::B
 }  // namespace
 
 Status BegunInput::ReadBegin(const LoadOptions& options, const Process& process) {
-  using Repairs = net::FileText::Options::Repairs;
+  using Repairs = FileText::Options::Repairs;
   Input* const input = input_.get();
   const bool as_shown = options.fields.items || options.recalls_fields();
-  text_ = std::make_unique<net::FileText>(
+  text_ = std::make_unique<FileText>(
       input->source(),
-      net::FileText::Options{
+      FileText::Options{
           .name = input->name(),
           .sheet = options.sheet,
           .encoding = options.encoding,
@@ -75,7 +75,7 @@ Status BegunInput::ReadBegin(const LoadOptions& options, const Process& process)
     kind = RefuseZip(*text_->archive());
     return Status::Ok();
   }
-  const std::optional<net::OpenedSheet>& sheet = text_->sheet();
+  const std::optional<OpenedSheet>& sheet = text_->sheet();
   if (!sheet && !options.sheet.empty())
     return InvalidArgument(StrCat(input->name(), ": not an xlsx workbook; omit --sheet"));
   Judge(options);
@@ -93,7 +93,7 @@ Status BegunInput::ReadBegin(const LoadOptions& options, const Process& process)
 }
 
 std::vector<std::string> BegunInput::ConversionCommands() const {
-  using Conversion = net::FileText::Conversion;
+  using Conversion = FileText::Conversion;
   std::vector<std::string> commands;
   for (const Conversion one : text_->conversions()) {
     commands.push_back(one == Conversion::kDecoded
@@ -109,7 +109,7 @@ void BegunInput::Judge(const LoadOptions& options) {
                     .code_page = text_->GuessEncoding(),
                     .has_mark = text_->has_mark(),
                     .reread = [this] { return text_->Reread(); }};
-  if (const std::optional<net::OpenedSheet>& sheet = text_->sheet()) {
+  if (const std::optional<OpenedSheet>& sheet = text_->sheet()) {
     origin.opened = &*sheet;
     origin.sheet = StrCat("sheet '", sheet->name, "' of a workbook");
     if (sheet->other_sheets > 0)

@@ -23,7 +23,7 @@ class BegunInput {
   // The input as it was opened.
   Input& input() const { return *input_; }
   // Gives the whole text, once.
-  net::ByteSource Take() const { return text_->Take(); }
+  ByteSource Take() const { return text_->Take(); }
   // Without a byte order mark.
   std::string_view sample() const { return text_->sample(); }
   // Whether the file is a workbook, or another zip archive.
@@ -37,7 +37,7 @@ class BegunInput {
   void Judge(const LoadOptions& options);
 
   std::unique_ptr<Input> input_;
-  std::unique_ptr<net::FileText> text_;  // of its current file
+  std::unique_ptr<FileText> text_;  // of its current file
 };
 
 // $TMPDIR, or a directory that is not in memory.

@@ -14,8 +14,8 @@
 
 #include "cmd/cli/output.h"
 #include "cmd/load/load_summary.h"
-#include "net/inflater.h"
 #include "storage/base/text.h"
+#include "storage/format/inflater.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -230,8 +230,8 @@ Status CheckNotTruncated(const std::string& name, const Packing& packing, PeekSt
   return {StatusCode::kDataDamaged, StrCat(name, ": truncated ", packing.name, " data")};
 }
 
-// gzip goes through net/inflater.h: libarchive does not check a member's checksum, and would load
-// damage as words.
+// gzip goes through storage/format/inflater.h: libarchive does not check a member's checksum, and
+// would load damage as words.
 class GzipStream final : public ByteStream {
  public:
   GzipStream(std::string name, ByteStream* from)
@@ -256,7 +256,7 @@ class GzipStream final : public ByteStream {
   const std::string name_;
   ByteStream& from_;
   std::string_view packed_;  // of the last piece, not used yet
-  net::Inflater gzip_;
+  Inflater gzip_;
   std::vector<char> inflated_;
 };
 

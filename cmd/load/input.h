@@ -1,7 +1,7 @@
 // A file of words, or standard input, as its plain bytes: gzip, zstd, xz, bzip2, lz4 and lzip are
-// recognised by their first bytes, whatever the name, and undone (gzip by net/inflater.h, the
-// others by libarchive). A tar archive, packed or not, gives its files, read one
-// after the other.
+// recognised by their first bytes, whatever the name, and undone (gzip by
+// storage/format/inflater.h, the others by libarchive). A tar archive, packed or not, gives its
+// files, read one after the other.
 #pragma once
 
 #include <atomic>
@@ -11,8 +11,8 @@
 #include <string>
 #include <string_view>
 
-#include "net/table/byte_source.h"
 #include "storage/base/status.h"
+#include "storage/format/byte_source.h"
 
 namespace trifecta::cmd {
 
@@ -38,7 +38,7 @@ class Input {
   // file.
   virtual Result<std::string_view> Read() = 0;
 
-  net::ByteSource source() {
+  ByteSource source() {
     return [this] { return Read(); };
   }
 

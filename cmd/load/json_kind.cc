@@ -10,10 +10,10 @@
 #include "cmd/load/json_words.h"
 #include "cmd/load/load_summary.h"
 #include "net/entry_json.h"
-#include "net/file/json_reader.h"
 #include "net/record/column_names.h"
 #include "net/record/json_fields.h"
 #include "storage/base/text.h"
+#include "storage/format/json_reader.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -149,7 +149,7 @@ ListKind CheckMembers(const std::vector<std::string>& values, const MemberUses& 
     if (exists || uses.empty() || path == kind.json_member) continue;
     if (path == fields.weight || path == fields.id) {
       return NotAList(StrCat("JSON objects without a member \"", Escaped(path), "\""), "",
-                      StrCat("The members are: ", ListAtMost(all, net::kJudgedValues)));
+                      StrCat("The members are: ", ListAtMost(all, kJudgedValues)));
     }
     kind.note = StrCat("the first objects have no member \"", Escaped(path), "\"");
   }
@@ -248,7 +248,7 @@ JudgedJson JudgeValues(std::vector<std::string> values, const JsonInput& input, 
 }
 
 std::optional<ListKind> JudgeArray(std::string_view text, bool whole, const JsonInput& input) {
-  const std::vector<std::string> values = net::FirstValues(text, "");
+  const std::vector<std::string> values = FirstValues(text, "");
   if (values.empty()) {
     const auto json = whole ? ParseJson(text) : Result<JsonValue>(InvalidArgument(""));
     if (!json.ok() && (input.options.fields.items || input.options.recalls_fields()) &&
@@ -286,7 +286,7 @@ std::optional<ListKind> JudgeNames(std::string_view text) {
     } else if (!quoted && text[i] == '}') {
       if (text.find_first_not_of(" \t\r\n", i + 1) != std::string_view::npos) return std::nullopt;
       first = text.substr(0, i + 1);
-    } else if (!quoted && text[i] == ',' && ++members == net::kJudgedValues) {
+    } else if (!quoted && text[i] == ',' && ++members == kJudgedValues) {
       first = StrCat(text.substr(0, i), "}");
     }
   }
@@ -365,7 +365,7 @@ std::optional<ListKind> JudgeObjects(std::string_view text, const std::vector<st
   // A page of results, of any length: its words are found without its end.
   const std::string member = field.empty() ? std::string(kResults) : field;
   std::string_view beside;
-  const std::vector<std::string> in_arrays = net::FirstValues(text, member, &beside);
+  const std::vector<std::string> in_arrays = FirstValues(text, member, &beside);
   if (field.empty() && lines.size() <= 1 && !LooksLikeItem(text)) {
     if (auto kind = JudgeNames(text)) return kind;
   }
@@ -401,7 +401,7 @@ std::optional<ListKind> JudgeStrings(std::string_view text) {
     if (line.find("\"\"", 1) != std::string_view::npos && !CheckJson(line).ok())
       return std::nullopt;
   }
-  const std::vector<std::string> values = net::FirstValues(text, "");
+  const std::vector<std::string> values = FirstValues(text, "");
   for (size_t lines = 0; lines < kJudgedLines; ++lines) {
     const std::string_view line = net::NextFilledLine(&text);
     if (line.empty()) break;

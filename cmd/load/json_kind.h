@@ -11,7 +11,7 @@ namespace trifecta::cmd {
 
 struct JsonInput {
   const LoadOptions& options;
-  std::function<net::ByteSource()> reread;  // see TextOrigin
+  std::function<ByteSource()> reread;  // see TextOrigin
 };
 
 // The part of RecogniseList for JSON. Nothing when the sample is not JSON: a word may begin with a

@@ -10,12 +10,12 @@
 #include "cmd/load/store_output_kind.h"
 #include "cmd/load/table_kind.h"
 #include "cmd/load/text_line.h"
-#include "net/file/encoding.h"
 #include "net/record/column_names.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
 #include "storage/base/word.h"
+#include "storage/format/encoding.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -160,7 +160,7 @@ Lines CountLines(std::string_view sample, bool whole, char terminator) {
     std::string text(line.substr(0, kWordBytesMax));
     std::replace(text.begin(), text.end(), '\t', ' ');
     const bool cut = line.size() > kWordBytesMax;
-    lines.decomposed += net::CountLetterParts(text) > 0;
+    lines.decomposed += CountLetterParts(text) > 0;
     ++(cut || ValidateWord(text).ok() ? lines.not_ascii : lines.not_utf8);
   }
   return lines;
@@ -353,7 +353,7 @@ ListKind JudgeLines(const ListSample& sample, const Lines& lines) {
                ? NotAList("text with terminal color codes", R"(sed 's/\x1b\[[0-9;]*[A-Za-z]//g' %)")
                : NotAList("binary data", "");
   }
-  if (IsNotUtf8(lines)) return NotUtf8(net::GuessEncoding(sample.text));
+  if (IsNotUtf8(lines)) return NotUtf8(GuessEncoding(sample.text));
   if (sample.counts) {
     ListKind kind = JudgeCounts(lines);
     (void)SampleWeights(sample.text, &kind);
@@ -467,15 +467,14 @@ std::string WithFile(std::string command, const std::string& file) {
 ListKind RecogniseList(std::string_view sample, bool whole, std::string_view file_name,
                        const LoadOptions& options, const TextOrigin& origin) {
   const LoadFormat format = options.format;
-  const std::string_view text = net::WholeLinesOf(sample, whole);
+  const std::string_view text = WholeLinesOf(sample, whole);
   if (format == LoadFormat::kLines) {
     ListKind kind;
     kind.keeps_marks = true;
     (void)SampleWeights(text, &kind);
     return kind;
   }
-  const JsonInput json{options,
-                       origin.reread ? origin.reread : [text] { return net::SourceOf(text); }};
+  const JsonInput json{options, origin.reread ? origin.reread : [text] { return SourceOf(text); }};
   if (format == LoadFormat::kNdjson && !origin.sheet) return JudgeNdjson(text, json);
   if (format == LoadFormat::kXlsx && !origin.sheet) return NotAList("not an xlsx workbook", "");
   if (sample.empty()) return {};
@@ -519,12 +518,12 @@ ListKind RecogniseList(std::string_view sample, bool whole, std::string_view fil
   const bool may_be_dictionary = !all_weighted && !is_told_table && options.fields.empty();
   if (may_be_dictionary && lines.control * 2 <= lines.all) {
     if (auto kind = RecogniseDictionary(sample, whole, file_name, may_be_dump)) {
-      return IsNotUtf8(lines) ? NotUtf8(net::GuessEncoding(sample)) : *kind;
+      return IsNotUtf8(lines) ? NotUtf8(GuessEncoding(sample)) : *kind;
     }
   }
   if (lines.control * 2 <= lines.all) {
     if (auto table = RecogniseTable(text, file_name, options, origin)) {
-      if (origin.code_page == net::kWesternCodePage) table->decode_as = origin.code_page;
+      if (origin.code_page == kWesternCodePage) table->decode_as = origin.code_page;
       return origin.code_page.empty() || !table->decode_as.empty() ? std::move(*table)
                                                                    : NotUtf8(origin.code_page);
     }

@@ -10,12 +10,10 @@
 #include <vector>
 
 #include "cmd/load/load_job.h"
-#include "net/file/file_text.h"
 #include "net/file/json_layout.h"
+#include "storage/format/file_text.h"
 
 namespace trifecta::cmd {
-
-using net::kSampleBytes;
 
 // Lines of which each must look alike before a file is taken for a table.
 inline constexpr size_t kJudgedLines = 10;
@@ -25,14 +23,14 @@ inline constexpr std::string_view kUpdateFlag = " --update";
 
 // What was converted to give a text.
 struct TextOrigin {
-  std::string encoding{};                    // empty: UTF-8
-  std::optional<std::string> sheet{};        // a description; then the text is the sheet as CSV
-  const net::OpenedSheet* opened = nullptr;  // with `sheet`
+  std::string encoding{};               // empty: UTF-8
+  std::optional<std::string> sheet{};   // a description; then the text is the sheet as CSV
+  const OpenedSheet* opened = nullptr;  // with `sheet`
   bool has_other_sheets = false;
   std::string_view code_page{};  // see FileText::GuessEncoding
   bool has_mark = false;         // it began with a byte order mark
   // Gives the text from its start to beyond the sample. The source fails where it stops early.
-  std::function<net::ByteSource()> reread{};
+  std::function<ByteSource()> reread{};
 };
 
 struct ListKind {

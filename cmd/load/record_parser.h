@@ -15,8 +15,6 @@
 
 namespace trifecta::cmd {
 
-using net::Line;
-
 struct LoadEntry {
   std::string_view encoded;  // as a line of a bulk request; for a sync, as WordJson or ItemJson
   std::string_view key;      // the word, or the item's id

@@ -58,7 +58,7 @@ class RestoreJob {
     auto input = Input::Open(options_.files[0], process.in_fd, process.cancel_fd);
     if (!input.ok()) return out_.Fail({kExitUsage, "input", Escaped(input.status().message()), ""});
     input_ = std::move(*input);
-    net::LineReader lines(input_->source(), '\n');
+    LineReader lines(input_->source(), '\n');
     BackupReader backup(input_->name(), &lines);
     BackupItem item;
     bool more = backup.Next(&item);

@@ -8,11 +8,11 @@
 #include "cmd/cli/output.h"
 #include "cmd/load/field_notes.h"
 #include "net/record/column_names.h"
-#include "net/table/csv_reader.h"
-#include "net/table/failed_cell.h"
 #include "net/table/table_choice.h"
 #include "storage/base/ascii.h"
 #include "storage/base/text.h"
+#include "storage/format/csv_reader.h"
+#include "storage/format/failed_cell.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -26,7 +26,7 @@ std::string NameOfTable(const net::TablePlan& plan, const TextOrigin& origin) {
   const char separator = plan.shape.separator;
   if (separator == '\t') return "TSV";
   if (separator == ' ') return "columns separated by spaces";
-  const bool is_usual = separator == ',' || separator == net::kNoSeparator;
+  const bool is_usual = separator == ',' || separator == kNoSeparator;
   return is_usual ? "CSV" : StrCat("CSV separated by '", separator, "'");
 }
 
@@ -138,7 +138,7 @@ std::optional<ListKind> RecogniseTable(std::string_view lines, std::string_view 
   }
   if (options.format == LoadFormat::kTsv) hints.separator = '\t';
   if (origin.sheet) hints.separator = ',';
-  const std::string unmarked = origin.sheet ? net::WithoutFailedCellMarks(lines) : "";
+  const std::string unmarked = origin.sheet ? WithoutFailedCellMarks(lines) : "";
   const std::string_view text = origin.sheet ? unmarked : lines;
   const net::TableUse use = options.use();
   const net::LoadHistory& history = options.target.history;
@@ -206,10 +206,10 @@ std::optional<ListKind> RecogniseTable(std::string_view lines, std::string_view 
   return kind;
 }
 
-ListKind RefuseZip(const net::ZipFile& zip) {
+ListKind RefuseZip(const ZipFile& zip) {
   constexpr size_t kNamedMax = 20;
   const auto& members = zip.members();
-  if (net::IsOfficeDocument(zip)) {
+  if (IsOfficeDocument(zip)) {
     return NotAList("an office document that is not an xlsx workbook", "",
                     "Save the table as CSV or xlsx.");
   }

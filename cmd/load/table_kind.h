@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "cmd/load/list_kind.h"
-#include "net/file/zip_file.h"
+#include "storage/format/zip_file.h"
 
 namespace trifecta::cmd {
 
@@ -18,7 +18,7 @@ std::optional<ListKind> RecogniseTable(std::string_view lines, std::string_view 
                                        const LoadOptions& options, const TextOrigin& origin);
 
 // The refusal of a zip archive that is not a workbook.
-ListKind RefuseZip(const net::ZipFile& zip);
+ListKind RefuseZip(const ZipFile& zip);
 
 // A stricter test of a plain list for `load --replace`, where mistaking rows for words deletes the
 // real words. The refusal if most lines look like rows.

@@ -6,11 +6,11 @@
 
 #include "daemon/api/parameters.h"
 #include "net/entry_member.h"
-#include "net/file/json_reader.h"
 #include "net/limits.h"
 #include "net/record/derive.h"
 #include "net/tls/hmac.h"
 #include "storage/base/text.h"
+#include "storage/format/json_reader.h"
 #include "storage/json/json_source.h"
 
 namespace trifecta::daemon::algolia {
@@ -115,11 +115,11 @@ Status NotABatchOfWrites() {
 }
 
 // Splitting bounds the memory of the parser, which takes a multiple of the text that it is given.
-Status VisitJsonParts(std::string_view text, net::JsonReader::Container container, size_t bytes_max,
+Status VisitJsonParts(std::string_view text, JsonReader::Container container, size_t bytes_max,
                       const auto& visit) {
-  net::JsonReader parts(net::SourceOf(text), container, bytes_max);
+  JsonReader parts(SourceOf(text), container, bytes_max);
   if (!parts.Open()) return NotABatchOfWrites();
-  for (net::Line part; parts.Next(&part);) TRIFECTA_RETURN_IF_ERROR(visit(part));
+  for (Line part; parts.Next(&part);) TRIFECTA_RETURN_IF_ERROR(visit(part));
   return parts.status();
 }
 
@@ -146,7 +146,7 @@ Result<RecordWrite> ParseWrite(std::string_view action, std::string_view record,
 Result<std::vector<RecordWrite>> ParseWrites(std::string_view body,
                                              const TargetOfIndex& target_of) {
   std::vector<RecordWrite> writes;
-  const auto add = [&](const net::Line& element) {
+  const auto add = [&](const Line& element) {
     if (writes.size() == kBatchWritesMax)
       return InvalidArgument(
           StrCat("a batch has at most ", kBatchWritesMax, " operations; send smaller ones"));
@@ -171,18 +171,17 @@ Result<std::vector<RecordWrite>> ParseWrites(std::string_view body,
     return Status::Ok();
   };
   size_t lists = 0, other_bytes = 0;
-  const auto read_member = [&](const net::Line& member) {
+  const auto read_member = [&](const Line& member) {
     const auto [name, value] = SplitJsonMember(member.text);
     if (WithoutJsonSpace(name) == R"("requests")") {
       ++lists;
-      return VisitJsonParts(value, net::JsonReader::kArray, net::kBulkLineBytesMax, add);
+      return VisitJsonParts(value, JsonReader::kArray, net::kBulkLineBytesMax, add);
     }
     other_bytes += member.text.size();  // some clients add their options
     return other_bytes > net::kBulkLineBytesMax ? NotABatchOfWrites()
                                                 : CheckJson(StrCat('{', member.text, '}'));
   };
-  TRIFECTA_RETURN_IF_ERROR(
-      VisitJsonParts(body, net::JsonReader::kObject, body.size(), read_member));
+  TRIFECTA_RETURN_IF_ERROR(VisitJsonParts(body, JsonReader::kObject, body.size(), read_member));
   if (lists != 1) return NotABatchOfWrites();
   return writes;
 }

@@ -268,7 +268,7 @@ class Bulk {
 
   // Ends a text at the deadline. Every line passes through here after decompression, so this also
   // bounds the time spent on lines that never reach a batch: empty, rejected or overlong ones.
-  net::ByteSource Guarded(net::ByteSource text) {
+  ByteSource Guarded(ByteSource text) {
     return [this, text = std::move(text)]() -> Result<std::string_view> {
       if (IsOverdue()) return BulkTimeout();
       const Result<std::string_view> piece = text();
@@ -280,7 +280,7 @@ class Bulk {
   // See BulkReader::Begin.
   Result<bool> BeginBody() {
     constexpr size_t kTableSampleBytes = size_t{256} << 10;
-    net::ByteSource bytes = SourceOfBody(body_);
+    ByteSource bytes = SourceOfBody(body_);
     if (call_.records) {
       TRIFECTA_RETURN_IF_ERROR(upload_.Open(std::move(bytes), type_ != BodyType::kNdjson));
       if (type_ == BodyType::kFile)
@@ -288,8 +288,8 @@ class Bulk {
       if (!upload_.note().empty()) reader_.Note(upload_.note());
     } else if (type_ == BodyType::kTable) {
       table_.emplace(Guarded(std::move(bytes)),
-                     net::FileText::Options{.repairs = net::FileText::Options::kNone,
-                                            .sample_bytes = kTableSampleBytes});
+                     FileText::Options{.repairs = FileText::Options::kNone,
+                                       .sample_bytes = kTableSampleBytes});
       TRIFECTA_RETURN_IF_ERROR(table_->Open());
       TRIFECTA_RETURN_IF_ERROR(table_->failure());
     } else {
@@ -431,9 +431,9 @@ class Bulk {
   std::shared_ptr<const net::RecordRules> fields_;  // null if the collection has none
   net::BodyReader* const body_;
   const Request& request_;
-  UploadReader upload_;                 // with records=true
-  std::optional<net::FileText> table_;  // of a table without that
-  std::function<void()> on_read_;       // may be null
+  UploadReader upload_;            // with records=true
+  std::optional<FileText> table_;  // of a table without that
+  std::function<void()> on_read_;  // may be null
   BulkReader reader_;
   const net::ItemObject& record_ = reader_.record();  // of the current line
   bool is_sampling_ =

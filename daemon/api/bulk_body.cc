@@ -5,12 +5,12 @@
 #include <vector>
 
 #include "daemon/api/parameters.h"
-#include "net/file/zip_file.h"
 #include "net/record/column_names.h"
 #include "net/table/table_shape.h"
 #include "storage/base/ascii.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
+#include "storage/format/zip_file.h"
 #include "storage/json/json.h"
 #include "storage/json/json_source.h"
 
@@ -67,7 +67,7 @@ Result<BodyType> BodyTypeOf(const net::Request& request) {
                        "text per line); a workbook needs records=true"));
 }
 
-net::ByteSource SourceOfBody(net::BodyReader* body) {
+ByteSource SourceOfBody(net::BodyReader* body) {
   return
       [body, buffer = std::vector<char>(), is_ended = false]() mutable -> Result<std::string_view> {
         buffer.resize(kBodyPieceBytes);
@@ -85,7 +85,7 @@ std::string_view DescribePacked(std::string_view beginning) {
       {"\xfd\x37zX", "xz data: decompress it first, or use 'trifecta load'"},
       {"BZh", "bzip2 data: decompress it first, or use 'trifecta load'"},
       {"\x04\x22\x4d\x18", "lz4 data: decompress it first, or use 'trifecta load'"},
-      {net::kZipMagic, "a workbook or zip archive: use 'trifecta load'"}};
+      {kZipMagic, "a workbook or zip archive: use 'trifecta load'"}};
   for (const auto& [magic, description] : kKinds) {
     if (beginning.starts_with(magic)) return description;
   }

@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "net/http/http.h"
-#include "net/table/byte_source.h"
+#include "storage/format/byte_source.h"
 
 namespace trifecta::daemon {
 
@@ -32,7 +32,7 @@ Result<BodyType> BodyTypeOf(const net::Request& request);
 // What is asked of a body at once.
 inline constexpr size_t kBodyPieceBytes = size_t{64} << 10;
 // `body` must outlive the source.
-net::ByteSource SourceOfBody(net::BodyReader* body);
+ByteSource SourceOfBody(net::BodyReader* body);
 
 // If a body that begins so is compressed or an archive: which kind, and what to do. Otherwise "".
 std::string_view DescribePacked(std::string_view beginning);

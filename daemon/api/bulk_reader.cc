@@ -15,7 +15,7 @@
 namespace trifecta::daemon {
 namespace {
 
-static_assert(net::kLineBytesMax == net::kBulkLineBytesMax);
+static_assert(kLineBytesMax == net::kBulkLineBytesMax);
 
 std::string_view CodeOfRejection(const Status& reason) {
   if (reason.code() == StatusCode::kInvalidWeight) return "invalid_weight";
@@ -42,14 +42,14 @@ void WriteRejectedLines(uint64_t count, std::span<const RejectedLine> first, Jso
   json->EndArray();
 }
 
-Result<bool> BulkReader::Begin(net::ByteSource body, BodyType type) {
+Result<bool> BulkReader::Begin(ByteSource body, BodyType type) {
   type_ = type;
   return Start(std::move(body),
                {{type == BodyType::kArray ? net::Layout::kJsonArray : net::Layout::kLines}});
 }
 
-Result<bool> BulkReader::Begin(net::FileText* text, BodyType type, net::TableUse use,
-                               bool is_upload, const std::function<net::ByteSource()>& take) {
+Result<bool> BulkReader::Begin(FileText* text, BodyType type, net::TableUse use, bool is_upload,
+                               const std::function<ByteSource()>& take) {
   type_ = BodyType::kTable;
   if (!HasJsonObjects(type) && text->is_whole() && net::FilledLines(text->sample(), 1).empty())
     return true;
@@ -76,7 +76,7 @@ Result<bool> BulkReader::Begin(net::FileText* text, BodyType type, net::TableUse
 }
 
 // Counts the pieces within which no record has ended.
-net::ByteSource BulkReader::Reserving(net::ByteSource text) {
+ByteSource BulkReader::Reserving(ByteSource text) {
   constexpr size_t kBytesPerByte = 16;  // the record, its copies, and the parser's
   return [this, text = std::move(text), line = UINT64_MAX,
           last = size_t{0}]() mutable -> Result<std::string_view> {
@@ -92,7 +92,7 @@ net::ByteSource BulkReader::Reserving(net::ByteSource text) {
   };
 }
 
-Result<bool> BulkReader::Start(net::ByteSource text, net::ImportPlan plan) {
+Result<bool> BulkReader::Start(ByteSource text, net::ImportPlan plan) {
   const net::Layout::Form form = plan.layout.form;
   if (reserve && form != net::Layout::kTable) {
     bytes_max_ = net::kJsonRecordBytesMax;
@@ -107,8 +107,8 @@ Result<bool> BulkReader::Start(net::ByteSource text, net::ImportPlan plan) {
   return false;
 }
 
-std::optional<net::ImportPlan> BulkReader::PlanWords(const net::FileText& text, net::TableUse use) {
-  const std::string_view lines = net::WholeLinesOf(text.sample(), text.is_whole());
+std::optional<net::ImportPlan> BulkReader::PlanWords(const FileText& text, net::TableUse use) {
+  const std::string_view lines = WholeLinesOf(text.sample(), text.is_whole());
   std::optional<net::TableShape> shape = net::DetectKnownTable({lines, nullptr}, {}, {}, use);
   net::ChosenImport chosen{{.layout = {net::Layout::kTable}, .use = use, .of_items = false}};
   if (shape && shape->has_header)

@@ -53,12 +53,12 @@ class BulkReader {
   // is none. A status says that the body broke off; problem() says why a table has no entries.
 
   // For lines, or an array. `body` is decompressed.
-  Result<bool> Begin(net::ByteSource body, BodyType type);
+  Result<bool> Begin(ByteSource body, BodyType type);
   // For a table, or a file of records. `text` is open, and must outlive this object. `take` gives
   // that text once it has been examined. Without ReadRecords, and for a mere list of ids unless it
   // `is_upload`, usual names choose the columns.
-  Result<bool> Begin(net::FileText* text, BodyType type, net::TableUse use, bool is_upload,
-                     const std::function<net::ByteSource()>& take);
+  Result<bool> Begin(FileText* text, BodyType type, net::TableUse use, bool is_upload,
+                     const std::function<ByteSource()>& take);
   // Of a table: the names of the columns that are not read.
   const std::vector<std::string>& ignored_columns() const { return ignored_columns_; }
 
@@ -89,10 +89,10 @@ class BulkReader {
 
  private:
   bool has_table() const { return type_ == BodyType::kTable; }
-  net::ByteSource Reserving(net::ByteSource text);
-  Result<bool> Start(net::ByteSource text, net::ImportPlan plan);
+  ByteSource Reserving(ByteSource text);
+  Result<bool> Start(ByteSource text, net::ImportPlan plan);
   // These two set `problem_`, and return nothing, if the body has no usable table.
-  std::optional<net::ImportPlan> PlanWords(const net::FileText& text, net::TableUse use);
+  std::optional<net::ImportPlan> PlanWords(const FileText& text, net::TableUse use);
   std::optional<net::ImportPlan> Accept(net::ChosenImport chosen);
   // These three return false if the line is skipped.
   bool TakeLine();

@@ -1,15 +1,15 @@
 #include "daemon/api/decompressing_reader.h"
 
-#include "net/inflater.h"
-#include "net/zstd_decompressor.h"
 #include "storage/base/text.h"
+#include "storage/format/inflater.h"
+#include "storage/format/zstd_decompressor.h"
 
 namespace trifecta::daemon {
 namespace {
 
-std::unique_ptr<net::Decompressor> DecompressorFor(BodyCoding coding) {
-  if (coding == BodyCoding::kZstd) return std::make_unique<net::ZstdDecompressor>();
-  return std::make_unique<net::Inflater>();
+std::unique_ptr<Decompressor> DecompressorFor(BodyCoding coding) {
+  if (coding == BodyCoding::kZstd) return std::make_unique<ZstdDecompressor>();
+  return std::make_unique<Inflater>();
 }
 
 }  // namespace

@@ -6,8 +6,8 @@
 #include <memory>
 #include <string_view>
 
-#include "net/decompressor.h"
 #include "net/http/http.h"
+#include "storage/format/decompressor.h"
 
 namespace trifecta::daemon {
 
@@ -15,8 +15,9 @@ namespace trifecta::daemon {
 enum class BodyCoding { kNone, kGzip, kZstd };
 
 // Decompresses as it is read, in bounded memory however much a body unpacks to: the reader bounds
-// that, by reading no further. What is accepted is said in net/inflater.h and
-// net/zstd_decompressor.h; anything else is kInvalidArgument, with the byte where it was found.
+// that, by reading no further. What is accepted is said in storage/format/inflater.h and
+// storage/format/zstd_decompressor.h; anything else is kInvalidArgument, with the byte where it was
+// found.
 class DecompressingReader : public net::BodyReader {
  public:
   // `compressed` outlives this. `coding` is not kNone.
@@ -28,7 +29,7 @@ class DecompressingReader : public net::BodyReader {
   Status Refused(const Status& reason) const;
 
   net::BodyReader* const compressed_;
-  const std::unique_ptr<net::Decompressor> decompressor_;
+  const std::unique_ptr<Decompressor> decompressor_;
   std::array<char, 32 * 1024> input_;
   std::string_view unread_;  // of input_
   uint64_t received_ = 0;    // compressed bytes

@@ -46,7 +46,7 @@ class Preview {
   Status ReadFile(net::BodyReader* body, bool is_truncated) {
     UploadReader upload(context_, request_);
     TRIFECTA_RETURN_IF_ERROR(upload.OpenWhole(SourceOfBody(body), is_truncated));
-    net::FileText& text = upload.text();
+    FileText& text = upload.text();
     has_file_ = !WithoutJsonSpace(text.sample()).empty();
     if (!has_file_) return Status::Ok();
     if (!upload.note().empty()) Note(upload.note());
@@ -172,7 +172,7 @@ class Preview {
   }
 
   // With the reader of bulk requests, so that it shows what one would store.
-  Status DeriveFile(net::FileText* text) {
+  Status DeriveFile(FileText* text) {
     BulkReader reader;
     reader.reserve = [this](size_t bytes) { return request_.Reserve(bytes); };
     reader.ReadItems();

@@ -29,13 +29,13 @@ Status UploadTooLarge() {
                  "'trifecta load'")};
 }
 
-Status UploadReader::Open(net::ByteSource body, bool needs_sample) {
-  TRIFECTA_RETURN_IF_ERROR(Begin(
-      std::move(body), {.sample_bytes = needs_sample ? net::kSampleBytes : net::kZipMagic.size()}));
+Status UploadReader::Open(ByteSource body, bool needs_sample) {
+  TRIFECTA_RETURN_IF_ERROR(
+      Begin(std::move(body), {.sample_bytes = needs_sample ? kSampleBytes : kZipMagic.size()}));
   return text_->failure();
 }
 
-Status UploadReader::OpenWhole(const net::ByteSource& body, bool is_truncated) {
+Status UploadReader::OpenWhole(const ByteSource& body, bool is_truncated) {
   TRIFECTA_RETURN_IF_ERROR(ReadWhole(body));
   // In pieces, so that no conversion copies all of it.
   const auto pieces = [rest = std::string_view(whole_),
@@ -50,7 +50,7 @@ Status UploadReader::OpenWhole(const net::ByteSource& body, bool is_truncated) {
                         .reserve_text = [this](size_t bytes) { return request_.Reserve(bytes); }});
 }
 
-Status UploadReader::ReadWhole(const net::ByteSource& source) {
+Status UploadReader::ReadWhole(const ByteSource& source) {
   for (Result<std::string_view> piece = source(); !piece.ok() || !piece->empty();
        piece = source()) {
     if (!piece.ok()) return piece.status();
@@ -65,14 +65,14 @@ Status UploadReader::ReadWhole(const net::ByteSource& source) {
           "the node is reading another workbook or preview; retry later, or on another node"};
 }
 
-Status UploadReader::Begin(net::ByteSource source, net::FileText::Options options) {
+Status UploadReader::Begin(ByteSource source, FileText::Options options) {
   options.sheet = request_.Query("sheet").value_or("");
   options.encoding = request_.Query("encoding").value_or("");
   if (!IsValidUtf8(options.sheet) || !IsValidUtf8(options.encoding))
     return InvalidArgument("sheet and encoding must be valid UTF-8");
-  options.open_zip = [this](const net::ByteSource& bytes) -> Result<std::unique_ptr<net::ZipFile>> {
+  options.open_zip = [this](const ByteSource& bytes) -> Result<std::unique_ptr<ZipFile>> {
     if (turn_ == nullptr) TRIFECTA_RETURN_IF_ERROR(ReadWhole(bytes));
-    return net::ZipFile::Open(whole_);
+    return ZipFile::Open(whole_);
   };
   options.reserve_strings = [this](size_t bytes) {
     if ((string_bytes_ += bytes) <= kUploadStringBytesMax) return request_.Reserve(bytes);
@@ -85,9 +85,9 @@ Status UploadReader::Begin(net::ByteSource source, net::FileText::Options option
 }
 
 Status UploadReader::CheckIsText() const {
-  if (const net::ZipFile* const zip = text_->archive()) {
+  if (const ZipFile* const zip = text_->archive()) {
     return InvalidArgument(
-        net::IsOfficeDocument(*zip)
+        IsOfficeDocument(*zip)
             ? "the file is an office document, but no xlsx workbook; save the table as CSV or xlsx"
             : "the file is a zip archive, but no xlsx workbook; unpack it first");
   }
@@ -111,7 +111,7 @@ Status UploadReader::CheckIsText() const {
 }
 
 std::string UploadReader::note() const {
-  const std::optional<net::OpenedSheet>& sheet = text_->sheet();
+  const std::optional<OpenedSheet>& sheet = text_->sheet();
   if (!sheet || !request_.Query("sheet").value_or("").empty() ||
       sheet->other_sheets <= sheet->skipped_sheets)
     return "";

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "daemon/api/api.h"
-#include "net/file/file_text.h"
+#include "storage/format/file_text.h"
 
 namespace trifecta::daemon {
 
@@ -24,28 +24,28 @@ class UploadReader {
   // workbook. `body` is decompressed. A failure is one for BodyProblem.
 
   // `needs_sample` is false for lines of JSON, which may come slowly.
-  Status Open(net::ByteSource body, bool needs_sample);
+  Status Open(ByteSource body, bool needs_sample);
   // For a preview, whose whole body is read before it waits for its turn. If that `is_truncated`,
   // the text ends with a failure, so that no reader takes the half of a record.
-  Status OpenWhole(const net::ByteSource& body, bool is_truncated);
+  Status OpenWhole(const ByteSource& body, bool is_truncated);
 
   // After either.
-  net::FileText& text() { return *text_; }
+  FileText& text() { return *text_; }
   // Which of several sheets was chosen; empty if there was no choice.
   std::string note() const;
 
  private:
-  Status Begin(net::ByteSource source, net::FileText::Options options);
+  Status Begin(ByteSource source, FileText::Options options);
   Status CheckIsText() const;
   // Fills `whole_`, and waits for the turn of this request.
-  Status ReadWhole(const net::ByteSource& source);
+  Status ReadWhole(const ByteSource& source);
 
   const ApiContext& context_;
   const net::Request& request_;
   std::string whole_;
   size_t string_bytes_ = 0;
   BulkWindow::Slot turn_;
-  std::optional<net::FileText> text_;
+  std::optional<FileText> text_;
 };
 
 }  // namespace trifecta::daemon

@@ -6,11 +6,11 @@
 #include <utility>
 #include <vector>
 
-#include "net/file/encoding.h"
 #include "net/file/json_choice.h"
 #include "net/table/stored_fit.h"
 #include "net/table/table_choice.h"
 #include "storage/base/text.h"
+#include "storage/format/encoding.h"
 
 namespace trifecta::net {
 namespace {

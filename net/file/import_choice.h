@@ -4,9 +4,9 @@
 
 #include <optional>
 
-#include "net/file/file_text.h"
 #include "net/file/record_reader.h"
 #include "net/table/field_choice.h"
+#include "storage/format/file_text.h"
 
 namespace trifecta::net {
 

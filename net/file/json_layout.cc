@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "net/file/json_reader.h"
 #include "net/table/table_shape.h"
+#include "storage/format/json_reader.h"
 #include "storage/json/json.h"
 
 namespace trifecta::net {

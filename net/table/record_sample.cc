@@ -8,8 +8,8 @@
 #include "net/record/column_names.h"
 #include "net/record/json_fields.h"
 #include "net/record/weight_column.h"
-#include "net/table/failed_cell.h"
 #include "storage/base/text.h"
+#include "storage/format/failed_cell.h"
 
 namespace trifecta::net {
 namespace {

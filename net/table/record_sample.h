@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "net/record/location_cell.h"
-#include "net/table/csv_reader.h"
 #include "net/table/table_shape.h"
+#include "storage/format/csv_reader.h"
 
 namespace trifecta::net {
 

@@ -9,8 +9,8 @@
 #include <string>
 #include <string_view>
 
-#include "net/table/csv_reader.h"
 #include "net/table/table_plan.h"
+#include "storage/format/csv_reader.h"
 
 namespace trifecta::net {
 

@@ -4,8 +4,8 @@
 
 #include <cstdint>
 
-#include "net/table/csv_reader.h"
 #include "net/table/table_plan.h"
+#include "storage/format/csv_reader.h"
 
 namespace trifecta::net {
 

@@ -5,8 +5,8 @@
 #include <utility>
 #include <vector>
 
-#include "net/table/failed_cell.h"
 #include "storage/base/text.h"
+#include "storage/format/failed_cell.h"
 
 namespace trifecta::net {
 namespace {

@@ -4,8 +4,8 @@
 #include <optional>
 #include <string_view>
 
-#include "net/file/workbook.h"
 #include "net/table/field_choice.h"
+#include "storage/format/workbook.h"
 
 namespace trifecta::net {
 

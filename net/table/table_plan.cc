@@ -5,10 +5,10 @@
 #include <utility>
 
 #include "net/record/column_names.h"
-#include "net/table/csv_reader.h"
-#include "net/table/failed_cell.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
+#include "storage/format/csv_reader.h"
+#include "storage/format/failed_cell.h"
 
 namespace trifecta::net {
 namespace {

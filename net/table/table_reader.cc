@@ -6,11 +6,11 @@
 
 #include "net/record/column_names.h"
 #include "net/record/derive.h"
-#include "net/table/failed_cell.h"
 #include "net/table/stray_quotes.h"
 #include "storage/base/ascii.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
+#include "storage/format/failed_cell.h"
 
 namespace trifecta::net {
 

@@ -9,9 +9,9 @@
 
 #include "net/entry_json.h"
 #include "net/record/record.h"
-#include "net/table/csv_reader.h"
 #include "net/table/table_plan.h"
 #include "storage/base/status.h"
+#include "storage/format/csv_reader.h"
 
 namespace trifecta::net {
 

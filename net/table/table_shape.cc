@@ -10,11 +10,11 @@
 
 #include "net/record/column_names.h"
 #include "net/record/weight_column.h"
-#include "net/table/csv_reader.h"
 #include "net/table/public_columns.h"
 #include "storage/base/ascii.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
+#include "storage/format/csv_reader.h"
 
 namespace trifecta::net {
 namespace {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "net/record/weight_column.h"
-#include "net/table/csv_reader.h"
+#include "storage/format/csv_reader.h"
 
 namespace {
 
@@ -19,7 +19,7 @@ std::vector<std::string> CellsOf(std::string_view text, char separator, size_t p
   };
   std::vector<std::string> cells;
   std::string rows;
-  for (trifecta::net::CsvReader reader(source, separator); reader.Next();) {
+  for (trifecta::CsvReader reader(source, separator); reader.Next();) {
     if (reader.row().overlong) return {};
     rows.append(reader.row().text).push_back('\n');
     cells.insert(cells.end(), reader.row().cells.begin(), reader.row().cells.end());

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "cmd/load/input.h"
-#include "net/file/line_reader.h"
-#include "net/inflater.h"
+#include "storage/format/inflater.h"
+#include "storage/format/line_reader.h"
 
 namespace {
 
@@ -18,7 +18,7 @@ using namespace trifecta;  // NOLINT: the target is about nothing else
 // The plain bytes, and whether the data was sound.
 std::pair<std::string, bool> Unpack(std::string_view packed, size_t piece, size_t room) {
   constexpr size_t kPlainMax = 1 << 20;
-  net::Inflater inflater;
+  Inflater inflater;
   std::vector<char> output(room);
   std::string plain;
   while (!packed.empty() && plain.size() < kPlainMax) {
@@ -53,9 +53,9 @@ class Pieces : public cmd::Input {
 
 std::vector<std::string> LinesOf(std::string_view bytes, size_t piece) {
   Pieces input(bytes, piece);
-  net::LineReader reader(input.source(), '\n');
+  LineReader reader(input.source(), '\n');
   std::vector<std::string> lines;
-  net::Line line;
+  Line line;
   while (reader.Next(&line)) {
     lines.emplace_back(line.text);
     if (line.number != lines.size()) std::abort();

@@ -7,13 +7,13 @@
 #include <string_view>
 #include <vector>
 
-#include "net/file/json_reader.h"
+#include "storage/format/json_reader.h"
 #include "storage/json/json.h"
 
 namespace {
 
+using trifecta::JsonReader;
 using trifecta::Result;
-using trifecta::net::JsonReader;
 
 std::optional<std::vector<std::string>> Split(std::string_view text, size_t piece_bytes) {
   const auto source = [&]() -> Result<std::string_view> {
@@ -24,7 +24,7 @@ std::optional<std::vector<std::string>> Split(std::string_view text, size_t piec
   JsonReader reader(source, JsonReader::kArray, 32);
   if (!reader.Open()) return std::nullopt;
   std::vector<std::string> parts;
-  for (trifecta::net::Line part; reader.Next(&part);)
+  for (trifecta::Line part; reader.Next(&part);)
     parts.emplace_back(part.text).append(part.overlong() ? "..." : "");
   return reader.status().ok() ? std::optional(parts) : std::nullopt;
 }

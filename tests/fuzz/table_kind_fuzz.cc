@@ -26,7 +26,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   for (const cmd::LoadOptions& options : {cmd::LoadOptions(), with_fields, as_items, recalled}) {
     const cmd::ListKind kind = cmd::RecogniseList(sample, true, size % 2 ? "a.csv" : "a", options);
     if (!kind.table) continue;
-    net::TableReader table(net::SourceOf(sample), *kind.table);
+    net::TableReader table(SourceOf(sample), *kind.table);
     net::ItemObject entry;
     for (uint64_t line = 0; table.Next(); line = table.last_line()) {
       if (table.line() <= line) std::abort();

@@ -5,14 +5,14 @@
 #include <string>
 #include <string_view>
 
-#include "net/decompressor.h"
+#include "storage/format/decompressor.h"
 #include "tests/support/catch.h"
 
 namespace trifecta::test {
 
 // The text, given `piece` bytes at a time and taken `room` bytes at a time; then "!" and the
 // failure, if any.
-inline std::string Decompressed(net::Decompressor* decompressor, std::string_view compressed,
+inline std::string Decompressed(Decompressor* decompressor, std::string_view compressed,
                                 size_t piece, size_t room) {
   std::string text, output(room, '\0');
   for (;;) {

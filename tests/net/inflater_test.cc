@@ -1,4 +1,4 @@
-#include "net/inflater.h"
+#include "storage/format/inflater.h"
 
 #include <string>
 
@@ -8,8 +8,6 @@
 
 namespace trifecta::test {
 namespace {
-
-using net::Inflater;
 
 std::string Inflated(std::string_view compressed, size_t piece = SIZE_MAX, size_t room = 1000) {
   Inflater inflater;

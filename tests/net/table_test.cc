@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "net/record/weight_column.h"
-#include "net/table/csv_reader.h"
 #include "net/table/table_reader.h"
 #include "storage/base/text.h"
+#include "storage/format/csv_reader.h"
 #include "tests/support/catch.h"
 
 namespace trifecta::net {

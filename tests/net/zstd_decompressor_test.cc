@@ -1,4 +1,4 @@
-#include "net/zstd_decompressor.h"
+#include "storage/format/zstd_decompressor.h"
 
 #include <string>
 
@@ -8,8 +8,6 @@
 
 namespace trifecta::test {
 namespace {
-
-using net::ZstdDecompressor;
 
 std::string Unpacked(std::string_view compressed, size_t piece = SIZE_MAX, size_t room = 1000) {
   ZstdDecompressor decompressor;
@@ -49,8 +47,8 @@ TEST_CASE("A wrong zstd checksum, and what is not zstd, are damage") {
 }
 
 TEST_CASE("Zstd data with a larger window than 8 MiB is refused, and told how to be made") {
-  CHECK(Unpacked(Zstd("words", net::kZstdWindowLogMax)) == "words");
-  CHECK(Unpacked(Zstd("words", net::kZstdWindowLogMax + 1)) ==
+  CHECK(Unpacked(Zstd("words", kZstdWindowLogMax)) == "words");
+  CHECK(Unpacked(Zstd("words", kZstdWindowLogMax + 1)) ==
         "!the zstd data needs a window of more than 8 MiB; compress it without --long and --ultra");
 }
 

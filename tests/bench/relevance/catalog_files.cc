@@ -9,8 +9,8 @@
 #include <sstream>
 
 #include "cmd/load/input.h"
-#include "net/file/decoded_text.h"
 #include "storage/base/text.h"
+#include "storage/format/decoded_text.h"
 #include "storage/json/json.h"
 #include "tests/bench/common/die.h"
 
@@ -24,7 +24,7 @@ std::vector<std::string> Fields(const std::string& text, char separator = '\t') 
   return fields;
 }
 
-std::string ReadToEnd(const net::ByteSource& source) {
+std::string ReadToEnd(const ByteSource& source) {
   std::string text;
   for (auto part = Must(source()); !part.empty(); part = Must(source())) text += part;
   return text;
@@ -35,8 +35,8 @@ void ParseLines(const std::string& path, std::string_view expected,
                 const std::function<bool(const std::string&)>& parse) {
   const auto input = Must(cmd::Input::Open(path, STDIN_FILENO, -1));
   std::string text = ReadToEnd(input->source());
-  if (const std::string encoding(net::EncodingOfMark(text)); !encoding.empty()) {
-    text = ReadToEnd(Must(net::DecodedText(text, input->source(), encoding, path)));
+  if (const std::string encoding(EncodingOfMark(text)); !encoding.empty()) {
+    text = ReadToEnd(Must(DecodedText(text, input->source(), encoding, path)));
   }
   if (text.starts_with(kByteOrderMark)) text.erase(0, kByteOrderMark.size());
   if (text.find_first_not_of(" \t\r\n") == std::string::npos) Die(path + ": the file is empty");

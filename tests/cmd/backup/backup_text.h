@@ -7,8 +7,8 @@
 
 #include "cmd/backup/backup_writer.h"
 #include "cmd/load/backup_reader.h"
-#include "net/zstd_decompressor.h"
 #include "storage/base/crc32c.h"
+#include "storage/format/zstd_decompressor.h"
 
 namespace trifecta::cmd {
 
@@ -31,7 +31,7 @@ inline std::string PackedBackup(const WeightedWords& words) {
 
 inline std::string Unpacked(const std::string& packed) {
   std::string_view left = packed;
-  net::ZstdDecompressor zstd;
+  ZstdDecompressor zstd;
   std::string plain, piece(4096, '\0');
   for (;;) {
     const auto size = zstd.Decompress(&left, piece);

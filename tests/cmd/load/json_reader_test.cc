@@ -1,4 +1,4 @@
-#include "net/file/json_reader.h"
+#include "storage/format/json_reader.h"
 
 #include "cmd/load/json_words.h"
 #include "tests/support/catch.h"
@@ -15,9 +15,9 @@ Texts ValuesOf(std::string_view text, size_t size, std::string_view member = "")
     text.remove_prefix(piece.size());
     return piece;
   };
-  net::JsonReader reader(source, member);
+  JsonReader reader(source, member);
   Texts values;
-  for (net::Line value; reader.Next(&value);) {
+  for (Line value; reader.Next(&value);) {
     values.emplace_back(value.text);
     CHECK(value.number == values.size());
   }
@@ -61,9 +61,9 @@ TEST_CASE("values are found however the JSON is laid out and cut into pieces") {
 
 TEST_CASE("truncated JSON is reported with the name of the input and the place") {
   std::string_view rest = R"(["a","b)";
-  net::JsonReader reader([&]() -> Result<std::string_view> { return std::exchange(rest, {}); }, "",
-                         100, "cut.json");
-  net::Line value;
+  JsonReader reader([&]() -> Result<std::string_view> { return std::exchange(rest, {}); }, "", 100,
+                    "cut.json");
+  Line value;
   REQUIRE(reader.Next(&value));
   REQUIRE_FALSE(reader.Next(&value));
   CHECK(
@@ -71,13 +71,13 @@ TEST_CASE("truncated JSON is reported with the name of the input and the place")
 }
 
 TEST_CASE("of a long value only the beginning is held") {
-  const std::string text = "[\"" + std::string(3 * net::kLineBytesMax, 'x') + "\",\"b\"]";
+  const std::string text = "[\"" + std::string(3 * kLineBytesMax, 'x') + "\",\"b\"]";
   std::string_view rest = text;
-  net::JsonReader reader([&]() -> Result<std::string_view> { return std::exchange(rest, {}); }, "");
-  net::Line value;
+  JsonReader reader([&]() -> Result<std::string_view> { return std::exchange(rest, {}); }, "");
+  Line value;
   REQUIRE(reader.Next(&value));
   CHECK(value.overlong());
-  CHECK(value.text.size() == net::kLineBytesMax);
+  CHECK(value.text.size() == kLineBytesMax);
   REQUIRE(reader.Next(&value));
   CHECK(value.text == "\"b\"");
 }

@@ -1,13 +1,10 @@
-#include "net/file/line_reader.h"
+#include "storage/format/line_reader.h"
 
 #include "cmd/load/input.h"
 #include "tests/support/catch.h"
 
 namespace trifecta::cmd {
 namespace {
-
-using net::Line;
-using net::LineReader;
 
 // An input that comes in given pieces.
 class Pieces final : public Input {
@@ -71,7 +68,7 @@ TEST_CASE("a byte order mark is part of its line, at the start too") {
 }
 
 TEST_CASE("an overlong line is handed over in pieces, and only its first part is held") {
-  const std::string long_line(3 * net::kLineBytesMax + 7, 'x');
+  const std::string long_line(3 * kLineBytesMax + 7, 'x');
   Pieces input({"a\n" + long_line.substr(0, 10), long_line.substr(10) + "\nb\n"});
   LineReader reader(input.source(), '\n');
   std::string pieces;
@@ -83,7 +80,7 @@ TEST_CASE("an overlong line is handed over in pieces, and only its first part is
   CHECK(line.overlong());
   CHECK(line.number == 2);
   CHECK(line.bytes == long_line.size());
-  CHECK(line.text.size() == net::kLineBytesMax);
+  CHECK(line.text.size() == kLineBytesMax);
   CHECK(pieces == long_line);
   REQUIRE(reader.Next(&line));
   CHECK(line.text == "b");

@@ -2,8 +2,8 @@
 #include "cmd/load/list_kind.h"
 
 #include "cmd/load/text_line.h"
-#include "net/file/encoding.h"
 #include "storage/base/text.h"
+#include "storage/format/encoding.h"
 #include "tests/support/catch.h"
 
 namespace trifecta::cmd {
@@ -420,7 +420,7 @@ TEST_CASE("encodings are told apart by the words of a list") {
   };
   for (const auto& row : rows) {
     INFO(row.encoding);
-    CHECK(net::GuessEncoding(row.text) == row.encoding);
+    CHECK(GuessEncoding(row.text) == row.encoding);
   }
 }
 

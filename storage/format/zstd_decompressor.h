@@ -3,9 +3,9 @@
 
 #include <memory>
 
-#include "net/decompressor.h"
+#include "storage/format/decompressor.h"
 
-namespace trifecta::net {
+namespace trifecta {
 
 // The window is what a decoder has to keep in memory. RFC 9659 lets a receiver of Content-Encoding:
 // zstd refuse more than this; `zstd -19` needs just as much, `--ultra` and `--long` more.
@@ -30,4 +30,4 @@ class ZstdDecompressor : public Decompressor {
   Status failure_;         // for good
 };
 
-}  // namespace trifecta::net
+}  // namespace trifecta

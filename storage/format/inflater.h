@@ -7,10 +7,10 @@
 #include <span>
 #include <string_view>
 
-#include "net/decompressor.h"
 #include "storage/base/status.h"
+#include "storage/format/decompressor.h"
 
-namespace trifecta::net {
+namespace trifecta {
 
 // Takes one or more members, one after the other, and checks the checksum and length of each. Zeros
 // may follow the last member, as tapes pad files and as gzip itself accepts; anything else after a
@@ -36,4 +36,4 @@ class Inflater : public Decompressor {
   Status failure_;       // for good
 };
 
-}  // namespace trifecta::net
+}  // namespace trifecta

@@ -4,10 +4,10 @@
 #include <string>
 #include <string_view>
 
-#include "net/table/byte_source.h"
 #include "storage/base/status.h"
+#include "storage/format/byte_source.h"
 
-namespace trifecta::net {
+namespace trifecta {
 
 // The encoding that the byte order mark of `begin` names; empty for UTF-8 and without a mark.
 std::string_view EncodingOfMark(std::string_view begin);
@@ -27,4 +27,4 @@ bool HasOnlyCarriageReturns(std::string_view begin);
 ByteSource WithoutCarriageReturns(std::string begin, ByteSource rest);
 bool HasDoubledCarriageReturns(std::string_view begin);
 
-}  // namespace trifecta::net
+}  // namespace trifecta

@@ -12,11 +12,11 @@
 #include <string_view>
 #include <vector>
 
-#include "net/table/byte_source.h"
+#include "storage/format/byte_source.h"
 
 struct csv_parser;
 
-namespace trifecta::net {
+namespace trifecta {
 
 inline constexpr size_t kRowBytesMax = size_t{1} << 20;
 // The separator of a table with one column. UTF-8 never has this byte.
@@ -86,4 +86,4 @@ class CsvReader {
   Status status_;
 };
 
-}  // namespace trifecta::net
+}  // namespace trifecta

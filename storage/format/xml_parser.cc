@@ -1,4 +1,4 @@
-#include "net/file/xml_parser.h"
+#include "storage/format/xml_parser.h"
 
 #include <expat.h>
 #include <malloc.h>
@@ -9,7 +9,7 @@
 
 #include "storage/base/text.h"
 
-namespace trifecta::net {
+namespace trifecta {
 namespace {
 
 // Expat keeps an unfinished tag, and the names of the open elements, in memory.
@@ -113,4 +113,4 @@ void XmlParser::Fail(Status status) {
   XML_StopParser(parser_, XML_FALSE);
 }
 
-}  // namespace trifecta::net
+}  // namespace trifecta

@@ -8,10 +8,10 @@
 #include <string_view>
 #include <utility>
 
-#include "net/file/line.h"
-#include "net/table/byte_source.h"
+#include "storage/format/byte_source.h"
+#include "storage/format/line.h"
 
-namespace trifecta::net {
+namespace trifecta {
 
 class LineReader {
  public:
@@ -41,4 +41,4 @@ class LineReader {
   Status status_;
 };
 
-}  // namespace trifecta::net
+}  // namespace trifecta

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <string_view>
 
-namespace trifecta::net {
+namespace trifecta {
 
 // The usual limit of a line, which is also that of a bulk request.
 inline constexpr size_t kLineBytesMax = size_t{64} << 10;
@@ -20,4 +20,4 @@ struct Line {
   bool overlong() const { return bytes > text.size(); }
 };
 
-}  // namespace trifecta::net
+}  // namespace trifecta

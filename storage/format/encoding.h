@@ -5,7 +5,7 @@
 #include <cstddef>
 #include <string_view>
 
-namespace trifecta::net {
+namespace trifecta {
 
 // The most likely encoding, by the name that iconv has for it. A guess: several encodings of one
 // script (ISO-8859-1 and -15, for example) differ in a few characters only.
@@ -22,4 +22,4 @@ std::string_view GuessCodePage(std::string_view text);
 // same.
 size_t CountLetterParts(std::string_view text);
 
-}  // namespace trifecta::net
+}  // namespace trifecta

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-namespace trifecta::net {
+namespace trifecta {
 
 // A sheet's text is UTF-8, which never has this byte.
 inline constexpr char kFailedCellMark = '\xfd';
@@ -20,4 +20,4 @@ inline std::string WithoutFailedCellMarks(std::string_view csv) {
   return text;
 }
 
-}  // namespace trifecta::net
+}  // namespace trifecta

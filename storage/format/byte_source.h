@@ -7,7 +7,7 @@
 
 #include "storage/base/status.h"
 
-namespace trifecta::net {
+namespace trifecta {
 
 // Returns the next bytes, which stay valid until the next call; none at the end.
 using ByteSource = std::function<Result<std::string_view>()>;
@@ -20,4 +20,4 @@ inline ByteSource SourceOf(std::string_view first, ByteSource rest = nullptr) {
   };
 }
 
-}  // namespace trifecta::net
+}  // namespace trifecta

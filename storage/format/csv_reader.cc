@@ -1,4 +1,4 @@
-#include "net/table/csv_reader.h"
+#include "storage/format/csv_reader.h"
 
 #include <csv.h>
 
@@ -7,7 +7,7 @@
 
 #include "storage/base/text.h"
 
-namespace trifecta::net {
+namespace trifecta {
 
 bool CsvRow::is_blank() const {
   return problem.ok() && std::ranges::all_of(cells, &std::string_view::empty);
@@ -154,4 +154,4 @@ CsvReader::Parsed CsvReader::ParseLine(std::string_view line) {
   return complete_ ? Parsed::kComplete : Parsed::kOpen;
 }
 
-}  // namespace trifecta::net
+}  // namespace trifecta

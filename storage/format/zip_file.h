@@ -13,7 +13,7 @@
 
 struct archive;
 
-namespace trifecta::net {
+namespace trifecta {
 
 inline constexpr std::string_view kZipMagic = "PK\x03\x04";
 
@@ -52,4 +52,4 @@ class ZipFile {
   std::map<std::string, uint64_t, std::less<>> members_;
 };
 
-}  // namespace trifecta::net
+}  // namespace trifecta

@@ -1,4 +1,4 @@
-#include "net/file/zip_file.h"
+#include "storage/format/zip_file.h"
 
 #include <archive.h>
 #include <archive_entry.h>
@@ -10,7 +10,7 @@
 
 #include "storage/base/text.h"
 
-namespace trifecta::net {
+namespace trifecta {
 namespace {
 
 constexpr size_t kZipMembersMax = 100'000;
@@ -92,4 +92,4 @@ Status ZipFile::Damage() const {
                                            text == nullptr ? "cannot be read" : text, ")")};
 }
 
-}  // namespace trifecta::net
+}  // namespace trifecta

@@ -1,4 +1,4 @@
-#include "net/inflater.h"
+#include "storage/format/inflater.h"
 
 #include <zlib.h>
 
@@ -7,7 +7,7 @@
 
 #include "storage/base/text.h"
 
-namespace trifecta::net {
+namespace trifecta {
 namespace {
 
 // zlib's: 15 bits of window, and 16 to read gzip's header and trailer and nothing else.
@@ -80,4 +80,4 @@ Status Inflater::CheckEnd() const {
   return {StatusCode::kDataDamaged, "the gzip data is truncated"};
 }
 
-}  // namespace trifecta::net
+}  // namespace trifecta

@@ -1,4 +1,4 @@
-#include "net/file/number_formats.h"
+#include "storage/format/number_formats.h"
 
 #include <algorithm>
 #include <array>
@@ -9,7 +9,7 @@
 #include "storage/base/ascii.h"
 #include "storage/base/text.h"
 
-namespace trifecta::net {
+namespace trifecta {
 namespace {
 
 // Excel's own limits are no higher.
@@ -119,4 +119,4 @@ std::optional<std::string> NumberFormats::ShowDays(const Format& format, double 
   return format.has_time ? iso : iso.substr(0, iso.find('T'));
 }
 
-}  // namespace trifecta::net
+}  // namespace trifecta

@@ -1,4 +1,4 @@
-#include "net/file/json_reader.h"
+#include "storage/format/json_reader.h"
 
 #include <algorithm>
 #include <cassert>
@@ -7,7 +7,7 @@
 #include "storage/base/text.h"
 #include "storage/json/json.h"
 
-namespace trifecta::net {
+namespace trifecta {
 namespace {
 
 // Ends numbers, true, false and null, and stands between values.
@@ -253,4 +253,4 @@ bool IsAsideName(std::string_view name) {
   return std::ranges::count(kAsides, name) > 0;
 }
 
-}  // namespace trifecta::net
+}  // namespace trifecta

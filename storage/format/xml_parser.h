@@ -8,7 +8,7 @@
 
 struct XML_ParserStruct;
 
-namespace trifecta::net {
+namespace trifecta {
 
 // A subclass receives the events. Names come without their namespace prefixes. A document type
 // declaration is refused, so there are no entities to expand.
@@ -40,4 +40,4 @@ class XmlParser {
   Status failure_;
 };
 
-}  // namespace trifecta::net
+}  // namespace trifecta

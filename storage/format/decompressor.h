@@ -7,7 +7,7 @@
 
 #include "storage/base/status.h"
 
-namespace trifecta::net {
+namespace trifecta {
 
 // One thread at a time.
 class Decompressor {
@@ -25,4 +25,4 @@ class Decompressor {
   virtual Status CheckEnd() const = 0;
 };
 
-}  // namespace trifecta::net
+}  // namespace trifecta

@@ -1,8 +1,8 @@
-#include "net/file/line_reader.h"
+#include "storage/format/line_reader.h"
 
 #include <algorithm>
 
-namespace trifecta::net {
+namespace trifecta {
 bool LineReader::Next(Line* line) {
   if (piece_.empty() && !Refill()) return false;
   const size_t length = piece_.find(terminator_);
@@ -54,4 +54,4 @@ bool LineReader::NextAcrossPieces(Line* line) {
   }
 }
 
-}  // namespace trifecta::net
+}  // namespace trifecta

@@ -1,4 +1,4 @@
-#include "net/zstd_decompressor.h"
+#include "storage/format/zstd_decompressor.h"
 
 #include <zstd.h>
 #include <zstd_errors.h>
@@ -7,7 +7,7 @@
 
 #include "storage/base/text.h"
 
-namespace trifecta::net {
+namespace trifecta {
 namespace {
 
 Status Failure(size_t result) {
@@ -61,4 +61,4 @@ Status ZstdDecompressor::CheckEnd() const {
   return {StatusCode::kDataDamaged, "the zstd data is truncated"};
 }
 
-}  // namespace trifecta::net
+}  // namespace trifecta

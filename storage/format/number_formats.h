@@ -9,9 +9,9 @@
 #include <string_view>
 #include <vector>
 
-#include "net/file/xml_parser.h"
+#include "storage/format/xml_parser.h"
 
-namespace trifecta::net {
+namespace trifecta {
 
 // Parses the workbook's styles.
 class NumberFormats final : public XmlParser {
@@ -41,4 +41,4 @@ class NumberFormats final : public XmlParser {
   std::vector<const Format*> styles_;
 };
 
-}  // namespace trifecta::net
+}  // namespace trifecta

@@ -10,11 +10,11 @@
 #include <string_view>
 #include <vector>
 
-#include "net/file/workbook.h"
-#include "net/file/zip_file.h"
-#include "net/table/byte_source.h"
+#include "storage/format/byte_source.h"
+#include "storage/format/workbook.h"
+#include "storage/format/zip_file.h"
 
-namespace trifecta::net {
+namespace trifecta {
 
 // How much of a text is examined: enough that a hundred thousand words tell their encoding.
 inline constexpr size_t kSampleBytes = size_t{1} << 20;
@@ -99,4 +99,4 @@ class FileText {
 // The sample up to its last line break, unless it `is_whole` or has none.
 std::string_view WholeLinesOf(std::string_view sample, bool is_whole);
 
-}  // namespace trifecta::net
+}  // namespace trifecta

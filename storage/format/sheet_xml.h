@@ -10,10 +10,10 @@
 #include <utility>
 #include <vector>
 
-#include "net/file/number_formats.h"
-#include "net/file/xml_parser.h"
+#include "storage/format/number_formats.h"
+#include "storage/format/xml_parser.h"
 
-namespace trifecta::net {
+namespace trifecta {
 
 // Excel's own limits; a cell has up to 32,767 characters.
 inline constexpr size_t kSheetRowsMax = 1'048'576;
@@ -67,7 +67,7 @@ struct SheetOptions {
 };
 
 // Writes a sheet as CSV, with a row for each of the sheet's rows from the first. A formula gives
-// its stored result. See net/table/failed_cell.h for other cells.
+// its stored result. See storage/format/failed_cell.h for other cells.
 class SheetParser final : public CellTextParser {
  public:
   // All pointers outlive this. Complete rows are appended to `csv`.
@@ -100,4 +100,4 @@ class SheetParser final : public CellTextParser {
   size_t cells_ = 1, widest_ = 1;                 // of `row_`, and of all rows
 };
 
-}  // namespace trifecta::net
+}  // namespace trifecta

@@ -1,4 +1,4 @@
-#include "net/file/encoding.h"
+#include "storage/format/encoding.h"
 
 #include <iconv.h>
 
@@ -9,7 +9,7 @@
 #include <span>
 #include <string>
 
-namespace trifecta::net {
+namespace trifecta {
 namespace {
 
 bool IsWithin(uint8_t byte, uint8_t low, uint8_t high) { return byte >= low && byte <= high; }
@@ -217,4 +217,4 @@ size_t CountLetterParts(std::string_view text) {
   return parts;
 }
 
-}  // namespace trifecta::net
+}  // namespace trifecta

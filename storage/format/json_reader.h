@@ -8,10 +8,10 @@
 #include <utility>
 #include <vector>
 
-#include "net/file/line.h"
-#include "net/table/byte_source.h"
+#include "storage/format/byte_source.h"
+#include "storage/format/line.h"
 
-namespace trifecta::net {
+namespace trifecta {
 
 // Finds where values begin and end; whether they are sound is for their parser to say. One thread.
 class JsonReader {
@@ -113,4 +113,4 @@ std::vector<std::string> NamesOfArrays(std::string_view text);
 // Whether such an array usually accompanies the records, as "errors" does.
 bool IsAsideName(std::string_view name);
 
-}  // namespace trifecta::net
+}  // namespace trifecta

@@ -1,4 +1,4 @@
-#include "net/file/workbook.h"
+#include "storage/format/workbook.h"
 
 #include <algorithm>
 #include <climits>
@@ -8,12 +8,12 @@
 #include <utility>
 #include <vector>
 
-#include "net/file/sheet_xml.h"
-#include "net/file/xml_parser.h"
 #include "storage/base/letter_case.h"
 #include "storage/base/text.h"
+#include "storage/format/sheet_xml.h"
+#include "storage/format/xml_parser.h"
 
-namespace trifecta::net {
+namespace trifecta {
 namespace {
 
 constexpr std::string_view kWorkbookPart = "xl/workbook.xml";
@@ -272,4 +272,4 @@ Result<OpenedSheet> OpenSheet(std::unique_ptr<ZipFile> zip, const std::string& n
   return opened;
 }
 
-}  // namespace trifecta::net
+}  // namespace trifecta

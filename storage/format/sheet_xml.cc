@@ -1,4 +1,4 @@
-#include "net/file/sheet_xml.h"
+#include "storage/format/sheet_xml.h"
 
 #include <utf8proc.h>
 
@@ -7,11 +7,11 @@
 #include <charconv>
 #include <utility>
 
-#include "net/table/csv_reader.h"
-#include "net/table/failed_cell.h"
 #include "storage/base/text.h"
+#include "storage/format/csv_reader.h"
+#include "storage/format/failed_cell.h"
 
-namespace trifecta::net {
+namespace trifecta {
 namespace {
 
 Status InvalidSheet(std::string_view cause) {
@@ -236,4 +236,4 @@ void SheetParser::AppendCell(size_t column, std::string_view text) {
   }
 }
 
-}  // namespace trifecta::net
+}  // namespace trifecta

@@ -5,11 +5,11 @@
 #include <memory>
 #include <string>
 
-#include "net/file/zip_file.h"
-#include "net/table/byte_source.h"
 #include "storage/base/status.h"
+#include "storage/format/byte_source.h"
+#include "storage/format/zip_file.h"
 
-namespace trifecta::net {
+namespace trifecta {
 
 struct OpenedSheet {
   ByteSource csv;
@@ -33,4 +33,4 @@ Result<OpenedSheet> OpenSheet(std::unique_ptr<ZipFile> zip, const std::string& n
                               const std::string& sheet, bool as_shown,
                               const std::function<Status(size_t bytes)>& reserve = nullptr);
 
-}  // namespace trifecta::net
+}  // namespace trifecta

@@ -1,4 +1,4 @@
-#include "net/file/decoded_text.h"
+#include "storage/format/decoded_text.h"
 
 #include <iconv.h>
 
@@ -11,7 +11,7 @@
 #include "storage/base/ascii.h"
 #include "storage/base/text.h"
 
-namespace trifecta::net {
+namespace trifecta {
 namespace {
 
 // `convert(from, to)` leaves an incomplete character in `from`. `to` is empty.
@@ -92,4 +92,4 @@ bool HasOnlyCarriageReturns(std::string_view begin) {
   return begin.find('\n') == std::string_view::npos && std::ranges::count(begin, '\r') > 1;
 }
 
-}  // namespace trifecta::net
+}  // namespace trifecta

@@ -1,15 +1,15 @@
-#include "net/file/file_text.h"
+#include "storage/format/file_text.h"
 
 #include <algorithm>
 #include <cassert>
 #include <utility>
 
-#include "net/file/decoded_text.h"
-#include "net/file/encoding.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
+#include "storage/format/decoded_text.h"
+#include "storage/format/encoding.h"
 
-namespace trifecta::net {
+namespace trifecta {
 
 std::string_view WholeLinesOf(std::string_view sample, bool is_whole) {
   const size_t last = is_whole ? std::string_view::npos : sample.rfind('\n');
@@ -125,4 +125,4 @@ ByteSource FileText::Reread() {
   };
 }
 
-}  // namespace trifecta::net
+}  // namespace trifecta
