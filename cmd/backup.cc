@@ -11,11 +11,11 @@
 #include "cmd/cluster_document.h"
 #include "cmd/load/load_summary.h"
 #include "cmd/load/progress.h"
-#include "net/entry_json.h"
 #include "net/protocol_version.h"
 #include "storage/base/clock.h"
 #include "storage/base/origin.h"
 #include "storage/base/text.h"
+#include "storage/record/entry_json.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -53,7 +53,7 @@ class Backup {
  private:
   // A collection, read ahead by another thread.
   struct Prefetched {
-    std::vector<net::WordObject> entries;
+    std::vector<WordObject> entries;
     bool complete = false;  // false: it is large, or a request failed
   };
 
@@ -104,7 +104,7 @@ class Backup {
     const uint64_t highest = has_expiry_ && is_output() ? kExpiryBackupFormat : 2;
     for (const bool blocked : {true, false}) {
       if (needed_format_ >= highest || (!blocked && !is_output())) break;
-      const auto look = [&](const net::WordObject& word) {
+      const auto look = [&](const WordObject& word) {
         return RaiseFormat(std::max<uint64_t>(WordFormat(word), blocked ? 2 : 1), highest);
       };
       const Status read = client.ExportAll("", false, look, blocked);
@@ -146,7 +146,7 @@ class Backup {
       highest = ItemFormat(has_names ? kNeedOfNamedDetails : kNeedOfOrigins);
     }
     if (!is_output() || needed_format_ >= highest) return Status::Ok();
-    const auto look = [&](const net::WordObject& entry) {
+    const auto look = [&](const WordObject& entry) {
       return RaiseFormat(WordFormat(entry), highest);
     };
     const Status read =
@@ -226,7 +226,7 @@ class Backup {
     return kExitDone;
   }
 
-  Status WriteEntry(BackupWriter* writer, const net::WordObject& entry) {
+  Status WriteEntry(BackupWriter* writer, const WordObject& entry) {
     const bool blocked = entry.blocked.value_or(false);
     TRIFECTA_RETURN_IF_ERROR(Require(WordFormat(entry)));
     return taken_ = writer->Add(entry.word, entry.weight.value_or(0), entry.value, blocked,
@@ -241,7 +241,7 @@ class Backup {
       const auto shown = client.ShowCollection(selected);
       return shown.ok() ? StreamCollection(writer, *shown) : shown.status();
     }
-    const auto write = [&](const net::WordObject& entry) { return WriteEntry(writer, entry); };
+    const auto write = [&](const WordObject& entry) { return WriteEntry(writer, entry); };
     if (!has_features_) return client.ExportAll("", true, write);
     TRIFECTA_RETURN_IF_ERROR(ExportCollection(&client, "", write));
     if (head_.format == 1) return Status::Ok();
@@ -267,7 +267,7 @@ class Backup {
   static bool Prefetch(net::Client* client, const net::CollectionInfo& listed, Prefetched* to) {
     if (listed.settings != net::ShownSettings({})) return true;  // it may need a later format
     size_t bytes = 0;
-    const Status read = ExportCollection(client, listed.name, [&](const net::WordObject& entry) {
+    const Status read = ExportCollection(client, listed.name, [&](const WordObject& entry) {
       to->entries.push_back(entry);
       bytes += sizeof entry + entry.word.size() + entry.value.size();
       return bytes <= kPrefetchBytes ? Status::Ok() : Status(StatusCode::kTooLarge, "");
@@ -304,7 +304,7 @@ class Backup {
       if (std::exchange(begun, true)) return Status::Ok();
       return taken_ = writer->BeginCollection(*collection);
     };
-    const auto write = [&](const net::WordObject& entry) {
+    const auto write = [&](const WordObject& entry) {
       TRIFECTA_RETURN_IF_ERROR(begin());
       return WriteEntry(writer, entry);
     };

@@ -10,12 +10,12 @@
 #include "cmd/cli/command.h"
 #include "daemon/upgrade/converted_view.h"
 #include "daemon/upgrade/directory_format.h"
-#include "net/entry_json.h"
 #include "storage/base/clock.h"
 #include "storage/base/decay.h"
 #include "storage/base/expiry.h"
 #include "storage/base/item.h"
 #include "storage/base/text.h"
+#include "storage/record/entry_json.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -134,11 +134,11 @@ std::vector<std::string> CollectionLines(const storage::CheckSummary& summary) {
 // Prints an entry as `load` reads it. Plain lines cannot hold values or blocks.
 void PrintSalvaged(Output* out, const Entry& entry, bool ndjson) {
   if (ndjson) {
-    net::WordObject word{std::string(entry.word), entry.weight, std::nullopt,
-                         std::string(JsonValueOf(entry.value))};
+    WordObject word{std::string(entry.word), entry.weight, std::nullopt,
+                    std::string(JsonValueOf(entry.value))};
     word.lifetime.expires = ExpiryOf(entry.value.bytes());
     if (entry.blocked) word.blocked = true;
-    out->Json(net::WordJson(word) + "\n");
+    out->Json(WordJson(word) + "\n");
   } else if (!entry.blocked) {
     out->Word(entry.word, '\n', entry.weight);
   }
@@ -146,7 +146,7 @@ void PrintSalvaged(Output* out, const Entry& entry, bool ndjson) {
 
 // The same for an item, with its weight as of now. A plain line holds the text.
 void PrintSalvagedItem(Output* out, const Entry& entry, bool ndjson) {
-  net::ItemObject object;
+  ItemObject object;
   object.item.id = entry.word;
   if (entry.blocked) object.blocked = true;
   if (!entry.blocked || !entry.value.empty()) {
@@ -155,7 +155,7 @@ void PrintSalvagedItem(Output* out, const Entry& entry, bool ndjson) {
                         .CountOf(entry.weight, SystemClock()->WallMilliseconds());
   }
   if (ndjson) {
-    out->Json(net::ItemJson(object) + "\n");
+    out->Json(ItemJson(object) + "\n");
   } else if (!entry.blocked) {
     out->Word(object.item.text, '\n', object.weight.value_or(0));
   }

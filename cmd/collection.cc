@@ -8,11 +8,11 @@
 #include "cmd/cli/table.h"
 #include "cmd/load/settings_change.h"
 #include "cmd/rederive.h"
-#include "net/fields_setting.h"
 #include "storage/base/key.h"
 #include "storage/base/text.h"
 #include "storage/json/json.h"
 #include "storage/json/json_source.h"
+#include "storage/record/fields_setting.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -129,7 +129,7 @@ int RunCollectionSet(Context& context) {
   if (arguments.Has("no-wait") && !rederives)
     return context.FailUsage(InvalidArgument("--no-wait requires --rederive"));
   std::string& text = values.begin()->second;
-  if (rederives) text = net::WithMember(WithoutJsonSpace(text), "rederive", "true");
+  if (rederives) text = WithMember(WithoutJsonSpace(text), "rederive", "true");
   if (arguments.Has("dry-run")) return PreviewFields(context, name, text);
   if (sets_fields) NoteOnFields(context, name, text);
   const auto changed = context.client().ChangeCollection(name, values);
@@ -147,7 +147,7 @@ int RunCollectionSet(Context& context) {
     out.Note("note: " + note);
   if (out.json()) {
     out.Data(CollectionJson(*changed).EndObject().Take() + "\n");
-  } else if (sets_fields && !net::Rederives(changed->fields())) {
+  } else if (sets_fields && !Rederives(changed->fields())) {
     out.Note("note: only later writes follow these fields; for the stored items, add --rederive");
   }
   return kExitDone;

@@ -5,8 +5,8 @@
 
 #include "cmd/cli/command.h"
 #include "cmd/cli/shell_line.h"
-#include "net/entry_json.h"
 #include "storage/base/text.h"
+#include "storage/record/entry_json.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -63,7 +63,7 @@ std::vector<std::string> MatchingCollections(Context* context, const std::string
 
 std::vector<std::string> MatchingIds(Context* context, const std::string& begin) {
   std::vector<std::string> ids;
-  const Status read = context->client().Export(begin, "", false, [&](const net::WordObject& entry) {
+  const Status read = context->client().Export(begin, "", false, [&](const WordObject& entry) {
     if (ids.size() == kOfferedWords) return Status(StatusCode::kCancelled, "");
     ids.push_back(entry.word);
     return Status::Ok();

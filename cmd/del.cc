@@ -8,10 +8,10 @@
 #include "cmd/load/load_failure.h"
 #include "cmd/tag_option.h"
 #include "cmd/words.h"
-#include "net/entry_json.h"
 #include "net/limits.h"
 #include "storage/base/tags.h"
 #include "storage/base/text.h"
+#include "storage/record/entry_json.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -34,8 +34,8 @@ std::optional<Error> DeleteSelected(Context& context, uint64_t* deleted) {
       options.scope.generation = client.exported_generation();
       queue.emplace(options, send, net::kBulkBatchWords, true, count);
     }
-    return queue->Add(net::ItemJson({{entry.word, {}}})) ? Status::Ok()
-                                                         : Status(StatusCode::kCancelled, "");
+    return queue->Add(ItemJson({{entry.word, {}}})) ? Status::Ok()
+                                                    : Status(StatusCode::kCancelled, "");
   });
   const std::optional<net::Problem> problem = queue ? queue->Finish() : std::nullopt;
   if (read.ok() && !problem) return std::nullopt;

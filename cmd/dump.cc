@@ -1,9 +1,9 @@
 #include "cmd/cli/command.h"
 #include "cmd/tag_option.h"
 #include "cmd/word_hints.h"
-#include "net/entry_json.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
+#include "storage/record/entry_json.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -46,17 +46,16 @@ class Dump {
     bool printed;
     if (word.item) {
       has_items_ = true;
-      const std::string item = is_later
-                                   ? std::string(word.line)
-                                   : net::ItemJson({*word.item, word.weight, {}, word.blocked});
+      const std::string item =
+          is_later ? std::string(word.line) : ItemJson({*word.item, word.weight, {}, word.blocked});
       printed = out_.json() ? out_.Data((count_ > 0 ? "," : DumpJsonBegin(true)) + item)
                             : out_.Json(item + terminator_);
     } else if (ndjson_) {
-      printed = out_.Json((is_later ? std::string(word.line) : net::WordJson(word)) + "\n");
+      printed = out_.Json((is_later ? std::string(word.line) : WordJson(word)) + "\n");
     } else if (out_.json()) {
       std::string text(count_ > 0 ? "," : DumpJsonBegin(false));
       if (weights_)
-        text += net::WordJson({word.word, word.weight.value_or(0), {}, "", {}, word.lifetime});
+        text += WordJson({word.word, word.weight.value_or(0), {}, "", {}, word.lifetime});
       if (!weights_) AppendJsonString(&text, word.word);
       printed = out_.Data(text);
     } else {

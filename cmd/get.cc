@@ -1,15 +1,15 @@
 #include "cmd/cli/command.h"
 #include "cmd/word_hints.h"
-#include "net/entry_json.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
+#include "storage/record/entry_json.h"
 
 namespace trifecta::cmd {
 namespace {
 
 void PrintValue(Output* out, const std::string& word, const std::string& value) {
   // Unlike ParseJson, this decodes any string, also one with \u0000.
-  const auto text = net::ParseWordObject(StrCat(R"({"word":)", value, "}"));
+  const auto text = ParseWordObject(StrCat(R"({"word":)", value, "}"));
   if (value.empty()) {
     out->Note(StrCat(Quoted(word), " has no value"));
   } else if (text.ok()) {
@@ -45,7 +45,7 @@ void PrintItem(Output* out, const net::WordLookup& entry, bool weights) {
 
 std::string LookupJson(const std::string& word, const net::WordLookup& entry, bool is_item) {
   if (is_item && entry.found) {
-    std::string json = net::ItemJson({entry.item, entry.weight, {}, {}});
+    std::string json = ItemJson({entry.item, entry.weight, {}, {}});
     return json.insert(json.size() - 1, R"(,"found":true)");
   }
   JsonWriter json;
@@ -90,7 +90,7 @@ int RunGet(Context& context) {
     } else if (found && only_value) {
       PrintValue(&out, word, entry->value);
     } else if (found && items && records) {
-      out.Json(net::ItemJson({entry->item, entry->weight}) + "\n");
+      out.Json(ItemJson({entry->item, entry->weight}) + "\n");
     } else if (found && items) {
       PrintItem(&out, *entry, weights);
     } else if (found) {

@@ -18,7 +18,7 @@ int RunIncrement(Context& context) {
   }
   const Result<uint64_t> by = arguments.size() > 1 ? ParseWeight(arguments[1]) : uint64_t{1};
   if (!by.ok()) return context.FailUsage(by.status());
-  const Result<net::Lifetime> lifetime = LifetimeOf(context.arguments());
+  const Result<Lifetime> lifetime = LifetimeOf(context.arguments());
   if (!lifetime.ok()) return context.FailUsage(lifetime.status());
   bool blocked = false;
   const auto weight = context.client().Increment(word, *by, context.arguments().Has("existing"),

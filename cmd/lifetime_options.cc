@@ -19,7 +19,7 @@ Result<uint64_t> ParseLifetime(std::string_view flag, std::string_view text) {
       StrCat(flag, " ", Quoted(text), ": expected a duration such as 90s, 15m, 1h or 30d"));
 }
 
-Result<net::Lifetime> LifetimeOf(const Arguments& arguments) {
+Result<Lifetime> LifetimeOf(const Arguments& arguments) {
   if (arguments.Has("ttl")) {
     if (arguments.Has("expires"))
       return InvalidArgument("--ttl and --expires cannot be used together");
@@ -27,13 +27,13 @@ Result<net::Lifetime> LifetimeOf(const Arguments& arguments) {
     const uint64_t seconds = ParseDecimal<uint64_t>(text).value_or(0);
     const Result<uint64_t> ttl = seconds > 0 ? seconds : ParseLifetime("--ttl", text);
     if (!ttl.ok()) return ttl.status();
-    if (*ttl <= kTtlMax) return net::Lifetime{.ttl = *ttl};
+    if (*ttl <= kTtlMax) return Lifetime{.ttl = *ttl};
     return InvalidArgument(
         StrCat("--ttl ", Quoted(text), ": the limit is ", kTtlMax / 86'400, "d"));
   }
   const std::string text = arguments.Value("expires", "never");
-  if (text == "never") return net::Lifetime();
-  if (const auto time = ParseUtcTime(text)) return net::Lifetime{.expires = *time};
+  if (text == "never") return Lifetime();
+  if (const auto time = ParseUtcTime(text)) return Lifetime{.expires = *time};
   return InvalidArgument(StrCat(
       "--expires ", Quoted(text),
       ": expected a time such as 2027-01-31T00:00:00Z, or never; for a duration, use --ttl"));

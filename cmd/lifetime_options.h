@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "cmd/cli/options.h"
-#include "net/entry_json.h"
+#include "storage/record/entry_json.h"
 
 namespace trifecta::cmd {
 
@@ -13,6 +13,6 @@ namespace trifecta::cmd {
 Result<uint64_t> ParseLifetime(std::string_view flag, std::string_view text);
 
 // Reads --ttl and --expires. `--expires never` gives an empty result, like neither.
-Result<net::Lifetime> LifetimeOf(const Arguments& arguments);
+Result<Lifetime> LifetimeOf(const Arguments& arguments);
 
 }  // namespace trifecta::cmd

@@ -22,17 +22,17 @@ LoadFormat FormatOf(const Arguments& arguments) {
   return name == "ndjson" ? LoadFormat::kNdjson : LoadFormat::kAuto;
 }
 
-net::RecordRules FieldsOf(const Arguments& arguments, bool of_items = false) {
-  net::RecordRules fields{
+RecordRules FieldsOf(const Arguments& arguments, bool of_items = false) {
+  RecordRules fields{
       {arguments.Value("field"), arguments.Value("weight-field"), arguments.Value("id-field")}};
   fields.patches = fields.is_object_value = arguments.Has("update");
   fields.joined = arguments.Values("join-field");
   fields.merges = arguments.Has("records");
   fields.whole_record = arguments.Has("whole-record");
-  if (arguments.Has("search-all")) fields.search = {std::string(net::kEveryPath)};
+  if (arguments.Has("search-all")) fields.search = {std::string(kEveryPath)};
   fields.hidden = arguments.Values("hide-field");
   fields.discard = arguments.Values("discard-field");
-  if (arguments.Has("no-records")) fields.discard = {std::string(net::kEveryPath)};
+  if (arguments.Has("no-records")) fields.discard = {std::string(kEveryPath)};
   fields.items = of_items || arguments.Has("items") || fields.patches || fields.whole_record ||
                  !fields.joined.empty() || arguments.Has(kDetailsMember.load_option.key()) ||
                  arguments.Has(kLocationMember.load_option.key()) ||
@@ -101,7 +101,7 @@ Status ReadSyncOptions(const Arguments& arguments, LoadOptions* options) {
 }
 
 Status CheckRecordOptions(const Arguments& arguments, const LoadOptions& options) {
-  net::RecordRules roles = options.fields;
+  RecordRules roles = options.fields;
   roles.id.clear();
   if (roles.merges && !roles.patches)
     return Usage("--records requires --update; a load of items keeps records by itself");

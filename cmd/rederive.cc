@@ -6,10 +6,10 @@
 #include <utility>
 
 #include "cmd/load/progress.h"
-#include "net/fields_setting.h"
-#include "net/record/veil.h"
 #include "storage/base/text.h"
 #include "storage/json/json_source.h"
+#include "storage/record/fields_setting.h"
+#include "storage/record/veil.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -60,7 +60,7 @@ Result<std::string> PollDerivation(Context& context, const std::string& name) {
     if (stale.exchange(left) == left) {
       const auto found = client.FindCollection(name);
       if (!found.ok()) return found.status();
-      if (*found && !net::Rederives((*found)->fields()))
+      if (*found && !Rederives((*found)->fields()))
         return Status(StatusCode::kConflict, "fields without rederive have stopped the work");
     }
     if (!context.Pause(pause)) return Status(StatusCode::kCancelled, "interrupted");
@@ -99,10 +99,10 @@ void NoteOnFields(Context& context, const std::string& name, const std::string& 
   // Older nodes have no previews, and would take the whole timeout to say so.
   const auto found = context.client().FindCollection(name);
   if (!found.ok() || !*found) return;
-  if (const auto note = net::ShownDetailsNote((*found)->withheld_details, fields); !note.empty())
+  if (const auto note = ShownDetailsNote((*found)->withheld_details, fields); !note.empty())
     context.out().Note("note: " + Escaped(note));
   if (net::kRecordsSetting.In((*found)->settings) != "true" &&
-      net::LiftedPaths((*found)->fields(), "").empty())
+      LiftedPaths((*found)->fields(), "").empty())
     return;
   if (const auto preview = context.client().Preview(name, fields); preview.ok())
     PrintNotesOf(*preview, &context.out());

@@ -1,10 +1,10 @@
 #include "cmd/tag_option.h"
 
-#include "net/record/fields.h"
 #include "storage/base/item.h"
 #include "storage/base/nfc.h"
 #include "storage/base/tags.h"
 #include "storage/base/text.h"
+#include "storage/record/fields.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -13,7 +13,7 @@ namespace {
 bool IsExactTag(Context& context, std::string_view tag) {
   const auto found = context.client().FindCollection(context.settings().collection);
   return found.ok() && *found &&
-         net::FieldsOfSetting(net::kFieldsSetting.In((*found)->settings)).IsExact(tag);
+         FieldsOfSetting(net::kFieldsSetting.In((*found)->settings)).IsExact(tag);
 }
 
 }  // namespace

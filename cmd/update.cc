@@ -1,12 +1,12 @@
 #include "cmd/cli/command.h"
 #include "cmd/lifetime_options.h"
 #include "cmd/words.h"
-#include "net/item_patch.h"
-#include "net/named_details.h"
 #include "storage/base/nfc.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
 #include "storage/json/json_source.h"
+#include "storage/record/item_patch.h"
+#include "storage/record/named_details.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -20,21 +20,21 @@ Result<std::string> PatchOfArguments(const Arguments& arguments) {
     if (!weight.ok()) return weight.status().WithContext("option --weight");
     json.Key("weight").Number(*weight);
   }
-  const Result<net::Lifetime> lifetime = LifetimeOf(arguments);
+  const Result<Lifetime> lifetime = LifetimeOf(arguments);
   if (!lifetime.ok()) return lifetime.status();
   if (lifetime->ttl != 0) json.Key("ttl").Number(lifetime->ttl);
   for (const ItemMember& member : kItemMembers) {
     if (!arguments.Has(member.option.key())) continue;
-    net::ItemObject part;
+    ItemObject part;
     TRIFECTA_RETURN_IF_ERROR(ReadMemberOption(arguments, member, &part.item));
-    const std::string content(JsonMember(net::ItemJson(part), member.name));
+    const std::string content(JsonMember(ItemJson(part), member.name));
     json.Key(member.name).Raw(content.empty() ? "null" : content);
   }
   if (arguments.Has("detail")) {
     const Result<std::vector<Detail>> details = DetailsOfArguments(arguments);
     if (!details.ok()) return details.status();
     std::vector<std::string_view> names;
-    json.Key(net::kNamedDetailsName).BeginObject();
+    json.Key(kNamedDetailsName).BeginObject();
     for (const Detail& first : *details) {
       if (std::ranges::count(names, first.name) > 0) continue;
       json.Key(names.emplace_back(first.name)).BeginArray();
@@ -75,7 +75,7 @@ int RunUpdate(Context& context) {
   const std::string& id = context.arguments().positional[0];
   const Result<std::string> patch = PatchOfArguments(context.arguments());
   if (!patch.ok()) return context.FailUsage(patch.status());
-  if (const Status valid = net::ParseItemPatch(*patch, id).status(); !valid.ok()) {
+  if (const Status valid = ParseItemPatch(*patch, id).status(); !valid.ok()) {
     return out.Fail(
         {kExitRefused, "invalid_item", StrCat(Quoted(id), ": ", Escaped(valid.message())), ""});
   }

@@ -5,10 +5,10 @@
 #include "cmd/lifetime_options.h"
 #include "cmd/load/load_job.h"
 #include "cmd/word_hints.h"
-#include "net/entry_json.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
 #include "storage/base/word.h"
+#include "storage/record/entry_json.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -55,10 +55,10 @@ struct WordWrite {
   uint64_t weight = kNoWeight;
   std::string value{};          // JSON; empty: none
   std::optional<Item> parts{};  // of --id, --alias and --tag: each word is the text of an item
-  net::Lifetime lifetime{};
+  Lifetime lifetime{};
 
-  net::ItemObject ItemOf(const std::string& text) const {
-    net::ItemObject object{*parts};
+  ItemObject ItemOf(const std::string& text) const {
+    ItemObject object{*parts};
     if (weight != kNoWeight) object.weight = weight;
     if (parts->id.empty()) object.item.id = text;
     object.item.text = text;
@@ -82,11 +82,11 @@ Result<std::string> ValueOfArguments(const Context& context) {
   // Only the node knows whether a named collection holds words.
   const ItemMember& member =
       context.settings().collection.empty() ? kWordValueMember : kValueMember;
-  if (arguments.Has("value-json")) return net::ParseValue(arguments.Value("value-json"), member);
+  if (arguments.Has("value-json")) return ParseValue(arguments.Value("value-json"), member);
   if (!arguments.Has("value")) return std::string();
   const std::string text = arguments.Value("value");
   if (!IsValidUtf8(text)) return Status(StatusCode::kInvalidValue, "not valid UTF-8");
-  return net::ParseValue(JsonWriter().String(text).Take(), member);
+  return ParseValue(JsonWriter().String(text).Take(), member);
 }
 
 Result<std::optional<Item>> ItemPartsOf(const Context& context) {
@@ -260,7 +260,7 @@ Status ReadMemberOption(const Arguments& arguments, const ItemMember& member, It
   std::vector<std::string> strings = arguments.Values(member.option.key());
   if (member.type != ItemMember::kStrings) strings = {strings.back()};
   if (member.type == ItemMember::kJson) {
-    const Result<std::string> json = net::ParseValue(strings[0], member);
+    const Result<std::string> json = ParseValue(strings[0], member);
     if (!json.ok()) return json.status().WithContext(StrCat("option ", member.option.flag));
     strings = {*json};
   }
@@ -304,7 +304,7 @@ int ChangeWords(Context& context, WordChange change) {
                                StrCat("invalid value: ", Escaped(value.status().message())), ""});
   }
   write.value = std::move(*value);
-  const Result<net::Lifetime> lifetime = LifetimeOf(context.arguments());
+  const Result<Lifetime> lifetime = LifetimeOf(context.arguments());
   if (!lifetime.ok()) return context.FailUsage(lifetime.status());
   write.lifetime = *lifetime;
   Result<std::optional<Item>> parts = ItemPartsOf(context);

@@ -6,11 +6,11 @@
 #include <vector>
 
 #include "net/algolia_name.h"
-#include "net/fields_setting.h"
 #include "net/search_key.h"
 #include "storage/base/ascii.h"
 #include "storage/base/text.h"
 #include "storage/json/json.h"
+#include "storage/record/fields_setting.h"
 
 namespace trifecta::net {
 namespace {

@@ -5,9 +5,9 @@
 #include <variant>
 
 #include "net/algolia_name.h"
-#include "net/fields_setting.h"
 #include "storage/base/ascii.h"
 #include "storage/base/text.h"
+#include "storage/record/fields_setting.h"
 
 namespace trifecta::net {
 namespace {

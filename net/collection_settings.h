@@ -14,12 +14,12 @@
 #include <vector>
 
 #include "net/algolia_setting.h"
-#include "net/fields_history.h"
-#include "net/fields_setting.h"
 #include "net/language_setting.h"
 #include "net/protocol_version.h"
 #include "storage/base/key.h"
 #include "storage/json/json.h"
+#include "storage/record/fields_history.h"
+#include "storage/record/fields_setting.h"
 
 namespace trifecta::net {
 
@@ -126,7 +126,7 @@ inline constexpr const Setting& kFieldsSetting = SettingNamed("fields");
 inline constexpr const Setting& kTagStringsSetting = SettingNamed("tag_strings");
 inline constexpr const Setting& kRecordsSetting = SettingNamed("records");
 inline constexpr const Setting& kIndexSetting = SettingNamed("algolia");
-// The node maintains this one, see net/fields_history.h.
+// The node maintains this one, see storage/record/fields_history.h.
 inline constexpr const Setting& kWithheldSetting = SettingNamed("withheld");
 inline constexpr const Setting& kPrivateDetailsSetting = SettingNamed("private_details");
 

@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "net/collection_settings.h"
-#include "net/field_path.h"
-#include "net/fields_setting.h"
+#include "storage/record/field_path.h"
+#include "storage/record/fields_setting.h"
 
 namespace trifecta::net {
 

@@ -2,13 +2,13 @@
 
 #include <algorithm>
 
-#include "net/entry_json.h"
 #include "storage/base/crc32c.h"
 #include "storage/base/decay.h"
 #include "storage/base/entry.h"
 #include "storage/base/group_id.h"
 #include "storage/base/key.h"
 #include "storage/base/text.h"
+#include "storage/record/entry_json.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -160,13 +160,13 @@ Result<BackupEnd> ParseEndLine(std::string_view line, uint32_t crc) {
 
 std::string ItemField(const Item& item) {
   if (item.text.empty()) return "";
-  net::ItemObject object{item, {}, {}, {}};
+  ItemObject object{item, {}, {}, {}};
   object.item.id.clear();
-  return net::ItemJson(object);
+  return ItemJson(object);
 }
 
 Result<Item> ParseItemField(std::string_view id, std::string_view field) {
-  Result<net::ItemObject> object = net::ParseItemObject(field, id);
+  Result<ItemObject> object = ParseItemObject(field, id);
   if (!object.ok() || object->item.text.empty() || ItemField(object->item) != field) {
     return Status(StatusCode::kDataDamaged, "invalid item");
   }

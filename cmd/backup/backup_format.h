@@ -84,7 +84,7 @@ constexpr uint64_t ItemFormat(const ProtocolNeed& need) {
 }
 
 // The lowest format that holds a word of the default collection.
-inline uint64_t WordFormat(const net::WordObject& word) {
+inline uint64_t WordFormat(const WordObject& word) {
   if (word.lifetime.expires != 0) return kExpiryBackupFormat;
   return word.blocked == true || !word.value.empty() ? 2 : 1;
 }

@@ -9,7 +9,7 @@
 namespace trifecta::cmd {
 namespace {
 
-net::WordObject EntryOfItem(const net::ExportedEntry& exported, uint64_t* format) {
+WordObject EntryOfItem(const net::ExportedEntry& exported, uint64_t* format) {
   if (format != nullptr) *format = std::max(*format, ItemFormat(ProtocolNeedOf(*exported.item)));
   return {exported.word, exported.weight, {}, ItemField(*exported.item), exported.blocked};
 }
@@ -17,14 +17,14 @@ net::WordObject EntryOfItem(const net::ExportedEntry& exported, uint64_t* format
 }  // namespace
 
 Status ExportCollection(net::Client* client, const std::string& name,
-                        const std::function<Status(const net::WordObject& entry)>& sink,
+                        const std::function<Status(const WordObject& entry)>& sink,
                         bool raw_weights, uint64_t* format) {
   // The blocks are read before and after the words. With either read alone, a word that is blocked
   // or unblocked in between would be in neither list.
-  std::map<std::string, net::WordObject> blocks;
+  std::map<std::string, WordObject> blocks;
   const auto keep = [&](const net::ExportedEntry& block) {
-    net::WordObject& kept = blocks[block.word];
-    kept = block.item ? EntryOfItem(block, format) : net::WordObject(block);
+    WordObject& kept = blocks[block.word];
+    kept = block.item ? EntryOfItem(block, format) : WordObject(block);
     kept.blocked = true;
     return Status::Ok();
   };

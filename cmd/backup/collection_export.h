@@ -5,8 +5,8 @@
 #include <string>
 
 #include "net/client/client.h"
-#include "net/entry_json.h"
 #include "storage/base/status.h"
+#include "storage/record/entry_json.h"
 
 namespace trifecta::cmd {
 
@@ -16,7 +16,7 @@ namespace trifecta::cmd {
 // backup: see ItemField.
 // Before `sink` gets an item, `format` is raised to a backup format that holds it.
 Status ExportCollection(net::Client* client, const std::string& name,
-                        const std::function<Status(const net::WordObject& entry)>& sink,
+                        const std::function<Status(const WordObject& entry)>& sink,
                         bool raw_weights = false, uint64_t* format = nullptr);
 
 // Whether a read failed because its collection was dropped or replaced.

@@ -1,11 +1,11 @@
 #include "cmd/load/backup_reader.h"
 
 #include "cmd/cli/output.h"
-#include "net/entry_json.h"
 #include "storage/base/crc32c.h"
 #include "storage/base/entry.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
+#include "storage/record/entry_json.h"
 
 namespace trifecta::cmd {
 bool BackupReader::Next(BackupItem* item) {
@@ -80,8 +80,7 @@ Status BackupReader::ReadEntry(BackupItem* item) {
       Result<Item> parsed = ParseItemField(item->word, item->value);
       if (!parsed.ok()) return Corrupt(item->line);
       item->item = std::move(*parsed);
-    } else if (const auto value = net::ParseValue(item->value);
-               !value.ok() || *value != item->value) {
+    } else if (const auto value = ParseValue(item->value); !value.ok() || *value != item->value) {
       return Corrupt(item->line);
     }
   } else if (collection_.has_items()) {

@@ -4,14 +4,14 @@
 #include <vector>
 
 #include "cmd/cli/output.h"
-#include "net/record/column_names.h"
 #include "storage/base/text.h"
+#include "storage/record/column_names.h"
 
 namespace trifecta::cmd {
 namespace {
 
-std::string AdviceOnFinding(const net::Finding& finding) {
-  using net::Finding;
+std::string AdviceOnFinding(const Finding& finding) {
+  using Finding;
   switch (finding.kind) {
     case Finding::kRemark:
     case Finding::kLoss:
@@ -73,7 +73,7 @@ std::string AdviceOnUnfitInput(const net::FieldChoice& choice) {
 
 }  // namespace
 
-std::string WithAdvice(const net::Finding& finding) {
+std::string WithAdvice(const Finding& finding) {
   const std::string advice = AdviceOnFinding(finding);
   return StrCat(finding.sentence, advice.empty() ? "" : "; ", advice);
 }
@@ -83,7 +83,7 @@ std::string ListAtMost(std::span<const std::string> labels, size_t count) {
   return StrCat(StrJoin(labels.first(count), ", "), " and ", labels.size() - count, " more");
 }
 
-std::string DescribeRoles(const net::Fields& labels, bool items) {
+std::string DescribeRoles(const Fields& labels, bool items) {
   std::vector<std::string> roles;
   const auto add = [&roles](std::string_view role, const std::vector<std::string>& fields) {
     for (const std::string& label : fields) {
@@ -104,8 +104,8 @@ std::string DescribeRoles(const net::Fields& labels, bool items) {
   return StrJoin(roles, ", ");
 }
 
-std::string DescribeMembers(net::Fields fields) {
-  if (fields.weight == net::kNoWeightField) fields.weight.clear();
+std::string DescribeMembers(Fields fields) {
+  if (fields.weight == kNoWeightField) fields.weight.clear();
   for (std::string& tag : fields.members[kTagsMember]) tag.erase(0, tag.find('=') + 1);
   const auto quote = [](std::string& name) {
     if (!name.empty()) name = StrCat('\'', Escaped(name), '\'');
@@ -117,7 +117,7 @@ std::string DescribeMembers(net::Fields fields) {
   return DescribeRoles(fields, true);
 }
 
-std::string_view FateOfUnread(const net::RecordRules& fields) {
+std::string_view FateOfUnread(const RecordRules& fields) {
   if (fields.merges) return "merged into the records";
   if (!fields.search.empty()) return "not shown";
   return fields.has_records() ? "kept privately" : "not loaded";
@@ -129,7 +129,7 @@ std::string PrintedShellWord(std::string text) {
   return Escaped(text) == text ? word : Escaped(word);
 }
 
-std::string FlagsOf(const net::Fields& fields) {
+std::string FlagsOf(const Fields& fields) {
   std::string flags;
   const auto add = [&flags](std::string_view flag, const std::string& field) {
     if (!field.empty())
@@ -159,13 +159,13 @@ ListKind RefuseUnfitInput(std::string_view name, const net::FieldChoice& choice,
 
 void ReportChoice(const net::FieldChoice& choice, bool leaves_columns_out,
                   const LoadOptions& options, ListKind* kind) {
-  for (const net::Finding& note : choice.notes) kind->AddNote(Escaped(WithAdvice(note)));
-  kind->chosen = net::SettingOfFields(choice.fields);
+  for (const Finding& note : choice.notes) kind->AddNote(Escaped(WithAdvice(note)));
+  kind->chosen = SettingOfFields(choice.fields);
   if (choice.is_recalled || options.op != net::BulkOp::kAdd) return;
   kind->setting = kind->chosen;
   kind->unsearched = choice.unsearched;
   if (!choice.unread_location.empty()) {
-    net::Fields located;
+    Fields located;
     located.members[kLocationMember] = choice.unread_location;
     kind->AddNote("to search by distance, add" + FlagsOf(located));
   }
@@ -173,7 +173,7 @@ void ReportChoice(const net::FieldChoice& choice, bool leaves_columns_out,
     kind->AddNote("--whole-record keeps every column, as a value that search keys can read");
   const net::LoadHistory& history = options.target.history;
   if (!history.is_first && options.fields.has_column_flags() && history.stored &&
-      !IsSameName(net::SettingOfFields(*history.stored), kind->setting)) {
+      !IsSameName(SettingOfFields(*history.stored), kind->setting)) {
     kind->AddNote(
         "a load or sync without these flags uses the collection's fields, and so undoes "
         "this choice; to keep it, run: "
@@ -185,9 +185,9 @@ void ReportChoice(const net::FieldChoice& choice, bool leaves_columns_out,
 
 void NoteItemsFlag(std::span<const std::string> names, std::string_view weight,
                    const LoadOptions& options, ListKind* kind) {
-  const net::RecordRules& given = options.fields;
+  const RecordRules& given = options.fields;
   if (given.items || options.op != net::BulkOp::kAdd) return;
-  const net::Fields usual = given.WithUsualItemParts(names);
+  const Fields usual = given.WithUsualItemParts(names);
   // Once this load has made it a collection of words, it takes no items.
   const auto& collection = options.target.collection;
   const bool makes_words =
@@ -203,7 +203,7 @@ void NoteItemsFlag(std::span<const std::string> names, std::string_view weight,
   } else if (usual.members != given.members) {
     kind->AddNote("to load items with their tags and aliases, add --items" + drop);
   }
-  if (given.weight.empty() && net::MatchWeightName(weight) != net::MatchPopularityName(weight)) {
+  if (given.weight.empty() && MatchWeightName(weight) != MatchPopularityName(weight)) {
     kind->AddNote(Escaped(StrCat(
         "if '", weight, "' should not rank the results, add --items or --weight-field none")));
   }

@@ -14,22 +14,22 @@ namespace trifecta::cmd {
 std::string ListAtMost(std::span<const std::string> labels, size_t count);
 
 // "id: 'sku', text: 'Title'". Each field of `labels` is shown as it is.
-std::string DescribeRoles(const net::Fields& labels, bool items);
+std::string DescribeRoles(const Fields& labels, bool items);
 
 // The same for the members of JSON objects that are items, which it quotes.
-std::string DescribeMembers(net::Fields fields);
+std::string DescribeMembers(Fields fields);
 
 // "not loaded", or what else becomes of the columns that no field reads.
-std::string_view FateOfUnread(const net::RecordRules& fields);
+std::string_view FateOfUnread(const RecordRules& fields);
 
 // ShellWord for a message. Only what a terminal must not get is escaped.
 std::string PrintedShellWord(std::string text);
 
 // The flags that name these fields, each after a space.
-std::string FlagsOf(const net::Fields& fields);
+std::string FlagsOf(const Fields& fields);
 
 // The sentence, and the flags that would settle it.
-std::string WithAdvice(const net::Finding& finding);
+std::string WithAdvice(const Finding& finding);
 
 // For a choice that `is_unfit`. `name` says what the input is, and `columns` what it has.
 ListKind RefuseUnfitInput(std::string_view name, const net::FieldChoice& choice,

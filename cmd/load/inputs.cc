@@ -93,7 +93,7 @@ void Inputs::Remember(const ListKind& kind) {
   setting_ = kind.setting;
   unsearched_ = kind.unsearched;
   if (!history.is_first || (history.stored && !history.starts_over)) return;
-  history.first = net::FieldsOfSetting(setting_);
+  history.first = FieldsOfSetting(setting_);
 }
 
 void Inputs::Tell(const BegunInput& begun) {

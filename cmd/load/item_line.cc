@@ -6,13 +6,13 @@
 #include <utility>
 #include <vector>
 
-#include "net/named_details.h"
-#include "net/record/column_names.h"
-#include "net/record/json_fields.h"
 #include "storage/base/item.h"
 #include "storage/base/origin.h"
 #include "storage/base/text.h"
 #include "storage/json/json_source.h"
+#include "storage/record/column_names.h"
+#include "storage/record/json_fields.h"
+#include "storage/record/named_details.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -26,15 +26,15 @@ bool NamesMember(std::string_view object, std::string_view name) {
 }
 
 bool NamesTaggedMember(std::string_view object) {
-  return NamesMember(object, "ttl") || NamesMember(object, net::kNamedDetailsName) ||
+  return NamesMember(object, "ttl") || NamesMember(object, kNamedDetailsName) ||
          std::ranges::any_of(kTaggedMembers, [object](const ItemMember& member) {
            return NamesMember(object, member.name);
          });
 }
 
-bool IsDumpOf(const net::ItemObject& object, std::string_view value) {
+bool IsDumpOf(const ItemObject& object, std::string_view value) {
   // No user's own record has this name, which came after loads had learned to read those.
-  if (!object.item.field(kDetailNamesField).empty() && NamesMember(value, net::kNamedDetailsName))
+  if (!object.item.field(kDetailNamesField).empty() && NamesMember(value, kNamedDetailsName))
     return true;
   return object.weight && !object.increment && object.ttl == 0 &&
          (object.item.field(kRecordField).empty() || NamesMember(value, "origin")) &&
@@ -42,8 +42,8 @@ bool IsDumpOf(const net::ItemObject& object, std::string_view value) {
 }
 
 // The item, if a load reads `value` as the API does.
-std::optional<net::ItemObject> ParseApiItem(std::string_view value) {
-  Result<net::ItemObject> object = net::ParseItemObject(value);
+std::optional<ItemObject> ParseApiItem(std::string_view value) {
+  Result<ItemObject> object = ParseItemObject(value);
   if (!object.ok()) return std::nullopt;
   if ((!object->item.fields.empty() || NamesTaggedMember(value)) && !IsDumpOf(*object, value))
     return std::nullopt;
@@ -53,7 +53,7 @@ std::optional<net::ItemObject> ParseApiItem(std::string_view value) {
 // Finds the role of each member of one valid JSON object.
 class ItemMembers {
  public:
-  ItemMembers(std::string_view object, const net::RecordRules& fields,
+  ItemMembers(std::string_view object, const RecordRules& fields,
               std::span<const std::string> named)
       : object_(object),
         fields_(fields),
@@ -61,7 +61,7 @@ class ItemMembers {
         named_(named),
         is_dumped_(HasDumpedMembers(object)) {}
 
-  Status Convert(const net::NoteSink& note, net::ItemObject* entry) {
+  Status Convert(const NoteSink& note, ItemObject* entry) {
     std::string_view name = fields_.word, parent;
     if (name.empty()) name = Exact("text").empty() && !Find("word").empty() ? "word" : "text";
     // Whether the object has the API's form, so that its members have the API's meanings.
@@ -71,18 +71,18 @@ class ItemMembers {
       return {StatusCode::kInvalidItem, StrCat('"', name, "\": not a string or a number")};
     }
     if (is_native || fields_.items) AddOwnMembers();
-    TRIFECTA_RETURN_IF_ERROR(net::ApplyFields(members_, fields_, note, &record_));
+    TRIFECTA_RETURN_IF_ERROR(ApplyFields(members_, fields_, note, &record_));
     if (is_native && !fields_.items) {
       TRIFECTA_RETURN_IF_ERROR(CheckOwnArrays());
       NoteForeignMembers(note);
-      if (!record_.weight && fields_.weight != net::kNoWeightField) {
-        TRIFECTA_RETURN_IF_ERROR(net::ReadJsonWeight(Unnamed("weight").content, &record_.weight));
+      if (!record_.weight && fields_.weight != kNoWeightField) {
+        TRIFECTA_RETURN_IF_ERROR(ReadJsonWeight(Unnamed("weight").content, &record_.weight));
       }
     } else if (fields_.weight.empty()) {
-      TRIFECTA_RETURN_IF_ERROR(net::ReadJsonWeight(
-          parent.empty() ? Find("weight") : net::FindMember(parent, "weight"), &record_.weight));
+      TRIFECTA_RETURN_IF_ERROR(ReadJsonWeight(
+          parent.empty() ? Find("weight") : FindMember(parent, "weight"), &record_.weight));
     }
-    TRIFECTA_RETURN_IF_ERROR(net::ConvertRecord(record_, fields_, note, entry));
+    TRIFECTA_RETURN_IF_ERROR(ConvertRecord(record_, fields_, note, entry));
     if (has_own_details_ && !entry->item.text.empty()) {
       if (const auto own = ParseApiItem(object_)) entry->item.Copy(kDetailsMember, own->item);
     }
@@ -92,7 +92,7 @@ class ItemMembers {
 
  private:
   std::string_view Find(std::string_view path, std::string_view* parent = nullptr) {
-    const Result<std::string_view> member = net::FindMember(members_, path, parent);
+    const Result<std::string_view> member = FindMember(members_, path, parent);
     if (!member.ok()) repeated_ = member.status();
     return member.ok() ? *member : "";
   }
@@ -102,9 +102,9 @@ class ItemMembers {
   }
 
   // The member, unless a field gives it another role.
-  net::RecordField Unnamed(std::string_view name) {
+  RecordField Unnamed(std::string_view name) {
     const bool is_named =
-        fields_.items ? !net::FindName(named_, name).empty() : std::ranges::count(named_, name) > 0;
+        fields_.items ? !FindName(named_, name).empty() : std::ranges::count(named_, name) > 0;
     return {name, is_named ? "" : Exact(name)};
   }
 
@@ -118,7 +118,7 @@ class ItemMembers {
       if (member.type != ItemMember::kStrings && !fields_.members[member].empty()) continue;
       if (!IsOwn(member) || fields_.only_named[member]) continue;
       if (member == kDetailsMember) {
-        has_own_details_ = net::FindName(named_, member.name).empty();
+        has_own_details_ = FindName(named_, member.name).empty();
       } else {
         record_.members[member].push_back(Unnamed(member.name));
       }
@@ -136,19 +136,19 @@ class ItemMembers {
     return Status::Ok();
   }
 
-  Status ReadOperation(net::ItemObject* entry) {
+  Status ReadOperation(ItemObject* entry) {
     if (const std::string_view blocked = Unnamed("blocked").content; !blocked.empty()) {
       if (blocked != "true" && blocked != "false") {
         return InvalidArgument("\"blocked\" is not true or false");
       }
       entry->blocked = blocked == "true";
     }
-    return net::ReadJsonWeight(Unnamed("increment").content, &entry->increment);
+    return ReadJsonWeight(Unnamed("increment").content, &entry->increment);
   }
 
-  void NoteForeignMembers(const net::NoteSink& note) const {
+  void NoteForeignMembers(const NoteSink& note) const {
     constexpr std::string_view kOwn[] = {"id",        "text",    "weight",
-                                         "increment", "blocked", net::kNamedDetailsName};
+                                         "increment", "blocked", kNamedDetailsName};
     for (const MemberText& member : members_) {
       if (std::ranges::count(named_, member.name) + std::ranges::count(kOwn, member.name) > 0)
         continue;
@@ -164,11 +164,11 @@ class ItemMembers {
   }
 
   const std::string_view object_;
-  const net::RecordRules& fields_;
+  const RecordRules& fields_;
   const std::vector<MemberText> members_;
   const std::span<const std::string> named_;
   const bool is_dumped_;
-  net::Record record_{.is_json = true, .is_item = true};
+  Record record_{.is_json = true, .is_item = true};
   bool has_own_details_ = false;  // which keep their names
   Status repeated_;               // a member that is read is given twice
 };
@@ -178,13 +178,13 @@ class ItemMembers {
 bool IsApiItem(std::string_view value) { return ParseApiItem(value).has_value(); }
 
 bool IsDumpedItem(std::string_view value) {
-  const Result<net::ItemObject> object = net::ParseItemObject(value);
+  const Result<ItemObject> object = ParseItemObject(value);
   return object.ok() && IsDumpOf(*object, value);
 }
 
-std::optional<net::ItemObject> ParseDumpedRecord(std::string_view value) {
+std::optional<ItemObject> ParseDumpedRecord(std::string_view value) {
   if (value.find(R"("origin")") == std::string_view::npos) return std::nullopt;
-  std::optional<net::ItemObject> object = ParseApiItem(value);
+  std::optional<ItemObject> object = ParseApiItem(value);
   const bool has_origin =
       object && (!RecordOf(object->item).empty() || Origin::Of(object->item).flags != 0);
   return has_origin ? std::move(object) : std::nullopt;
@@ -198,8 +198,8 @@ bool NamesLifetime(std::string_view value) {
   return NamesMember(value, kExpiresMember.name) || NamesMember(value, "ttl");
 }
 
-Result<net::WordObject> ParseLoadedWord(std::string_view value) {
-  Result<net::WordObject> word = net::ParseWordObject(value);
+Result<WordObject> ParseLoadedWord(std::string_view value) {
+  Result<WordObject> word = ParseWordObject(value);
   if (!word.ok()) return word;
   const bool is_own = word->lifetime.empty()
                           ? value.find("null") == std::string_view::npos || !NamesLifetime(value)
@@ -215,19 +215,19 @@ bool LooksLikeItem(std::string_view value) {
          (*json)["word"].is_null() && (*json)["results"].is_null();
 }
 
-Result<ItemLine> ParseItemLine(std::string_view value, const net::RecordRules& fields,
-                               std::span<const std::string> named, const net::NoteSink& note) {
+Result<ItemLine> ParseItemLine(std::string_view value, const RecordRules& fields,
+                               std::span<const std::string> named, const NoteSink& note) {
   if (fields.empty() && !fields.items && !fields.only_named[kExpiresMember]) {
     if (auto object = ParseApiItem(value)) return ItemLine{std::move(*object), true};
-    Result<net::WordObject> word = ParseLoadedWord(value);
-    if (word.ok()) return ItemLine{net::ItemOfWord(std::move(*word))};
+    Result<WordObject> word = ParseLoadedWord(value);
+    if (word.ok()) return ItemLine{ItemOfWord(std::move(*word))};
   }
   TRIFECTA_RETURN_IF_ERROR(CheckJson(value));
   value = WithoutJsonSpace(value);
   ItemLine line;
   if (value.starts_with('"') && fields.id.empty()) {
-    const net::Record record{.is_json = true, .is_item = true, .text{"text", value}};
-    TRIFECTA_RETURN_IF_ERROR(net::ConvertRecord(record, fields, note, &line.object));
+    const Record record{.is_json = true, .is_item = true, .text{"text", value}};
+    TRIFECTA_RETURN_IF_ERROR(ConvertRecord(record, fields, note, &line.object));
   } else {
     TRIFECTA_RETURN_IF_ERROR(ItemMembers(value, fields, named).Convert(note, &line.object));
   }
@@ -235,10 +235,10 @@ Result<ItemLine> ParseItemLine(std::string_view value, const net::RecordRules& f
 }
 
 Status FitToOperation(net::BulkOp op, ItemLine* line) {
-  net::ItemObject& object = line->object;
+  ItemObject& object = line->object;
   const Item& item = object.item;
   if (item.text.empty() && (item.id.empty() || (op == net::BulkOp::kAdd && !object.blocked))) {
-    return net::MissingItemText();
+    return MissingItemText();
   }
   if (!line->verbatim) {
     TRIFECTA_RETURN_IF_ERROR(item.text.empty() ? ValidateItemId(item.id) : ValidateItem(item));

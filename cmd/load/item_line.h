@@ -7,9 +7,9 @@
 #include <string_view>
 
 #include "net/client/client.h"
-#include "net/entry_json.h"
-#include "net/record/record.h"
 #include "storage/base/status.h"
+#include "storage/record/entry_json.h"
+#include "storage/record/record.h"
 
 namespace trifecta::cmd {
 
@@ -19,7 +19,7 @@ bool IsApiItem(std::string_view value);
 bool IsDumpedItem(std::string_view value);
 
 // The item, if `value` is the line of a dump and has an origin.
-std::optional<net::ItemObject> ParseDumpedRecord(std::string_view value);
+std::optional<ItemObject> ParseDumpedRecord(std::string_view value);
 
 // Whether `value` is meant as an item, valid or not: an object with a string "text" and without
 // words, or one that only refers to an item by its "id".
@@ -30,20 +30,20 @@ bool LooksLikeItem(std::string_view value);
 // before items had it, and is read only if a flag names it.
 bool HasDumpedMembers(std::string_view value);
 
-// net::ParseWordObject, but "expires" and "ttl" are unknown members outside the lines of a dump.
-Result<net::WordObject> ParseLoadedWord(std::string_view value);
+// ParseWordObject, but "expires" and "ttl" are unknown members outside the lines of a dump.
+Result<WordObject> ParseLoadedWord(std::string_view value);
 
 // Whether the valid JSON `value` has one of those two members.
 bool NamesLifetime(std::string_view value);
 
 struct ItemLine {
-  net::ItemObject object;
+  ItemObject object;
   bool verbatim = false;  // a bulk request may hold the value as it is
 };
 
 // A string or a word becomes the item with that id and text. `named` is `fields.Names()`.
-Result<ItemLine> ParseItemLine(std::string_view value, const net::RecordRules& fields,
-                               std::span<const std::string> named, const net::NoteSink& note);
+Result<ItemLine> ParseItemLine(std::string_view value, const RecordRules& fields,
+                               std::span<const std::string> named, const NoteSink& note);
 
 // Validates the item for `op`, and removes what `op` does not take.
 Status FitToOperation(net::BulkOp op, ItemLine* line);

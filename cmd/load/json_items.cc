@@ -9,11 +9,11 @@
 #include "cmd/load/item_line.h"
 #include "cmd/load/json_words.h"
 #include "net/file/json_choice.h"
-#include "net/named_details.h"
-#include "net/record/column_names.h"
-#include "net/record/derive.h"
-#include "net/record/json_fields.h"
 #include "storage/base/text.h"
+#include "storage/record/column_names.h"
+#include "storage/record/derive.h"
+#include "storage/record/json_fields.h"
+#include "storage/record/named_details.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -26,7 +26,7 @@ bool HoldsForMost(JsonValues values, const auto& predicate) {
 
 // Empty unless it is the line of a dump, and has a record.
 std::string RecordInDump(std::string_view value) {
-  const std::optional<net::ItemObject> dumped = ParseDumpedRecord(value);
+  const std::optional<ItemObject> dumped = ParseDumpedRecord(value);
   return std::string(dumped ? RecordOf(dumped->item) : "");
 }
 
@@ -37,7 +37,7 @@ bool LooksLikePatch(const std::string& value) {
     const std::string& name = member.name;
     if (name == "add_tags" || name == "remove_tags") return true;
     are_own &= name == "id" || name == "text" || name == "weight" || name == "ttl" ||
-               name == net::kNamedDetailsName || FindItemMember(name) != nullptr;
+               name == kNamedDetailsName || FindItemMember(name) != nullptr;
   }
   return are_own;
 }
@@ -49,19 +49,19 @@ std::string_view NativeTextOf(JsonValues values) {
   return LooksLikeItem(values[0]) || HoldsForMost(values, LooksLikeItem) ? "text" : "";
 }
 
-std::vector<std::string> UnreadMembers(const net::RecordSample& sample, const net::Fields& fields,
+std::vector<std::string> UnreadMembers(const net::RecordSample& sample, const Fields& fields,
                                        bool is_native, bool is_dump = false) {
   std::vector<std::string> named = fields.Names(), unread;
   if (fields.whole_record) return unread;
   if (is_native)
-    named.insert(named.end(), {"id", "blocked", "increment", std::string(net::kNamedDetailsName)});
+    named.insert(named.end(), {"id", "blocked", "increment", std::string(kNamedDetailsName)});
   if (is_dump) named.insert(named.end(), {"record", "origin"});
   for (const net::SampledColumn& column : sample.columns()) {
     const auto reads = [&column](const std::string& path) {
       return IsSameName(path, column.field) || path.starts_with(column.field + '.');
     };
     if (!column.name.empty() && std::ranges::none_of(named, reads) &&
-        !net::AnyCovers(fields.discarded_paths(), column.field))
+        !AnyCovers(fields.discarded_paths(), column.field))
       unread.push_back(StrCat('"', Escaped(column.field), '"'));
   }
   std::ranges::sort(unread);
@@ -69,7 +69,7 @@ std::vector<std::string> UnreadMembers(const net::RecordSample& sample, const ne
 }
 
 // Objects in the API's form keep its meanings, such as that of "blocked", and may omit their ids.
-void LeaveOwnMembers(const net::RecordRules& given, net::RecordRules* fields) {
+void LeaveOwnMembers(const RecordRules& given, RecordRules* fields) {
   fields->is_chosen = false;
   fields->word.clear();
   if (fields->id == "id") fields->id = given.id;
@@ -78,7 +78,7 @@ void LeaveOwnMembers(const net::RecordRules& given, net::RecordRules* fields) {
 
 // The API's own members are read even if only objects beyond the sample have them.
 void ExpectLateMembers(const net::RecordSample& sample, ListKind* kind) {
-  net::RecordRules& fields = kind->fields;
+  RecordRules& fields = kind->fields;
   if (fields.whole_record) return;
   if (fields.weight.empty() && sample.Find("weight") == nullptr && !fields.patches)
     fields.weight = "weight";
@@ -111,7 +111,7 @@ void CheckNewIds(const net::RecordSample& sample, net::FieldChoice* choice) {
 
 std::optional<JudgedJson> JudgeJsonItems(JsonValues values, const JsonInput& input, ListKind kind) {
   const LoadOptions& options = input.options;
-  const net::RecordRules& flags = options.fields;
+  const RecordRules& flags = options.fields;
   std::vector<std::string> records;
   if (flags.has_column_flags() && options.op == net::BulkOp::kAdd) {
     std::ranges::transform(values, std::back_inserter(records), RecordInDump);
@@ -119,8 +119,8 @@ std::optional<JudgedJson> JudgeJsonItems(JsonValues values, const JsonInput& inp
   }
   const bool unwraps = kind.reads_dumped_records = !records.empty();
   const bool are_rows = unwraps && std::ranges::any_of(values, [](const std::string& value) {
-                          const std::optional<net::ItemObject> dumped = ParseDumpedRecord(value);
-                          return dumped && net::RecordText::Of(dumped->item).is_row;
+                          const std::optional<ItemObject> dumped = ParseDumpedRecord(value);
+                          return dumped && RecordText::Of(dumped->item).is_row;
                         });
   if (unwraps) values = records;
   if (!flags.items && !unwraps && !options.recalls_fields()) return std::nullopt;
@@ -131,7 +131,7 @@ std::optional<JudgedJson> JudgeJsonItems(JsonValues values, const JsonInput& inp
     return std::nullopt;
 
   net::LoadHistory history = options.target.history;
-  const net::Fields stored = history.stored.value_or(net::Fields());
+  const Fields stored = history.stored.value_or(Fields());
   const bool is_dump =
       !flags.has_column_flags() && !flags.merges && std::ranges::all_of(values, IsDumpedItem);
   const bool are_items = !unwraps && !flags.merges && std::ranges::all_of(values, IsApiItem);
@@ -146,7 +146,7 @@ std::optional<JudgedJson> JudgeJsonItems(JsonValues values, const JsonInput& inp
   // The API's items bring their tags along.
   if (are_items && history.stored && !stored.whole_record && !flags.has_column_flags()) {
     const auto is_absent = [&](const std::string& field) {
-      const auto found = net::FindMember(values[0], net::FieldPath(kTagsMember, field));
+      const auto found = FindMember(values[0], FieldPath(kTagsMember, field));
       return !found.ok() || found->empty();
     };
     history.stored->exact.clear();
@@ -162,7 +162,7 @@ std::optional<JudgedJson> JudgeJsonItems(JsonValues values, const JsonInput& inp
   const bool recalls = net::FollowsStoredFields(sample, flags, history, options.use());
   if (!flags.items && !unwraps && !recalls && !history.must_fit) return std::nullopt;
 
-  net::RecordRules given = flags;
+  RecordRules given = flags;
   // The API's items have no further members, unless fields read them as records.
   if (is_dump || (are_items && !stored.whole_record && !flags.has_column_flags()))
     given.keeps_records = history.creates = false;
@@ -185,7 +185,7 @@ std::optional<JudgedJson> JudgeJsonItems(JsonValues values, const JsonInput& inp
                       choice.lacks_text || (flags.patches && choice.fields.id.empty())};
   }
 
-  net::RecordRules shown = kind.fields = choice.fields;
+  RecordRules shown = kind.fields = choice.fields;
   const bool is_native = !native.empty() && IsSameName(shown.word, native) && !shown.whole_record &&
                          !(flags.patches && flags.empty());
   for (const ItemMember& member : kTaggedMembers) {
@@ -204,7 +204,7 @@ std::optional<JudgedJson> JudgeJsonItems(JsonValues values, const JsonInput& inp
   if (!is_dump) ReportChoice(choice, !unread.empty(), options, &kind);
   if (is_native) {
     if (kind.fields.weight.empty() && sample.Find("weight") != nullptr)
-      kind.fields.weight = net::kNoWeightField;
+      kind.fields.weight = kNoWeightField;
     LeaveOwnMembers(flags, &kind.fields);
   } else if (options.op != net::BulkOp::kAdd && !shown.whole_record && !flags.merges &&
              !(flags.patches && flags.empty())) {

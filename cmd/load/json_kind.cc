@@ -9,11 +9,11 @@
 #include "cmd/load/json_items.h"
 #include "cmd/load/json_words.h"
 #include "cmd/load/load_summary.h"
-#include "net/entry_json.h"
-#include "net/record/column_names.h"
-#include "net/record/json_fields.h"
 #include "storage/base/text.h"
 #include "storage/format/json_reader.h"
+#include "storage/record/column_names.h"
+#include "storage/record/entry_json.h"
+#include "storage/record/json_fields.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -78,7 +78,7 @@ MemberUses CountMembers(const std::vector<std::string>& values, std::vector<std:
       use.is_dumped |= is_dumped;
       use.all += text != "null";
       use.strings += text.starts_with('"');
-      use.weights += net::IsFigure(text) || net::WeightOfJson(text).ok();
+      use.weights += IsFigure(text) || WeightOfJson(text).ok();
     }
   }
   for (auto& [name, use] : uses) use.texts = use.strings > 0 ? use.strings + use.weights : 0;
@@ -87,8 +87,8 @@ MemberUses CountMembers(const std::vector<std::string>& values, std::vector<std:
 
 // The only member with a usual name that has `count` in most objects; else "".
 std::string UsualMember(const MemberUses& uses, size_t objects, size_t MemberUse::*count,
-                        net::NameMatch (*match)(std::string_view)) {
-  for (const net::NameMatch wanted : {net::NameMatch::kWhole, net::NameMatch::kLastWord}) {
+                        NameMatch (*match)(std::string_view)) {
+  for (const NameMatch wanted : {NameMatch::kWhole, NameMatch::kLastWord}) {
     std::vector<std::string> found;
     for (const auto& [name, use] : uses) {
       if (use.*count * 2 > objects && match(name) == wanted) found.push_back(name);
@@ -99,12 +99,12 @@ std::string UsualMember(const MemberUses& uses, size_t objects, size_t MemberUse
 }
 
 // Whether an item's member is read although no field names it.
-bool IsReadByDefault(const ItemMember& member, const MemberUse& use, const net::Fields& fields) {
+bool IsReadByDefault(const ItemMember& member, const MemberUse& use, const Fields& fields) {
   const bool is_own = member.is_tagged() ? use.is_dumped : member == kValueMember;
   return is_own && fields.members[member].empty();
 }
 
-std::string DescribeItemMembers(net::Fields fields, const MemberUses& uses) {
+std::string DescribeItemMembers(Fields fields, const MemberUses& uses) {
   if (fields.word.empty() && uses.contains("text")) {
     std::vector<std::string> own;
     for (const auto& [name, use] : uses) {
@@ -124,7 +124,7 @@ std::string DescribeItemMembers(net::Fields fields, const MemberUses& uses) {
 // Refuses a flag that names a member which no object has, and notes the members that are not used.
 ListKind CheckMembers(const std::vector<std::string>& values, const MemberUses& uses,
                       ListKind kind) {
-  const net::RecordRules& fields = kind.fields;
+  const RecordRules& fields = kind.fields;
   const std::vector<std::string> named = fields.Names();
   std::vector<std::string> all, unused;
   for (const auto& [name, use] : uses) {
@@ -143,7 +143,7 @@ ListKind CheckMembers(const std::vector<std::string>& values, const MemberUses& 
   }
   for (const std::string& path : named) {
     const bool exists = std::ranges::any_of(values, [&path](const std::string& value) {
-      const auto member = net::FindMembers(MembersOf(value), path);
+      const auto member = FindMembers(MembersOf(value), path);
       return !member.ok() || !member->empty();
     });
     if (exists || uses.empty() || path == kind.json_member) continue;
@@ -161,7 +161,7 @@ ListKind CheckMembers(const std::vector<std::string>& values, const MemberUses& 
   return kind;
 }
 
-std::string DescribeGuesses(const net::Fields& chosen, const net::Fields& given) {
+std::string DescribeGuesses(const Fields& chosen, const Fields& given) {
   std::string text;
   if (chosen.word != given.word) StrAppend(&text, "; word: \"", Escaped(chosen.word), '"');
   if (chosen.weight != given.weight) StrAppend(&text, "; weight: \"", Escaped(chosen.weight), '"');
@@ -181,7 +181,7 @@ ListKind RefuseWordless(std::string_view value, const MemberUses& uses, std::str
 // For words, the API's items and patches, and items whose members flags name without --items.
 ListKind JudgeEntries(const std::vector<std::string>& values, const LoadOptions& options,
                       ListKind kind) {
-  net::RecordRules& fields = kind.fields = options.fields;
+  RecordRules& fields = kind.fields = options.fields;
   kind.items = fields.makes_items();
   if (values.empty() || (fields.patches && fields.empty())) return kind;
   const auto most = [&values](const auto& predicate) {
@@ -190,8 +190,8 @@ ListKind JudgeEntries(const std::vector<std::string>& values, const LoadOptions&
   };
   const auto has_word = [&](const std::string& value) {
     if (WordOfJson(value, fields.word, false).ok()) return true;
-    const auto member = net::FindMember(value, fields.word);
-    return kind.items && member.ok() && net::IsFigure(*member);
+    const auto member = FindMember(value, fields.word);
+    return kind.items && member.ok() && IsFigure(*member);
   };
   std::vector<std::string> names;
   MemberUses uses = CountMembers(values, &names);
@@ -203,9 +203,9 @@ ListKind JudgeEntries(const std::vector<std::string>& values, const LoadOptions&
       kind.name.replace(at, std::string_view("objects").size(), "items");
     }
   } else if (lacks_word) {
-    fields.word = UsualMember(uses, values.size(), &MemberUse::strings, net::MatchWordName);
+    fields.word = UsualMember(uses, values.size(), &MemberUse::strings, MatchWordName);
     if (fields.word.empty() && kind.items) {
-      fields.word = UsualMember(uses, values.size(), &MemberUse::texts, net::MatchWordName);
+      fields.word = UsualMember(uses, values.size(), &MemberUse::texts, MatchWordName);
     }
   }
   const bool needs_weight = options.op != net::BulkOp::kDelete && !uses.contains("weight");
@@ -213,7 +213,7 @@ ListKind JudgeEntries(const std::vector<std::string>& values, const LoadOptions&
   if (!is_native && needs_word && !most(has_word))
     return RefuseWordless(values[0], uses, fields.word);
   if (fields.weight.empty() && needs_weight && !is_native) {
-    fields.weight = UsualMember(uses, values.size(), &MemberUse::weights, net::MatchWeightName);
+    fields.weight = UsualMember(uses, values.size(), &MemberUse::weights, MatchWeightName);
   }
   const auto problem = [&fields](const std::string& value) {
     const Status status = EntryOfJson(value, fields).status();
@@ -232,7 +232,7 @@ ListKind JudgeEntries(const std::vector<std::string>& values, const LoadOptions&
 
 // `values`: the first of an input that is laid out as `kind` says.
 JudgedJson JudgeValues(std::vector<std::string> values, const JsonInput& input, ListKind kind) {
-  std::erase_if(values, [](const std::string& value) { return net::ParseExportEnd(value); });
+  std::erase_if(values, [](const std::string& value) { return ParseExportEnd(value); });
   std::optional<JudgedJson> items = JudgeJsonItems(values, input, kind);
   if (!items) {
     kind = JudgeEntries(values, input.options, kind);
@@ -334,7 +334,7 @@ std::optional<ListKind> JudgeRecords(std::string_view text, const std::vector<st
     const bool is_container =
         member.empty() && lacks_text && values.size() == 1 && kind.items && field.empty();
     by_member[member] = is_container ? RefuseContainer(values[0], kind) : kind;
-    const net::RecordRules& fields = kind.fields;
+    const RecordRules& fields = kind.fields;
     const bool has_only_id = field.empty() && !fields.id.empty() && !LooksLikeItem(values[0]) &&
                              !HasJsonMember(values[0], "word");
     return net::LayoutFit{
@@ -376,8 +376,8 @@ std::optional<ListKind> JudgeObjects(std::string_view text, const std::vector<st
         .kind;
   }
   if (!lines.empty()) {
-    if (lines.size() == 1 && net::ParseExportEnd(lines[0])) return Ndjson("");
-    if (const auto found = net::FindMember(lines[0], member); found.ok() && *found == "[]") {
+    if (lines.size() == 1 && ParseExportEnd(lines[0])) return Ndjson("");
+    if (const auto found = FindMember(lines[0], member); found.ok() && *found == "[]") {
       return Json(StrCat("JSON with no words in \"", member, "\""), member);
     }
   }

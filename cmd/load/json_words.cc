@@ -2,18 +2,17 @@
 
 #include <algorithm>
 
-#include "net/record/json_fields.h"
 #include "storage/base/text.h"
+#include "storage/record/json_fields.h"
 
 namespace trifecta::cmd {
 
-Result<net::WordObject> WordOfJson(std::string_view value, const std::string& field,
-                                   bool with_weight) {
+Result<WordObject> WordOfJson(std::string_view value, const std::string& field, bool with_weight) {
   TRIFECTA_RETURN_IF_ERROR(CheckJson(value));
   const std::string_view name = field.empty() ? "word" : std::string_view(field);
   const bool is_object = !MembersOf(value).empty();
   std::string_view parent;  // the object that has the word
-  const Result<std::string_view> word = is_object ? net::FindMember(value, name, &parent) : value;
+  const Result<std::string_view> word = is_object ? FindMember(value, name, &parent) : value;
   if (!word.ok()) return word.status();
   const auto json = ParseJson(word->empty() ? "null" : *word);
   if (!json.ok()) return json.status();
@@ -21,21 +20,21 @@ Result<net::WordObject> WordOfJson(std::string_view value, const std::string& fi
     return InvalidArgument(is_object ? StrCat("no string field \"", name, "\"")
                                      : "neither a string nor an object with a word");
   }
-  net::WordObject found{std::string(json->string()), {}, {}};
+  WordObject found{std::string(json->string()), {}, {}};
   TRIFECTA_RETURN_IF_ERROR(
-      net::ReadJsonWeight(net::FindMember(with_weight ? parent : "", "weight"), &found.weight));
+      ReadJsonWeight(FindMember(with_weight ? parent : "", "weight"), &found.weight));
   return found;
 }
 
-Result<net::ItemObject> EntryOfJson(std::string_view value, const net::RecordRules& fields) {
-  Result<net::WordObject> word = WordOfJson(value, fields.word, fields.weight.empty());
+Result<ItemObject> EntryOfJson(std::string_view value, const RecordRules& fields) {
+  Result<WordObject> word = WordOfJson(value, fields.word, fields.weight.empty());
   if (!word.ok()) return word.status();
   std::string text;
   AppendJsonString(&text, word->word);
-  net::Record record{.is_json = true, .text{fields.word, text}, .weight = word->weight};
-  TRIFECTA_RETURN_IF_ERROR(net::ApplyFields(MembersOf(value), fields, net::IgnoreNote, &record));
-  net::ItemObject entry;
-  TRIFECTA_RETURN_IF_ERROR(net::ConvertRecord(record, fields, net::IgnoreNote, &entry));
+  Record record{.is_json = true, .text{fields.word, text}, .weight = word->weight};
+  TRIFECTA_RETURN_IF_ERROR(ApplyFields(MembersOf(value), fields, IgnoreNote, &record));
+  ItemObject entry;
+  TRIFECTA_RETURN_IF_ERROR(ConvertRecord(record, fields, IgnoreNote, &entry));
   return entry;
 }
 

@@ -4,9 +4,9 @@
 #include <string>
 #include <string_view>
 
-#include "net/entry_json.h"
-#include "net/record/record_rules.h"
 #include "storage/base/status.h"
+#include "storage/record/entry_json.h"
+#include "storage/record/record_rules.h"
 
 namespace trifecta::cmd {
 
@@ -14,10 +14,10 @@ namespace trifecta::cmd {
 // "word"), with the object's "weight". "a.b" is the member b of the object a, where no member has
 // that very name; the weight is then that of a. kInvalidArgument where there is no word,
 // kInvalidWeight where the weight is none.
-Result<net::WordObject> WordOfJson(std::string_view value, const std::string& field,
-                                   bool with_weight = true);
+Result<WordObject> WordOfJson(std::string_view value, const std::string& field,
+                              bool with_weight = true);
 // The same with all that `fields` names. The word is the text.
-Result<net::ItemObject> EntryOfJson(std::string_view value, const net::RecordRules& fields);
+Result<ItemObject> EntryOfJson(std::string_view value, const RecordRules& fields);
 
 // Whether `value` is an object with the member `name`.
 bool HasJsonMember(std::string_view value, std::string_view name);

@@ -10,12 +10,12 @@
 #include "cmd/load/store_output_kind.h"
 #include "cmd/load/table_kind.h"
 #include "cmd/load/text_line.h"
-#include "net/record/column_names.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
 #include "storage/base/word.h"
 #include "storage/format/encoding.h"
+#include "storage/record/column_names.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -324,7 +324,7 @@ Status SampleWeights(std::string_view sample, ListKind* kind) {
     const std::string_view number = SplitTextLine(line, kind->format, kind->count_behind).second;
     if (number.empty()) continue;
     kind->weights.Observe(number);
-    if (first.size() < net::kJudgedWeights) first.emplace_back(number);
+    if (first.size() < kJudgedWeights) first.emplace_back(number);
   }
   return kind->weights.CheckMost(first);
 }
@@ -378,7 +378,7 @@ ListKind JudgeLines(const ListSample& sample, const Lines& lines) {
                                            : "one word per line";
   kind.note = NoteOn(lines, sample.whole);
   if (kind.note.empty() && lines.all > 1 && !sample.may_be_dump &&
-      net::MatchWordName(lines.first[0]) == net::NameMatch::kWhole) {
+      MatchWordName(lines.first[0]) == NameMatch::kWhole) {
     kind.note = "the first line is stored as a word; if it is a header, add --format csv";
   }
   return kind;

@@ -38,9 +38,9 @@ struct ListKind {
   std::string json_member;                 // for JsonReader, with kJson
   bool count_behind = false;               // with kCounts: the numbers stand behind the words
   bool items = false;                      // the objects or rows are items
-  net::RecordRules fields;                 // with kJson or kNdjson: the user's, or the usual ones
+  RecordRules fields;                      // with kJson or kNdjson: the user's, or the usual ones
   std::optional<net::TablePlan> table;     // with kCsv
-  net::WeightColumn weights;               // with kLines or kCounts
+  WeightColumn weights;                    // with kLines or kCounts
   std::string setting;     // `fields` for a collection that remembers this input; may be empty
   std::string chosen;      // the same, even if the collection's own were recalled
   std::string unsearched;  // see net::UnsearchedColumn

@@ -5,11 +5,11 @@
 #include <vector>
 
 #include "cmd/load/field_notes.h"
-#include "net/fields_setting.h"
-#include "net/record/veil.h"
 #include "storage/base/origin.h"
 #include "storage/base/text.h"
 #include "storage/json/json_source.h"
+#include "storage/record/fields_setting.h"
+#include "storage/record/veil.h"
 
 namespace trifecta::cmd {
 
@@ -29,8 +29,8 @@ LoadFields::LoadFields(Context* context, const LoadOptions& options, Note note)
       stored_(options.target.collection ? options.target.collection->fields() : "") {}
 
 bool LoadFields::StopsDeriving(std::string_view stored) const {
-  net::Fields policy = options_.fields;
-  const net::Fields present = net::FieldsOfSetting(stored);
+  Fields policy = options_.fields;
+  const Fields present = FieldsOfSetting(stored);
   policy.AdoptPolicyOf(present);
   return policy.discard != present.discard && present.rederives && !options_.replace;
 }
@@ -39,12 +39,12 @@ bool LoadFields::StopsDeriving(std::string_view stored) const {
 std::string LoadFields::SettingOver(std::string_view stored) const {
   std::string setting = roles_.empty() ? std::string(stored) : roles_;
   if (options_.fields.has_policy()) {
-    net::Fields policy = options_.fields;
-    policy.AdoptPolicyOf(net::FieldsOfSetting(stored));
-    const std::string lists = net::SettingOfFields(policy);
+    Fields policy = options_.fields;
+    policy.AdoptPolicyOf(FieldsOfSetting(stored));
+    const std::string lists = SettingOfFields(policy);
     for (const std::string_view name : {"search", "hidden", "discard"})
-      setting = net::WithMember(setting, name, JsonMember(lists, name));
-    if (StopsDeriving(stored)) setting = net::WithMember(setting, "rederive", "");
+      setting = WithMember(setting, name, JsonMember(lists, name));
+    if (StopsDeriving(stored)) setting = WithMember(setting, "rederive", "");
   }
   return setting;
 }
@@ -62,7 +62,7 @@ std::optional<Error> LoadFields::Choose(const Inputs& inputs) {
     if (*text != stored_) chosen_ = *text;
     if (const auto& present = options_.target.collection;
         present && !chosen_.empty() && options_.target.names_details) {
-      const std::string note = net::ShownDetailsNote(present->withheld_details, chosen_);
+      const std::string note = ShownDetailsNote(present->withheld_details, chosen_);
       if (!note.empty()) note_(Escaped(note));
     }
   } else if (has_policy) {
@@ -76,17 +76,16 @@ std::optional<Error> LoadFields::Choose(const Inputs& inputs) {
   return std::nullopt;
 }
 
-std::optional<net::RecordRules> LoadFields::InForce() const {
+std::optional<RecordRules> LoadFields::InForce() const {
   const std::string& setting = chosen_.empty() ? stored_ : chosen_;
   if (setting.empty()) return std::nullopt;
-  return *net::Mapping{setting, options_.target.splits_tags, false, 0,
-                       options_.target.names_details}
+  return *Mapping{setting, options_.target.splits_tags, false, 0, options_.target.names_details}
               .Parse();
 }
 
 bool LoadFields::WithholdsItems() const {
   const std::optional<net::CollectionInfo>& collection = options_.target.collection;
-  if (!collection || !options_.target.keeps_records || net::Rederives(stored_)) return false;
+  if (!collection || !options_.target.keeps_records || Rederives(stored_)) return false;
   // The node also knows of earlier fields, but only tells once a path of those is hidden.
   return collection->settings.contains(net::kWithheldSetting.name) ||
          (!chosen_.empty() && JsonMember(chosen_, "hidden") != JsonMember(stored_, "hidden"));
@@ -114,7 +113,7 @@ SettingsFor LoadFields::Changes() const {
     // The fields have changed meanwhile, and conflict with the flags. The node says how.
     if (!setting.ok()) return net::SettingValues{{"fields", wanted}};
     const std::string policy = options_.fields.clears_exact
-                                   ? net::WithMember(present.fields(), "exact", "")
+                                   ? WithMember(present.fields(), "exact", "")
                                    : std::string(present.fields());
     return net::SettingValues{{"fields", KeepingPolicy(*setting, policy)}};
   };
@@ -142,24 +141,24 @@ bool LoadFields::Store() {
 void LoadFields::Describe(std::string_view item) const {
   constexpr size_t kListedMax = 30;
   if (!options_.target.history.creates || chosen_.empty()) return;
-  const Result<net::ItemObject> first = net::ParseItemObject(item);
+  const Result<ItemObject> first = ParseItemObject(item);
   // The API's own items show all that they have.
   if (!first.ok() || (RecordOf(first->item).empty() && !options_.fields.has_policy())) return;
-  net::RecordRules fields = *net::Mapping{chosen_, false, true}.Parse();
-  const net::Veil veil({chosen_, false, true}, true);
+  RecordRules fields = *Mapping{chosen_, false, true}.Parse();
+  const Veil veil({chosen_, false, true}, true);
   const Value body = EncodeItem(first->item);
   Item shown = veil.Cover(ItemView(first->item.id, body.bytes())).value_or(first->item);
   SetOrigin({}, "", &shown);
   shown.set_field(kDetailNamesField, "");
   note_("visitors see the first item as " +
-        Escaped(net::ItemJson({shown, veil.hides_weights() ? std::nullopt : first->weight})));
+        Escaped(ItemJson({shown, veil.hides_weights() ? std::nullopt : first->weight})));
   if (!options_.target.names_details && (veil.hides_any() || !fields.search.empty()))
     fields.members[kDetailsMember].clear();
   std::vector<std::string> labels;
   for (const std::string& name : fields.Columns()) {
     std::string label =
         ParseDecimal<size_t>(name) ? StrCat("column ", name) : StrCat('\'', Escaped(name), '\'');
-    if (!net::AnyCovers(fields.hidden, name) && std::ranges::count(labels, label) == 0)
+    if (!AnyCovers(fields.hidden, name) && std::ranges::count(labels, label) == 0)
       labels.push_back(std::move(label));
   }
   note_(fields.whole_record
@@ -174,7 +173,7 @@ void LoadFields::Describe(std::string_view item) const {
               "' or another column without the file (visitors do not see it, but can guess it), "
               "run:\n  trifecta collection set ",
               context_.settings().collection, " fields ",
-              PrintedShellWord(net::WithMember(chosen_, "search", list)), " --rederive",
+              PrintedShellWord(WithMember(chosen_, "search", list)), " --rederive",
               options_.cluster_options);
   }
   note_(std::move(note));

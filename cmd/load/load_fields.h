@@ -24,7 +24,7 @@ class LoadFields {
   // Once the inputs are checked. Returns why the load must not begin.
   std::optional<Error> Choose(const Inputs& inputs);
   // Those that the collection has after the load, if any.
-  std::optional<net::RecordRules> InForce() const;
+  std::optional<RecordRules> InForce() const;
 
   // Whether search keys would miss stored items, or parts of them, until those are written again.
   bool WithholdsItems() const;

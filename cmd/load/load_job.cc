@@ -158,7 +158,7 @@ class LoadJob final : RecordParser::Sink {
     totals_.of_items = found->has_items();
     half_life_ = net::kHalfLifeSetting.In(found->settings);
     if (options_.fields.merges && !options_.target.keeps_records &&
-        !fields_.InForce().value_or(net::RecordRules()).whole_record) {
+        !fields_.InForce().value_or(RecordRules()).whole_record) {
       return out_.Fail({kExitRefused, "conflict",
                         StrCat("collection '", name, "' keeps no records to merge into"),
                         "Nothing was sent. Use --update without --records."});
@@ -303,7 +303,7 @@ class LoadJob final : RecordParser::Sink {
     net::RecordReader reader(begun.Take(),
                              parser_.Begin(begun.kind, totals_.of_items, input_->name()));
     reader.OnOverlong([this](std::string_view piece) { TakePiece(piece); });
-    reader.on_finding = [this](const net::Finding& found) {
+    reader.on_finding = [this](const Finding& found) {
       parser_.Note(lines_before_ + found.line, WithAdvice(found));
     };
     if (!ReadLines(&reader, first)) return false;
@@ -612,7 +612,7 @@ int RunLoadJob(Context& context, const LoadOptions& options) {
   all.fields.names_details = all.target.names_details;
   const bool adds = options.op == net::BulkOp::kAdd;
   all.fields.keeps_records = all.target.keeps_records && (adds || options.fields.patches);
-  if (adds && !options.stop) all.fields.leniency = net::Leniency::kOptional;
+  if (adds && !options.stop) all.fields.leniency = Leniency::kOptional;
   // A cluster that is being upgraded keeps no records anyway.
   if (!all.target.has_mapping_protocol && all.fields.discards_all()) all.fields.discard.clear();
   return LoadJob(&context, all).Run();

@@ -44,10 +44,10 @@ struct LoadOptions {
   net::BulkOp op = net::BulkOp::kAdd;
   std::vector<std::string> files = {"-"};
   LoadFormat format = LoadFormat::kAuto;
-  net::RecordRules fields;  // the columns of tables, or the members of JSON objects
-  std::string encoding;     // of inputs without a byte order mark; empty: UTF-8
-  std::string sheet;        // of workbooks: a name, or a number from 1; empty: the first with cells
-  bool null = false;        // words end with NUL
+  RecordRules fields;    // the columns of tables, or the members of JSON objects
+  std::string encoding;  // of inputs without a byte order mark; empty: UTF-8
+  std::string sheet;     // of workbooks: a name, or a number from 1; empty: the first with cells
+  bool null = false;     // words end with NUL
   // What was typed, quoted for a shell, without --start-line and the files: for the line that says
   // how to go on.
   std::string command = "trifecta load";

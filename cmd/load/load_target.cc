@@ -69,7 +69,7 @@ LoadTarget FindLoadTarget(net::Client& client, const std::string& name,
   bool is_empty = !target.collection;
   if (target.collection) {
     const std::string_view stored = net::kFieldsSetting.In(target.collection->settings);
-    if (!stored.empty()) history.stored = net::FieldsOfSetting(stored);
+    if (!stored.empty()) history.stored = FieldsOfSetting(stored);
     target.splits_tags = net::kTagStringsSetting.In(target.collection->settings) == "split";
     target.keeps_records = net::kRecordsSetting.In(target.collection->settings) == "true";
     history.is_stored = [&client](std::string_view id) {
@@ -83,7 +83,7 @@ LoadTarget FindLoadTarget(net::Client& client, const std::string& name,
       is_empty = counted.ok() && counted->count == 0;
     }
   }
-  const net::RecordRules& flags = options.fields;
+  const RecordRules& flags = options.fields;
   const bool has_tags = history.stored && !history.stored->tags().empty();
   const char* const new_flag = !flags.exact.empty()               ? "--exact-tag-field"
                                : !flags.search.empty()            ? "--search-all"

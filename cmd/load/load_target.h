@@ -17,7 +17,7 @@ struct LoadTarget {
   std::optional<net::CollectionInfo> collection;  // none if it does not exist
   bool has_records_protocol = true;               // see net::kRecordsProtocol
   bool has_mapping_protocol = true;               // may be wrong unless the load has a policy
-  bool splits_tags = false;                       // see net::Fields::splits_all
+  bool splits_tags = false;                       // see Fields::splits_all
   bool keeps_records = false;                     // likewise
   bool names_details = true;                      // likewise
   net::LoadHistory history;

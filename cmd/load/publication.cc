@@ -8,7 +8,7 @@ namespace trifecta::cmd {
 
 bool Publication::Begin() {
   net::Client& client = context_.client();
-  const auto keep = [this](const net::WordObject& block) {
+  const auto keep = [this](const WordObject& block) {
     unlisted_blocks_.insert(block.word);
     return Status::Ok();
   };

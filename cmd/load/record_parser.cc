@@ -7,16 +7,16 @@
 #include "cmd/load/field_notes.h"
 #include "cmd/load/json_words.h"
 #include "cmd/load/text_line.h"
-#include "net/entry_json.h"
-#include "net/entry_member.h"
-#include "net/item_patch.h"
-#include "net/record/json_fields.h"
-#include "net/record/record_tags.h"
-#include "net/record/rederive.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
 #include "storage/json/json_source.h"
+#include "storage/record/entry_json.h"
+#include "storage/record/entry_member.h"
+#include "storage/record/item_patch.h"
+#include "storage/record/json_fields.h"
+#include "storage/record/record_tags.h"
+#include "storage/record/rederive.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -33,7 +33,7 @@ Status RemoveBlockMember(std::optional<bool>* blocked) {
   return InvalidArgument("--sync does not change blocks; load this line without it");
 }
 
-const net::RecordRules& ChosenFields(const ListKind& kind) {
+const RecordRules& ChosenFields(const ListKind& kind) {
   return kind.table ? kind.table->fields : kind.fields;
 }
 
@@ -45,7 +45,7 @@ net::ImportPlan RecordParser::Begin(const ListKind& kind, bool of_items, const s
   if (kind_.chosen.empty()) kind_.fields.keeps_records = false;
   notes_edits_ =
       in_force_ && (!options_.sync.tag.empty() ||
-                    (!kind_.chosen.empty() && kind_.chosen != net::SettingOfFields(*in_force_)));
+                    (!kind_.chosen.empty() && kind_.chosen != SettingOfFields(*in_force_)));
   field_names_ = kind_.fields.Names();
   of_items_ = of_items;
   sample_.clear();
@@ -69,7 +69,7 @@ Status RecordParser::Parse(net::RecordReader* reader, const Line& line) {
     sink_.SkipEmpty();
     return Status::Ok();
   }
-  if (IsJson() && net::ParseExportEnd(text)) return Status::Ok();
+  if (IsJson() && ParseExportEnd(text)) return Status::Ok();
   ++rows_;
   if (kind_.table) return TakeRecord(line, text);
   if (line.overlong()) {
@@ -81,7 +81,7 @@ Status RecordParser::Parse(net::RecordReader* reader, const Line& line) {
   if (!IsJson()) return TakeText(line, text);
   if (!of_items_) return TakeJson(line, text);
   if (kind_.fields.patches && !kind_.fields.merges && options_.fields.empty() &&
-      (kind_.fields.empty() || net::ParseItemPatch(text).ok())) {
+      (kind_.fields.empty() || ParseItemPatch(text).ok())) {
     if (!CheckJson(text).ok() || !NamesLifetime(text) || HasDumpedMembers(text))
       return TakePatch(line, text);
     if (kind_.fields.empty()) return InvalidArgument("an expiry is read only with --expires-field");
@@ -91,15 +91,13 @@ Status RecordParser::Parse(net::RecordReader* reader, const Line& line) {
   const bool is_object = WithoutJsonSpace(text).starts_with('{');
   if (kind_.fields.is_chosen && is_object && !kind_.reads_dumped_records)
     return TakeRecord(line, text);
-  const net::NoteSink note = [&](const net::Finding& found) {
-    Note(line.number, WithAdvice(found));
-  };
+  const NoteSink note = [&](const Finding& found) { Note(line.number, WithAdvice(found)); };
   Result<ItemLine> item = kind_.reads_dumped_records
                               ? ParseItemLine(text, {}, {}, note)
                               : ParseItemLine(text, kind_.fields, field_names_, note);
   if (item.ok() && is_object && !item->verbatim && !kind_.fields.patches && !kind_.chosen.empty() &&
       !item->object.item.text.empty())
-    net::KeepRecord({text}, kind_.fields, note, &item->object);
+    KeepRecord({text}, kind_.fields, note, &item->object);
   if (!item.ok()) return item.status();
   const bool adds = options_.op == net::BulkOp::kAdd && !item->object.blocked;
   if (adds && reader->OmitsVariant(item->object.item)) return Status::Ok();
@@ -128,16 +126,15 @@ Status RecordParser::TakeRecord(const Line& line, std::string_view text) {
 }
 
 // Column flags apply to its record. Its clicks and edits stay.
-Status RecordParser::TakeDumpedRecord(const Line& line, std::string_view text,
-                                      net::ItemObject dumped) {
+Status RecordParser::TakeDumpedRecord(const Line& line, std::string_view text, ItemObject dumped) {
   if (kind_.reads_dumped_records && !RecordOf(dumped.item).empty()) {
-    const Result<net::ItemObject> named =
-        net::Derive(net::RecordText::Of(dumped.item), kind_.fields, net::Leniency::kOptional,
-                    [&](const net::Finding& found) { Note(line.number, WithAdvice(found)); });
+    const Result<ItemObject> named =
+        Derive(RecordText::Of(dumped.item), kind_.fields, Leniency::kOptional,
+               [&](const Finding& found) { Note(line.number, WithAdvice(found)); });
     if (!named.ok()) return named.status();
-    net::StoredItem stored{std::move(dumped.item), dumped.weight.value_or(0)};
+    StoredItem stored{std::move(dumped.item), dumped.weight.value_or(0)};
     stored.item.id = named->item.id;
-    dumped.faults = net::Rederive(kind_.fields, &stored);
+    dumped.faults = Rederive(kind_.fields, &stored);
     dumped.item = std::move(stored.item);
     dumped.weight = stored.weight;
   }
@@ -146,12 +143,12 @@ Status RecordParser::TakeDumpedRecord(const Line& line, std::string_view text,
 }
 
 // A plain update changes the record too, or the next derivation would undo it.
-Status RecordParser::AddRecordToPatch(net::ItemObject* patch) const {
+Status RecordParser::AddRecordToPatch(ItemObject* patch) const {
   const bool merges = options_.fields.merges;
   if (!merges && !(options_.target.collection && options_.target.collection->has_private_records()))
     return Status::Ok();
   Result<std::string> record = reader_->ToRecord();
-  if (record.ok() && in_force_) record = net::WithoutPaths(*record, in_force_->discarded_paths());
+  if (record.ok() && in_force_) record = WithoutPaths(*record, in_force_->discarded_paths());
   if (record.ok() && record->size() > kRecordBytesMax)
     record = InvalidArgument(StrCat("the record has more than ", kRecordBytesMax, " bytes"));
   if (!record.ok()) return merges ? record.status() : Status::Ok();
@@ -175,12 +172,10 @@ Status RecordParser::FitToCluster(const Line& line, Item* item) {
   if (!is_early && tag.empty()) return Status::Ok();
   const size_t count = is_early ? kEarlyTagCountMax : kItemTagsMax;
   const size_t bytes = is_early ? kEarlyTagBytesMax : kItemTagBytesMax;
-  const net::NoteSink note = [&](const net::Finding& found) {
-    Note(line.number, WithAdvice(found));
-  };
-  net::SkipSurplusTags(count, bytes, note, &item->tags);
+  const NoteSink note = [&](const Finding& found) { Note(line.number, WithAdvice(found)); };
+  SkipSurplusTags(count, bytes, note, &item->tags);
   if (!tag.empty() && std::ranges::count(item->tags, tag) == 0) {
-    net::SkipSurplusTags(count - 1, bytes - tag.size(), note, &item->tags);
+    SkipSurplusTags(count - 1, bytes - tag.size(), note, &item->tags);
   }
   if (!is_early || item->value.size() <= kValueBytesMax) return Status::Ok();
   return {StatusCode::kInvalidValue,
@@ -192,7 +187,7 @@ Status RecordParser::FitToSync(ItemLine* parsed) const {
   TRIFECTA_RETURN_IF_ERROR(RemoveBlockMember(&parsed->object.blocked));
   parsed->verbatim = false;
   Item& item = parsed->object.item;
-  if (item.text.empty()) return net::MissingItemText();
+  if (item.text.empty()) return MissingItemText();
   const std::string& tag = options_.sync.tag;
   if (tag.empty() || std::ranges::count(item.tags, tag) > 0) return Status::Ok();
   if (ChosenFields(kind_).IsExact(tag))
@@ -217,7 +212,7 @@ Status RecordParser::TakeText(const Line& line, std::string_view text) {
   if (of_items_) NoteIfWhole(line);
   const uint64_t weight = parsed->weight == kNoWeight ? options_.weight : parsed->weight;
   if (options_.syncs) {
-    row_.object = net::ItemOfWord({std::string(parsed->word), {}, {}});
+    row_.object = ItemOfWord({std::string(parsed->word), {}, {}});
     if (weight != kNoWeight) row_.object.weight = weight;
     return TakeRow(line, text);
   }
@@ -226,13 +221,13 @@ Status RecordParser::TakeText(const Line& line, std::string_view text) {
 }
 
 // For a word that fields were chosen for.
-Status RecordParser::TakeWord(const Line& line, net::ItemObject* entry) {
+Status RecordParser::TakeWord(const Line& line, ItemObject* entry) {
   Item& item = entry->item;
   const uint64_t weight = entry->weight.value_or(kNoWeight);
   TRIFECTA_RETURN_IF_ERROR(ValidateWord(item.text));
   if (options_.op != net::BulkOp::kAdd) item.value.clear();
   if (EncodesJson())
-    encoded_ = net::WordJson({item.text, entry->weight, {}, item.value, {}, entry->lifetime()});
+    encoded_ = WordJson({item.text, entry->weight, {}, item.value, {}, entry->lifetime()});
   sink_.Take(line, {EncodesJson() ? encoded_ : Encode(item.text, weight), item.text, weight});
   return Status::Ok();
 }
@@ -252,7 +247,7 @@ void RecordParser::NoteRepeatedId(const Line& line, const Item& item) {
 }
 
 Status RecordParser::TakeItem(const Line& line, std::string_view text, ItemLine* parsed) {
-  const net::ItemObject& object = parsed->object;
+  const ItemObject& object = parsed->object;
   const Item& item = object.item;
   if (kind_.fields.patches) {
     if (options_.fields.values().empty() && ChosenFields(kind_).is_object_value &&
@@ -263,7 +258,7 @@ Status RecordParser::TakeItem(const Line& line, std::string_view text, ItemLine*
     }
     parsed->object.item.value = options_.target.values.Fit(item.value, kind_.table.has_value());
     TRIFECTA_RETURN_IF_ERROR(AddRecordToPatch(&parsed->object));
-    return TakePatch(line, net::ItemJson(object));
+    return TakePatch(line, ItemJson(object));
   }
   const bool adds_row = options_.op == net::BulkOp::kAdd && !parsed->verbatim && !object.blocked;
   if (adds_row && item.text.empty() && kind_.table && kind_.table->word)
@@ -278,22 +273,22 @@ Status RecordParser::TakeItem(const Line& line, std::string_view text, ItemLine*
     NoteRepeatedId(line, item);
   }
   if (in_force_ && !in_force_->discard.empty() && !ChosenFields(kind_).has_records()) {
-    net::DropDiscarded(*in_force_, &parsed->object.item);
+    DropDiscarded(*in_force_, &parsed->object.item);
     parsed->verbatim = false;
   }
-  if (notes_edits_ && !parsed->verbatim) net::NoteEditsAgainst(*in_force_, &parsed->object);
+  if (notes_edits_ && !parsed->verbatim) NoteEditsAgainst(*in_force_, &parsed->object);
   if (!item.text.empty() && RecordOf(item).empty()) NoteIfWhole(line);
-  for (const net::RecordFault& fault : object.faults) {
-    if (!fault.is_noted) sink_.ReportFault(line.number, net::DescribeFault(fault));
+  for (const RecordFault& fault : object.faults) {
+    if (!fault.is_noted) sink_.ReportFault(line.number, DescribeFault(fault));
   }
-  if (!parsed->verbatim || format() != LoadFormat::kNdjson) text = encoded_ = net::ItemJson(object);
+  if (!parsed->verbatim || format() != LoadFormat::kNdjson) text = encoded_ = ItemJson(object);
   sink_.Take(line, {text, object.item.id, object.weight.value_or(kNoWeight), object.blocked == true,
                     object.item.text});
   return Status::Ok();
 }
 
 Status RecordParser::TakePatch(const Line& line, std::string_view text) {
-  const Result<net::ItemObject> patch = net::ParseItemPatch(text);
+  const Result<ItemObject> patch = ParseItemPatch(text);
   if (!patch.ok()) return patch.status();
   encoded_ = text;
   std::ranges::replace(encoded_, '\n', ' ');  // in valid JSON, only between tokens
@@ -304,12 +299,12 @@ Status RecordParser::TakePatch(const Line& line, std::string_view text) {
 
 Status RecordParser::TakeJson(const Line& line, std::string_view text) {
   if (!kind_.fields.empty()) {
-    Result<net::ItemObject> entry = EntryOfJson(text, kind_.fields);
+    Result<ItemObject> entry = EntryOfJson(text, kind_.fields);
     return entry.ok() ? TakeWord(line, &*entry) : entry.status();
   }
   // Only an object that a bulk request could hold has a value or a block. Of any other, the word
   // and the weight are taken.
-  Result<net::WordObject> object = ParseLoadedWord(text);
+  Result<WordObject> object = ParseLoadedWord(text);
   const bool adds = options_.op == net::BulkOp::kAdd;
   const bool is_entry = object.ok() && !object->increment;
   if (!is_entry) {
@@ -331,7 +326,7 @@ Status RecordParser::TakeJson(const Line& line, std::string_view text) {
   if (drops_expiry) object->lifetime = {};
   const bool verbatim = is_entry && !drops_expiry && !options_.syncs &&
                         format() == LoadFormat::kNdjson && (adds || !has_extras);
-  if (!verbatim) text = encoded_ = net::WordJson(*object);
+  if (!verbatim) text = encoded_ = WordJson(*object);
   sink_.Take(line,
              {text, object->word, object->weight.value_or(kNoWeight), object->blocked == true});
   return Status::Ok();

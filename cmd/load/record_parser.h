@@ -38,7 +38,7 @@ class RecordParser {
   RecordParser(const LoadOptions* options, Sink* sink) : options_(*options), sink_(*sink) {}
 
   // Those of the collection after the load. Where a list is read by others, that is an edit.
-  void ExpectFields(std::optional<net::RecordRules> fields) { in_force_ = std::move(fields); }
+  void ExpectFields(std::optional<RecordRules> fields) { in_force_ = std::move(fields); }
   // Begins the next list, and returns the plan for its reader.
   net::ImportPlan Begin(const ListKind& kind, bool of_items, const std::string& name);
   // Passes the entry of the reader's record, if it has one, to the sink, or returns why it is
@@ -65,13 +65,13 @@ class RecordParser {
   size_t RecordBytesMax() const;
   Status TakeRow(const Line& line, std::string_view text);
   Status TakeRecord(const Line& line, std::string_view text);
-  Status TakeDumpedRecord(const Line& line, std::string_view text, net::ItemObject dumped);
-  Status AddRecordToPatch(net::ItemObject* patch) const;
+  Status TakeDumpedRecord(const Line& line, std::string_view text, ItemObject dumped);
+  Status AddRecordToPatch(ItemObject* patch) const;
   void NoteIfWhole(const Line& line);
   Status FitToCluster(const Line& line, Item* item);
   Status FitToSync(ItemLine* parsed) const;
   Status TakeText(const Line& line, std::string_view text);
-  Status TakeWord(const Line& line, net::ItemObject* entry);
+  Status TakeWord(const Line& line, ItemObject* entry);
   Status TakeItem(const Line& line, std::string_view text, ItemLine* parsed);
   Status TakePatch(const Line& line, std::string_view text);
   Status TakeJson(const Line& line, std::string_view text);
@@ -83,7 +83,7 @@ class RecordParser {
   Sink& sink_;
   ListKind kind_;
   std::vector<std::string> field_names_;
-  std::optional<net::RecordRules> in_force_;
+  std::optional<RecordRules> in_force_;
   bool notes_edits_ = false, of_items_ = false;
   net::RecordReader* reader_ = nullptr;  // of the last Parse
   ItemLine row_;

@@ -53,11 +53,10 @@ std::optional<Error> Replacement::DeleteOthers(uint64_t rejected) {
 
 bool Replacement::Compare() {
   if (words_ != nullptr && !Advance()) return false;
-  const Status exported =
-      context_.client().ExportAll("", false, [this](const net::WordObject& word) {
-        // Why it ends is known to failure_, or to the sender.
-        return TakeStored(word.word) ? Status::Ok() : Status(StatusCode::kCancelled, "");
-      });
+  const Status exported = context_.client().ExportAll("", false, [this](const WordObject& word) {
+    // Why it ends is known to failure_, or to the sender.
+    return TakeStored(word.word) ? Status::Ok() : Status(StatusCode::kCancelled, "");
+  });
   // Only a dry run compares a named collection, which a real run would create.
   const bool absent = !exported.ok() && context_.client().problem().code == "collection_not_found";
   if (!exported.ok() && !absent) return false;

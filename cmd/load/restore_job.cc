@@ -16,11 +16,11 @@
 #include "cmd/load/load_target.h"
 #include "cmd/load/rejects.h"
 #include "cmd/load/stored_words.h"
-#include "net/fields_setting.h"
 #include "net/lasting_lists.h"
-#include "net/record/veil.h"
 #include "storage/base/clock.h"
 #include "storage/base/text.h"
+#include "storage/record/fields_setting.h"
+#include "storage/record/veil.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -33,10 +33,10 @@ constexpr size_t kPublishersMax = 16;
 std::string BulkLineOf(const BackupItem& entry, uint64_t weight) {
   const auto blocked = entry.kind == BackupItem::Kind::kBlock ? std::optional(true) : std::nullopt;
   if (!entry.item) {
-    return net::WordJson(
+    return WordJson(
         {std::string(entry.word), weight, {}, std::string(entry.value), blocked, {entry.expiry}});
   }
-  return net::ItemJson(
+  return ItemJson(
       {*entry.item, entry.item->text.empty() ? std::nullopt : std::optional(weight), {}, blocked});
 }
 
@@ -191,7 +191,7 @@ class RestoreJob {
       return false;
     }
     std::string note = Escaped(StrCat(
-        subject, "lacks ", StrJoin(net::LastingPathsBeyond(present, own), ", "),
+        subject, "lacks ", StrJoin(LastingPathsBeyond(present, own), ", "),
         mode_ == RestoreMode::kReplacePolicy
             ? ", which --replace-policy removes"
             : ", which the collection keeps; --replace --replace-policy uses the backup's alone"));
@@ -273,7 +273,7 @@ class RestoreJob {
 
   // Visitors must not see the details that the backup's release has kept from them.
   void KeepDetailsPrivate(BackupCollection* collection) {
-    if (!precedes_names_ || net::DetailsOnceConcealedBy(collection->info().fields()).empty() ||
+    if (!precedes_names_ || DetailsOnceConcealedBy(collection->info().fields()).empty() ||
         ProtocolOfCluster(client_, collection->name) < net::kDetailsProtocol)
       return;
     collection->settings.emplace(net::kPrivateDetailsSetting.name, "true");

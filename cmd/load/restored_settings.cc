@@ -4,9 +4,9 @@
 #include <string>
 #include <utility>
 
-#include "net/field_path.h"
-#include "net/fields_setting.h"
 #include "storage/base/text.h"
+#include "storage/record/field_path.h"
+#include "storage/record/fields_setting.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -32,7 +32,7 @@ net::SettingValues DifferencesOf(const net::SettingValues& wanted,
       continue;
     std::string text(setting.In(wanted));
     if (&setting == &net::kFieldsSetting && mode == RestoreMode::kReplacePolicy)
-      text = net::NamingLastingLists(text, setting.In(stored));
+      text = NamingLastingLists(text, setting.In(stored));
     changes.emplace(setting.name, text);
   }
   return changes;
@@ -51,8 +51,7 @@ net::SettingValues WantedSettings(const BackupCollection& collection,
 net::CollectionInfo SettingsToCreate(const BackupCollection& collection) {
   net::CollectionInfo info = collection.info();
   info.settings.erase(std::string(net::kQueryLogSetting.name));
-  if (net::Rederives(info.fields()))
-    info.settings["fields"] = net::WithMember(info.fields(), "rederive", "");
+  if (Rederives(info.fields())) info.settings["fields"] = WithMember(info.fields(), "rederive", "");
   return info;
 }
 
@@ -63,8 +62,8 @@ SettingsFor SettingsToRestore(BackupCollection collection, RestoreMode mode, boo
     if (mode != RestoreMode::kMerge)
       changes = DifferencesOf(WantedSettings(collection, present, mode), present, mode);
     // The backup's items may be as old as the present ones.
-    const std::string withheld = net::UnitedWithheld(net::kWithheldSetting.In(collection.settings),
-                                                     net::kWithheldSetting.In(present.settings));
+    const std::string withheld = UnitedWithheld(net::kWithheldSetting.In(collection.settings),
+                                                net::kWithheldSetting.In(present.settings));
     if (!withheld.empty() && (mode != RestoreMode::kMerge || !present.etag.empty()))
       changes.emplace(net::kWithheldSetting.name, withheld);
     NoteFormerReads(net::kFieldsSetting.In(collection.settings), present, &changes);
@@ -77,12 +76,11 @@ std::string UsesOfHiddenPaths(std::string_view own, std::string_view both) {
   if (!before.ok() || !after.ok()) return "";
   std::vector<std::string> uses;
   for (const std::string_view role : {"search", "details", "tags", "weight", "order"}) {
-    for (const std::string& name : net::NamesInSetting((*after)[role])) {
+    for (const std::string& name : NamesInSetting((*after)[role])) {
       const std::string path =
           name.substr(role == "tags" ? name.find('=') + 1 : role == "order" && name[0] == '-');
-      if (path != net::kEveryPath &&
-          net::AnyOverlaps(net::NamesInSetting((*after)["hidden"]), path) &&
-          !net::AnyOverlaps(net::NamesInSetting((*before)["hidden"]), path))
+      if (path != kEveryPath && AnyOverlaps(NamesInSetting((*after)["hidden"]), path) &&
+          !AnyOverlaps(NamesInSetting((*before)["hidden"]), path))
         uses.push_back(StrCat(role, " '", path, '\''));
     }
   }
@@ -96,9 +94,8 @@ bool ClearPolicy(net::Client* client, const BackupCollection& collection, Restor
   if (mode != RestoreMode::kReplacePolicy || collection.settings.contains("fields")) return true;
   return ChangeSettings(client, collection.name, [](const net::CollectionInfo& present) {
     std::string fields(present.fields());
-    if (!net::HasLastingLists(fields)) return net::SettingValues();
-    for (const std::string_view list : net::kLastingLists)
-      fields = net::WithMember(fields, list, "[]");
+    if (!HasLastingLists(fields)) return net::SettingValues();
+    for (const std::string_view list : kLastingLists) fields = WithMember(fields, list, "[]");
     return net::SettingValues{{"fields", fields}};
   });
 }

@@ -3,9 +3,9 @@
 #include <optional>
 
 #include "cmd/cli/output.h"
-#include "net/fields_setting.h"
 #include "net/lasting_lists.h"
 #include "storage/base/text.h"
+#include "storage/record/fields_setting.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -42,8 +42,8 @@ std::string KeepingPolicy(std::string_view fields, std::string_view present) {
   if (Result<std::string> both = net::WithLastingListsOf(fields, present); both.ok()) return *both;
   // A list that is not named stays.
   std::string unnamed(fields);
-  for (const std::string_view list : net::kLastingLists)
-    unnamed = fields.empty() ? "" : net::WithMember(unnamed, list, "");
+  for (const std::string_view list : kLastingLists)
+    unnamed = fields.empty() ? "" : WithMember(unnamed, list, "");
   return unnamed;
 }
 
@@ -51,12 +51,11 @@ void NoteFormerReads(std::string_view fields_of_items, const net::CollectionInfo
                      net::SettingValues* values) {
   const auto after = net::WithImpliedSettings(*values, present.settings, net::kProtocolVersion);
   if (present.etag.empty() || !after.ok()) return;
-  net::FieldsHistory history("");
+  FieldsHistory history("");
   history.NoteChange(fields_of_items, 1,
                      net::kFieldsSetting.In(after->contains("fields") ? *after : present.settings),
                      2);
-  const std::string all =
-      net::UnitedWithheld(history.AllReads(), net::kWithheldSetting.In(*values));
+  const std::string all = UnitedWithheld(history.AllReads(), net::kWithheldSetting.In(*values));
   if (!all.empty()) (*values)["withheld"] = all;
 }
 
@@ -114,9 +113,8 @@ bool StagedGeneration::Publish(net::Client* client, std::chrono::milliseconds pa
 bool StagedGeneration::PublishInSteps(net::Client* client, const net::CollectionInfo& present,
                                       const std::function<bool()>& publish) const {
   const std::string next(net::kFieldsSetting.In(settings_for_(present)));
-  if (!next.empty() &&
-      (net::Rederives(present.fields()) || net::Rederives(next) || net::HasLastingLists(next))) {
-    const std::string interim = net::WithMember(next, "rederive", "");
+  if (!next.empty() && (Rederives(present.fields()) || Rederives(next) || HasLastingLists(next))) {
+    const std::string interim = WithMember(next, "rederive", "");
     const Result<std::string> both = net::WithLastingListsOf(interim, present.fields());
     if (!client->ChangeCollection(scope_.collection, {{"fields", both.ok() ? *both : interim}})
              .ok())

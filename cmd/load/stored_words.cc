@@ -35,7 +35,7 @@ Status StoredWords::ReadWords(List* list) {
 Status StoredWords::ReadIds(List* list) {
   constexpr size_t kPageIds = 20'000;
   list->page = {};
-  const auto keep = [list](const net::WordObject& entry) {
+  const auto keep = [list](const WordObject& entry) {
     list->page.words.push_back(entry.word);
     if (list->page.words.size() < kPageIds) return Status::Ok();
     list->page.next = entry.word;

@@ -6,8 +6,8 @@
 #include "cmd/load/begun_input.h"
 #include "cmd/load/bulk_queue.h"
 #include "cmd/load/load_failure.h"
-#include "net/entry_json.h"
 #include "storage/base/text.h"
+#include "storage/record/entry_json.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -185,7 +185,7 @@ Status Sync::Send(Spool* rows, SendOptions send, net::BulkOp op, uint64_t* count
 std::string Sync::LineOf(const SyncRow& row) const {
   if (row.json.empty()) {
     const std::string key(row.key);
-    return of_items_ ? net::ItemJson({{key, {}}}) : net::WordJson({key, {}, {}});
+    return of_items_ ? ItemJson({{key, {}}}) : WordJson({key, {}, {}});
   }
   if (row.weight == kNoWeight) return std::string(row.json);
   return StrCat(R"({"weight":)", row.weight, ',', row.json.substr(1));

@@ -6,10 +6,10 @@
 #include <cmath>
 #include <utility>
 
-#include "net/entry_json.h"
 #include "storage/base/clock.h"
 #include "storage/json/json.h"
 #include "storage/json/json_source.h"
+#include "storage/record/entry_json.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -214,7 +214,7 @@ Status SyncPlan::Put(const SyncRow& row, Spool* spool) {
 bool SyncPlan::IsInScope(const SyncRow& stored) const {
   if (options_.tag.empty()) return true;
   if (stored.json.find(tag_json_) == std::string_view::npos) return false;
-  const Result<net::ItemObject> object = net::ParseItemObject(stored.json);
+  const Result<ItemObject> object = ParseItemObject(stored.json);
   return object.ok() && std::ranges::count(object->item.tags, options_.tag) > 0;
 }
 

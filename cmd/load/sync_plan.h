@@ -1,7 +1,8 @@
 // What `load --sync` has to write: a merge of the sorted input with the exported entries and
 // blocks.
 //
-// Both sides have the JSON of net/entry_json.h, so entries are compared as bytes, without parsing.
+// Both sides have the JSON of storage/record/entry_json.h, so entries are compared as bytes,
+// without parsing.
 #pragma once
 
 #include <cstdint>

@@ -7,12 +7,12 @@
 
 #include "cmd/cli/output.h"
 #include "cmd/load/field_notes.h"
-#include "net/record/column_names.h"
 #include "net/table/table_choice.h"
 #include "storage/base/ascii.h"
 #include "storage/base/text.h"
 #include "storage/format/csv_reader.h"
 #include "storage/format/failed_cell.h"
+#include "storage/record/column_names.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -30,9 +30,9 @@ std::string NameOfTable(const net::TablePlan& plan, const TextOrigin& origin) {
   return is_usual ? "CSV" : StrCat("CSV separated by '", separator, "'");
 }
 
-net::Fields LabelsOf(const net::TablePlan& plan) {
+Fields LabelsOf(const net::TablePlan& plan) {
   const auto one = [&plan](std::optional<size_t> index) { return index ? plan.Label(*index) : ""; };
-  net::Fields labels{one(plan.word), one(plan.weight), one(plan.id)};
+  Fields labels{one(plan.word), one(plan.weight), one(plan.id)};
   for (const ItemMember& member : kItemMembers) {
     for (const auto& column : plan.members[member])
       labels.members[member].push_back(one(column.index));
@@ -54,7 +54,7 @@ std::string DescribeSkipped(const net::TablePlan& plan) {
   }
   std::vector<std::string> unused, discarded;
   for (const size_t index : plan.Unused()) {
-    const bool stays = !net::AnyCovers(plan.fields.discarded_paths(), shape.columns[index].name);
+    const bool stays = !AnyCovers(plan.fields.discarded_paths(), shape.columns[index].name);
     (stays ? unused : discarded).push_back(plan.Label(index));
   }
   if (!unused.empty())
@@ -72,7 +72,7 @@ std::string ColumnArgument(const net::TableShape& shape, size_t index) {
 }
 
 ListKind RefuseTable(const net::TablePlan& plan, const std::string& name,
-                     const net::RecordRules& fields) {
+                     const RecordRules& fields) {
   ListKind kind = NotAList(Escaped(StrCat(name, ", but ", WithAdvice(plan.problem))), "",
                            Escaped(StrCat("The columns are: ", plan.ListColumns(), ".")));
   kind.is_table = true;
@@ -85,11 +85,11 @@ ListKind RefuseTable(const net::TablePlan& plan, const std::string& name,
     }
     kind.advice += "\n--field and --weight-field take a column's name or number.";
     if (!plan.shape.has_header) kind.advice += " If the first row is a header, use its names.";
-  } else if (plan.weight && plan.word && plan.problem.kind == net::Finding::kInvalidWeights) {
+  } else if (plan.weight && plan.word && plan.problem.kind == Finding::kInvalidWeights) {
     kind.advice += StrCat(
         "\nName another column with --weight-field, or load no weights with "
         "--weight-field ",
-        net::kNoWeightField, ".");
+        kNoWeightField, ".");
   }
   return kind;
 }
@@ -100,7 +100,7 @@ bool HasFigureAfterGap(std::string_view line) {
     for (size_t at = line.find(gap); at != std::string_view::npos; at = line.find(gap, at + 1)) {
       constexpr size_t kLookedAtBytes = 64;
       const std::string_view rest = Trim(line.substr(at + gap.size(), kLookedAtBytes));
-      if (net::IsFigure(rest.substr(0, std::min(rest.find_first_of(" )]"), rest.find(gap))))) {
+      if (IsFigure(rest.substr(0, std::min(rest.find_first_of(" )]"), rest.find(gap))))) {
         return true;
       }
     }
@@ -111,11 +111,11 @@ bool HasFigureAfterGap(std::string_view line) {
 // `pairs`: "lamp:900" and "lamp=900" are rows, and not keys such as "user:123".
 bool LooksLikeRow(std::string_view line, bool pairs) {
   line = Trim(line);
-  if (net::IsFigure(line) && line.find(' ') == std::string_view::npos) return false;
+  if (IsFigure(line) && line.find(' ') == std::string_view::npos) return false;
   if (net::HasTightSeparator(line)) return true;
   const size_t first_end = line.find(' '), last_begin = line.find_last_of(pairs ? " :=" : " ");
-  return (first_end != std::string_view::npos && net::IsFigure(line.substr(0, first_end))) ||
-         (last_begin != std::string_view::npos && net::IsFigure(line.substr(last_begin + 1))) ||
+  return (first_end != std::string_view::npos && IsFigure(line.substr(0, first_end))) ||
+         (last_begin != std::string_view::npos && IsFigure(line.substr(last_begin + 1))) ||
          HasFigureAfterGap(line);
 }
 
@@ -127,7 +127,7 @@ bool IsNamedTable(std::string_view file_name) {
 
 std::optional<ListKind> RecogniseTable(std::string_view lines, std::string_view file_name,
                                        const LoadOptions& options, const TextOrigin& origin) {
-  const net::RecordRules& fields = options.fields;
+  const RecordRules& fields = options.fields;
   net::TableHints hints{.names = fields.Names(), .items = fields.items};
   // UTF-16 is what Excel writes for "Unicode Text".
   if (IsNamedTable(file_name) || origin.encoding == "UTF-16") {
@@ -156,7 +156,7 @@ std::optional<ListKind> RecogniseTable(std::string_view lines, std::string_view 
     choice = std::move(chosen.choice);
     plan = std::move(chosen.plan);
   } else {
-    net::RecordRules of_words = fields;
+    RecordRules of_words = fields;
     of_words.keeps_records = false;
     plan = net::PlanTable(std::move(*shape), lines, of_words, use, origin.sheet.has_value());
   }
@@ -171,9 +171,9 @@ std::optional<ListKind> RecogniseTable(std::string_view lines, std::string_view 
                            "; if the table is on another sheet, name it with --sheet")};
     plan.is_guess = true;
   }
-  if (chooses && fields.weight.empty() && plan.problem.kind == net::Finding::kInvalidWeights &&
+  if (chooses && fields.weight.empty() && plan.problem.kind == Finding::kInvalidWeights &&
       !choice.is_recalled) {
-    choice.suggested.weight = net::kNoWeightField;
+    choice.suggested.weight = kNoWeightField;
   } else if (!plan.problem.empty()) {
     return RefuseTable(plan, name, fields);
   }
@@ -234,8 +234,8 @@ std::optional<ListKind> RefuseRowLikeLines(std::string_view sample, std::string_
   const std::vector<std::string_view> lines = net::FilledLines(sample);
   if (lines.empty()) return std::nullopt;
   const bool is_named = IsNamedTable(file_name);
-  const bool pairs = is_named || net::MatchWordName(lines[0].substr(
-                                     0, lines[0].find_first_of(":="))) != net::NameMatch::kNone;
+  const bool pairs = is_named || MatchWordName(lines[0].substr(0, lines[0].find_first_of(":="))) !=
+                                     NameMatch::kNone;
   size_t rows = 0;
   for (const std::string_view line : lines) {
     const size_t tab = line.find('\t');

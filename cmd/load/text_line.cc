@@ -45,7 +45,7 @@ std::pair<std::string_view, std::string_view> SplitTextLine(std::string_view tex
 }
 
 Result<TextLine> ParseTextLine(std::string_view text, LoadFormat format, bool count_behind,
-                               net::WeightColumn* weights) {
+                               WeightColumn* weights) {
   const auto [word, number] = SplitTextLine(text, format, count_behind);
   TRIFECTA_RETURN_IF_ERROR(ValidateWord(word));
   // Databases print a number that is not there as nothing.

@@ -29,6 +29,6 @@ std::pair<std::string_view, std::string_view> SplitTextLine(std::string_view tex
 // The failure says what is wrong with
 // the word (kInvalidWord) or the number (kInvalidWeight).
 Result<TextLine> ParseTextLine(std::string_view text, LoadFormat format, bool count_behind,
-                               net::WeightColumn* weights);
+                               WeightColumn* weights);
 
 }  // namespace trifecta::cmd

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <vector>
 
-#include "net/record/column_names.h"
 #include "storage/json/json.h"
 #include "storage/json/json_source.h"
+#include "storage/record/column_names.h"
 
 namespace trifecta::cmd {
 namespace {

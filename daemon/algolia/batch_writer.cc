@@ -9,10 +9,10 @@
 #include "daemon/api/bulk_writer.h"
 #include "daemon/api/parameters.h"
 #include "net/algolia_name.h"
-#include "net/item_patch.h"
-#include "net/record/rederive.h"
 #include "storage/base/remembered.h"
 #include "storage/base/text.h"
+#include "storage/record/item_patch.h"
+#include "storage/record/rederive.h"
 
 namespace trifecta::daemon::algolia {
 
@@ -38,9 +38,9 @@ Result<WriteTarget> BatchWriter::Open(std::string_view name) {
     if (!*scope) TRIFECTA_RETURN_IF_ERROR(net::CheckIndexSpelling(name, earlier.index.name));
   }
   const net::ProtocolVersion protocol = call_.collections().protocol();
-  net::RecordRules fields =
+  RecordRules fields =
       *(*scope ? (*scope)->record.mapping(protocol)
-               : net::Mapping{net::kIndexFields, false, true, 0, protocol >= net::kDetailsProtocol})
+               : Mapping{net::kIndexFields, false, true, 0, protocol >= net::kDetailsProtocol})
            .Parse();
   targets_.push_back({std::move(*index), std::move(*scope), std::move(fields)});
   return Open(name);
@@ -117,9 +117,9 @@ Status BatchWriter::DryRun(const Target& target, std::span<const size_t> places,
     if (!IsMerge(kind)) {
       item = kind == MutationKind::kDelete ? absent : write.record.item;
     } else if (!item.text.empty() || MayCreate(kind)) {
-      net::StoredItem stored{std::move(item)};
+      StoredItem stored{std::move(item)};
       const Status merged =
-          net::MergeRecord({write.record.patch->text}, target.fields, &stored, write.LossSink());
+          MergeRecord({write.record.patch->text}, target.fields, &stored, write.LossSink());
       if (!merged.ok()) return InvalidWrite(i, absent.id, merged);
       item = std::move(stored.item);
     }

@@ -32,7 +32,7 @@ class BatchWriter {
   struct Target {
     Index index;
     std::optional<Scope> scope;  // none: it is still to be created
-    net::RecordRules fields;
+    RecordRules fields;
     std::vector<size_t> places{};  // of its writes
     bool may_meet_blocks = true;
   };

@@ -12,10 +12,10 @@
 
 #include "daemon/api/parameters.h"
 #include "daemon/api/search_request.h"
-#include "net/record/record_tags.h"
 #include "storage/base/item.h"
 #include "storage/base/tags.h"
 #include "storage/base/text.h"
+#include "storage/record/record_tags.h"
 
 namespace trifecta::daemon::algolia {
 namespace {
@@ -42,7 +42,7 @@ constexpr std::string_view kFalseComparison = "0=1";
 // As with Algolia, booleans equal 0 and 1.
 Status AddEquality(std::string_view attribute, std::string_view text, bool is_negated,
                    Clauses* clauses) {
-  const std::optional<std::string> number = net::TagOfNumber(text);
+  const std::optional<std::string> number = TagOfNumber(text);
   if (!number)
     return InvalidArgument(StrCat("expected a number at ", Shown(text), "; use name:value"));
   TRIFECTA_RETURN_IF_ERROR(AddFilter(attribute, *number, is_negated, clauses));
@@ -285,7 +285,7 @@ Status ParseSignedFilter(std::string_view name, const std::string& text, Clauses
       "finds all, and sign no key for a user who may find nothing");
 }
 
-Status CheckTagsAreMapped(std::span<const storage::Clause> clauses, const net::Mapping& mapping) {
+Status CheckTagsAreMapped(std::span<const storage::Clause> clauses, const Mapping& mapping) {
   if (clauses.empty()) return Status::Ok();
   const std::vector<std::string> mapped = mapping.Parse()->tags();
   for (const storage::Clause& clause : clauses) {

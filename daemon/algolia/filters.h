@@ -8,10 +8,10 @@
 #include <string_view>
 #include <vector>
 
-#include "net/record/mapping.h"
 #include "storage/base/status.h"
 #include "storage/json/json.h"
 #include "storage/query/clause.h"
+#include "storage/record/mapping.h"
 
 namespace trifecta::daemon::algolia {
 
@@ -43,7 +43,7 @@ Status ParseSignedFilter(std::string_view name, const std::string& text, Clauses
 Result<std::vector<storage::Clause>> SimplifyClauses(Clauses clauses);
 
 // Fails if the setting `fields` gives no tags by the name of one of theirs.
-Status CheckTagsAreMapped(std::span<const storage::Clause> clauses, const net::Mapping& mapping);
+Status CheckTagsAreMapped(std::span<const storage::Clause> clauses, const Mapping& mapping);
 
 // `optionalFilters`. These rule nothing out, so whatever is not a tag is skipped.
 std::vector<storage::Clause> BoostsOf(const JsonValue& list);

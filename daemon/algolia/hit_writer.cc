@@ -19,7 +19,7 @@ std::string OpenGeoloc(const Location& location) {
                 FormatDegrees(location.lon));
 }
 
-std::vector<std::string> SearchedPathsOf(const net::Fields* fields) {
+std::vector<std::string> SearchedPathsOf(const Fields* fields) {
   if (fields == nullptr) return {};
   std::vector<std::string> paths = fields->search;
   if (!fields->word.empty()) paths.push_back(fields->word);

@@ -179,8 +179,8 @@ Result<BulkWindow::Slot> IndexCall::AwaitTurn() const {
 }
 
 Result<bool> IndexCall::HasStaleItems(const Scope& scope) const {
-  const net::Mapping mapping = scope.record.mapping();
-  if (!net::Rederives(mapping.fields)) return false;
+  const Mapping mapping = scope.record.mapping();
+  if (!Rederives(mapping.fields)) return false;
   const auto stale = storage::Clause::LacksMark(RevisionMark(mapping.revision));
   const Result<SearchResult> first = context.coordinator->SearchAndWait(
       storage::PlanOfMarkedItems(scope.lead, stale, false, 1), Part());

@@ -12,9 +12,9 @@
 #include "daemon/api/current_weight.h"
 #include "daemon/api/entry_pages.h"
 #include "daemon/catalog/unpublished.h"
-#include "net/record/rederive.h"
 #include "storage/base/crc32c.h"
 #include "storage/base/text.h"
+#include "storage/record/rederive.h"
 
 namespace trifecta::daemon::algolia {
 namespace {
@@ -147,8 +147,7 @@ class IndexCopy {
     auto changes =
         record.ok() ? SettingsFrom(call_, source_.record, destination_, *record) : record.status();
     // Deriving the copies again leaves some of their parts as they are.
-    if (const std::string withheld =
-            net::FieldsHistory(source_.record.provenance().history).AllReads();
+    if (const std::string withheld = FieldsHistory(source_.record.provenance().history).AllReads();
         changes.ok() && !withheld.empty())
       changes->emplace(net::kWithheldSetting.name, withheld);
     return changes;
@@ -185,7 +184,7 @@ class IndexCopy {
     assert(progress_.generation > record.generation &&
            progress_.basis == record.mapping().revision);
     record.ChangeForGeneration(progress_.settings, progress_.revision);
-    net::RecordRules fields = *record.mapping(call_.collections().protocol()).Parse();
+    RecordRules fields = *record.mapping(call_.collections().protocol()).Parse();
     fields.keeps_records = true;
     CallOptions quorum = call_.options;
     quorum.consistency = Consistency::kQuorum;
@@ -201,11 +200,11 @@ class IndexCopy {
       return Save(std::exchange(submitted, progress_));
     };
     TRIFECTA_RETURN_IF_ERROR(reader_->Read(UINT64_MAX, true, [&](const Entry& entry) {
-      net::StoredItem stored{ItemView(TextOf(entry.word), entry.value.bytes()).ToItem(),
-                             CurrentWeight(entry, context.clock->WallMilliseconds())};
-      net::Rederive(fields, &stored);
+      StoredItem stored{ItemView(TextOf(entry.word), entry.value.bytes()).ToItem(),
+                        CurrentWeight(entry, context.clock->WallMilliseconds())};
+      Rederive(fields, &stored);
       progress_.may_expire |= stored.item.expiry() != 0;
-      const net::ItemObject item{std::move(stored.item), stored.weight};
+      const ItemObject item{std::move(stored.item), stored.weight};
       writer.Add(0, item.item.id, item, {MutationKind::kPut});
       return writer.IsFull(context.batch_words) ? submit() : Status::Ok();
     }));

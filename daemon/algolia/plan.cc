@@ -87,7 +87,7 @@ bool IsNativeIndex(const CatalogRecord& record) {
          JsonMember(record.Get(net::kFieldsSetting), "text").empty();
 }
 
-void RequireDerivedItems(const net::Mapping& mapping, std::vector<storage::Clause>* clauses) {
+void RequireDerivedItems(const Mapping& mapping, std::vector<storage::Clause>* clauses) {
   if (mapping.revision == 0) return;
   clauses->push_back(storage::Clause::HasMark(RevisionMark(mapping.revision)));
   clauses->push_back(storage::Clause::LacksMark(kFailedMark));

@@ -14,6 +14,6 @@ bool IsNativeIndex(const CatalogRecord& record);
 
 // Leaves out the items that are stale or have failed. They may lack a tag that their record has,
 // and would pass its negation.
-void RequireDerivedItems(const net::Mapping& mapping, std::vector<storage::Clause>* clauses);
+void RequireDerivedItems(const Mapping& mapping, std::vector<storage::Clause>* clauses);
 
 }  // namespace trifecta::daemon::algolia

@@ -1,6 +1,6 @@
 #include "daemon/algolia/projection.h"
 
-#include "net/field_path.h"
+#include "storage/record/field_path.h"
 
 namespace trifecta::daemon::algolia {
 namespace {
@@ -23,8 +23,8 @@ bool Projection::AppendMember(std::string_view quoted_name, JsonCursor* from, Se
   if (selection.has_exceptions) {
     steps_ += kPathSteps + 3 * further_.size();
     path_.append(UnquoteJson(quoted_name, &unquoted_));
-    const bool is_further = net::AnyCovers(further_, path_),
-               leads_further = net::AnyOverlaps(further_, path_);
+    const bool is_further = AnyCovers(further_, path_),
+               leads_further = AnyOverlaps(further_, path_);
     selection.words = is_further ? Attributes::kWhole : attributes_.WordsOf(path_, selection.words);
     path_.push_back('.');
     selection.has_exceptions =

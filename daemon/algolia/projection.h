@@ -16,8 +16,8 @@ namespace trifecta::daemon::algolia {
 class Projection {
  public:
   // Without a highlighter it copies the parts. With one it marks their strings, and omits the rest.
-  // What `further` covers (net/field_path.h) is selected, whatever the attributes say. The
-  // pointers must outlive this object.
+  // What `further` covers (storage/record/field_path.h) is selected, whatever the attributes say.
+  // The pointers must outlive this object.
   Projection(const Attributes* attributes, Highlighter* highlighter, std::string* json,
              std::vector<std::string> further = {})
       : attributes_(*attributes),

@@ -20,7 +20,7 @@ JsonValue FieldsOf(const CatalogRecord& record) {
 }
 
 // Without empty lists, as they are stored.
-JsonValue Tidied(JsonValue fields) { return net::ReplacedFields({}, std::move(fields)); }
+JsonValue Tidied(JsonValue fields) { return ReplacedFields({}, std::move(fields)); }
 
 // What the collection's owner has written, beside what its settings give.
 JsonValue OwnFieldsOf(const CatalogRecord& record) {
@@ -47,8 +47,8 @@ Result<net::SettingValues> ChangesOf(const IndexCall& call, const CatalogRecord&
   const Result<std::string> text = net::kFieldsSetting.Parse(Tidied(std::move(fields)));
   if (!text.ok()) return text.status();
   const std::string_view former = record.Get(net::kFieldsSetting);
-  if (net::WithMember(*text, "rederive", "") != net::WithMember(former, "rederive", ""))
-    changes.emplace(net::kFieldsSetting.name, net::NamingLastingLists(*text, former));
+  if (WithMember(*text, "rederive", "") != WithMember(former, "rederive", ""))
+    changes.emplace(net::kFieldsSetting.name, NamingLastingLists(*text, former));
   return net::WithImpliedSettings(changes, record.Shown(), net::kMappingProtocol);
 }
 

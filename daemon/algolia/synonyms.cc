@@ -32,7 +32,7 @@ Result<SynonymGroup> ParseSynonym(const JsonValue& synonym) {
   }
   const JsonValue& id = synonym["objectID"];
   const auto* const number = std::get_if<int64_t>(&id.value_);
-  SynonymGroup group = net::NamesInSetting(synonym["synonyms"]);
+  SynonymGroup group = NamesInSetting(synonym["synonyms"]);
   if (group.size() != synonym["synonyms"].array().size() ||
       (number == nullptr && id.string().empty()))
     return InvalidArgument("expected an objectID, and synonyms as a list of strings");

@@ -5,13 +5,13 @@
 #include <utility>
 
 #include "daemon/api/parameters.h"
-#include "net/entry_member.h"
 #include "net/limits.h"
-#include "net/record/derive.h"
 #include "net/tls/hmac.h"
 #include "storage/base/text.h"
 #include "storage/format/json_reader.h"
 #include "storage/json/json_source.h"
+#include "storage/record/derive.h"
+#include "storage/record/entry_member.h"
 
 namespace trifecta::daemon::algolia {
 namespace {
@@ -48,7 +48,7 @@ std::string_view IdAsWritten(std::string_view json) {
 }
 
 std::string WithRecordId(std::string_view record, std::string_view id) {
-  return net::WithMembersReplaced(
+  return WithMembersReplaced(
       record, {JsonWriter().BeginObject().Key(kRecordIdName).String(id).EndObject().Take()});
 }
 
@@ -78,7 +78,7 @@ Status CheckRepeatable(const std::vector<MemberText>& record) {
 
 // Sets `id` to the objectID as it is written, once that is known.
 Result<RecordWrite> ReadWrite(std::string_view action, std::string_view body,
-                              const net::RecordRules& fields, std::string_view* id) {
+                              const RecordRules& fields, std::string_view* id) {
   constexpr size_t kGeneratedIdDigits = 32;
   const Result<WriteCall> call = CallOfAction(action);
   if (!call.ok()) return call.status();
@@ -87,7 +87,7 @@ Result<RecordWrite> ReadWrite(std::string_view action, std::string_view body,
   *id = IdAsWritten(id_json);
   if (action == "addObject" && body.starts_with('{') && (id_json.empty() || id_json == "null")) {
     // A retry gets the same id, and so adds nothing.
-    const std::string hash = net::Sha256Hex(net::CompactJson(body)).substr(0, kGeneratedIdDigits);
+    const std::string hash = net::Sha256Hex(CompactJson(body)).substr(0, kGeneratedIdDigits);
     std::string_view generated;
     return ReadWrite(action, WithRecordId(body, hash), fields, &generated);
   }
@@ -96,11 +96,11 @@ Result<RecordWrite> ReadWrite(std::string_view action, std::string_view body,
   if (call->operation == WriteCall::kDelete)
     body = only_id = StrCat("{\"", kRecordIdName, "\":", id_json, '}');
   RecordWrite write{};
-  const net::NoteSink note = call->operation == WriteCall::kAdd ? write.LossSink() : nullptr;
-  Result<net::ItemObject> record =
+  const NoteSink note = call->operation == WriteCall::kAdd ? write.LossSink() : nullptr;
+  Result<ItemObject> record =
       call->operation == WriteCall::kPatch
-          ? net::ReadPartialRecord({body}, fields)
-          : net::ReadWholeRecord({body}, fields, call->operation == WriteCall::kAdd, note);
+          ? ReadPartialRecord({body}, fields)
+          : ReadWholeRecord({body}, fields, call->operation == WriteCall::kAdd, note);
   if (!record.ok()) return record.status();
   const Result<CheckedWrite> checked = CheckWrite(*record, *call, CollectionType::kItems);
   if (!checked.ok()) return checked.status();
@@ -132,7 +132,7 @@ Status InvalidWrite(size_t index, std::string_view id, const Status& cause) {
 }
 
 Result<RecordWrite> ParseWrite(std::string_view action, std::string_view record,
-                               const net::RecordRules& fields, std::string_view id) {
+                               const RecordRules& fields, std::string_view id) {
   TRIFECTA_RETURN_IF_ERROR(CheckJson(record).WithContext("request body"));
   record = WithoutJsonSpace(record);
   if (!record.starts_with('{')) return InvalidArgument("request body: expected an object");

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "daemon/api/write_call.h"
-#include "net/record/record.h"
+#include "storage/record/record.h"
 
 namespace trifecta::daemon::algolia {
 
@@ -17,14 +17,14 @@ inline constexpr size_t kBatchWriteBytesMax = size_t{16} << 20;
 inline constexpr std::string_view kRecordIdName = "objectID";
 
 struct RecordWrite {
-  net::ItemObject record;
+  ItemObject record;
   CheckedWrite checked;
   size_t target = 0;   // see WriteTarget
   std::string loss{};  // the first note on a part of the record that its item lacks
 
   // Receives the notes of a conversion.
-  net::NoteSink LossSink() {
-    return [this](const net::Finding& note) {
+  NoteSink LossSink() {
+    return [this](const Finding& note) {
       if (loss.empty() && note.is_loss()) loss = note.sentence;
     };
   }
@@ -33,7 +33,7 @@ struct RecordWrite {
 // Where an operation goes. The fields keep whole records by objectID.
 struct WriteTarget {
   size_t number;
-  const net::RecordRules* fields;
+  const RecordRules* fields;
 };
 // Takes the operation's indexName, which may be empty.
 using TargetOfIndex = std::function<Result<WriteTarget>(std::string_view index)>;
@@ -42,7 +42,7 @@ using TargetOfIndex = std::function<Result<WriteTarget>(std::string_view index)>
 Result<std::vector<RecordWrite>> ParseWrites(std::string_view body, const TargetOfIndex& target_of);
 // One operation, such as addObject. An `id` replaces the objectID of the record.
 Result<RecordWrite> ParseWrite(std::string_view action, std::string_view record,
-                               const net::RecordRules& fields, std::string_view id = {});
+                               const RecordRules& fields, std::string_view id = {});
 
 // kInvalidArgument for the operation at `index`, whose `id` may be unknown.
 Status InvalidWrite(size_t index, std::string_view id, const Status& cause);

@@ -13,11 +13,11 @@
 #include "daemon/api/visitors/visitor_limits.h"
 #include "net/algolia_key.h"
 #include "net/algolia_name.h"
-#include "net/fields_setting.h"
 #include "storage/base/ascii.h"
 #include "storage/base/clock.h"
 #include "storage/base/text.h"
 #include "storage/json/json.h"
+#include "storage/record/fields_setting.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -295,8 +295,7 @@ bool AuthorizeCollection(const net::Grant& grant, std::string_view collection, P
 }
 
 Status CheckKeyIsCertain(std::string_view doubt, const Scope& scope) {
-  if (doubt.empty() || !net::HasExactTags(scope.record.Get(net::kFieldsSetting)))
-    return Status::Ok();
+  if (doubt.empty() || !HasExactTags(scope.record.Get(net::kFieldsSetting))) return Status::Ok();
   return {StatusCode::kPermissionDenied,
           StrCat("this collection has exact tags, and refuses the search key: ", doubt)};
 }

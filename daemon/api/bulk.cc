@@ -14,13 +14,13 @@
 #include "daemon/api/routes.h"
 #include "daemon/api/trial_fields.h"
 #include "daemon/api/upload_reader.h"
-#include "net/entry_json.h"
 #include "net/limits.h"
 #include "net/url.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
 #include "storage/json/json_source.h"
+#include "storage/record/entry_json.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -237,10 +237,10 @@ class Bulk {
   // Each line follows the fields that were in force when it arrived, however long the body lasts.
   Status FollowFields() {
     if (call_.operation == WriteCall::kAdd)
-      reader_.AddWholeItems(call_.stop_on_error ? net::Leniency::kNone : net::Leniency::kOptional);
+      reader_.AddWholeItems(call_.stop_on_error ? Leniency::kNone : Leniency::kOptional);
     if (!call_.fields.empty()) return TakeGivenFields();
     const auto adopt = [this] {
-      const net::Mapping mapping = writer_.scope().mapping();
+      const Mapping mapping = writer_.scope().mapping();
       if (!mapping.fields.empty()) reader_.SetFields(fields_ = mapping.Parse());
     };
     adopt();
@@ -258,8 +258,8 @@ class Bulk {
     Result<std::string> setting = SettingIn(scope, call_.fields);
     if (!setting.ok()) return InvalidArgument(StrCat("fields: ", setting.status().message()));
     given_ = std::move(*setting);
-    const net::Mapping mapping{given_, WouldSplitTags(scope), scope.mapping().keeps_records, 0,
-                               scope.mapping().names_details};
+    const Mapping mapping{given_, WouldSplitTags(scope), scope.mapping().keeps_records, 0,
+                          scope.mapping().names_details};
     reader_.SetFields(fields_ = mapping.Parse());
     return Status::Ok();
   }
@@ -427,15 +427,15 @@ class Bulk {
   const BulkCall call_;
   const BodyType type_;
   std::shared_ptr<const Lexicon> lexicon_;
-  std::string given_;                               // the setting that `call_.fields` makes
-  std::shared_ptr<const net::RecordRules> fields_;  // null if the collection has none
+  std::string given_;                          // the setting that `call_.fields` makes
+  std::shared_ptr<const RecordRules> fields_;  // null if the collection has none
   net::BodyReader* const body_;
   const Request& request_;
   UploadReader upload_;            // with records=true
   std::optional<FileText> table_;  // of a table without that
   std::function<void()> on_read_;  // may be null
   BulkReader reader_;
-  const net::ItemObject& record_ = reader_.record();  // of the current line
+  const ItemObject& record_ = reader_.record();  // of the current line
   bool is_sampling_ =
       !HasJsonObjects(type_) && type_ != BodyType::kTable && type_ != BodyType::kFile;
   std::string sample_;  // the first lines

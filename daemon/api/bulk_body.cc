@@ -5,7 +5,6 @@
 #include <vector>
 
 #include "daemon/api/parameters.h"
-#include "net/record/column_names.h"
 #include "net/table/table_shape.h"
 #include "storage/base/ascii.h"
 #include "storage/base/text.h"
@@ -13,6 +12,7 @@
 #include "storage/format/zip_file.h"
 #include "storage/json/json.h"
 #include "storage/json/json_source.h"
+#include "storage/record/column_names.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -119,8 +119,8 @@ std::string OtherThanLines(std::string_view sample, BodyType type) {
   }
   const size_t space = first.rfind(' ');
   const bool has_header = space != std::string_view::npos &&
-                          net::MatchWordName(first.substr(0, space)) == net::NameMatch::kWhole &&
-                          net::MatchWeightName(first.substr(space + 1)) == net::NameMatch::kWhole &&
+                          MatchWordName(first.substr(0, space)) == NameMatch::kWhole &&
+                          MatchWeightName(first.substr(space + 1)) == NameMatch::kWhole &&
                           ParseDecimal<uint64_t>(second.substr(second.rfind(' ') + 1));
   if (has_header || std::ranges::count_if(lines, IsCountedLine) * 2 > std::ssize(lines)) {
     return StrCat("counts and words, as from uniq -c: use 'trifecta load --format counts'",

@@ -4,13 +4,13 @@
 #include <cassert>
 #include <utility>
 
-#include "net/entry_json.h"
-#include "net/item_patch.h"
 #include "net/limits.h"
 #include "net/table/table_choice.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
 #include "storage/base/word.h"
+#include "storage/record/entry_json.h"
+#include "storage/record/item_patch.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -141,25 +141,25 @@ std::optional<net::ImportPlan> BulkReader::Accept(net::ChosenImport chosen) {
   return std::nullopt;
 }
 
-void BulkReader::SetFields(std::shared_ptr<const net::RecordRules> fields) {
+void BulkReader::SetFields(std::shared_ptr<const RecordRules> fields) {
   if (reader_ && has_records_ && fields != fields_) reader_->Follow(fields);
   fields_ = std::move(fields);
 }
 
-Result<net::ItemObject> BulkReader::ParseItem(std::string_view text) {
-  Result<net::ItemObject> line = net::ParseItemObject(text, {}, true);
+Result<ItemObject> BulkReader::ParseItem(std::string_view text) {
+  Result<ItemObject> line = ParseItemObject(text, {}, true);
   if (!line.ok() || !line->item.text.empty() || line->item.field(kRecordField).empty()) return line;
   if (fields_ == nullptr) {
     return Status(StatusCode::kInvalidItem,
                   R"(a "record" without "text" needs a collection with the setting fields)");
   }
-  TRIFECTA_RETURN_IF_ERROR(net::DeriveLine(*fields_, note_, leniency_, &*line));
+  TRIFECTA_RETURN_IF_ERROR(DeriveLine(*fields_, note_, leniency_, &*line));
   return line;
 }
 
 void BulkReader::NoteFaults() {
-  for (const net::RecordFault& fault : record_.faults) {
-    if (!fault.is_noted) Note(StrCat("line ", line_, ": ", net::DescribeFault(fault)));
+  for (const RecordFault& fault : record_.faults) {
+    if (!fault.is_noted) Note(StrCat("line ", line_, ": ", DescribeFault(fault)));
   }
 }
 
@@ -169,12 +169,12 @@ void BulkReader::Note(std::string_view sentence) {
 }
 
 // For a merge, an increment or a deletion.
-Result<net::ItemObject> BulkReader::ReadNamingRecord() const {
+Result<ItemObject> BulkReader::ReadNamingRecord() const {
   const Result<std::string> json = reader_->ToRecord();
   if (!json.ok()) return json.status();
-  const net::RecordText record{*json, has_table()};
-  return has_patches_ ? net::ReadPartialRecord(record, *fields_, note_)
-                      : net::ReadWholeRecord(record, *fields_, false, note_, leniency_);
+  const RecordText record{*json, has_table()};
+  return has_patches_ ? ReadPartialRecord(record, *fields_, note_)
+                      : ReadWholeRecord(record, *fields_, false, note_, leniency_);
 }
 
 bool BulkReader::TakeRecord() {
@@ -188,7 +188,7 @@ bool BulkReader::TakeRecord() {
       problem_ = {StatusCode::kInvalidItem, StrCat("no text in \"", fields_->word, '"')};
     }
   } else {
-    Result<net::ItemObject> named = ReadNamingRecord();
+    Result<ItemObject> named = ReadNamingRecord();
     problem_ = named.status();
     if (named.ok()) record_ = std::move(*named);
   }
@@ -229,7 +229,7 @@ bool BulkReader::TakeLine() {
   } else if (!TakeRecord()) {
     return false;
   }
-  return problem_.ok() || type_ != BodyType::kNdjson || !net::ParseExportEnd(text_);
+  return problem_.ok() || type_ != BodyType::kNdjson || !ParseExportEnd(text_);
 }
 
 void BulkReader::TakeWordAsItem() {
@@ -282,9 +282,9 @@ void BulkReader::ParseText(std::string_view text) {
 }
 
 Status BulkReader::ParseObject(std::string_view text) {
-  Result<net::ItemObject> record = has_patches_ ? net::ParseItemPatch(text)
-                                   : has_items_ ? ParseItem(text)
-                                                : net::ParseWordRecord(text);
+  Result<ItemObject> record = has_patches_ ? ParseItemPatch(text)
+                              : has_items_ ? ParseItem(text)
+                                           : ParseWordRecord(text);
   if (!record.ok()) return record.status();
   record_ = std::move(*record);
   NoteFaults();

@@ -12,11 +12,11 @@
 #include <vector>
 
 #include "daemon/api/bulk_body.h"
-#include "net/entry_json.h"
 #include "net/file/import_choice.h"
 #include "net/limits.h"
 #include "storage/base/entry.h"
 #include "storage/base/status.h"
+#include "storage/record/entry_json.h"
 
 namespace trifecta::daemon {
 
@@ -40,7 +40,7 @@ class BulkReader {
   // The items are the user's own records.
   void ReadRecords() { has_records_ = true; }
   // Records are added, and not only named.
-  void AddWholeItems(net::Leniency leniency) {
+  void AddWholeItems(Leniency leniency) {
     adds_ = true;
     leniency_ = leniency;
   }
@@ -74,11 +74,11 @@ class BulkReader {
   // problem() is ok.
   std::string_view word() const { return word_; }
   // The rest of the line. Only NDJSON has more than a weight and, for an item, the id and text.
-  const net::ItemObject& record() const { return record_; }
+  const ItemObject& record() const { return record_; }
   // From this line on, the body holds items, and word() is the id.
   void ReadItems();
   // At any time: how records become items from now on. Without this, lines cannot be records.
-  void SetFields(std::shared_ptr<const net::RecordRules> fields);
+  void SetFields(std::shared_ptr<const RecordRules> fields);
   // What the conversion of records has left out.
   const std::set<std::string, std::less<>>& notes() const { return notes_; }
   void Note(std::string_view sentence);
@@ -98,8 +98,8 @@ class BulkReader {
   bool TakeLine();
   bool TakeRow();
   bool TakeRecord();
-  Result<net::ItemObject> ReadNamingRecord() const;
-  Result<net::ItemObject> ParseItem(std::string_view text);
+  Result<ItemObject> ReadNamingRecord() const;
+  Result<ItemObject> ParseItem(std::string_view text);
   void NoteFaults();
   void TakeWordAsItem();
   void ParseWord(std::string_view text);
@@ -112,12 +112,12 @@ class BulkReader {
   size_t bytes_max_ = net::kBulkLineBytesMax;
   size_t unfinished_bytes_ = 0, reserved_bytes_ = 0;  // of the next record, and of the longest
   std::string_view text_, word_;
-  net::ItemObject record_, row_;
+  ItemObject record_, row_;
   Status problem_;
-  std::shared_ptr<const net::RecordRules> fields_;
+  std::shared_ptr<const RecordRules> fields_;
   bool has_items_ = false, has_patches_ = false, has_records_ = false, adds_ = false;
-  net::Leniency leniency_ = net::Leniency::kNone;
-  const net::NoteSink note_ = [this](const net::Finding& found) { Note(found.sentence); };
+  Leniency leniency_ = Leniency::kNone;
+  const NoteSink note_ = [this](const Finding& found) { Note(found.sentence); };
   std::set<std::string, std::less<>> notes_;
   std::string overlong_start_;
   std::vector<std::string> ignored_columns_;

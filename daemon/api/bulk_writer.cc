@@ -73,7 +73,7 @@ bool BulkWriter::Takes(std::string_view id) const {
          coordinator_->MayFollow(next_.all().back(), scope_.KeyOf(id));
 }
 
-void BulkWriter::Add(uint64_t line, std::string_view id, const net::ItemObject& record,
+void BulkWriter::Add(uint64_t line, std::string_view id, const ItemObject& record,
                      const CheckedWrite& write) {
   if (write.need.protocol > need_.protocol) need_ = write.need;
   if (next_.empty()) next_revision_ = scope_.record.mapping().revision;

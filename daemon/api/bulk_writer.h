@@ -61,8 +61,7 @@ class BulkWriter {
   // Whether the next batch can take a mutation of that word. If not, Submit must come first.
   bool Takes(std::string_view id) const;
   // Appends the write of a line to the next batch.
-  void Add(uint64_t line, std::string_view id, const net::ItemObject& record,
-           const CheckedWrite& write);
+  void Add(uint64_t line, std::string_view id, const ItemObject& record, const CheckedWrite& write);
   // Waits for the previous batch and returns its failure, if any. Otherwise starts to store the
   // next, which may be empty, and which settles every line up to `last_line`.
   Status Submit(uint64_t last_line);

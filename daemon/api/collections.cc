@@ -135,8 +135,7 @@ void ChangeCollection(const ApiContext& context, const Request& request,
   JsonWriter json;
   BeginCollection(collection.name, *record, json);
   if (before.ok() && record->provenance().shows_details) {
-    const std::string note =
-        net::ShownDetailsNote(before->WithheldDetails(), record->mapping().fields);
+    const std::string note = ShownDetailsNote(before->WithheldDetails(), record->mapping().fields);
     if (!note.empty()) json.Key("notes").Strings(std::span(&note, 1));
   }
   RespondAfterLeases(context, json.EndObject().Take(), response);
@@ -183,7 +182,7 @@ void ShowCollection(const ApiContext& context, const Request& request,
         JsonWriter json;
         BeginCollection(scope.name, scope.record, json).Key("count").Number(*count);
         const std::string reads =
-            *former == 0 ? "" : net::FieldsHistory(scope.record.provenance().history).AllReads();
+            *former == 0 ? "" : FieldsHistory(scope.record.provenance().history).AllReads();
         if (!reads.empty()) json.Key("former").Raw(reads);
         return json.EndObject().Take();
       });

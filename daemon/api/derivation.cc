@@ -11,8 +11,8 @@
 #include "daemon/api/parameters.h"
 #include "daemon/coordinator/block_list.h"
 #include "net/limits.h"
-#include "net/record/rederive.h"
 #include "storage/json/json.h"
+#include "storage/record/rederive.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -54,7 +54,7 @@ class DerivationReport {
 
   // Only those that a sweep would derive.
   Result<uint64_t> CountStaleBlocks() const {
-    if (!net::Rederives(mapping_.fields) ||
+    if (!Rederives(mapping_.fields) ||
         !coordinator_->CheckProtocol({net::kPolicyProtocol, "derivations of blocks"}).ok())
       return uint64_t{0};
     return BlockList(coordinator_, scope_.lead, options_).CountStale(mapping_.revision);
@@ -81,13 +81,13 @@ class DerivationReport {
   void WriteErrors(const storage::Page& page) {
     json_.Key("errors").BeginArray();
     for (size_t i = 0, errors = 0; i < page.size(); ++i) {
-      net::StoredItem stored{ItemView(TextOf(page.word(i)), page.state(i).value.bytes()).ToItem()};
+      StoredItem stored{ItemView(TextOf(page.word(i)), page.state(i).value.bytes()).ToItem()};
       const std::vector<std::string> parts = Origin::Of(stored.item).failed;
-      const std::vector<net::RecordFault> faults = net::Rederive(*mapping_.Parse(), &stored);
+      const std::vector<RecordFault> faults = Rederive(*mapping_.Parse(), &stored);
       for (const std::string& part : parts) {
         if (++errors > net::kBulkErrorsMax) break;
         json_.BeginObject().Key("id").String(stored.item.id).Key("member").String(part);
-        const auto fault = std::ranges::find(faults, part, &net::RecordFault::part);
+        const auto fault = std::ranges::find(faults, part, &RecordFault::part);
         if (fault != faults.end()) json_.Key("detail").String(fault->cause.message());
         json_.EndObject();
       }
@@ -97,7 +97,7 @@ class DerivationReport {
 
   Coordinator* const coordinator_;
   const Scope& scope_;
-  const net::Mapping mapping_;
+  const Mapping mapping_;
   const CallOptions options_;
   JsonWriter json_;
 };

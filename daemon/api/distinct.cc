@@ -6,9 +6,9 @@
 #include <unordered_map>
 #include <utility>
 
-#include "net/record/json_fields.h"
 #include "storage/base/tags.h"
 #include "storage/match/deadline.h"
+#include "storage/record/json_fields.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -34,7 +34,7 @@ std::optional<std::string> DistinctValueOf(const ItemView& item, const Distinct&
   }
   if (distinct.source == Distinct::kMember && value.empty()) {
     *steps += item.value().size() * (1 + std::ranges::count(distinct.name, '.'));
-    const Result<std::string_view> nested = net::FindMember(item.value(), distinct.name);
+    const Result<std::string_view> nested = FindMember(item.value(), distinct.name);
     if (nested.ok()) value = *nested;
   }
   return value.empty() || value == "null" ? std::nullopt : std::optional(std::string(value));

@@ -7,7 +7,7 @@
 
 #include "daemon/api/routes.h"
 #include "daemon/api/write_call.h"
-#include "net/entry_json.h"
+#include "storage/record/entry_json.h"
 
 namespace trifecta::daemon {
 
@@ -16,7 +16,7 @@ struct SingleWrite {
   std::string (*format)(const SingleWrite& write, const MutationResult& done);
   CallOptions options;
   CollectionRef collection;
-  net::ItemObject record;
+  ItemObject record;
   CheckedWrite checked{};  // RunSingleWrite fills in these four
   trifecta::Clock* clock = nullptr;
   MutationBatch batch{};

@@ -11,9 +11,9 @@
 #include "daemon/api/parameters.h"
 #include "daemon/api/routes.h"
 #include "daemon/coordinator/block_list.h"
-#include "net/entry_json.h"
 #include "storage/base/clock.h"
 #include "storage/base/text.h"
+#include "storage/record/entry_json.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -160,13 +160,13 @@ class Export {
     if (scope_.settings.type == CollectionType::kWords) {
       AppendJsonString(&to->append(R"("word":)"), name);
       if (weights_) StrAppend(to, R"(,"weight":)", entry.weight);
-      net::AppendWordMembers(to, entry.value);
+      AppendWordMembers(to, entry.value);
     } else if (blocked_ && entry.value.empty()) {
       AppendJsonString(&to->append(R"("id":)"), name);
     } else {
       const ItemView item(name, entry.value.bytes());
-      net::AppendItemMembers(to, item, raw_weights_ ? entry.weight : CurrentWeight(entry, now));
-      records_ ? net::AppendRecordMembers(to, item) : net::AppendSearchedOrigin(to, item);
+      AppendItemMembers(to, item, raw_weights_ ? entry.weight : CurrentWeight(entry, now));
+      records_ ? AppendRecordMembers(to, item) : AppendSearchedOrigin(to, item);
     }
   }
 

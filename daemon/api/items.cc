@@ -10,10 +10,10 @@
 #include "daemon/api/entry_write.h"
 #include "daemon/api/older_cli.h"
 #include "daemon/api/parameters.h"
-#include "net/item_patch.h"
 #include "storage/base/clock.h"
 #include "storage/base/decay.h"
 #include "storage/base/text.h"
+#include "storage/record/item_patch.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -41,11 +41,11 @@ std::string StoredItemJson(std::string_view id, const WordState& state, trifecta
                            bool with_record = false) {
   std::string json = "{";
   const ItemView item(id, state.value.bytes());
-  net::AppendItemMembers(&json, item, CurrentWeight(state, clock->WallMilliseconds()));
+  AppendItemMembers(&json, item, CurrentWeight(state, clock->WallMilliseconds()));
   if (with_record) {
-    net::AppendRecordMembers(&json, item);
+    AppendRecordMembers(&json, item);
   } else if (!item.field(kDetailNamesField).empty()) {
-    net::AppendSearchedOrigin(&json, item);  // a client may write the item back
+    AppendSearchedOrigin(&json, item);  // a client may write the item back
   }
   return json + '}';
 }
@@ -82,7 +82,7 @@ void AddItem(const ApiContext& context, const Request& request, ItemCall&& call,
   std::string room;
   const std::optional<std::string_view> body = SmallBodyOf(request, &room, &response);
   if (!body) return;
-  Result<net::ItemObject> given = net::ParseItemObject(*body, call.id);
+  Result<ItemObject> given = ParseItemObject(*body, call.id);
   if (Refuses(&response, given.status().WithContext("request body"))) return;
   if (Refuses(&response, CheckTakesWords(context),
               context.members->lexicon()->Check(given->item.text))) {
@@ -98,7 +98,7 @@ void PatchItem(const ApiContext& context, const Request& request, ItemCall&& cal
   std::string room;
   const std::optional<std::string_view> body = SmallBodyOf(request, &room, &response);
   if (!body) return;
-  Result<net::ItemObject> patch = net::ParseItemPatch(*body, call.id);
+  Result<ItemObject> patch = ParseItemPatch(*body, call.id);
   if (Refuses(&response, patch.status().WithContext("request body")) ||
       Refuses(&response, CheckTakesWords(context),
               context.members->lexicon()->Check(patch->item.text))) {

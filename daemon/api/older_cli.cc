@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
-#include "net/entry_json.h"
-#include "net/record/detail_fit.h"
 #include "storage/base/expiry.h"
 #include "storage/base/group_id.h"
 #include "storage/base/origin.h"
 #include "storage/base/text.h"
+#include "storage/record/detail_fit.h"
+#include "storage/record/entry_json.h"
 
 namespace trifecta::daemon {
 
@@ -30,7 +30,7 @@ Status OlderCli::CheckBackup(Collections* collections, const Scope& scope,
     // restore infers that the details of such a backup are private.
     if (&setting == &net::kWithheldSetting ||
         (&setting == &net::kPrivateDetailsSetting &&
-         net::ConcealsParts(scope.record.Get(net::kFieldsSetting))))
+         ConcealsParts(scope.record.Get(net::kFieldsSetting))))
       continue;
     const net::ProtocolVersion needed =
         &setting == &net::kIndexSetting ? setting.protocol : setting.ProtocolOf(setting.In(shown));
@@ -60,7 +60,7 @@ Status OlderCli::CheckEntry(const Scope& scope, const Entry& entry, bool is_whol
   Item item = stored.ToItem();
   if (!is_whole) {
     std::string origin;
-    net::AppendSearchedOrigin(&origin, stored);
+    AppendSearchedOrigin(&origin, stored);
     if (!origin.empty())
       TRIFECTA_RETURN_IF_ERROR(Check(scope, {net::kMappingProtocol, "searched members"}));
     for (const size_t number : {kRecordField, kOriginField}) item.set_field(number, "");
@@ -77,7 +77,7 @@ Value OlderCli::WithEarlyDetails(const Value& body) const {
   if (origin.HasEditedDetails()) origin.JoinDetailEdits();
   if (std::ranges::any_of(details, &Detail::is_private)) origin.Set(Origin::kSearchedDetails, true);
   item.set_field(kOriginField, origin.Encode());
-  net::SetEarlyDetails(std::move(details), &item);
+  SetEarlyDetails(std::move(details), &item);
   return EncodeItem(item, HalfLifeOf(body.bytes()));
 }
 

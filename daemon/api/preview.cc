@@ -14,15 +14,15 @@
 #include "daemon/api/parameters.h"
 #include "daemon/api/trial_fields.h"
 #include "daemon/api/upload_reader.h"
-#include "net/fields_setting.h"
 #include "net/file/json_choice.h"
 #include "net/limits.h"
-#include "net/named_details.h"
-#include "net/record/rederive.h"
-#include "net/record/veil.h"
 #include "storage/base/decay.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
+#include "storage/record/fields_setting.h"
+#include "storage/record/named_details.h"
+#include "storage/record/rederive.h"
+#include "storage/record/veil.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -64,20 +64,20 @@ class Preview {
 
   Status ReadStored() {
     if (!scope_.exists) return InvalidArgument("the body is empty; send a CSV, JSON or xlsx file");
-    std::vector<net::StoredItem> items;
+    std::vector<StoredItem> items;
     TRIFECTA_RETURN_IF_ERROR(ReadItems(&items));
     sample_.emplace(Given().Names());
-    for (const net::StoredItem& one : items)
+    for (const StoredItem& one : items)
       sample_->AddObject(RecordOf(one.item).empty() ? one.item.value : RecordOf(one.item));
-    setting_ = net::CheckFieldsSetting(given_).ok() ? given_ : stored_.fields;
+    setting_ = CheckFieldsSetting(given_).ok() ? given_ : stored_.fields;
     for (const MemberText& member : MembersOf(given_))
-      setting_ = net::WithMember(setting_, member.name, member.value);
-    if (!net::CheckFieldsSetting(setting_).ok() && stored_.fields.empty())
+      setting_ = WithMember(setting_, member.name, member.value);
+    if (!CheckFieldsSetting(setting_).ok() && stored_.fields.empty())
       TakeChoice(net::ChooseFields(*sample_, Given(), History(), net::TableUse::kAdd));
     if (!Adopt()) return Status::Ok();
     NoteAbsentPaths();
     for (size_t i = 0; i < items.size(); ++i) {
-      const std::vector<net::RecordFault> faults = net::Rederive(*fields_, &items[i]);
+      const std::vector<RecordFault> faults = Rederive(*fields_, &items[i]);
       if (RecordOf(items[i].item).empty() && fields_->rederives && !fields_->discards_all())
         notes_.emplace("some items keep no record, and so stay as they are; load them again");
       if (!faults.empty())
@@ -100,7 +100,7 @@ class Preview {
   }
 
  private:
-  Status ReadItems(std::vector<net::StoredItem>* items) const {
+  Status ReadItems(std::vector<StoredItem>* items) const {
     const CallOptions options =
         CallOptionsOf(request_, Consistency::kQuorum).ForPart(context_.request_timeout);
     const uint64_t now = context_.clock->WallMilliseconds();
@@ -122,27 +122,27 @@ class Preview {
     return Status::Ok();
   }
 
-  net::RecordRules Given() const {
-    net::RecordRules given = *net::Mapping{given_, WouldSplitTags(scope_)}.Parse();
+  RecordRules Given() const {
+    RecordRules given = *Mapping{given_, WouldSplitTags(scope_)}.Parse();
     given.keeps_records = !scope_.exists || stored_.keeps_records || stored_.fields.empty();
     return given;
   }
 
   net::LoadHistory History() const {
-    net::LoadHistory history{.starts_over = net::CheckFieldsSetting(given_).ok(),
+    net::LoadHistory history{.starts_over = CheckFieldsSetting(given_).ok(),
                              .creates = !scope_.exists};
-    if (!stored_.fields.empty()) history.stored = net::FieldsOfSetting(stored_.fields);
+    if (!stored_.fields.empty()) history.stored = FieldsOfSetting(stored_.fields);
     history.must_fit = history.stored && !history.starts_over;
     return history;
   }
 
   void TakeChoice(const net::FieldChoice& choice) {
-    setting_ = net::SettingOfFields(choice.fields);
+    setting_ = SettingOfFields(choice.fields);
     // The parameter has the last word, also where it clears what the collection has.
     for (const MemberText& member : MembersOf(given_)) {
-      if (member.name != "tags") setting_ = net::WithMember(setting_, member.name, member.value);
+      if (member.name != "tags") setting_ = WithMember(setting_, member.name, member.value);
     }
-    for (const net::Finding& note : choice.notes) Note(note.sentence);
+    for (const Finding& note : choice.notes) Note(note.sentence);
     Doubt(choice.doubt.sentence);
   }
 
@@ -152,11 +152,11 @@ class Preview {
     if (!text.ok()) Doubt(text.status().message());
     if (!text.ok()) return false;
     setting_ = std::move(*text);
-    for (const std::string& path : net::LiftedPaths(stored_.fields, setting_))
+    for (const std::string& path : LiftedPaths(stored_.fields, setting_))
       Note(StrCat('\'', path, "' is no longer hidden or discarded"));
-    const net::Mapping mapping{setting_, WouldSplitTags(scope_), true, stored_.revision + 1};
+    const Mapping mapping{setting_, WouldSplitTags(scope_), true, stored_.revision + 1};
     fields_ = mapping.Parse();
-    veil_ = net::Veil(mapping, true);
+    veil_ = Veil(mapping, true);
     return true;
   }
 
@@ -165,7 +165,7 @@ class Preview {
     for (const auto* list : {&fields_->search, &fields_->hidden})
       paths.insert(paths.end(), list->begin(), list->end());
     for (const std::string& path : paths) {
-      if (sample_->size() > 0 && path != net::kEveryPath && sample_->Find(path) == nullptr &&
+      if (sample_->size() > 0 && path != kEveryPath && sample_->Find(path) == nullptr &&
           sample_->Find(path.substr(0, path.find('.'))) == nullptr)
         Note(StrCat("the first records lack '", path, "'; check its spelling"));
     }
@@ -178,7 +178,7 @@ class Preview {
     reader.ReadItems();
     reader.ReadRecords();
     reader.SetFields(fields_);
-    reader.AddWholeItems(net::Leniency::kOptional);
+    reader.AddWholeItems(Leniency::kOptional);
     Result<bool> more = reader.Begin(text, BodyType::kFile, net::TableUse::kAdd, true,
                                      [text] { return text->Reread(); });
     if (!more.ok()) return more.status();
@@ -187,7 +187,7 @@ class Preview {
     std::set<std::string> ids;
     std::vector<std::string> repeated;
     for (; count < net::kSampledRecords && (more = reader.Next()).ok() && *more; ++count) {
-      const net::ItemObject& entry = reader.record();
+      const ItemObject& entry = reader.record();
       const Status valid = reader.problem().ok() ? ValidateItem(entry.item) : reader.problem();
       valid.ok() ? Show(entry.item, entry.weight.value_or(0)) : Reject(reader.line(), valid);
       if (valid.ok() && !ids.insert(entry.item.id).second) repeated.push_back(entry.item.id);
@@ -202,7 +202,7 @@ class Preview {
                   " rows would replace an earlier row with the same id, such as ",
                   Shown(repeated[0]), "; to keep them, add a column to the id"));
     }
-    if (record_bytes > count * net::kCostlyRecordBytes)
+    if (record_bytes > count * kCostlyRecordBytes)
       Note(
           R"(the records are large, which slows loads and clicks; list long members in "discard")");
     return Status::Ok();
@@ -214,12 +214,12 @@ class Preview {
     if (const std::optional<Item> shown = veil_.Cover(ItemView(item.id, body.bytes())))
       body = EncodeItem(*shown);
     std::string& json = items_.emplace_back("{");
-    net::AppendShownMembers(&json, ItemView(item.id, body.bytes()),
-                            veil_.hides_weights() ? std::nullopt : std::optional(weight));
+    AppendShownMembers(&json, ItemView(item.id, body.bytes()),
+                       veil_.hides_weights() ? std::nullopt : std::optional(weight));
     if (!item.field(kDetailNamesField).empty()) {
       const Value whole = EncodeItem(item);
       const std::vector<DetailView> details = veil_.ShownDetails(ItemView(item.id, whole.bytes()));
-      if (!details.empty()) net::AppendNamedDetails(&json, details);
+      if (!details.empty()) AppendNamedDetails(&json, details);
     }
     json += '}';
   }
@@ -249,13 +249,13 @@ class Preview {
   const ApiContext& context_;
   const net::Request& request_;
   const Scope& scope_;
-  const net::Mapping stored_;
+  const Mapping stored_;
   const std::string_view given_;
   bool has_file_ = false;
   std::optional<net::RecordSample> sample_;
   std::string setting_, doubt_;
-  std::shared_ptr<const net::RecordRules> fields_;
-  net::Veil veil_;
+  std::shared_ptr<const RecordRules> fields_;
+  Veil veil_;
   std::vector<std::string> items_;
   uint64_t rejected_ = 0;
   std::vector<RejectedLine> errors_;

@@ -12,9 +12,9 @@
 #include "daemon/api/distinct.h"
 #include "daemon/api/parameters.h"
 #include "daemon/coordinator/collections.h"
-#include "net/record/veil.h"
 #include "storage/query/ranking.h"
 #include "storage/query/search_plan.h"
+#include "storage/record/veil.h"
 
 namespace trifecta::daemon {
 
@@ -51,8 +51,8 @@ struct SearchRequest {
   Distinct distinct{};
   bool has_key = false;
   std::string_view key_doubt;  // Grant::doubt
-  net::Veil veil{};
-  std::shared_ptr<const net::RecordRules> fields{};  // null unless the response depends on them
+  Veil veil{};
+  std::shared_ptr<const RecordRules> fields{};  // null unless the response depends on them
 
   // Call it before CompileSearch.
   void SetScope(const Scope& scope) {

@@ -12,7 +12,6 @@
 #include "daemon/api/current_weight.h"
 #include "daemon/api/search_cursor.h"
 #include "daemon/api/veiled_result.h"
-#include "net/entry_json.h"
 #include "storage/base/clock.h"
 #include "storage/base/key.h"
 #include "storage/base/tags.h"
@@ -20,6 +19,7 @@
 #include "storage/json/json.h"
 #include "storage/query/item_matcher.h"
 #include "storage/query/ranker.h"
+#include "storage/record/entry_json.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -122,7 +122,7 @@ Status AppendFoundItems(const SearchResult& result, size_t count, bool explain, 
     if (i > 0) body->push_back(',');
     AppendJsonString(body, item.text());
     items.append(i > 0 ? ",{" : "{");
-    net::AppendShownMembers(
+    AppendShownMembers(
         &items, item,
         result.hides_weights ? std::nullopt : std::optional(CurrentWeight(state, now)));
     if (const auto meters = clauses.MetersTo(item)) StrAppend(&items, R"(,"distance":)", *meters);

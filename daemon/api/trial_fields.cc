@@ -1,10 +1,10 @@
 #include "daemon/api/trial_fields.h"
 
 #include "net/collection_settings.h"
-#include "net/fields_setting.h"
-#include "net/record/fields.h"
 #include "storage/base/text.h"
 #include "storage/json/json_source.h"
+#include "storage/record/fields.h"
+#include "storage/record/fields_setting.h"
 
 namespace trifecta::daemon {
 
@@ -12,7 +12,7 @@ Status CheckTrialFields(std::string_view given) {
   if (given.empty()) return Status::Ok();
   Status valid = CheckJson(given);
   if (valid.ok() && !given.starts_with('{')) valid = InvalidArgument("expected a JSON object");
-  if (valid.ok()) valid = net::CheckSomeFields(given, false);
+  if (valid.ok()) valid = CheckSomeFields(given, false);
   return valid.ok() ? valid : InvalidArgument(StrCat("fields: ", valid.message()));
 }
 
@@ -29,8 +29,8 @@ Result<std::string> SettingIn(const Scope& scope, std::string_view json) {
 
 // As WithImpliedSettings leaves it.
 bool WouldSplitTags(const Scope& scope) {
-  const net::Mapping stored = scope.record.mapping();
-  return stored.splits_tags && !net::FieldsOfSetting(stored.fields).tags().empty();
+  const Mapping stored = scope.record.mapping();
+  return stored.splits_tags && !FieldsOfSetting(stored.fields).tags().empty();
 }
 
 }  // namespace trifecta::daemon

@@ -12,7 +12,7 @@ namespace trifecta::daemon {
 namespace {
 
 // The entry must be graded. Its marks must not point into what is no longer there.
-void VeilGrading(const net::Veil& veil, const ItemView& item, const Item& shown, size_t i,
+void VeilGrading(const Veil& veil, const ItemView& item, const Item& shown, size_t i,
                  storage::Page* page) {
   storage::Grading grading = page->grading(i);
   const bool shows_match = grading.text == 0 ? shown.text == item.text() : !shown.aliases.empty();
@@ -67,7 +67,7 @@ void AddVeilClauses(const SearchRequest& request, std::vector<storage::Clause>* 
                   {clean, Clause::HasMark(kRecordMark), Clause::LacksMark(kFailedMark)});
 }
 
-void DrawVeil(const net::Veil& veil, SearchResult* result) {
+void DrawVeil(const Veil& veil, SearchResult* result) {
   if (!std::holds_alternative<storage::TermQuery>(result->plan.query)) return;
   storage::Page& page = result->page;
   result->hides_weights = veil.hides_weights();

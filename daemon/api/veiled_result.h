@@ -6,7 +6,7 @@
 
 #include "daemon/api/search_request.h"
 #include "daemon/coordinator/requests.h"
-#include "net/record/veil.h"
+#include "storage/record/veil.h"
 
 namespace trifecta::daemon {
 
@@ -14,6 +14,6 @@ namespace trifecta::daemon {
 // `clauses` has all others of the search.
 void AddVeilClauses(const SearchRequest& request, std::vector<storage::Clause>* clauses);
 
-void DrawVeil(const net::Veil& veil, SearchResult* result);
+void DrawVeil(const Veil& veil, SearchResult* result);
 
 }  // namespace trifecta::daemon

@@ -9,14 +9,13 @@
 #include "daemon/api/entry_write.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/routes.h"
-#include "net/entry_json.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
+#include "storage/record/entry_json.h"
 
 namespace trifecta::daemon {
 namespace {
 
-using net::ItemObject;
 using net::Request;
 using net::Response;
 
@@ -77,7 +76,7 @@ void Get(const ApiContext& context, const Request& request, ItemObject&& given,
     response.body = R"({"word":)";
     AppendJsonString(&response.body, given.item.id);
     StrAppend(&response.body, R"(,"weight":)", found->weight);
-    net::AppendWordMembers(&response.body, found->value);
+    AppendWordMembers(&response.body, found->value);
     response.body.push_back('}');
   }
 }
@@ -98,7 +97,7 @@ std::optional<ItemObject> ReadWordObject(const Request& request, std::string_vie
   const std::optional<std::string_view> body = SmallBodyOf(request, &room, response);
   if (!body) return std::nullopt;
   if (!known.empty() && body->empty()) return RecordOfWord(known);
-  Result<ItemObject> given = net::ParseWordRecord(*body, known);
+  Result<ItemObject> given = ParseWordRecord(*body, known);
   if (given.ok()) return std::move(*given);
   *response = net::ResponseFor(given.status().WithContext("request body"));
   return std::nullopt;

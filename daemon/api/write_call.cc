@@ -3,17 +3,17 @@
 #include <algorithm>
 #include <utility>
 
-#include "net/item_patch.h"
-#include "net/record/rederive.h"
 #include "storage/base/decay.h"
 #include "storage/base/expiry.h"
 #include "storage/json/json_source.h"
+#include "storage/record/item_patch.h"
+#include "storage/record/rederive.h"
 
 namespace trifecta::daemon {
 namespace {
 
 // Null if the members of the record agree with each other and with the call.
-const char* ContradictionIn(const net::ItemObject& record, const WriteCall& call) {
+const char* ContradictionIn(const ItemObject& record, const WriteCall& call) {
   const bool is_word_with_value = record.item.text.empty() && !record.item.value.empty();
   if (record.blocked && call.operation != WriteCall::kAdd) return "\"blocked\" requires op=add";
   if (record.increment && record.weight) return "weight and increment cannot be combined";
@@ -31,7 +31,7 @@ const char* ContradictionIn(const net::ItemObject& record, const WriteCall& call
   return nullptr;
 }
 
-MutationKind KindOfWrite(const net::ItemObject& record, const WriteCall& call, bool is_item) {
+MutationKind KindOfWrite(const ItemObject& record, const WriteCall& call, bool is_item) {
   using enum MutationKind;
   if (call.operation == WriteCall::kDelete) return kDelete;
   if (call.operation == WriteCall::kPatch) {
@@ -46,7 +46,7 @@ MutationKind KindOfWrite(const net::ItemObject& record, const WriteCall& call, b
   return is_item ? kUnblockItem : kUnblockWord;
 }
 
-ProtocolNeed NeedOfWrite(const net::ItemObject& record, MutationKind kind, bool is_item) {
+ProtocolNeed NeedOfWrite(const ItemObject& record, MutationKind kind, bool is_item) {
   if (kind == MutationKind::kDelete) return {};
   if (kind == MutationKind::kPatch) return ProtocolNeedOf(*record.patch);
   if (IsMerge(kind)) return record.patch->is_row ? kNeedOfOrigins : kNeedOfRecords;
@@ -63,31 +63,29 @@ bool IsPublished(const Scope& scope) { return scope.generation == scope.record.g
 
 // The body of an item that a client, or this node with earlier fields, has derived. Updates the
 // `weight` that is written with it, which may be kNoWeight.
-Value BodyOf(const Item& item, const Scope& scope, const net::Mapping& mapping, uint64_t* weight) {
+Value BodyOf(const Item& item, const Scope& scope, const Mapping& mapping, uint64_t* weight) {
   if (item.text.empty()) return EncodeWordValue(item);
   const uint32_t half_life = scope.settings.half_life_seconds;
-  const bool drops =
-      (IsPublished(scope) || scope.is_temporary) && net::DiscardsPaths(mapping.fields);
+  const bool drops = (IsPublished(scope) || scope.is_temporary) && DiscardsPaths(mapping.fields);
   const bool stamps =
-      mapping.revision != 0 && (!RecordOf(item).empty() || net::Rederives(mapping.fields));
+      mapping.revision != 0 && (!RecordOf(item).empty() || Rederives(mapping.fields));
   if (!drops && !stamps) return EncodeItem(item, half_life);
   const uint64_t revision = Origin::Of(item).revision;
   if (revision != 0 && (revision >= mapping.revision || !IsPublished(scope)))
     return EncodeItem(item, half_life);
   const auto fields = mapping.Parse();
   Item stamped = item;
-  if (drops) net::DropDiscarded(*fields, &stamped);
+  if (drops) DropDiscarded(*fields, &stamped);
   if (fields->rederives && IsPublished(scope) && !RecordOf(stamped).empty()) {
     uint64_t fading = kNoWeight;  // such a weight never follows the record
-    net::RederiveWritten(*fields, &stamped, half_life == 0 ? weight : &fading);
+    RederiveWritten(*fields, &stamped, half_life == 0 ? weight : &fading);
   } else if (stamps) {
-    net::StampIfDerived(*fields, &stamped);
+    StampIfDerived(*fields, &stamped);
   }
   return EncodeItem(stamped, half_life);
 }
 
-void SetBody(const Item& item, const Scope& scope, const net::Mapping& mapping,
-             Mutation* mutation) {
+void SetBody(const Item& item, const Scope& scope, const Mapping& mapping, Mutation* mutation) {
   uint64_t weight = mutation->weight;
   mutation->value = BodyOf(item, scope, mapping, &weight);
   if (!IsIncrement(mutation->kind)) mutation->weight = weight;
@@ -104,18 +102,18 @@ bool MayKeepHiddenWeight(const Mutation& mutation, const Item& item, const Scope
 
 }  // namespace
 
-Result<CheckedWrite> CheckWrite(const net::ItemObject& record, const WriteCall& call,
+Result<CheckedWrite> CheckWrite(const ItemObject& record, const WriteCall& call,
                                 CollectionType type) {
   if (const char* const reason = ContradictionIn(record, call)) return InvalidArgument(reason);
   const bool is_item = type == CollectionType::kItems;
   const MutationKind kind = KindOfWrite(record, call, is_item);
   const bool needs_text = is_item && (kind == MutationKind::kPut || kind == MutationKind::kInsert ||
                                       (ChangesBlock(kind) && !record.lifetime().empty()));
-  if (needs_text && record.item.text.empty()) return net::MissingItemText();
+  if (needs_text && record.item.text.empty()) return MissingItemText();
   return CheckedWrite{kind, NeedOfWrite(record, kind, is_item), call.raw_weights};
 }
 
-void CompileWrite(std::string_view id, const net::ItemObject& record, const CheckedWrite& write,
+void CompileWrite(std::string_view id, const ItemObject& record, const CheckedWrite& write,
                   const Scope& scope, trifecta::Clock* clock, MutationBatch* batch) {
   const uint32_t half_life = scope.settings.half_life_seconds;
   Mutation mutation{.kind = write.kind, .key = id, .patch = record.patch};
@@ -126,11 +124,10 @@ void CompileWrite(std::string_view id, const net::ItemObject& record, const Chec
                           ? *record.weight
                           : Decay(half_life).WeightOf(*record.weight, clock->WallMilliseconds());
   }
-  const net::Mapping mapping = scope.mapping();
+  const Mapping mapping = scope.mapping();
   const bool patches_record =
       record.patch && !record.patch->record.empty() && !mapping.fields.empty();
-  if (IsMerge(write.kind) || patches_record ||
-      (record.patch && net::HasExactTags(mapping.fields))) {
+  if (IsMerge(write.kind) || patches_record || (record.patch && HasExactTags(mapping.fields))) {
     mutation.value =
         replication::MergeSettings{half_life, mapping, IsMerge(write.kind) && record.patch->is_row}
             .Encode();
@@ -150,11 +147,11 @@ void CompileWrite(std::string_view id, const net::ItemObject& record, const Chec
   if (MayKeepHiddenWeight(mutation, record.item, scope)) derive(0);
   batch->Add(scope.lead, std::move(mutation));
   // The sweep may not have reached what the block remembered.
-  if (write.kind == MutationKind::kUnblockItem && net::Rederives(mapping.fields)) derive(kNoWeight);
+  if (write.kind == MutationKind::kUnblockItem && Rederives(mapping.fields)) derive(kNoWeight);
 }
 
 MutationBatch WithCurrentFields(Mutations mutations, const Scope& scope) {
-  const net::Mapping mapping = scope.mapping();
+  const Mapping mapping = scope.mapping();
   MutationBatch batch;
   for (Mutation one : mutations) {
     const bool has_settings = one.patch || one.kind == MutationKind::kDerive;

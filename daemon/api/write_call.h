@@ -8,8 +8,8 @@
 #include <string_view>
 
 #include "daemon/coordinator/collections.h"
-#include "net/entry_json.h"
 #include "storage/base/clock.h"
+#include "storage/record/entry_json.h"
 
 namespace trifecta::daemon {
 
@@ -36,7 +36,7 @@ struct CheckedWrite {
 };
 
 // Decides the kind of mutation, or says why the record does not fit the call.
-Result<CheckedWrite> CheckWrite(const net::ItemObject& record, const WriteCall& call,
+Result<CheckedWrite> CheckWrite(const ItemObject& record, const WriteCall& call,
                                 CollectionType type);
 
 // The collection's setting `fields`; empty if it has none.
@@ -49,7 +49,7 @@ inline std::string_view RankingSettingOf(const Scope& scope) {
 
 // Appends the mutation of the word or item `id`, and after an unblock perhaps a kDerive. `clock` is
 // read only for a weight that fades or a ttl.
-void CompileWrite(std::string_view id, const net::ItemObject& record, const CheckedWrite& write,
+void CompileWrite(std::string_view id, const ItemObject& record, const CheckedWrite& write,
                   const Scope& scope, trifecta::Clock* clock, MutationBatch* batch);
 
 // For mutations that CompileWrite has made before the collection's fields changed.

@@ -24,7 +24,7 @@ constexpr char kOriginMark = '+';  // sorts before the digits of a half-life
 // Of the options from Option::kIsLog on. DO NOT CHANGE: they are stored.
 constexpr std::string_view kOwnOptionLetters = "gzyu";
 static_assert(static_cast<size_t>(Option::kIsLog) + kOwnOptionLetters.size() == kOptionCount);
-constexpr size_t kOwnOptionBytesMax = 3 * net::kSettingBytesMax;
+constexpr size_t kOwnOptionBytesMax = 3 * kSettingBytesMax;
 constexpr size_t kOptionHeadBytes = 2 * kGenerationBytes + 2;  // what precedes the text
 static_assert(kOptionHeadBytes + kOwnOptionBytesMax <= kEntryValueBytesMax);
 static_assert(std::ranges::all_of(kOptionSettings, &net::Setting::can_change));
@@ -72,7 +72,7 @@ bool IsInRange(size_t option, const OptionState& state) {
     return state.value <= 1 && state.text.size() <= kOwnOptionBytesMax;
   if (option >= kOptionSettings.size()) return state.value <= kRuleChunksMax && state.text.empty();
   const net::Setting& setting = kOptionSettings[option];
-  return setting.choices.empty() ? state.value == 0 && state.text.size() <= net::kSettingBytesMax
+  return setting.choices.empty() ? state.value == 0 && state.text.size() <= kSettingBytesMax
                                  : !setting.Choice(state.value).empty() && state.text.empty();
 }
 
@@ -145,23 +145,22 @@ std::string_view CatalogRecord::Get(const net::Setting& setting) const {
   return setting.choices.empty() ? state.text.bytes() : setting.Choice(state.value);
 }
 
-net::Mapping CatalogRecord::mapping(net::ProtocolVersion protocol) const {
-  net::Mapping mapping{.fields = Get(net::kFieldsSetting),
-                       .splits_tags = Get(net::kTagStringsSetting) == "split",
-                       .names_details = protocol >= net::kDetailsProtocol};
+Mapping CatalogRecord::mapping(net::ProtocolVersion protocol) const {
+  Mapping mapping{.fields = Get(net::kFieldsSetting),
+                  .splits_tags = Get(net::kTagStringsSetting) == "split",
+                  .names_details = protocol >= net::kDetailsProtocol};
   if (mapping.fields.empty()) return mapping;
   mapping.keeps_records = Get(net::kRecordsSetting) == "true";
-  if (!mapping.keeps_records && !net::Rederives(mapping.fields) &&
-      !net::ConcealsParts(mapping.fields))
+  if (!mapping.keeps_records && !Rederives(mapping.fields) && !ConcealsParts(mapping.fields))
     return mapping;
   mapping.revision = mapping_revision();
   return mapping;
 }
 
-net::Provenance CatalogRecord::provenance() const {
+Provenance CatalogRecord::provenance() const {
   return {Get(Option::kHistory).text.bytes(), !Get(net::kWithheldSetting).empty(),
           Get(net::kPrivateDetailsSetting) == "false" &&
-              (HasFieldsForNames() || !net::ConcealsParts(Get(net::kFieldsSetting)))};
+              (HasFieldsForNames() || !ConcealsParts(Get(net::kFieldsSetting)))};
 }
 
 Generation CatalogRecord::mapping_revision() const {
@@ -202,7 +201,7 @@ void CatalogRecord::Change(const net::SettingValues& values, Generation revision
       protocol >= net::kDetailsProtocol && values.contains(net::kFieldsSetting.name);
   const bool awaited_names = sets_fields && AwaitsDetailNames();
   if (sets_fields) ShowDetails(revision);
-  net::FieldsHistory history(provenance().history);
+  FieldsHistory history(provenance().history);
   if (names_withheld) history.Release(Get(net::kFieldsSetting));
   for (const net::Setting& setting : kOptionSettings) {
     const std::string text(values.contains(setting.name) ? setting.In(values) : Get(setting));
@@ -229,36 +228,34 @@ void CatalogRecord::ChangeForGeneration(const net::SettingValues& values, Genera
 }
 
 bool CatalogRecord::MayMatchHiddenPaths() const {
-  return provenance().history.empty() && net::SearchesAllButHidden(Get(net::kFieldsSetting));
+  return provenance().history.empty() && SearchesAllButHidden(Get(net::kFieldsSetting));
 }
 
 bool CatalogRecord::AwaitsDetailNames() const {
-  if (Get(Option::kHistory).revision != 0 || !net::Rederives(Get(net::kFieldsSetting)))
-    return false;
+  if (Get(Option::kHistory).revision != 0 || !Rederives(Get(net::kFieldsSetting))) return false;
   const auto fields = mapping().Parse();
   return !fields->search.empty() || !fields->members[kDetailsMember].empty();
 }
 
 std::vector<std::string> CatalogRecord::WithheldDetails() const {
   if (HasFieldsForNames()) return {};
-  return net::DetailsOnceConcealedBy(Get(net::kFieldsSetting));
+  return DetailsOnceConcealedBy(Get(net::kFieldsSetting));
 }
 
 void CatalogRecord::ShowDetails(Generation revision) {
   if (!HasFieldsForNames()) SetAt(Option::kHistory, 1, std::string(provenance().history), revision);
 }
 
-void CatalogRecord::SetHistory(net::FieldsHistory history, Generation revision) {
+void CatalogRecord::SetHistory(FieldsHistory history, Generation revision) {
   if (const std::string_view fields = Get(net::kFieldsSetting);
-      history.Text().empty() && net::SearchesAllButHidden(fields))
+      history.Text().empty() && SearchesAllButHidden(fields))
     history.NoteChange(fields, revision, fields, revision);
   const std::string text = history.Text();
   if (text != provenance().history)
     SetAt(Option::kHistory, Get(Option::kHistory).value, text, revision);
   // Without fields, nothing tells yet which paths will be hidden.
   if (Get(net::kFieldsSetting).empty()) return;
-  const std::string withheld =
-      net::FieldsHistory(text).ReadsHiddenBy(Get(net::kFieldsSetting)).Text();
+  const std::string withheld = FieldsHistory(text).ReadsHiddenBy(Get(net::kFieldsSetting)).Text();
   if (withheld != Get(net::kWithheldSetting))
     SetAt(OptionOf(net::kWithheldSetting), 0, withheld, revision);
 }

@@ -24,11 +24,11 @@
 #include "daemon/replication/operation.h"
 #include "daemon/replication/stamper.h"
 #include "net/collection_settings.h"
-#include "net/record/mapping.h"
-#include "net/record/veil.h"
 #include "net/rule_list.h"
 #include "storage/base/entry.h"
 #include "storage/base/key.h"
+#include "storage/record/mapping.h"
+#include "storage/record/veil.h"
 #include "storage/store.h"
 
 namespace trifecta::replication {
@@ -53,7 +53,7 @@ inline constexpr auto kOptionSettings = std::span(net::kSettings).subspan<2>();
 enum class Option : uint8_t {
   kIsLog = kOptionSettings.size() + net::kRuleLists.size(),  // the collection is a query log
   kSeal,         // of a move's source; its text is an id, and then the destination
-  kHistory,      // see net::FieldsHistory; its value is HasFieldsForNames
+  kHistory,      // see FieldsHistory; its value is HasFieldsForNames
   kUnpublished,  // see Unpublished
 };
 inline constexpr size_t kOptionCount = static_cast<size_t>(Option::kUnpublished) + 1;
@@ -113,8 +113,8 @@ struct CatalogRecord {
   // The text that is in effect for one of kOptionSettings.
   std::string_view Get(const net::Setting& setting) const;
   // Both point into this record. A caller that derives items passes the cluster's protocol.
-  net::Mapping mapping(net::ProtocolVersion protocol = net::kProtocolVersion) const;
-  net::Provenance provenance() const;
+  Mapping mapping(net::ProtocolVersion protocol = net::kProtocolVersion) const;
+  Provenance provenance() const;
   // That of the mapping, even if items have no use for it.
   Generation mapping_revision() const;
   // The greatest of all options.
@@ -139,7 +139,7 @@ struct CatalogRecord {
   // must not be stored.
   void ChangeForGeneration(const net::SettingValues& values, Generation revision);
   // Also updates the setting `withheld`.
-  void SetHistory(net::FieldsHistory history, Generation revision);
+  void SetHistory(FieldsHistory history, Generation revision);
   // Before there were histories, "search":"*" also read hidden paths. Such fields have a history
   // from their first change on.
   bool MayMatchHiddenPaths() const;

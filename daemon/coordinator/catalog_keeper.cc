@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "net/record/veil.h"
 #include "storage/base/item.h"
+#include "storage/record/veil.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -88,7 +88,7 @@ void CatalogKeeper::Observe(const std::string& name, const OptionState& state, W
 
 void CatalogKeeper::RenewFields(const std::string& name) {
   const auto needs_renewal = [](const CatalogRecord& record) {
-    return net::Rederives(record.Get(net::kFieldsSetting)) &&
+    return Rederives(record.Get(net::kFieldsSetting)) &&
            (record.MayMatchHiddenPaths() || record.AwaitsDetailNames());
   };
   if (collections_->protocol() < net::kPolicyProtocol) return;
@@ -125,7 +125,7 @@ bool CatalogKeeper::CheckWithheld(const std::string& name, Watch* watch) {
       {.prefix = lead, .after = {watch->after}, .limit = kKeeperPageEntries, .values = true}, {});
   if (!found.ok()) return false;
   const storage::Page& page = found->page;
-  const net::Veil veil(record->mapping(), true, record->provenance());
+  const Veil veil(record->mapping(), true, record->provenance());
   for (size_t i = 0; i < page.size(); ++i) {
     const ItemView item(TextOf(page.word(i)), page.state(i).value.bytes());
     if (veil.MayHoldFormerRead(item, page.state(i).weight)) return false;
@@ -136,7 +136,7 @@ bool CatalogKeeper::CheckWithheld(const std::string& name, Watch* watch) {
   }
   (void)collections_->Commit(name, {}, [&](CatalogRecord* latest) {
     if (!is_watched(*latest)) return Status::Ok();
-    net::FieldsHistory history(latest->provenance().history);
+    FieldsHistory history(latest->provenance().history);
     history.Release(latest->mapping().fields);
     latest->SetHistory(history, collections_->NextRevision(*latest));
     return Status::Ok();

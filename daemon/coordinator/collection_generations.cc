@@ -37,7 +37,7 @@ bool DerivesAlike(const CatalogRecord& a, const CatalogRecord& b) {
 
 // Whether the present items may hold paths that nothing tells of after a publish with `settings`.
 bool ForgetsReads(const CatalogRecord& record, const net::SettingValues& settings = {}) {
-  net::FieldsHistory history(record.provenance().history);
+  FieldsHistory history(record.provenance().history);
   if (settings.contains(net::kFieldsSetting.name)) {
     history.NoteChange(record.mapping().fields, record.mapping_revision(),
                        net::kFieldsSetting.In(settings), record.mapping_revision() + 1);
@@ -96,7 +96,7 @@ Result<Collections::Replacement> Collections::BeginReplacement(const std::string
       all.staged = generation;
       all.staged_settings = std::move(staged.staged_settings);
     }
-    begun.awaits_leases |= net::DiscardsPaths(trial.mapping().fields) || ForgetsReads(*record);
+    begun.awaits_leases |= DiscardsPaths(trial.mapping().fields) || ForgetsReads(*record);
     all.temporary.insert(generation);
     all.StoreIn(record, generation);
     return Status::Ok();
@@ -268,7 +268,7 @@ Status Collections::SwitchTo(const std::string& name, const PublishIntent& inten
   const auto changed_at = [&](Generation revision) {
     CatalogRecord changed = *record;
     if (protocol() >= net::kPolicyProtocol) {
-      net::FieldsHistory history(record->provenance().history);
+      FieldsHistory history(record->provenance().history);
       history.ForgetBefore(generation);
       changed.SetHistory(history, revision);
     }

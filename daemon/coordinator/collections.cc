@@ -240,9 +240,9 @@ Result<CatalogRecord> Collections::ChangeBy(const std::string& name, const Value
 
 Status Collections::CheckIdsStay(const std::string& name, const CatalogRecord& record,
                                  std::string_view fields, const CallOptions& options) {
-  const std::vector<std::string> stored = net::KeyFieldsOf(record.Get(net::kFieldsSetting));
-  if (!net::Rederives(fields) || stored.empty() ||
-      std::ranges::equal(stored, net::KeyFieldsOf(fields), IsSameName))
+  const std::vector<std::string> stored = KeyFieldsOf(record.Get(net::kFieldsSetting));
+  if (!Rederives(fields) || stored.empty() ||
+      std::ranges::equal(stored, KeyFieldsOf(fields), IsSameName))
     return Status::Ok();
   const Result<uint64_t> count = coordinator_->Count(LeadOfWords(name, record.generation), options);
   if (!count.ok() || *count == 0) return count.status().WithNothingDone();

@@ -77,7 +77,7 @@ struct Scope {
   }
 
   // How records become items under that protocol.
-  net::Mapping mapping() const { return record.mapping(protocol); }
+  Mapping mapping() const { return record.mapping(protocol); }
 
   CallOptions ForRead(CallOptions options) const {
     options.learned_at = learned_at;

@@ -14,9 +14,9 @@
 #include <vector>
 
 #include "net/client_link.h"
-#include "net/item_patch.h"
-#include "net/record/mapping.h"
 #include "storage/base/entry.h"
+#include "storage/record/item_patch.h"
+#include "storage/record/mapping.h"
 
 namespace trifecta::replication {
 
@@ -32,7 +32,7 @@ enum class MutationKind : uint8_t {
   kInsert = 7,             // stores an entry that is neither live nor blocked
   kPatch = 8,              // of a live item
   kDelete = 9,             // in messages from protocol 4 on, like all that follow
-  kMerge = 10,             // a partial record (net/record/rederive.h); creates an absent item
+  kMerge = 10,             // a partial record (storage/record/rederive.h); creates an absent item
   kMergeExisting = 11,     // skips an absent item
   kDerive = 12,            // makes a stale item follow the settings; from protocol 5 on
   kRemember = 13,          // gives contents to a block that has none of its own; from protocol 6 on
@@ -70,7 +70,7 @@ struct Mutation {
   uint64_t weight = kNoWeight;  // to set, in its stored form
   Value value{};                // the JSON of a word, the body of an item, or MergeSettings
   uint64_t amount = 1;          // that an increment adds
-  std::shared_ptr<const net::ItemPatch> patch{};  // of a merge, only its text
+  std::shared_ptr<const ItemPatch> patch{};  // of a merge, only its text
   // It gets a version, a ballot or a forwarding only while this client waits. Null: nobody can
   // abandon it.
   const net::ClientLink* client = nullptr;
@@ -85,8 +85,8 @@ struct Mutation {
 // record or there are exact tags. It brings them along, because a leader reads no catalog.
 struct MergeSettings {
   uint32_t half_life = 0;
-  net::Mapping mapping;
-  bool is_row = false;  // of a merge, see net::RecordText
+  Mapping mapping;
+  bool is_row = false;  // of a merge, see RecordText
 
   Value Encode() const;
   // Does not check the fields, which are a view of `value`.

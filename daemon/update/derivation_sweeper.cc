@@ -82,7 +82,7 @@ Status DerivationSweeper::Survey() {
     if (!records.ok()) return records.status();
     for (size_t i = 0; i < names.size(); ++i) {
       const CatalogRecord& record = (*records)[i];
-      if (!net::Rederives(record.mapping().fields)) continue;
+      if (!Rederives(record.mapping().fields)) continue;
       for (const bool of_blocks : {false, true}) {
         const auto is_same = [&](const Pass& pass) {
           return pass.name == names[i] && pass.of_blocks == of_blocks;
@@ -138,8 +138,8 @@ bool DerivationSweeper::Advance(Pass* pass) {
   if (!records.ok() || !records->front().on_quorum) return false;
   const CatalogRecord& record = records->front();
   const ViewPtr view = parts_.view();
-  const net::Mapping mapping = record.mapping(view->ring->protocol);
-  if (!net::Rederives(mapping.fields)) return false;
+  const Mapping mapping = record.mapping(view->ring->protocol);
+  if (!Rederives(mapping.fields)) return false;
   if (record.generation != pass->record.generation ||
       mapping.revision != pass->record.mapping().revision)
     *pass = {pass->name, record, pass->of_blocks};

@@ -7,18 +7,16 @@
 #include <utility>
 
 #include "daemon/replication/ballot.h"
-#include "net/item_patch.h"
-#include "net/record/rederive.h"
 #include "storage/base/decay.h"
 #include "storage/base/expiry.h"
 #include "storage/base/item.h"
 #include "storage/base/key.h"
 #include "storage/base/remembered.h"
+#include "storage/record/item_patch.h"
+#include "storage/record/rederive.h"
 
 namespace trifecta::replication {
 namespace {
-
-using net::ItemPatch;
 
 uint64_t WeightOr(const Mutation& update, uint64_t otherwise) {
   return update.weight == kNoWeight ? otherwise : update.weight;
@@ -67,14 +65,14 @@ bool IncrementEntry(const Mutation& update, bool creates, uint64_t now, Lookup* 
   return true;
 }
 
-net::StoredItem StoredItemOf(const Mutation& update, const Lookup& state) {
+StoredItem StoredItemOf(const Mutation& update, const Lookup& state) {
   const std::string_view id = TextOf(update.key);
   if (!state.live()) return {{std::string(id), {}}};
   return {ItemView(id, state.value.bytes()).ToItem(), state.weight};
 }
 
 // A weight that fades is a time, and never follows the record.
-void MakeLive(const net::StoredItem& stored, uint64_t weight, uint32_t half_life, Lookup* state) {
+void MakeLive(const StoredItem& stored, uint64_t weight, uint32_t half_life, Lookup* state) {
   assert(!stored.item.text.empty());
   if (weight == kNoWeight)
     weight = half_life == 0 ? stored.weight : state->live() ? state->weight : 0;
@@ -82,40 +80,39 @@ void MakeLive(const net::StoredItem& stored, uint64_t weight, uint32_t half_life
 }
 
 // A patch that has nothing but a record.
-Status MergePatchedRecord(const ItemPatch& patch, const net::RecordRules& fields,
-                          net::StoredItem* stored, std::optional<uint64_t>* weight) {
+Status MergePatchedRecord(const ItemPatch& patch, const RecordRules& fields, StoredItem* stored,
+                          std::optional<uint64_t>* weight) {
   const auto given =
-      net::ReadPartialRecord({patch.record, patch.is_row}, fields, nullptr, stored->item.id);
+      ReadPartialRecord({patch.record, patch.is_row}, fields, nullptr, stored->item.id);
   if (!given.ok()) return given.status();
   *weight = given->weight;
-  return net::MergeRecord({given->patch->text, patch.is_row}, fields, stored);
+  return MergeRecord({given->patch->text, patch.is_row}, fields, stored);
 }
 
 // Changes the record first, so that what follows from it is no edit.
-Status PatchStoredItem(const ItemPatch& patch, const net::RecordRules& fields,
-                       net::StoredItem* stored) {
+Status PatchStoredItem(const ItemPatch& patch, const RecordRules& fields, StoredItem* stored) {
   const Item before = stored->item;
   if (!patch.record.empty() && !RecordOf(before).empty())
-    net::Rederive(fields, stored, {patch.record, patch.is_row});
+    Rederive(fields, stored, {patch.record, patch.is_row});
   const Value body = EncodeItem(stored->item);
-  Result<Item> patched = net::ApplyItemPatch({before.id, body.bytes()}, patch);
+  Result<Item> patched = ApplyItemPatch({before.id, body.bytes()}, patch);
   if (!patched.ok()) return patched.status();
   stored->item = std::move(*patched);
-  return net::CheckExactTagsStay(before, stored->item, fields);
+  return CheckExactTagsStay(before, stored->item, fields);
 }
 
-Result<net::StoredItem> PatchedItem(const Mutation& update, const Lookup& state,
-                                    std::optional<uint64_t>* merged_weight) {
+Result<StoredItem> PatchedItem(const Mutation& update, const Lookup& state,
+                               std::optional<uint64_t>* merged_weight) {
   const ItemPatch& patch = *update.patch;
   if (update.value.empty()) {
     if (patch.has_only_record)
       return InvalidArgument("the collection has no fields to read a record by");
-    Result<Item> item = net::ApplyItemPatch({TextOf(update.key), state.value.bytes()}, patch);
+    Result<Item> item = ApplyItemPatch({TextOf(update.key), state.value.bytes()}, patch);
     if (!item.ok()) return item.status();
-    return net::StoredItem{std::move(*item), state.weight};
+    return StoredItem{std::move(*item), state.weight};
   }
   const auto fields = MergeSettings::Decode(update.value).mapping.Parse();
-  net::StoredItem stored = StoredItemOf(update, state);
+  StoredItem stored = StoredItemOf(update, state);
   TRIFECTA_RETURN_IF_ERROR(patch.has_only_record
                                ? MergePatchedRecord(patch, *fields, &stored, merged_weight)
                                : PatchStoredItem(patch, *fields, &stored));
@@ -127,7 +124,7 @@ bool PatchEntry(const Mutation& update, uint64_t now, net::ProtocolVersion proto
   if (!state->live()) return false;
   const uint32_t half_life = HalfLifeOf(state->value.bytes());
   std::optional<uint64_t> merged_weight;
-  Result<net::StoredItem> stored = PatchedItem(update, *state, &merged_weight);
+  Result<StoredItem> stored = PatchedItem(update, *state, &merged_weight);
   if (stored.ok() && update.patch->ttl != 0)
     stored->item.set_expiry(ExpiryAfter(update.patch->ttl, now));
   if (!stored.ok() || ProtocolNeedOf(stored->item).protocol > protocol) {
@@ -144,9 +141,9 @@ bool PatchEntry(const Mutation& update, uint64_t now, net::ProtocolVersion proto
 bool MergeIntoEntry(const Mutation& update, Lookup* state, MutationResult* result) {
   if (!state->live() && (state->blocked || !MayCreate(update.kind))) return false;
   const MergeSettings settings = MergeSettings::Decode(update.value);
-  net::StoredItem stored = StoredItemOf(update, *state);
+  StoredItem stored = StoredItemOf(update, *state);
   const Status merged =
-      net::MergeRecord({update.patch->text, settings.is_row}, *settings.mapping.Parse(), &stored);
+      MergeRecord({update.patch->text, settings.is_row}, *settings.mapping.Parse(), &stored);
   if (!merged.ok()) {
     result->problem = Value(merged.message());
     return false;
@@ -156,7 +153,7 @@ bool MergeIntoEntry(const Mutation& update, Lookup* state, MutationResult* resul
 }
 
 bool DeriveEntry(const Mutation& update, Lookup* state) {
-  const net::Mapping mapping = MergeSettings::Decode(update.value).mapping;
+  const Mapping mapping = MergeSettings::Decode(update.value).mapping;
   const bool is_stale = HasStaleItem(*state, mapping.revision);
   if (!state->live() || !IsItemBody(state->value.bytes())) return false;
   const uint32_t half_life = HalfLifeOf(state->value.bytes());
@@ -165,8 +162,8 @@ bool DeriveEntry(const Mutation& update, Lookup* state) {
       update.weight != kNoWeight &&
       (RecordOf(ItemView({}, state->value.bytes())).empty() || (is_stale && half_life != 0));
   if (!is_stale && !takes_weight) return false;
-  net::StoredItem stored = StoredItemOf(update, *state);
-  if (is_stale) net::Rederive(*mapping.Parse(), &stored);
+  StoredItem stored = StoredItemOf(update, *state);
+  if (is_stale) Rederive(*mapping.Parse(), &stored);
   MakeLive(stored, takes_weight ? update.weight : kNoWeight, half_life, state);
   assert(!HasStaleItem(*state, mapping.revision));  // or else a sweep would never end
   return true;

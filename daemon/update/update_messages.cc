@@ -5,10 +5,10 @@
 #include <memory>
 
 #include "daemon/replication/message_fields.h"
-#include "net/fields_setting.h"
-#include "net/item_patch.h"
 #include "storage/base/key.h"
 #include "storage/base/limits.h"
+#include "storage/record/fields_setting.h"
+#include "storage/record/item_patch.h"
 
 namespace trifecta::replication {
 namespace {
@@ -42,11 +42,11 @@ net::NodeNumber ReadNodeNumber(FieldReader* from) {
 }
 
 bool HasValidFields(const Mutation& update) {
-  return net::CheckFieldsSetting(MergeSettings::Decode(update.value).mapping.fields).ok();
+  return CheckFieldsSetting(MergeSettings::Decode(update.value).mapping.fields).ok();
 }
 
 void ReadMergedMembers(FieldReader* from, Mutation* update) {
-  const auto patch = std::make_shared<net::ItemPatch>();
+  const auto patch = std::make_shared<ItemPatch>();
   patch->text = from->Bytes(kItemValueBytesMax, "a record is too long");
   update->patch = patch;
   if (!CheckJson(patch->text).ok() || !HasValidFields(*update)) from->Fail("invalid merge");
@@ -69,14 +69,14 @@ Mutation ReadUpdate(FieldReader* from, uint64_t kind) {
       from->Fail("invalid fields");
     return update;
   }
-  std::string_view text = from->Bytes(net::kPatchBytesMax, "a patch is too long");
+  std::string_view text = from->Bytes(kPatchBytesMax, "a patch is too long");
   if (text.empty()) {
     update.value = Value(from->Bytes(kUpdateValueBytesMax, "a value is too long"));
     if (!HasValidFields(update)) from->Fail("invalid patch");
-    text = from->Bytes(net::kPatchBytesMax, "a patch is too long");
+    text = from->Bytes(kPatchBytesMax, "a patch is too long");
   }
   if (!from->ok()) return update;
-  if (const auto record = net::ParseItemPatch(text, TextOf(update.key)); record.ok()) {
+  if (const auto record = ParseItemPatch(text, TextOf(update.key)); record.ok()) {
     update.patch = record->patch;
   } else {
     from->Fail("invalid patch");

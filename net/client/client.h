@@ -27,12 +27,12 @@
 #include "net/client/http_client.h"
 #include "net/collection_settings.h"
 #include "net/endpoint.h"
-#include "net/entry_json.h"
 #include "net/rule_list.h"
 #include "storage/base/entry.h"
 #include "storage/base/item.h"
 #include "storage/base/status.h"
 #include "storage/json/json.h"
+#include "storage/record/entry_json.h"
 
 namespace trifecta::net {
 
@@ -97,7 +97,7 @@ struct CollectionInfo {
   std::string etag{};  // only from ShowCollection, and under kPolicyProtocol
   bool is_sealed = false;
   std::string moving_to{};
-  // Details that searches omit until the fields are set again: see net::DetailsOnceConcealedBy.
+  // Details that searches omit until the fields are set again: see DetailsOnceConcealedBy.
   std::vector<std::string> withheld_details{};
 
   std::string_view type() const { return kTypeSetting.In(settings); }
@@ -214,8 +214,8 @@ class Client {
   Result<bool> Add(std::string_view word, uint64_t weight = kNoWeight, std::string_view value = {},
                    Lifetime lifetime = {});
   Result<bool> Delete(std::string_view word);
-  // Applies a patch (net/item_patch.h). Returns the new item as JSON; nothing if it is absent or
-  // blocked.
+  // Applies a patch (storage/record/item_patch.h). Returns the new item as JSON; nothing if it is
+  // absent or blocked.
   Result<std::optional<std::string>> UpdateItem(std::string_view id, std::string_view patch);
   // False if the word exists or is blocked. Sent at most once, like Increment.
   Result<bool> AddIfAbsent(std::string_view word, uint64_t weight, std::string_view value,

@@ -2,11 +2,11 @@
 #include <algorithm>
 
 #include "net/client/client.h"
-#include "net/entry_json.h"
 #include "net/url.h"
 #include "storage/base/text.h"
 #include "storage/json/json_source.h"
 #include "storage/json/known_members.h"
+#include "storage/record/entry_json.h"
 
 namespace trifecta::net {
 namespace {

@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "net/file/record_reader.h"
-#include "net/record/json_fields.h"
 #include "storage/base/text.h"
+#include "storage/record/json_fields.h"
 
 namespace trifecta::net {
 

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "net/record/record_rules.h"
+#include "storage/record/record_rules.h"
 
 namespace trifecta::net {
 

@@ -4,9 +4,9 @@
 #include <cassert>
 #include <utility>
 
-#include "net/entry_member.h"
-#include "net/record/json_fields.h"
 #include "storage/base/text.h"
+#include "storage/record/entry_member.h"
+#include "storage/record/json_fields.h"
 
 namespace trifecta::net {
 namespace {

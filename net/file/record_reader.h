@@ -12,11 +12,11 @@
 #include <vector>
 
 #include "net/file/json_layout.h"
-#include "net/record/derive.h"
 #include "net/table/shop_rows.h"
 #include "net/table/table_reader.h"
 #include "storage/format/json_reader.h"
 #include "storage/format/line_reader.h"
+#include "storage/record/derive.h"
 
 namespace trifecta::net {
 

@@ -5,14 +5,14 @@
 #include <tuple>
 #include <utility>
 
-#include "net/record/cell_list.h"
-#include "net/record/column_names.h"
 #include "net/table/location_choice.h"
 #include "net/table/public_columns.h"
 #include "net/table/stored_fit.h"
 #include "storage/base/ascii.h"
 #include "storage/base/tags.h"
 #include "storage/base/text.h"
+#include "storage/record/cell_list.h"
+#include "storage/record/column_names.h"
 
 namespace trifecta::net {
 namespace {

@@ -8,10 +8,10 @@
 #include <string>
 #include <vector>
 
-#include "net/record/record_rules.h"
 #include "net/table/known_exports.h"
 #include "net/table/record_sample.h"
 #include "net/table/table_plan.h"
+#include "storage/record/record_rules.h"
 
 namespace trifecta::net {
 

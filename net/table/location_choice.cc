@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "net/record/cell_list.h"
-#include "net/record/location_cell.h"
 #include "storage/base/text.h"
+#include "storage/record/cell_list.h"
+#include "storage/record/location_cell.h"
 
 namespace trifecta::net {
 

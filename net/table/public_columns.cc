@@ -6,9 +6,9 @@
 #include <utility>
 #include <vector>
 
-#include "net/record/cell_list.h"
-#include "net/record/column_names.h"
 #include "storage/base/text.h"
+#include "storage/record/cell_list.h"
+#include "storage/record/column_names.h"
 
 namespace trifecta::net {
 namespace {

@@ -8,9 +8,9 @@
 #include <string>
 #include <string_view>
 
-#include "net/record/fields.h"
 #include "net/table/known_exports.h"
 #include "net/table/record_sample.h"
+#include "storage/record/fields.h"
 
 namespace trifecta::net {
 

@@ -4,12 +4,12 @@
 #include <bit>
 #include <utility>
 
-#include "net/record/cell_list.h"
-#include "net/record/column_names.h"
-#include "net/record/json_fields.h"
-#include "net/record/weight_column.h"
 #include "storage/base/text.h"
 #include "storage/format/failed_cell.h"
+#include "storage/record/cell_list.h"
+#include "storage/record/column_names.h"
+#include "storage/record/json_fields.h"
+#include "storage/record/weight_column.h"
 
 namespace trifecta::net {
 namespace {

@@ -8,9 +8,9 @@
 #include <unordered_map>
 #include <vector>
 
-#include "net/record/location_cell.h"
 #include "net/table/table_shape.h"
 #include "storage/format/csv_reader.h"
+#include "storage/record/location_cell.h"
 
 namespace trifecta::net {
 

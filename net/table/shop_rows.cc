@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <vector>
 
-#include "net/record/json_fields.h"
 #include "storage/base/ascii.h"
 #include "storage/base/text.h"
+#include "storage/record/json_fields.h"
 
 namespace trifecta::net {
 namespace {

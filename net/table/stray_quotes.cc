@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "net/record/weight_column.h"
 #include "storage/base/ascii.h"
+#include "storage/record/weight_column.h"
 
 namespace trifecta::net {
 namespace {

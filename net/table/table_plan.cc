@@ -4,11 +4,11 @@
 #include <set>
 #include <utility>
 
-#include "net/record/column_names.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
 #include "storage/format/csv_reader.h"
 #include "storage/format/failed_cell.h"
+#include "storage/record/column_names.h"
 
 namespace trifecta::net {
 namespace {

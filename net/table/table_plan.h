@@ -7,11 +7,11 @@
 #include <string_view>
 #include <vector>
 
-#include "net/record/finding.h"
-#include "net/record/record_rules.h"
-#include "net/record/weight_column.h"
 #include "net/table/known_exports.h"
 #include "net/table/table_shape.h"
+#include "storage/record/finding.h"
+#include "storage/record/record_rules.h"
+#include "storage/record/weight_column.h"
 
 namespace trifecta::net {
 

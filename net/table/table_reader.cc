@@ -4,13 +4,13 @@
 #include <array>
 #include <utility>
 
-#include "net/record/column_names.h"
-#include "net/record/derive.h"
 #include "net/table/stray_quotes.h"
 #include "storage/base/ascii.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
 #include "storage/format/failed_cell.h"
+#include "storage/record/column_names.h"
+#include "storage/record/derive.h"
 
 namespace trifecta::net {
 

@@ -7,11 +7,11 @@
 #include <string>
 #include <string_view>
 
-#include "net/entry_json.h"
-#include "net/record/record.h"
 #include "net/table/table_plan.h"
 #include "storage/base/status.h"
 #include "storage/format/csv_reader.h"
+#include "storage/record/entry_json.h"
+#include "storage/record/record.h"
 
 namespace trifecta::net {
 

@@ -8,13 +8,13 @@
 #include <tuple>
 #include <utility>
 
-#include "net/record/column_names.h"
-#include "net/record/weight_column.h"
 #include "net/table/public_columns.h"
 #include "storage/base/ascii.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
 #include "storage/format/csv_reader.h"
+#include "storage/record/column_names.h"
+#include "storage/record/weight_column.h"
 
 namespace trifecta::net {
 namespace {

@@ -1,8 +1,8 @@
 #include "storage/json/known_members.h"
 
-#include "net/entry_member.h"
-#include "net/origin_json.h"
 #include "storage/base/text.h"
+#include "storage/record/entry_member.h"
+#include "storage/record/origin_json.h"
 
 namespace trifecta {
 namespace {

@@ -9,7 +9,7 @@
 #include <sstream>
 #include <string>
 
-#include "net/entry_json.h"
+#include "storage/record/entry_json.h"
 #include "tests/cmd/tool.h"
 #include "tests/support/canned_server.h"
 #include "tests/support/temp_dir.h"
@@ -66,7 +66,7 @@ class BulkNode {
       ++lines;
       if (lines == 1 && line.starts_with("\xef\xbb\xbf")) line.erase(0, 3);
       if (line.ends_with('\r')) line.pop_back();
-      if (ndjson) line = net::ParseWordObject(line)->word;
+      if (ndjson) line = ParseWordObject(line)->word;
       if (line.starts_with('!')) {
         if (++rejected <= 100) {
           errors += std::string(errors.empty() ? "" : ",") + "{\"line\":" + std::to_string(lines) +

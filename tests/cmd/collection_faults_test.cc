@@ -254,7 +254,7 @@ TEST_CASE("requests with large values stay below the size that proxies accept") 
   const std::string value = "\"" + std::string(4094, 'v') + "\"";
   std::string ndjson, lines;
   for (int i = 1000; i < 1600; ++i) {
-    ndjson += net::WordJson({std::to_string(i), {}, {}, value}) + "\n";
+    ndjson += WordJson({std::to_string(i), {}, {}, value}) + "\n";
     lines += std::to_string(i) + "\t0\t" + value + "\n";
   }
   BulkNode node;

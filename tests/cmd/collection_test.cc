@@ -57,7 +57,7 @@ TEST_CASE("an export names its generation, which a replacement makes stale") {
   options.nodes = {{"127.0.0.1", node.port()}};
   options.scope.collection = "a";
   net::Client client(options);
-  const auto ignore = [](const net::WordObject&) { return Status::Ok(); };
+  const auto ignore = [](const WordObject&) { return Status::Ok(); };
   REQUIRE(client.ExportAll("", false, ignore).ok());
   client.Use({"a", client.exported_generation()});
   CHECK(client.ExportAll("", false, ignore).ok());

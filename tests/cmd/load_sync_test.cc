@@ -166,10 +166,10 @@ TEST_CASE("a sync equals a load and the deletion of the rest, and a second one c
     std::string file;
     SyncFlags del = keys;
     for (int row = 0; row < 14; ++row) {
-      net::WordObject word{keys[random() % keys.size()], {}, {}, values[random() % values.size()]};
+      WordObject word{keys[random() % keys.size()], {}, {}, values[random() % values.size()]};
       if (random() % 2 == 0) word.weight = random() % 3;
       std::erase(del, word.word);
-      file += (items ? net::ItemJson(net::ItemOfWord(word)) : net::WordJson(word)) + "\n";
+      file += (items ? ItemJson(ItemOfWord(word)) : WordJson(word)) + "\n";
     }
     INFO(file);
     node.Ok({"-C", "model", "load"}, file);

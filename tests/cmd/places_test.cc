@@ -3,8 +3,8 @@
 #include <utility>
 #include <vector>
 
-#include "net/entry_json.h"
 #include "storage/base/text.h"
+#include "storage/record/entry_json.h"
 #include "tests/cmd/live_node.h"
 #include "tests/support/canned_server.h"
 #include "tests/support/catch.h"
@@ -22,7 +22,7 @@ struct PlacesNode : LiveNode {
     std::string places;
     std::istringstream lines(In({"dump"}).output);
     for (std::string line; std::getline(lines, line);) {
-      const Item item = net::ParseItemObject(line)->item;
+      const Item item = ParseItemObject(line)->item;
       StrAppend(&places, item.id, '=', StrJoin(item.Get(kLocationMember), ""), ' ');
     }
     return places;

@@ -3,8 +3,8 @@
 #include <sstream>
 #include <thread>
 
-#include "net/entry_json.h"
 #include "storage/base/text.h"
+#include "storage/record/entry_json.h"
 
 namespace trifecta::faults {
 
@@ -52,7 +52,7 @@ void InsertWorkload::Verify(size_t node, CollectionClient* client) {
   if (!response.ok()) return violations_->Add("cannot export: " + response.description);
   std::map<std::string, Race> unseen = races_;
   std::istringstream lines(response.body);
-  for (std::string line; std::getline(lines, line) && !net::ParseExportEnd(line);) {
+  for (std::string line; std::getline(lines, line) && !ParseExportEnd(line);) {
     const auto json = ParseJson(line);
     if (!json.ok()) return violations_->Add("malformed export: " + response.description);
     const auto found = unseen.extract(std::string((*json)["word"].string()));

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <sstream>
 
-#include "net/entry_json.h"
 #include "storage/base/text.h"
+#include "storage/record/entry_json.h"
 
 namespace trifecta::faults {
 
@@ -142,7 +142,7 @@ void ValueWorkload::Verify(size_t node, CollectionClient* client) {
     response = client->Read(node, StrCat(collection_, "/export", blocked ? "?blocked=true" : ""));
     if (!response.ok()) return violations_->Add("cannot export: " + response.description);
     std::istringstream lines(response.body);
-    for (std::string line; std::getline(lines, line) && !net::ParseExportEnd(line);) {
+    for (std::string line; std::getline(lines, line) && !ParseExportEnd(line);) {
       const auto json = ParseJson(line);
       if (!json.ok()) return violations_->Add("malformed export: " + response.description);
       const std::string word((*json)[key_member_].string());

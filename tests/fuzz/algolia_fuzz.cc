@@ -11,13 +11,13 @@
 #include "daemon/algolia/plan.h"
 #include "daemon/algolia/request.h"
 #include "daemon/algolia/response.h"
-#include "net/entry_member.h"
 #include "storage/base/item.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
 #include "storage/collect/item_count.h"
 #include "storage/json/json.h"
 #include "storage/query/ranker.h"
+#include "storage/record/entry_member.h"
 
 namespace trifecta {
 namespace {
@@ -33,7 +33,7 @@ void CheckHit(daemon::algolia::Query query, std::string_view value, storage::Ran
   const bool is_json = !value.starts_with(kByteOrderMark) && CheckJson(value).ok();
   Item item{"1", "<Drill> & bit", {}, {"vendor=<Big> \"Co\"", "vendor=", "sale"}};
   item.Set(kLocationMember, {"-0.5,180"});
-  item.value = is_json ? net::CompactJson(value) : std::string(value);
+  item.value = is_json ? CompactJson(value) : std::string(value);
   daemon::SearchResult result{{}, *plan, {}};
   result.page.Add({item.id, WordState::Added({}, 1, EncodeItem(item))});
   storage::Page graded = result.page;

@@ -10,8 +10,8 @@
 #include "daemon/catalog/unpublished.h"
 #include "daemon/coordinator/copy_progress.h"
 #include "net/algolia_name.h"
-#include "net/record/order_weight.h"
 #include "net/search_key.h"
+#include "storage/record/order_weight.h"
 #include "tests/support/signed_key.h"
 
 namespace trifecta {
@@ -20,17 +20,17 @@ namespace {
 void CheckSettings(std::string_view text) {
   const Result<JsonValue> json = ParseJson(text);
   if (!json.ok()) return;
-  net::Fields ordered;
+  Fields ordered;
   ordered.order = {"-a", "b.c"};
-  if (net::OrderWeight(MembersOf(text), ordered, false) >> 52 != 1) std::abort();
+  if (OrderWeight(MembersOf(text), ordered, false) >> 52 != 1) std::abort();
   net::IndexSetting index, none;
   if (!index.Merge(*json).ok()) return;
   daemon::algolia::Query query;
   (void)daemon::algolia::ApplyDefaults(index.settings, &query);
   const JsonValue fields = net::WithIndexSettings(*ParseJson(net::kIndexFields), {}, &index);
   // Resetting all settings must leave nothing of them.
-  const auto reset = net::kFieldsSetting.Parse(
-      net::ReplacedFields({}, net::WithIndexSettings(fields, index, &none)));
+  const auto reset =
+      net::kFieldsSetting.Parse(ReplacedFields({}, net::WithIndexSettings(fields, index, &none)));
   if (!reset.ok() || *reset != net::kIndexFields) std::abort();
 }
 
@@ -40,8 +40,8 @@ void CheckCatalogTexts(std::string_view text) {
   if (const auto change = replication::DecodeChange(text.substr(0, kEntryValueBytesMax));
       change.ok())
     (void)replication::Unpublished::Of(*change);
-  net::FieldsHistory history(text);
-  if (history.Text().size() > net::kSettingBytesMax) std::abort();
+  FieldsHistory history(text);
+  if (history.Text().size() > kSettingBytesMax) std::abort();
   history.Release(kFields);
   (void)history.ReadsHiddenBy(kFields).Text();
 }

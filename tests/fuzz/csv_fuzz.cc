@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
-#include "net/record/weight_column.h"
 #include "storage/format/csv_reader.h"
+#include "storage/record/weight_column.h"
 
 namespace {
 
@@ -35,7 +35,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   for (const char separator : {';', '\t'}) {
     const std::vector<std::string> cells = CellsOf(text, separator, size + 1);
     if (CellsOf(text, separator, 3) != cells) std::abort();
-    trifecta::net::WeightColumn weights;
+    trifecta::WeightColumn weights;
     for (const std::string& cell : cells) (void)weights.Parse(cell);
   }
   return 0;

@@ -5,8 +5,6 @@
 #include <string>
 #include <string_view>
 
-#include "net/entry_json.h"
-#include "net/item_patch.h"
 #include "storage/base/check.h"
 #include "storage/base/expiry.h"
 #include "storage/base/key.h"
@@ -14,6 +12,8 @@
 #include "storage/base/word.h"
 #include "storage/index/inversion.h"
 #include "storage/query/item_matcher.h"
+#include "storage/record/entry_json.h"
+#include "storage/record/item_patch.h"
 #include "storage/scan/best_first.h"
 #include "storage/scan/index_scan.h"
 
@@ -95,9 +95,9 @@ void CheckValidItem(const Item& item, std::string_view lead, ItemMatcher* matche
   const Value body = EncodeItem(item);
   const ItemView view(item.id, body.bytes());
   std::string json = "{";
-  net::AppendItemMembers(&json, view, 0);
-  net::AppendRecordMembers(&json, view);
-  const Result<net::ItemObject> again = net::ParseItemObject(json + "}");
+  AppendItemMembers(&json, view, 0);
+  AppendRecordMembers(&json, view);
+  const Result<ItemObject> again = ParseItemObject(json + "}");
   TRIFECTA_CHECK(again.ok() && again->item.id == item.id && EncodeItem(again->item) == body);
 
   const std::string key = std::string(lead) + item.id;
@@ -150,7 +150,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   ItemMatcher matcher(query->get(), 2);
   const std::string lead = LeadOfWords("a", 0);
 
-  if (const auto object = net::ParseItemObject(rest); object.ok() && !object->item.text.empty()) {
+  if (const auto object = ParseItemObject(rest); object.ok() && !object->item.text.empty()) {
     CheckValidItem(object->item, lead, &matcher);
   }
   if (const Item item{"id", std::string(rest)}; ValidateItem(item).ok()) {
@@ -164,8 +164,8 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
 
   // As a patch.
   const Value stored = EncodeItem({"id", "text", {"alias"}, {"tag"}, R"({"a":{"b":1}})"});
-  if (const auto record = net::ParseItemPatch(rest, "id"); record.ok()) {
-    const auto patched = net::ApplyItemPatch({"id", stored.bytes()}, *record->patch);
+  if (const auto record = ParseItemPatch(rest, "id"); record.ok()) {
+    const auto patched = ApplyItemPatch({"id", stored.bytes()}, *record->patch);
     if (patched.ok()) CheckValidItem(*patched, lead, &matcher);
   }
 

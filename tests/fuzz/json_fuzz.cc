@@ -3,9 +3,9 @@
 #include <cstdint>
 #include <cstdlib>
 
-#include "net/entry_json.h"
 #include "storage/json/json_source.h"
 #include "storage/json/known_members.h"
+#include "storage/record/entry_json.h"
 
 using trifecta::AppendJsonString;
 using trifecta::JsonValue;
@@ -35,7 +35,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const auto json = trifecta::ParseJson(text);
   if (json.ok()) CheckStrings(*json);
 
-  const auto word = trifecta::net::ParseWordObject(text);
+  const auto word = trifecta::ParseWordObject(text);
   if (word.ok() && json.ok() && (*json)["word"].string() != word->word) std::abort();
 
   for (const bool is_item : {false, true}) {
@@ -44,7 +44,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   }
 
   (void)trifecta::JsonMember(text, "value");
-  const auto minified = trifecta::net::ParseValue(text);
+  const auto minified = trifecta::ParseValue(text);
   if (json.ok() && minified.ok() &&
       trifecta::JsonParts(*minified).size() != json->array().size() + json->object().size()) {
     std::abort();

@@ -5,9 +5,9 @@
 #include <string_view>
 
 #include "daemon/algolia/write_request.h"
-#include "net/fields_setting.h"
-#include "net/item_patch.h"
-#include "net/record/rederive.h"
+#include "storage/record/fields_setting.h"
+#include "storage/record/item_patch.h"
+#include "storage/record/rederive.h"
 
 namespace {
 
@@ -16,20 +16,20 @@ using namespace trifecta;
 void Check(const Item& item) {
   if (!ValidateItem(item).ok() || (!item.value.empty() && !CheckJson(item.value).ok()) ||
       ItemView(item.id, EncodeItem(item).bytes()).ToItem() != item ||
-      !net::ParseItemObject(net::ItemJson({item})).ok()) {
+      !ParseItemObject(ItemJson({item})).ok()) {
     std::abort();
   }
 }
 
-void Apply(const Result<net::ItemObject>& record, const net::RecordRules& fields, Item* stored) {
+void Apply(const Result<ItemObject>& record, const RecordRules& fields, Item* stored) {
   if (!record.ok()) return;
   if (!ValidateItemId(record->item.id).ok()) std::abort();
-  net::StoredItem next{record->patch ? *stored : record->item};
-  if (record->patch && !net::MergeRecord({record->patch->text}, fields, &next).ok()) return;
+  StoredItem next{record->patch ? *stored : record->item};
+  if (record->patch && !MergeRecord({record->patch->text}, fields, &next).ok()) return;
   if (next.item.text.empty()) return;
   Check(*stored = next.item);
-  const net::Mapping other{R"({"id":"id","search":"*","tags":["a","b"],"value":"*"})", false, true};
-  net::Rederive(*other.Parse(), &next);
+  const Mapping other{R"({"id":"id","search":"*","tags":["a","b"],"value":"*"})", false, true};
+  Rederive(*other.Parse(), &next);
   Check(next.item);
 }
 
@@ -43,8 +43,8 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     return line;
   };
   const std::string_view setting = next_line();
-  if (!net::CheckFieldsSetting(setting).ok()) return 0;
-  const net::RecordRules fields = *net::Mapping{setting, false, size % 2 == 0, 1}.Parse();
+  if (!CheckFieldsSetting(setting).ok()) return 0;
+  const RecordRules fields = *Mapping{setting, false, size % 2 == 0, 1}.Parse();
   Item stored{"1", {}};
   const auto target_of = [&fields](std::string_view) {
     return trifecta::daemon::algolia::WriteTarget{0, &fields};
@@ -55,11 +55,11 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   while (!rest.empty()) {
     const std::string_view line = next_line();
     if (!CheckJson(line).ok()) continue;
-    Apply(net::ReadPartialRecord({line}, fields), fields, &stored);
-    Apply(net::ReadWholeRecord({line}, fields, false), fields, &stored);
-    Apply(net::ReadWholeRecord({line, true}, fields, true, nullptr, net::Leniency::kOptional),
-          fields, &stored);
-    if (const auto given = net::ParseItemObject(line); given.ok()) Apply(given, fields, &stored);
+    Apply(ReadPartialRecord({line}, fields), fields, &stored);
+    Apply(ReadWholeRecord({line}, fields, false), fields, &stored);
+    Apply(ReadWholeRecord({line, true}, fields, true, nullptr, Leniency::kOptional), fields,
+          &stored);
+    if (const auto given = ParseItemObject(line); given.ok()) Apply(given, fields, &stored);
     (void)Origin::Decode(line);
   }
   return 0;

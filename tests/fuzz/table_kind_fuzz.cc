@@ -5,8 +5,8 @@
 
 #include "cmd/load/list_kind.h"
 #include "cmd/load/table_kind.h"
-#include "net/record/cell_list.h"
 #include "net/table/table_reader.h"
+#include "storage/record/cell_list.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace trifecta;  // NOLINT: the target is about nothing else
@@ -21,13 +21,13 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   as_items.fields.items = true;
   cmd::LoadOptions recalled = as_items;
   recalled.target.history.stored =
-      net::FieldsOfSetting(R"({"id":"id","text":["a","b"],"tags":["t=c.d"],"value":"*"})");
-  (void)net::TextsOfArrayCell(sample);
+      FieldsOfSetting(R"({"id":"id","text":["a","b"],"tags":["t=c.d"],"value":"*"})");
+  (void)TextsOfArrayCell(sample);
   for (const cmd::LoadOptions& options : {cmd::LoadOptions(), with_fields, as_items, recalled}) {
     const cmd::ListKind kind = cmd::RecogniseList(sample, true, size % 2 ? "a.csv" : "a", options);
     if (!kind.table) continue;
     net::TableReader table(SourceOf(sample), *kind.table);
-    net::ItemObject entry;
+    ItemObject entry;
     for (uint64_t line = 0; table.Next(); line = table.last_line()) {
       if (table.line() <= line) std::abort();
       if (!table.row().is_blank()) (void)table.Convert(&entry, kind.items);

@@ -5,9 +5,9 @@
 #include "net/algolia_name.h"
 #include "net/algolia_setting.h"
 #include "net/collection_settings.h"
-#include "net/record/order_weight.h"
 #include "storage/base/random.h"
 #include "storage/base/text.h"
+#include "storage/record/order_weight.h"
 #include "tests/support/catch.h"
 
 namespace trifecta::net {

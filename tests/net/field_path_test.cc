@@ -1,5 +1,5 @@
 // Which members of a record a path covers.
-#include "net/field_path.h"
+#include "storage/record/field_path.h"
 
 #include <string>
 #include <vector>

@@ -1,9 +1,9 @@
 // Items as JSON objects.
 #include <string>
 
-#include "net/entry_json.h"
 #include "storage/base/text.h"
 #include "storage/json/json_source.h"
+#include "storage/record/entry_json.h"
 #include "tests/support/catch.h"
 
 namespace trifecta::net {

@@ -4,10 +4,10 @@
 #include <string>
 #include <vector>
 
-#include "net/item_patch.h"
 #include "net/protocol_version.h"
-#include "net/record/rederive.h"
 #include "storage/base/remembered.h"
+#include "storage/record/item_patch.h"
+#include "storage/record/rederive.h"
 #include "tests/support/catch.h"
 #include "tests/support/member_samples.h"
 

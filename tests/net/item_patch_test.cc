@@ -1,4 +1,4 @@
-#include "net/item_patch.h"
+#include "storage/record/item_patch.h"
 
 #include "tests/support/catch.h"
 

@@ -3,9 +3,9 @@
 #include <cmath>
 #include <limits>
 
-#include "net/entry_json.h"
 #include "storage/base/entry.h"
 #include "storage/base/text.h"
+#include "storage/record/entry_json.h"
 #include "tests/support/catch.h"
 
 namespace trifecta::net {

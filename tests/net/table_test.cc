@@ -5,10 +5,10 @@
 #include <utility>
 #include <vector>
 
-#include "net/record/weight_column.h"
 #include "net/table/table_reader.h"
 #include "storage/base/text.h"
 #include "storage/format/csv_reader.h"
+#include "storage/record/weight_column.h"
 #include "tests/support/catch.h"
 
 namespace trifecta::net {

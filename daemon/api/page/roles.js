@@ -38,7 +38,7 @@ const isReadBy = (fields, name, ...members) => pathsIn(fields, ...members).some(
 export const spelledOut = fields => ({ ...Object.fromEntries(FIELD_LISTS.map(member => [member, []])), weight: 'none', ...fields });
 
 /**
- * How much of a column a search key gets: the rules of net/record/veil.h.
+ * How much of a column a search key gets: the rules of storage/record/veil.h.
  * @param {Fields} fields
  * @param {string} name
  * @returns {'all' | 'part' | 'none'}

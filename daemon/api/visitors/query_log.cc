@@ -43,11 +43,11 @@ void CompileLogWrites(const SettledQuery& query, const Scope& log, trifecta::Clo
                       MutationBatch* batch) {
   using enum MutationKind;
   constexpr uint64_t kTtlSeconds = uint64_t{30} * 86'400;
-  const auto write = [&](const net::ItemObject& object, MutationKind kind) {
+  const auto write = [&](const ItemObject& object, MutationKind kind) {
     CompileWrite(query.text, object, {kind}, log, clock, batch);
   };
   const std::string tag(net::kResultTags[static_cast<size_t>(query.result)]);
-  net::ItemObject counted;
+  ItemObject counted;
   counted.item = {query.text, query.text, {}, {tag}};
   counted.ttl = kTtlSeconds;
   if (query.is_filtered && query.result != net::ResultKind::kFull) {
@@ -56,9 +56,9 @@ void CompileLogWrites(const SettledQuery& query, const Scope& log, trifecta::Clo
     return;
   }
   if (!query.is_repeat) write(counted, kIncrement);
-  write(*net::ParseItemPatch(StrCat(R"({"ttl":)", kTtlSeconds, R"(,"tags":[")", tag, "\"]}"),
-                             query.text),
-        kPatch);
+  write(
+      *ParseItemPatch(StrCat(R"({"ttl":)", kTtlSeconds, R"(,"tags":[")", tag, "\"]}"), query.text),
+      kPatch);
 }
 
 }  // namespace

@@ -1,8 +1,8 @@
 // Items on a single node. tests/daemon/replication has them on replicas that differ.
 #include <string>
 
-#include "net/entry_json.h"
 #include "storage/base/clock.h"
+#include "storage/record/entry_json.h"
 #include "tests/daemon/api/api_fixture.h"
 #include "tests/support/daemon_process.h"
 #include "tests/support/raw_client.h"
@@ -235,7 +235,7 @@ TEST_CASE("If words win the race for a collection's type, its items remain reada
   CHECK(found["results"].array().at(0).string() == "2867714");
   const std::string lines =
       Streamed(api.Call("GET", raced + "/export", "", {{"accept", "application/x-ndjson"}}));
-  CHECK(net::ParseWordObject(lines.substr(0, lines.find('\n'))).ok());
+  CHECK(ParseWordObject(lines.substr(0, lines.find('\n'))).ok());
   CHECK(Json(api.Call("PUT", raced + "/words/2867714?increment=1"))["weight"].number() == 1260392);
 }
 

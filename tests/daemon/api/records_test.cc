@@ -249,7 +249,7 @@ struct TenantApi : RecordsApi {
   static std::string RecordWith(std::string_view members) {
     return StrCat(R"({"objectID":"1","name":"a",)", members, '}');
   }
-  std::string Tags() { return StrJoin(net::NamesInSetting(Json(Get("1"))["tags"]), "|"); }
+  std::string Tags() { return StrJoin(NamesInSetting(Json(Get("1"))["tags"]), "|"); }
   // A whole record and a partial one must agree.
   std::string TagsOf(std::string_view record_members) {
     std::vector<std::string> results;

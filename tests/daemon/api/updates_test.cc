@@ -87,7 +87,7 @@ TEST_CASE_METHOD(LampShop,
 
 TEST_CASE("a patch that a leader of protocol 3 could not parse needs protocol 4") {
   const auto need = [](const std::string& patch) {
-    return ProtocolNeedOf(*net::ParseItemPatch(patch, "a")->patch).protocol;
+    return ProtocolNeedOf(*ParseItemPatch(patch, "a")->patch).protocol;
   };
   std::string tags = R"(["0")";
   for (int i = 1; i < 17; ++i) StrAppend(&tags, ",\"", i, '"');

@@ -61,7 +61,7 @@ TEST_CASE("Every option is stored under its letter, and one that is out of range
     CHECK(reread()->Get(setting) == setting.example);
     shop.record.options[place].value = UINT8_MAX;
     CHECK(reread().status().code() == StatusCode::kDataDamaged);
-    shop.record.options[place] = {0, 1, 0, Value(std::string(net::kSettingBytesMax + 1, 'x'))};
+    shop.record.options[place] = {0, 1, 0, Value(std::string(kSettingBytesMax + 1, 'x'))};
     CHECK(reread().status().code() == StatusCode::kDataDamaged);
   }
 }

@@ -93,7 +93,7 @@ TEST_CASE("The bytes of searches by replica set and of rounds are fixed") {
 TEST_CASE("Updates of one kind keep the bytes of protocol 3, and mixed ones name each kind") {
   using enum MutationKind;
   const Mutation click{.kind = kIncrement, .key = "a", .amount = 4}, put{kPut, "b", 7, Value("1")};
-  const Mutation patch{.kind = kPatch, .key = "c", .patch = net::ParseItemPatch("{}", "c")->patch};
+  const Mutation patch{.kind = kPatch, .key = "c", .patch = ParseItemPatch("{}", "c")->patch};
   CheckGolden(UpdateRequest{{click, click}, false, false, 1, 2, 3},
               "01 11 05 00 01 02 03 02 0161 05 00 0161 05 00");
   CheckGolden(UpdateRequest{{click}, false, false, 1, 2, 3, 300, 7},
@@ -121,7 +121,7 @@ TEST_CASE("A merge has the form of protocol 4, with its half-life and fields") {
                  7,
                  MergeSettings{60, {.fields = R"({"text":"a"})", .names_details = false}}.Encode(),
                  1,
-                 net::ParseItemPatch("{}", "c")->patch};
+                 ParseItemPatch("{}", "c")->patch};
   const std::string operands = "0163 08 10 3c000000 7b2274657874223a2261227d 027b7d";
   CheckGolden(UpdateRequest{{merge}, false, false, 1, 2, 3},
               "01 11 40 00 01 02 03 01 0a " + operands);
@@ -136,7 +136,7 @@ TEST_CASE("From protocol 5 on, a merge marks whole strings, and a patch may brin
   Mutation update{.kind = MutationKind::kMerge,
                   .key = "c",
                   .value = MergeSettings{60, {R"({"text":"a"})", false, false, 0, false}}.Encode(),
-                  .patch = net::ParseItemPatch("{}", "c")->patch};
+                  .patch = ParseItemPatch("{}", "c")->patch};
   const std::string operands = "11 3c000000 77 7b2274657874223a2261227d 027b7d";
   CheckGolden(UpdateRequest{{update}, false, false, 1, 2, 3},
               "01 11 40 00 01 02 03 01 0a 0163 00 " + operands);

@@ -417,7 +417,7 @@ TEST_CASE_METHOD(Updaters, "forwarded increments that take several reads outlast
 }
 
 Mutation MergeOf(std::string_view key, std::string_view fields, std::string_view members) {
-  const auto patch = std::make_shared<net::ItemPatch>();
+  const auto patch = std::make_shared<ItemPatch>();
   patch->text = members;
   return {.kind = MutationKind::kMerge,
           .key = key,
@@ -541,7 +541,7 @@ TEST_CASE_METHOD(Updaters, "a batch stops at its first rejection, even if it tak
                     weight,
                     {},
                     1,
-                    net::ParseItemPatch(StrCat("{\"value\":", value, '}'), key)->patch};
+                    ParseItemPatch(StrCat("{\"value\":", value, '}'), key)->patch};
   };
   UpdateRequest request{.stops = true};
   for (const std::string& key : entries.keys) {

@@ -259,7 +259,7 @@ void CollectionClient::SendTo(NodeIndex node, Millis patience, CollectionRequest
   if (request->update == replication::MutationKind::kPatch) {
     const std::string text =
         StrCat(R"({"value":{")", request->patched_member(), "\":", request->begin, "}}");
-    request->patch = net::ParseItemPatch(text, request->words.front())->patch;
+    request->patch = ParseItemPatch(text, request->words.front())->patch;
   }
   const auto end = [this, request, then](Outcome outcome) {
     if (request->outcome != Outcome::kOpen) return;

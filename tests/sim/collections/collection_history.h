@@ -67,8 +67,8 @@ struct CollectionRequest {
   storage::Cursor after{};                            // of a page of items; its key is an ID
   size_t node = 0;
   Millis deadline = 0;
-  replication::MutationKind update{};             // of a counter; kSettle is a lookup
-  std::shared_ptr<const net::ItemPatch> patch{};  // sets patched_member() of the value to `begin`
+  replication::MutationKind update{};        // of a counter; kSettle is a lookup
+  std::shared_ptr<const ItemPatch> patch{};  // sets patched_member() of the value to `begin`
 
   // Set by the client, as in Record.
   uint64_t begin = 0, end = 0;

@@ -1,0 +1,55 @@
+// One member of the JSON object of a word, an item or a patch, such as "weight":120. The parsers in
+// entry_json.cc and item_patch.cc decide which names are allowed, and read each member with this.
+#pragma once
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "storage/json/json_document.h"
+#include "storage/json/json_source.h"
+#include "storage/record/entry_json.h"
+#include "storage/record/named_details.h"
+
+namespace trifecta {
+
+// The names of the parts of an item in the order of output, followed by "ttl", two more, those
+// of its record, and that of its named details.
+constexpr auto ItemNamesAnd(std::string_view first, std::string_view second) {
+  std::array<std::string_view, std::size(kItemMembers) + 9> names{"id", "text", "weight"};
+  for (const ItemMember& member : kItemMembers) names[2 + member.number] = member.name;
+  std::ranges::copy(
+      std::array<std::string_view, 6>{"ttl", first, second, "record", "origin", kNamedDetailsName},
+      names.end() - 6);
+  return names;
+}
+
+// The members that the object of an item, or of a word, may have.
+std::span<const std::string_view> NamesOfEntry(bool is_item);
+
+struct EntryMember {
+  std::string_view name;
+  dom::element value;
+  std::string_view object;  // the source text of the whole object
+  size_t index;             // in the object
+  bool of_word = false;
+
+  std::string_view source() const { return JsonMemberAt(object, index); }
+  // Stores it in the place that its name has in the record. The caller reads named details, after
+  // all other members.
+  Status Read(ItemObject* record) const;
+  Status ReadStrings(std::vector<std::string>* strings) const;
+};
+
+// Valid JSON without its insignificant white space; empty for null.
+std::string CompactJson(std::string_view source);
+// Fails with kInvalidValue.
+Status CheckJsonSize(const ItemMember& member, std::string_view json);
+// Gives the item the id that the request names, if any. Fails if the item has another.
+Status TakeKnownId(std::string_view known_id, Item* item);
+
+}  // namespace trifecta

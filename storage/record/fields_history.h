@@ -1,0 +1,73 @@
+// Remembers which paths earlier versions of the setting `fields` have read. Stored items do not say
+// where their parts came from, so only this tells whether a part may hold a path that is hidden
+// now. Pure. See docs/internals/records.md.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "storage/base/status.h"
+
+namespace trifecta {
+
+// Paths by role, such as {"value":["cost"],"tags":["c=cost"]}.
+using RoleReads = std::map<std::string, std::set<std::string>, std::less<>>;
+
+// Checks the setting `withheld`, which is a RoleReads. `json` is a valid object.
+Status CheckWithheldSetting(std::string_view json);
+
+// That setting with the paths of both. Each may be "".
+std::string UnitedWithheld(std::string_view a, std::string_view b);
+
+// The hidden paths that items of earlier fields may hold.
+struct FormerReads {
+  RoleReads reads;
+  // One of them decides what a query matches or how it ranks, and the fields no longer ask for
+  // that.
+  bool affects_searches = false;
+  // The revisions of the fields that read none of them, in ascending order.
+  std::vector<uint64_t> clean_revisions;
+
+  // The setting `withheld`.
+  std::string Text() const;
+};
+
+class FieldsHistory {
+ public:
+  // `text` is a result of Text, or "".
+  explicit FieldsHistory(std::string_view text);
+  // At most kSettingBytesMax bytes. To fit, it merges the oldest changes, which withholds more.
+  std::string Text() const;
+  // The history in `text` is complete for the items of this revision and later ones.
+  static uint64_t FirstRevision(std::string_view text);
+
+  // Notes that the fields `before`, of revision `former`, have become `after` at `revision`.
+  void NoteChange(std::string_view before, uint64_t former, std::string_view after,
+                  uint64_t revision);
+  // Notes that items from before `revision` may hold the paths of the setting `withheld`.
+  void Add(std::string_view withheld, uint64_t revision);
+  // Forgets the changes before `revision`, once no item is older.
+  void ForgetBefore(uint64_t revision);
+  // Forgets what ReadsHiddenBy returns, once no item holds it.
+  void Release(std::string_view fields);
+
+  // All former reads, hidden or not, in the form of the setting `withheld`.
+  std::string AllReads() const;
+  FormerReads ReadsHiddenBy(std::string_view fields) const;
+  // The same for two texts. A thread parses nothing while it asks for the same ones.
+  static std::shared_ptr<const FormerReads> ReadsHiddenBy(std::string_view text,
+                                                          std::string_view fields);
+
+ private:
+  void MergeOldest();
+
+  // By revision: what the fields stopped reading with it.
+  std::map<uint64_t, RoleReads> changes_;
+};
+
+}  // namespace trifecta

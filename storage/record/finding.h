@@ -1,0 +1,53 @@
+// What a user should know about a file or a record. Code branches on the kind, never on the
+// sentence. A sentence names no flag of the CLI: cmd/load/field_notes.h adds that advice.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <string_view>
+
+namespace trifecta {
+
+struct Finding {
+  enum Kind : uint8_t {
+    kRemark,
+    // About one record.
+    kLoss,              // a part of the record is not in its item
+    kUnreadableMember,  // likewise, because `column` has the wrong type for `role`
+    kOversizedRecord,
+    kFractionalId,
+    kUnreadArray,
+    kUnsplitList,  // `value` is the likely separator
+    // About the choice of fields.
+    kGuess,
+    kInvalidWeights,
+    kRivalWeights,
+    kMass,        // `column` is named like a weight, but seems to be in grams
+    kNoUpdateId,  // no column identifies the items to update
+    kNoUniqueId,  // the id that `value` describes would merge different records
+    kMergingId,   // the suggested id still merges `value` records
+    kRenamedExactTag,
+    kAbsentExactTag,  // `value` is the name of the tag
+    kOneCoordinate,
+    kPublicValue,  // an update would show `column` to visitors
+    kUnpublished,  // the private `column` has `value`, such as "draft"
+  };
+
+  bool empty() const { return sentence.empty(); }
+  bool is_loss() const { return kind == kLoss || kind == kUnreadableMember; }
+
+  std::string sentence{};
+  Kind kind = kRemark;
+  // What would settle it, if anything: a member of the setting `fields`, and a column.
+  std::string_view role{};
+  std::string column{}, value{};
+  uint64_t line = 0;  // from 1; 0 if it is about the whole file
+};
+
+// Receives the findings about the current record. The same one may come for many records.
+using NoteSink = std::function<void(const Finding&)>;
+
+inline void IgnoreNote(const Finding& /*finding*/) {}
+
+}  // namespace trifecta

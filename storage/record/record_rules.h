@@ -1,0 +1,48 @@
+// All that decides what becomes of a record: the fields, the collection's other settings, and the
+// mode of one load or write. Only the fields are stored.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "storage/record/fields.h"
+#include "storage/record/mapping.h"
+
+namespace trifecta {
+
+// Which bad parts of a record leave the others usable.
+enum class Leniency {
+  kNone,
+  kOptional,  // the weight, the details, the location, and tags that are not exact
+  kAll,
+};
+
+struct RecordRules : Fields {
+  // For items that have exactly these fields.
+  static RecordRules Of(Fields fields) { return {std::move(fields), true, true}; }
+
+  // The mode.
+  bool items = false;      // `load --items`, whose rules would change what other loads store
+  bool is_chosen = false;  // a role without a field has none, whatever the usual names
+  bool patches = false;    // `load --update`: a record needs no text, and has members of the value
+  bool merges = false;     // `load --update --records`: it has members of the stored record instead
+  bool is_object_value = false;      // even one field of the value is a member of an object
+  bool skips_bad_locations = false;  // the user did not ask for them, so they reject no record
+  Leniency leniency = Leniency::kNone;
+  // Further names that no whole tag may have, besides those of tags().
+  std::vector<std::string> reserved{};
+
+  // Those of a Mapping.
+  bool splits_all = false;     // the strings of all tags are read like cells
+  bool keeps_records = false;  // see also discards_all()
+  uint64_t revision = 0;       // that items get, see Origin
+  bool names_details = true;   // false before kDetailsProtocol
+
+  // Whether a new item keeps its record.
+  bool has_records() const { return keeps_records && (whole_record || !discards_all()); }
+  bool makes_items() const { return items || has_item_parts(); }
+};
+
+}  // namespace trifecta

@@ -1,0 +1,120 @@
+#include "storage/record/record_tags.h"
+
+#include <algorithm>
+#include <charconv>
+#include <cmath>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "storage/base/text.h"
+#include "storage/record/cell_list.h"
+
+namespace trifecta {
+namespace {
+
+Status AppendExactValues(const std::vector<MemberText>& members, std::string_view path,
+                         std::string* values) {
+  const std::string_view name = path.substr(0, path.find('.'));
+  if (std::ranges::count(members, name, &MemberText::name) > 1)
+    return InvalidArgument(StrCat("the member \"", name, "\" is given twice"));
+  const auto found = std::ranges::find(members, name, &MemberText::name);
+  if (found == members.end()) return Status::Ok();
+  const std::string_view json = found->value;
+  for (std::string_view part : json.starts_with('[') ? JsonParts(json) : std::vector{json}) {
+    part = WithoutJsonSpace(part);
+    if (name != path) {
+      TRIFECTA_RETURN_IF_ERROR(
+          AppendExactValues(MembersOf(part), path.substr(name.size() + 1), values));
+    } else if (!part.empty()) {
+      StrAppend(values, values->empty() ? '[' : ',', part);
+    }
+  }
+  return Status::Ok();
+}
+
+}  // namespace
+
+Result<std::string> FindExactValues(const std::vector<MemberText>& members, std::string_view path) {
+  std::string values;
+  TRIFECTA_RETURN_IF_ERROR(AppendExactValues(members, path, &values));
+  return values.empty() ? values : values + ']';
+}
+
+std::optional<std::string> TagOfNumber(std::string_view text) {
+  const std::optional<double> number = ParseDecimal<double>(text);
+  if (!number || !std::isfinite(*number)) return std::nullopt;
+  if (text.find_first_of(".eE") == std::string_view::npos) return std::string(text);
+  if (std::abs(*number) < 0x1p53 && *number == std::trunc(*number))
+    return StrCat(static_cast<int64_t>(*number));
+  char room[32];
+  return std::string(room, std::to_chars(room, std::end(room), *number).ptr);
+}
+
+Result<std::vector<std::string>> ExactTextsOf(std::string_view array) {
+  std::vector<std::string> texts;
+  for (const std::string_view part : JsonParts(array)) {
+    if (part.find_first_of("{[") == 0)
+      return Status(StatusCode::kInvalidItem, "not a string or a number");
+    auto own = TextsOfJson(part);
+    if (!own.ok()) return own;
+    for (std::string& text : *own) texts.push_back(TagOfNumber(part).value_or(std::move(text)));
+  }
+  return texts;
+}
+
+Result<std::vector<std::string>> MergeTags(std::vector<TagsOfField> parts, const Fields& fields,
+                                           std::span<const std::string> present,
+                                           const NoteSink& note) {
+  std::vector<std::pair<size_t, std::string*>> turns;  // an exact tag has the turn 0
+  std::map<std::string_view, size_t> counts;
+  std::set<std::string_view> seen;
+  size_t bytes = 0;
+  for (TagsOfField& part : parts) {
+    for (std::string& tag : part.tags) {
+      if (!seen.insert(tag).second) continue;
+      turns.emplace_back(fields.IsExact(tag) ? 0 : ++counts[part.name], &tag);
+      bytes += tag.size();
+    }
+  }
+  if (turns.size() > kItemTagsMax || bytes > kItemTagBytesMax) {
+    for (auto& [turn, tag] : turns) {
+      if (turn > 0 && std::ranges::count(present, *tag) == 0) turn += turns.size();
+    }
+  }
+  // A sync may need the room of the last tags for its own.
+  if (turns.size() >= kItemTagsMax || bytes + kTagBytesMax > kItemTagBytesMax) {
+    std::stable_sort(turns.begin(), turns.end(),
+                     [](const auto& a, const auto& b) { return a.first < b.first; });
+  }
+  std::vector<std::string> tags;
+  tags.reserve(turns.size());
+  for (const auto& [turn, tag] : turns) tags.push_back(std::move(*tag));
+  const auto count_exact = [&] {
+    return std::ranges::count_if(tags, [&](const auto& tag) { return fields.IsExact(tag); });
+  };
+  const auto exact = count_exact();
+  SkipSurplusTags(kItemTagsMax, kItemTagBytesMax, note, &tags);
+  if (count_exact() == exact) return tags;
+  return Status(StatusCode::kInvalidItem,
+                StrCat("the exact tags (", StrJoin(fields.exact, ", "),
+                       ") do not fit: an item has ", "at most ", kItemTagsMax, " tags, of ",
+                       kTagBytesMax, " bytes each and ", kItemTagBytesMax, " together"));
+}
+
+void SkipSurplusTags(size_t count_max, size_t bytes_max, const NoteSink& note,
+                     std::vector<std::string>* tags) {
+  size_t count = 0, bytes = 0;
+  for (std::string& tag : *tags) {
+    if (count == count_max || tag.size() > std::min(kTagBytesMax, bytes_max - bytes)) continue;
+    bytes += tag.size();
+    tag.swap((*tags)[count++]);
+  }
+  if (count == tags->size()) return;
+  tags->resize(count);
+  note({StrCat("an item has at most ", count_max, " tags, of ", kTagBytesMax, " bytes each and ",
+               bytes_max, " together; further tags are skipped"),
+        Finding::kLoss});
+}
+
+}  // namespace trifecta

@@ -1,0 +1,43 @@
+// The tags of a record, which may decide who finds it.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "storage/base/status.h"
+#include "storage/json/json_source.h"
+#include "storage/record/record.h"
+
+namespace trifecta {
+
+// The values at `path` as one JSON array; empty if there are none. Names must match byte for byte,
+// and every dot leads into an object, or into each object of an array. Fails for a repeated name.
+Result<std::string> FindExactValues(const std::vector<MemberText>& members, std::string_view path);
+
+// The strings, numbers and booleans of such an array, as they are. Fails for anything else.
+Result<std::vector<std::string>> ExactTextsOf(std::string_view array);
+
+struct TagsOfField {
+  std::string_view name;  // of the field
+  std::vector<std::string> tags;
+};
+
+// The tags that fit an item, without repeats. Near the limits, the exact ones come first, then
+// those that are `present`, and each field gets a tag before any gets a second. Fails if an exact
+// one does not fit.
+Result<std::vector<std::string>> MergeTags(std::vector<TagsOfField> parts, const Fields& fields,
+                                           std::span<const std::string> present,
+                                           const NoteSink& note);
+
+// Keeps the first tags that fit these limits.
+void SkipSurplusTags(size_t count_max, size_t bytes_max, const NoteSink& note,
+                     std::vector<std::string>* tags);
+
+// The one spelling of a number in an exact tag, such as 5 for 5.0. Nothing for other text.
+std::optional<std::string> TagOfNumber(std::string_view text);
+
+}  // namespace trifecta

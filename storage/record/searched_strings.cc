@@ -1,0 +1,110 @@
+#include "storage/record/searched_strings.h"
+
+#include <algorithm>
+#include <span>
+#include <string>
+#include <utility>
+
+#include "storage/base/ascii.h"
+#include "storage/base/origin.h"
+#include "storage/base/text.h"
+#include "storage/record/cell_list.h"
+
+namespace trifecta {
+namespace {
+
+constexpr size_t kSearchedTextBytesMax = 1024;
+constexpr int kSearchedDepthMax = 16;
+
+struct SearchedString {
+  std::string path, text;
+  bool is_number;
+};
+
+void CollectStrings(std::string_view json, const std::string& path, const RecordRules& fields,
+                    int depth, std::vector<SearchedString>* strings) {
+  if (json.empty() || depth > kSearchedDepthMax || !AnyOverlaps(fields.search, path)) return;
+  if (json[0] == '[') {
+    for (const std::string_view part : JsonParts(json))
+      CollectStrings(WithoutJsonSpace(part), path, fields, depth + 1, strings);
+  } else if (json[0] == '{') {
+    for (const MemberText& member : MembersOf(json))
+      CollectStrings(member.value, StrCat(path, '.', member.name), fields, depth + 1, strings);
+  } else if (auto texts = TextsOfJson(json);
+             json.find_first_of("tf") != 0 && texts.ok() && !texts->empty()) {
+    std::ranges::replace_if(texts->front(), IsControl, ' ');
+    if (const std::string_view text = Trim(texts->front()); !text.empty())
+      strings->push_back({path, std::string(text), json[0] != '"'});
+  }
+}
+
+bool IsUrlString(std::string_view text) {
+  return text.find("://") < text.find(' ') || text.starts_with("data:") || text.starts_with("//");
+}
+
+// Whether the member of `search` adds the string to what the other roles give.
+bool IsSearchedBy(std::string_view path, const SearchedString& one, const RecordRules& fields) {
+  if (!PathCovers(path, one.path) || AnyCovers(fields.members[kDetailsMember], one.path) ||
+      AnyCovers(fields.joined, one.path) ||
+      (!fields.joined.empty() && PathCovers(fields.word, one.path)))
+    return false;
+  return path != kEveryPath ||
+         !(one.is_number || IsUrlString(one.text) || PathCovers(fields.id, one.path) ||
+           AnyCovers(fields.hidden, one.path));
+}
+
+// Null if the value shows none. For "*", the usual names come first.
+SearchedString* TextAmong(std::span<SearchedString> strings, bool is_every_path,
+                          const RecordRules& fields) {
+  for (const std::string_view usual : {"name", "title", "label", "*"}) {
+    if (!is_every_path && usual != kEveryPath) continue;
+    for (SearchedString& one : strings) {
+      if (PathCovers(usual, one.path) && fields.ValueShows(one.path) &&
+          !AnyCovers(fields.hidden, one.path))
+        return &one;
+    }
+  }
+  return nullptr;
+}
+
+// Leaves in `text` what the item has no room for.
+void MoveToText(std::string* text, Item* item) {
+  size_t room = kItemTextBytesMax;
+  for (const std::string& alias : item->aliases) room -= std::min(room, alias.size());
+  item->text = FirstBytesOf(*text, std::min(room, kSearchedTextBytesMax));
+  *text = std::string(Trim(std::string_view(*text).substr(item->text.size())));
+}
+
+}  // namespace
+
+uint8_t AddSearchedStrings(const std::vector<MemberText>& record, const RecordRules& fields,
+                           Item* item, std::vector<Detail>* details) {
+  if (fields.search.empty()) return 0;
+  std::vector<SearchedString> all;
+  for (const MemberText& member : record)
+    CollectStrings(member.value, member.name, fields, 0, &all);
+  uint8_t flags = 0;
+  auto end = all.begin();  // the searched ones precede it, in the order of `search`
+  for (const std::string& path : fields.search) {
+    const auto first = std::exchange(
+        end, std::stable_partition(
+                 end, all.end(), [&](const auto& one) { return IsSearchedBy(path, one, fields); }));
+    SearchedString* const text =
+        item->text.empty() ? TextAmong({first, end}, path == kEveryPath, fields) : nullptr;
+    if (text == nullptr) continue;
+    MoveToText(&text->text, item);
+    flags |= Origin::kSearchedText;
+  }
+  if (item->text.empty()) item->text = item->id;
+  for (SearchedString& one : std::span(all.begin(), end)) {
+    if (one.text.empty() || one.text == item->text ||
+        std::ranges::count(item->aliases, one.text) > 0)
+      continue;
+    const bool is_private = fields.OnlySearches(one.path);
+    details->push_back({std::move(one.path), std::move(one.text), is_private});
+    flags |= Origin::kSearchedDetails;
+  }
+  return flags;
+}
+
+}  // namespace trifecta

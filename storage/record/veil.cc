@@ -1,0 +1,286 @@
+#include "storage/record/veil.h"
+
+#include <algorithm>
+#include <cassert>
+#include <cctype>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "storage/base/ascii.h"
+#include "storage/base/nfc.h"
+#include "storage/base/tags.h"
+#include "storage/base/text.h"
+#include "storage/record/derive.h"
+#include "storage/record/fields_setting.h"
+
+namespace trifecta {
+namespace {
+
+// The strings and numbers in the valid `json`. What lies too deep counts as one.
+void AddScalarsOf(std::string_view json, int depth, std::set<std::string>* scalars) {
+  constexpr int kDepthMax = 8;
+  json = WithoutJsonSpace(json);
+  if (json.starts_with('[') && depth < kDepthMax) {
+    for (const std::string_view part : JsonParts(json)) AddScalarsOf(part, depth + 1, scalars);
+  } else if (json.starts_with('{') && depth < kDepthMax) {
+    for (const MemberText& member : MembersOf(json)) AddScalarsOf(member.value, depth + 1, scalars);
+  } else if (json.starts_with('"')) {
+    // A value has it as it is spelled here, and other parts have it decoded.
+    scalars->emplace(Trim(json.substr(1, json.size() - 2)));
+    if (const Result<JsonValue> text = ParseJson(json); text.ok())
+      scalars->emplace(Trim(text->string()));
+  } else if (json != "null") {
+    scalars->emplace(json);
+  }
+}
+
+// Whether `text` has `part`, and not only inside a longer word or number.
+bool HasWhole(std::string_view text, std::string_view part) {
+  const auto is_border = [text](size_t at) {
+    return at >= text.size() || std::isalnum(static_cast<uint8_t>(text[at])) == 0;
+  };
+  for (size_t at = text.find(part); !part.empty() && at < text.size();
+       at = text.find(part, at + 1)) {
+    if (is_border(at - 1) && is_border(at + part.size())) return true;
+  }
+  return false;
+}
+
+bool HasAnyWhole(std::string_view text, const std::set<std::string>& parts) {
+  return std::ranges::any_of(parts, [text](const auto& one) { return HasWhole(text, one); });
+}
+
+}  // namespace
+
+std::vector<std::string> DetailsOnceConcealedBy(std::string_view fields) {
+  if (!ConcealsParts(fields)) return {};
+  const Fields roles = FieldsOfSetting(fields);
+  std::vector<std::string> paths = roles.members[kDetailsMember];
+  std::erase_if(paths, [&roles](const std::string& path) {
+    return AnyOverlaps(roles.hidden, path) || roles.ValueShows(path);
+  });
+  return paths;
+}
+
+std::string ShownDetailsNote(std::vector<std::string> paths, std::string_view fields) {
+  const Fields roles = FieldsOfSetting(fields);
+  std::erase_if(paths, [&roles](const std::string& path) {
+    return AnyOverlaps(roles.hidden, path) || roles.OnlySearches(path);
+  });
+  if (paths.empty()) return "";
+  return StrCat("search results now show '", StrJoin(paths, "', '"),
+                "' where a query matches it, also to visitors; to keep such a detail private, add "
+                "it to \"hidden\"");
+}
+
+Veil::Veil(const Mapping& mapping, bool is_for_key, const Provenance& provenance)
+    : fields_(ConcealsParts(mapping.fields) ? mapping.Parse() : nullptr),
+      is_for_key_(is_for_key && fields_ != nullptr),
+      shows_details_(provenance.shows_details),
+      known_from_(FieldsHistory::FirstRevision(provenance.history)) {
+  if (!hides_any() || !provenance.withholds) return;
+  former_ = FieldsHistory::ReadsHiddenBy(provenance.history, mapping.fields);
+  if (former_->reads.empty()) former_ = nullptr;
+}
+
+bool Veil::Hides(std::span<const std::string> paths) const {
+  return std::ranges::any_of(
+      paths, [this](const auto& path) { return AnyOverlaps(fields_->hidden, path); });
+}
+
+bool Veil::HidesTag(std::string_view tag) const {
+  if (!hides_any()) return false;
+  const std::string_view name = NameOfTag(tag);
+  bool is_mapped = false, hides_unmapped = AnyCovers(fields_->hidden, name);
+  for (const std::string& field : fields_->tags()) {
+    const std::string_view given = NameOfTag(field);
+    if (!given.empty() && !IsSameName(given, name) && InNfc(std::string(given)) != name) continue;
+    const bool is_hidden = AnyOverlaps(fields_->hidden, FieldPath(kTagsMember, field));
+    // A field of whole tags may give any name that no other field gives.
+    hides_unmapped |= given.empty() && is_hidden;
+    if (given.empty()) continue;
+    if (is_hidden) return true;
+    is_mapped = true;
+  }
+  return !is_mapped && hides_unmapped;
+}
+
+std::string Veil::ShownValue(std::string_view value) const {
+  const std::vector<std::string>& paths = fields_->values();
+  if (paths.size() != 1) return WithoutPaths(value, fields_->hidden);
+  if (AnyCovers(fields_->hidden, paths[0])) return "";
+  // A patch may have put further members there.
+  return WithoutPaths(WithoutPaths(value, fields_->hidden, paths[0]), fields_->hidden);
+}
+
+bool Veil::WasTagRead(std::string_view tag) const {
+  if (!WasRead(kTagsMember.name)) return false;
+  const std::string_view name = NameOfTag(tag);
+  return std::ranges::any_of(former_->reads.find(kTagsMember.name)->second, [&](const auto& field) {
+    const std::string_view given = NameOfTag(field);
+    return tag.empty() || given.empty() || IsSameName(given, name) ||
+           InNfc(std::string(given)) == name;
+  });
+}
+
+std::vector<uint64_t> Veil::CleanRevisions() const {
+  assert(former_ != nullptr && !former_->clean_revisions.empty());
+  // Deriving an item again keeps its id. No item has a mark for revision 0.
+  if (WasRead("id")) return {0};
+  std::vector<uint64_t> revisions = former_->clean_revisions;
+  if (revisions.back() < fields_->revision) revisions.push_back(fields_->revision);
+  return revisions;
+}
+
+// The sweep gives an item without a record the revision, but cannot change its parts.
+bool Veil::MayHoldFormerRead(const ItemView& item, const Origin& origin,
+                             std::string_view role) const {
+  if (!WasRead(role)) return false;
+  if (role == "id" || role == kExpiresMember.name || RecordOf(item).empty() ||
+      origin.revision < former_->clean_revisions.front() || !origin.failed.empty())
+    return true;
+  // A patch may have kept some of a member.
+  const bool has_names = !item.field(kDetailNamesField).empty();
+  if (role == "search" && has_names) role = kDetailsMember.name;
+  return std::ranges::any_of(origin.edited, [this, role](std::string_view edit) {
+    if (edit.starts_with('='))
+      return role == kDetailsMember.name && AnyOverlaps(fields_->hidden, edit.substr(1));
+    if (role != kTagsMember.name) return edit == role && FindItemMember(role) != nullptr;
+    return edit.starts_with('+') && WasTagRead(edit.substr(1));
+  });
+}
+
+bool Veil::MayHoldFormerRead(const ItemView& item, uint64_t weight) const {
+  if (former_ == nullptr) return false;
+  const Origin origin = Origin::Of(item);
+  return (HadWeights() && weight != origin.weight) ||
+         std::ranges::any_of(former_->reads, [&](const auto& one) {
+           return MayHoldFormerRead(item, origin, one.first);
+         });
+}
+
+void Veil::CoverFormerReads(const ItemView& item, const Origin& origin, Item* shown) const {
+  if (MayHoldFormerRead(item, origin, "text")) shown->text = shown->id;
+  for (const ItemMember& member : kItemMembers) {
+    if (!MayHoldFormerRead(item, origin, member.name)) continue;
+    if (member == kTagsMember) {
+      std::erase_if(shown->tags, [this](const std::string& tag) { return WasTagRead(tag); });
+    } else {
+      shown->Set(member, {});
+    }
+  }
+}
+
+bool Veil::CoverDifferences(const ItemView& item, const Origin& origin, Item* shown) const {
+  Result<ItemObject> derived =
+      Derive({RecordOf(item), origin.Has(Origin::kRow)}, *fields_, Leniency::kAll, IgnoreNote);
+  if (!derived.ok()) derived = ItemObject();
+  const Item stored = item.ToItem();
+  if (stored.text != derived->item.text && !origin.IsEdited("text")) shown->text = shown->id;
+  for (const ItemMember& member : kItemMembers) {
+    if (member == kTagsMember) {
+      std::erase_if(shown->tags, [&](const std::string& tag) {
+        return std::ranges::count(derived->item.tags, tag) == 0 && !origin.IsEdited('+' + tag);
+      });
+    } else if (member != kExpiresMember && !origin.IsEdited(member.name) &&
+               !(member == kValueMember && origin.Has(Origin::kValueIsRecord)) &&
+               stored.Get(member) != derived->item.Get(member)) {
+      shown->Set(member, {});
+    }
+  }
+  return origin.weight != derived->weight.value_or(0) && origin.weight != 0 &&
+         !origin.IsEdited("weight");
+}
+
+std::set<std::string> Veil::SecretsOf(const ItemView& item) const {
+  std::set<std::string> secrets, others;
+  AddScalarsOf(RecordOf(item), 0, &secrets);
+  AddScalarsOf(WithoutPaths(RecordOf(item), fields_->hidden), 0, &others);
+  std::erase_if(secrets, [&others](const std::string& one) { return others.contains(one); });
+  return secrets;
+}
+
+bool Veil::CoverEdits(const ItemView& item, const Origin& origin, Item* shown) const {
+  const std::set<std::string> secrets = SecretsOf(item);
+  const auto is_secret = [&secrets](std::string_view text) { return HasAnyWhole(text, secrets); };
+  if (origin.IsEdited("text") && is_secret(shown->text)) shown->text = shown->id;
+  std::erase_if(shown->tags, [&](const std::string& tag) {
+    return origin.IsEdited('+' + tag) && is_secret(tag);
+  });
+  for (const ItemMember& member : kItemMembers) {
+    if (origin.IsEdited(member.name) && std::ranges::any_of(shown->Get(member), is_secret))
+      shown->Set(member, {});
+  }
+  return origin.IsEdited("weight") && std::ranges::any_of(secrets, [](const std::string& one) {
+           return one.find_first_not_of("0123456789.,+eE ") == std::string::npos;
+         });
+}
+
+bool Veil::IsCurrent(const ItemView& item, const Origin& origin) const {
+  return origin.revision >= fields_->revision && origin.failed.empty() && !RecordOf(item).empty();
+}
+
+bool Veil::ReadsRecordOf(const ItemView& item) const {
+  const Origin origin = Origin::Of(item);
+  return hides_any() && !RecordOf(item).empty() &&
+         (!origin.edited.empty() || (!IsCurrent(item, origin) && origin.revision < known_from_));
+}
+
+bool Veil::ConcealsDetails(const ItemView& item) const {
+  if (item.details().empty()) return false;
+  return fields_ != nullptr || !shows_details_ || Origin::Of(item).Has(Origin::kSearchedDetails) ||
+         (!item.field(kDetailNamesField).empty() &&
+          std::ranges::any_of(DetailsOf(item), &DetailView::is_private));
+}
+
+std::vector<DetailView> Veil::ShownDetails(const ItemView& item) const {
+  std::vector<DetailView> details = DetailsOf(item);
+  if (!ConcealsDetails(item)) return details;
+  if (!shows_details_) return {};
+  std::set<std::string> secrets;
+  if (hides_any() && !RecordOf(item).empty() && Origin::Of(item).HasEditedDetails())
+    secrets = SecretsOf(item);
+  std::string_view name;  // the details of a name are neighbors
+  bool is_shown = false;  // nothing tells where those without one are from
+  std::erase_if(details, [&](const DetailView& one) {
+    if (std::exchange(name, one.name) != one.name) {
+      is_shown = !name.empty() && (fields_ == nullptr || !(AnyOverlaps(fields_->hidden, name) ||
+                                                           fields_->OnlySearches(name)));
+    }
+    return !is_shown || one.is_private || HasAnyWhole(one.text, secrets);
+  });
+  return details;
+}
+
+std::optional<Item> Veil::Cover(const ItemView& item, bool* hides_weight) const {
+  if (!hides_any() && !ConcealsDetails(item)) return std::nullopt;
+  Item shown{std::string(item.id()),
+             std::string(item.text()),
+             {item.aliases().begin(), item.aliases().end()}};
+  for (const std::string_view tag : item.tags()) {
+    if (!HidesTag(tag)) shown.tags.emplace_back(tag);
+  }
+  shown.value = hides_any() ? ShownValue(item.value()) : std::string(item.value());
+  for (const ItemMember& member : kTaggedMembers) {
+    if (member != kDetailsMember && !(hides_any() && Hides(fields_->members[member])))
+      shown.set_field(member.number, item.field(member.number));
+  }
+  if (!hides_any()) return shown;
+  // Unless the present fields have chosen them, these may come from a path that is hidden now.
+  const Origin origin = Origin::Of(item);
+  const bool is_current = IsCurrent(item, origin);
+  if (origin.Has(Origin::kSearchedText) && (!is_current || origin.IsEdited("text")))
+    shown.text = shown.id;
+  if (origin.Has(Origin::kSearchedAliases) && (!is_current || origin.IsEdited(kAliasesMember.name)))
+    shown.aliases.clear();
+  if (former_ != nullptr) CoverFormerReads(item, origin, &shown);
+  if (RecordOf(item).empty()) return shown;
+  bool has_private_weight = !origin.edited.empty() && CoverEdits(item, origin, &shown);
+  if (!is_current && origin.revision < known_from_)
+    has_private_weight |= CoverDifferences(item, origin, &shown);
+  if (hides_weight != nullptr) *hides_weight = is_for_key_ && has_private_weight;
+  return shown;
+}
+
+}  // namespace trifecta

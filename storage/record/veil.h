@@ -1,0 +1,103 @@
+// What searches show of an item. This alone decides it, for every route.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "storage/base/details.h"
+#include "storage/base/origin.h"
+#include "storage/record/fields_history.h"
+#include "storage/record/record_rules.h"
+
+namespace trifecta {
+
+// What a collection knows of the fields that have made its older items.
+struct Provenance {
+  std::string_view history{};  // see FieldsHistory
+  bool withholds = false;      // it has the setting `withheld`
+  bool shows_details = true;   // otherwise all of them are private
+};
+
+// The details of the setting `fields` that no search showed before kDetailsProtocol, although they
+// are not hidden.
+std::vector<std::string> DetailsOnceConcealedBy(std::string_view fields);
+// Tells the owner which of those `paths` searches show now that there are these `fields`. It is
+// empty if they show none.
+std::string ShownDetailsNote(std::vector<std::string> paths, std::string_view fields);
+
+// Immutable, and cheap to copy.
+class Veil {
+ public:
+  // That of a collection without fields.
+  Veil() = default;
+  // `is_for_key`: the searches are those of visitors.
+  Veil(const Mapping& mapping, bool is_for_key, const Provenance& provenance = {});
+
+  bool hides_weights() const {
+    return is_for_key_ && (!fields_->order.empty() || Hides({&fields_->weight, 1}) || HadWeights());
+  }
+  // Searching by distance would reveal a hidden location.
+  bool refuses_locations() const { return is_for_key_ && Hides(fields_->members[kLocationMember]); }
+  bool hides_any() const { return fields_ != nullptr && !fields_->hidden.empty(); }
+  bool HidesTag(std::string_view tag) const;
+
+  // The item as searches show it, without its record. Nothing if they show all of its members.
+  // Sets `hides_weight` if they must not show this item's weight.
+  std::optional<Item> Cover(const ItemView& item, bool* hides_weight = nullptr) const;
+  // If Cover returns an item, that has no details. A search may still show these, one by one.
+  std::vector<DetailView> ShownDetails(const ItemView& item) const;
+  // Whether Cover reads the item's record, which costs as much as deriving it.
+  bool ReadsRecordOf(const ItemView& item) const;
+
+  // The following are about items that earlier fields may have given a path that is hidden now.
+
+  // Whether a key's search would depend on such a path, by its text, its ranking, its use of
+  // locations, or a tag that `uses_tag` accepts. It must then find only items that have a record,
+  // no failed part, and one of CleanRevisions.
+  bool NeedsCleanItems(bool uses_locations, const auto& uses_tag) const {
+    return is_for_key_ && former_ != nullptr &&
+           (former_->affects_searches || (uses_locations && WasRead(kLocationMember.name)) ||
+            uses_tag([this](std::string_view tag) { return WasTagRead(tag); }));
+  }
+  // Never empty.
+  std::vector<uint64_t> CleanRevisions() const;
+  // Whether a part of the item may hold such a path.
+  bool MayHoldFormerRead(const ItemView& item, uint64_t weight) const;
+
+ private:
+  bool Hides(std::span<const std::string> paths) const;
+  bool ConcealsDetails(const ItemView& item) const;
+  // The strings and numbers that only the hidden members of its record have.
+  std::set<std::string> SecretsOf(const ItemView& item) const;
+  bool IsCurrent(const ItemView& item, const Origin& origin) const;
+  std::string ShownValue(std::string_view value) const;
+  bool WasRead(std::string_view role) const {
+    return former_ != nullptr && former_->reads.contains(role);
+  }
+  // A write of a record without a weight keeps the former one, so no item is sure to be free of it.
+  bool HadWeights() const { return WasRead("weight") || WasRead("order"); }
+  // An empty `tag` stands for any.
+  bool WasTagRead(std::string_view tag) const;
+  bool MayHoldFormerRead(const ItemView& item, const Origin& origin, std::string_view role) const;
+  // Removes from `shown` what earlier fields may have made of a path that is hidden now.
+  void CoverFormerReads(const ItemView& item, const Origin& origin, Item* shown) const;
+  // The same where no history tells, by comparing the item with what the fields make of its record.
+  // Returns whether its weight differs.
+  bool CoverDifferences(const ItemView& item, const Origin& origin, Item* shown) const;
+  // Removes the edited parts that repeat a hidden member of the record, as a load's own flags may
+  // have made them. Returns whether the weight may be one.
+  bool CoverEdits(const ItemView& item, const Origin& origin, Item* shown) const;
+
+  std::shared_ptr<const RecordRules> fields_;  // null if they have no `hidden`, `search` or `order`
+  bool is_for_key_ = false;                    // only with those
+  std::shared_ptr<const FormerReads> former_;  // null if there are none
+  bool shows_details_ = true;                  // see Provenance
+  uint64_t known_from_ = UINT64_MAX;           // see FieldsHistory::FirstRevision
+};
+
+}  // namespace trifecta

@@ -1,0 +1,84 @@
+// Weights as reports and spreadsheets print them, with their digits in groups.
+//
+// "1 234", "1'234" and "1.234.567" can be read alone. "1.234" and "1,234" may be fractions, so the
+// other cells of the column decide, once for each mark.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "storage/base/status.h"
+
+namespace trifecta {
+
+// Whether `text` is a number as a report prints it: "900", "1,234.5", "+250%", "<1", "$12", "1e6".
+bool IsFigure(std::string_view text);
+
+// The weight that is nearest to a decimal number; nothing if it is negative or too large.
+std::optional<uint64_t> RoundedWeight(std::string_view number);
+inline constexpr std::string_view kRoundedWeightsNote =
+    "weights with fractions are rounded; to keep finer differences, multiply them by 1000, say";
+
+// 7 for 7.0; any other text as it is.
+std::string_view WithoutZeroFraction(std::string_view text);
+
+// Whether the cell stands for no weight, as N/A and -1 do.
+bool IsWeightPlaceholder(std::string_view cell);
+
+// Enough cells for CheckMost.
+inline constexpr size_t kJudgedWeights = 1000;
+
+class WeightColumn {
+ public:
+  // What the file's format says about a point.
+  enum class Point {
+    kUnknown,
+    kLikelyGroups,   // semicolons separate cells where the decimal mark is a comma
+    kLikelyDecimal,  // in a workbook, only a number that is stored as text has groups
+  };
+
+  WeightColumn() = default;
+  explicit WeightColumn(Point point, bool rounds = false) : point_(point), rounds_(rounds) {}
+
+  // For a cell without its column. It rounds fractions.
+  static Result<uint64_t> ParseAlone(std::string_view cell, char decimal_mark);
+  // The mark with which ParseAlone reads the observed cells like Parse.
+  char DecimalMark();
+
+  // Takes a cell as evidence. Call it for the cells of a sample before the first Parse.
+  void Observe(std::string_view cell);
+  // Fails with kInvalidWeight.
+  Result<uint64_t> Parse(std::string_view cell);
+
+  // Fails like the first of `cells` that is invalid, if most of them are.
+  Status CheckMost(std::span<const std::string> cells) const;
+
+  // A sentence about the first weight that could have been read in two ways; once.
+  std::optional<std::string> TakeNote();
+
+ private:
+  enum class Meaning { kUndecided, kGroups, kDecimal, kUnclear };
+  // The cells that have a point, or a comma.
+  struct Mark {
+    uint64_t groups = 0, decimals = 0, either = 0;
+    bool always_zeros = true;  // after the mark, in those that may be either
+    Meaning meaning = Meaning::kUndecided;
+  };
+
+  Mark& MarkOf(char character) { return marks_[character == ',' ? 1 : 0]; }
+  Meaning Decide(char character);
+
+  Point point_ = Point::kUnknown;
+  bool rounds_ = false;  // fractions, instead of rejecting them
+  std::array<Mark, 2> marks_{};
+  uint64_t integers_ = 0, long_integers_ = 0;  // without any mark; with more than three digits
+  bool noted_ = false;
+  std::optional<std::string> note_;
+};
+
+}  // namespace trifecta
