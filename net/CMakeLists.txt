@@ -9,9 +9,8 @@ set_source_files_properties(http/peer_server.cc PROPERTIES SKIP_UNITY_BUILD_INCL
 # Boost.Beast is slow to compile, and this file seldom changes.
 set_source_files_properties(peer/http_reply_parser.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_link_libraries(trifecta_net PUBLIC trifecta_records
-                      PRIVATE PkgConfig::HTTPLIB PkgConfig::SIMDJSON PkgConfig::ZLIB
-                              PkgConfig::ZSTD PkgConfig::OPENSSL ${LIBCSV} PkgConfig::LIBARCHIVE
-                              PkgConfig::EXPAT)
+                      PRIVATE PkgConfig::HTTPLIB PkgConfig::SIMDJSON PkgConfig::ZSTD
+                              PkgConfig::OPENSSL)
 
 # Separate, so that the daemon does not link libcurl. It must be libcurl's OpenSSL build.
 add_library(trifecta_client STATIC ${client_sources})

@@ -2,13 +2,11 @@
 
 #include <algorithm>
 
-#include "net/table/table_shape.h"
 #include "storage/base/text.h"
+#include "storage/import/table_shape.h"
 
 namespace trifecta::cmd {
 namespace {
-
-using net::NextFilledLine;
 
 // "trial/MS", or a field such as "po:noun" behind the word.
 bool HasFlagsOrFields(std::string_view line) {

@@ -58,7 +58,7 @@ std::string AdviceOnFinding(const Finding& finding) {
   return "";
 }
 
-std::string AdviceOnUnfitInput(const net::FieldChoice& choice) {
+std::string AdviceOnUnfitInput(const FieldChoice& choice) {
   std::string advice = StrCat(
       "If it has another name, give that with ", choice.lacks_id ? "--id-field" : "",
       choice.lacks_id && choice.lacks_text ? " and " : "", choice.lacks_text ? "--field" : "",
@@ -147,7 +147,7 @@ std::string FlagsOf(const Fields& fields) {
   return flags;
 }
 
-ListKind RefuseUnfitInput(std::string_view name, const net::FieldChoice& choice,
+ListKind RefuseUnfitInput(std::string_view name, const FieldChoice& choice,
                           std::string_view columns) {
   ListKind kind = NotAList(Escaped(StrCat(name, ", but ", choice.doubt.sentence)), "",
                            StrCat(columns, '\n', Escaped(AdviceOnUnfitInput(choice)), '.'));
@@ -157,8 +157,8 @@ ListKind RefuseUnfitInput(std::string_view name, const net::FieldChoice& choice,
   return kind;
 }
 
-void ReportChoice(const net::FieldChoice& choice, bool leaves_columns_out,
-                  const LoadOptions& options, ListKind* kind) {
+void ReportChoice(const FieldChoice& choice, bool leaves_columns_out, const LoadOptions& options,
+                  ListKind* kind) {
   for (const Finding& note : choice.notes) kind->AddNote(Escaped(WithAdvice(note)));
   kind->chosen = SettingOfFields(choice.fields);
   if (choice.is_recalled || options.op != net::BulkOp::kAdd) return;
@@ -171,7 +171,7 @@ void ReportChoice(const net::FieldChoice& choice, bool leaves_columns_out,
   }
   if (leaves_columns_out && !choice.fields.keeps_records)
     kind->AddNote("--whole-record keeps every column, as a value that search keys can read");
-  const net::LoadHistory& history = options.target.history;
+  const LoadHistory& history = options.target.history;
   if (!history.is_first && options.fields.has_column_flags() && history.stored &&
       !IsSameName(SettingOfFields(*history.stored), kind->setting)) {
     kind->AddNote(

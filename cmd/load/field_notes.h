@@ -32,12 +32,12 @@ std::string FlagsOf(const Fields& fields);
 std::string WithAdvice(const Finding& finding);
 
 // For a choice that `is_unfit`. `name` says what the input is, and `columns` what it has.
-ListKind RefuseUnfitInput(std::string_view name, const net::FieldChoice& choice,
+ListKind RefuseUnfitInput(std::string_view name, const FieldChoice& choice,
                           std::string_view columns);
 
 // Gives `kind` the notes and the setting of a choice without a doubt.
-void ReportChoice(const net::FieldChoice& choice, bool leaves_columns_out,
-                  const LoadOptions& options, ListKind* kind);
+void ReportChoice(const FieldChoice& choice, bool leaves_columns_out, const LoadOptions& options,
+                  ListKind* kind);
 
 // In a load without --items, notes what that flag would read differently. `names` are the input's
 // fields in order, and `weight` is the chosen one.

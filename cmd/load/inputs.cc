@@ -88,7 +88,7 @@ std::optional<Error> Inputs::Look(Which which) {
 
 // Later inputs with the same columns must give the ids that the first one does.
 void Inputs::Remember(const ListKind& kind) {
-  net::LoadHistory& history = options_.target.history;
+  LoadHistory& history = options_.target.history;
   if (!setting_.empty() || kind.setting.empty()) return;
   setting_ = kind.setting;
   unsearched_ = kind.unsearched;
@@ -139,7 +139,7 @@ Result<BegunInput> Inputs::Begin(size_t index) const {
 Status Inputs::ReadBegin(BegunInput* begun) const {
   TRIFECTA_RETURN_IF_ERROR(begun->ReadBegin(options_, process_));
   ListKind& kind = begun->kind;
-  const net::LoadHistory& history = options_.target.history;
+  const LoadHistory& history = options_.target.history;
   // Each text of a list would also be an id, and so rename or duplicate an item.
   const bool needs_ids = history.must_fit && !history.stored->id.empty();
   if (needs_ids && IsGuessedListOfTexts(*begun, options_)) {

@@ -45,7 +45,7 @@ class Inputs {
 
   // The fields that Check chose first, as a setting; empty if it chose none.
   const std::string& setting() const { return setting_; }
-  // See net::UnsearchedColumn; of the same input.
+  // See UnsearchedColumn; of the same input.
   const std::string& unsearched() const { return unsearched_; }
   // What Check said about tables, and its notes.
   const std::vector<std::string>& notes() const { return notes_; }

@@ -8,8 +8,8 @@
 #include "cmd/load/field_notes.h"
 #include "cmd/load/item_line.h"
 #include "cmd/load/json_words.h"
-#include "net/file/json_choice.h"
 #include "storage/base/text.h"
+#include "storage/import/json_choice.h"
 #include "storage/record/column_names.h"
 #include "storage/record/derive.h"
 #include "storage/record/json_fields.h"
@@ -49,14 +49,14 @@ std::string_view NativeTextOf(JsonValues values) {
   return LooksLikeItem(values[0]) || HoldsForMost(values, LooksLikeItem) ? "text" : "";
 }
 
-std::vector<std::string> UnreadMembers(const net::RecordSample& sample, const Fields& fields,
+std::vector<std::string> UnreadMembers(const RecordSample& sample, const Fields& fields,
                                        bool is_native, bool is_dump = false) {
   std::vector<std::string> named = fields.Names(), unread;
   if (fields.whole_record) return unread;
   if (is_native)
     named.insert(named.end(), {"id", "blocked", "increment", std::string(kNamedDetailsName)});
   if (is_dump) named.insert(named.end(), {"record", "origin"});
-  for (const net::SampledColumn& column : sample.columns()) {
+  for (const SampledColumn& column : sample.columns()) {
     const auto reads = [&column](const std::string& path) {
       return IsSameName(path, column.field) || path.starts_with(column.field + '.');
     };
@@ -77,7 +77,7 @@ void LeaveOwnMembers(const RecordRules& given, RecordRules* fields) {
 }
 
 // The API's own members are read even if only objects beyond the sample have them.
-void ExpectLateMembers(const net::RecordSample& sample, ListKind* kind) {
+void ExpectLateMembers(const RecordSample& sample, ListKind* kind) {
   RecordRules& fields = kind->fields;
   if (fields.whole_record) return;
   if (fields.weight.empty() && sample.Find("weight") == nullptr && !fields.patches)
@@ -91,14 +91,14 @@ void ExpectLateMembers(const net::RecordSample& sample, ListKind* kind) {
   }
   if (fields.has_records()) return;
   kind->sampled_members = fields.Names();
-  for (const net::SampledColumn& column : sample.columns())
+  for (const SampledColumn& column : sample.columns())
     kind->sampled_members.push_back(column.field);
   std::ranges::sort(kind->sampled_members);
 }
 
 // The items of a dump are all distinct, and must stay so.
-void CheckNewIds(const net::RecordSample& sample, net::FieldChoice* choice) {
-  net::SampledColumns key = {sample.Find(choice->fields.id)};
+void CheckNewIds(const RecordSample& sample, FieldChoice* choice) {
+  SampledColumns key = {sample.Find(choice->fields.id)};
   for (const std::string& part : choice->fields.id_parts) key.push_back(sample.Find(part));
   if (std::ranges::count(key, nullptr) > 0) return;
   if (const size_t merged = sample.CheckKey(key, *key[0], nullptr).merged) {
@@ -130,7 +130,7 @@ std::optional<JudgedJson> JudgeJsonItems(JsonValues values, const JsonInput& inp
       std::ranges::count_if(values, LooksLikePatch) * 2 > std::ssize(values))
     return std::nullopt;
 
-  net::LoadHistory history = options.target.history;
+  LoadHistory history = options.target.history;
   const Fields stored = history.stored.value_or(Fields());
   const bool is_dump =
       !flags.has_column_flags() && !flags.merges && std::ranges::all_of(values, IsDumpedItem);
@@ -154,12 +154,12 @@ std::optional<JudgedJson> JudgeJsonItems(JsonValues values, const JsonInput& inp
       history.stored->only_named[kTagsMember] = false;
   }
 
-  net::RecordSample sample =
-      is_dump ? net::RecordSample(net::SampledPathsOf(flags, options.target.history))
-              : net::SampleJson(kind.layout(), input.reread(), flags, options.target.history,
-                                unwraps ? RecordInDump : nullptr);
+  RecordSample sample = is_dump
+                            ? RecordSample(SampledPathsOf(flags, options.target.history))
+                            : SampleJson(kind.layout(), input.reread(), flags,
+                                         options.target.history, unwraps ? RecordInDump : nullptr);
   for (const std::string& value : is_dump ? values : JsonValues()) sample.AddObject(value);
-  const bool recalls = net::FollowsStoredFields(sample, flags, history, options.use());
+  const bool recalls = FollowsStoredFields(sample, flags, history, options.use());
   if (!flags.items && !unwraps && !recalls && !history.must_fit) return std::nullopt;
 
   RecordRules given = flags;
@@ -169,8 +169,8 @@ std::optional<JudgedJson> JudgeJsonItems(JsonValues values, const JsonInput& inp
   if (!recalls && !history.must_fit && !native.empty() &&
       (is_dump || sample.Find(stored.word) == nullptr))
     given.word = native;
-  net::FieldChoice choice = net::ChooseFields(sample, given, history, options.use());
-  if (!choice.is_unfit) net::CheckJsonChoice(values, sample, flags, are_rows, &choice);
+  FieldChoice choice = ChooseFields(sample, given, history, options.use());
+  if (!choice.is_unfit) CheckJsonChoice(values, sample, flags, are_rows, &choice);
   if (unwraps && !options.yes && choice.doubt.empty()) CheckNewIds(sample, &choice);
   if (!choice.doubt.empty()) {
     constexpr size_t kListedMax = 100;

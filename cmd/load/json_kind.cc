@@ -324,7 +324,7 @@ std::optional<ListKind> JudgeRecords(std::string_view text, const std::vector<st
                                      const JsonInput& input) {
   const std::string& field = input.options.fields.word;
   std::map<std::string, ListKind> by_member;
-  const auto judge = [&](const net::Layout& layout, const std::vector<std::string>& values) {
+  const auto judge = [&](const Layout& layout, const std::vector<std::string>& values) {
     const std::string& member = layout.member;
     const auto [kind, lacks_text, is_recalled] = JudgeValues(
         values, input,
@@ -337,16 +337,15 @@ std::optional<ListKind> JudgeRecords(std::string_view text, const std::vector<st
     const RecordRules& fields = kind.fields;
     const bool has_only_id = field.empty() && !fields.id.empty() && !LooksLikeItem(values[0]) &&
                              !HasJsonMember(values[0], "word");
-    return net::LayoutFit{
-        .is_refused = kind.refused,
-        .lacks_text = lacks_text,
-        .is_recalled = is_recalled,
-        .is_update = kind.flags.starts_with(kUpdateFlag),
-        .are_items = kind.items,
-        .is_named = (fields.word == field && !has_only_id) || fields.patches,
-        .has_id_and_text = fields.items && !fields.id.empty() && !fields.word.empty()};
+    return LayoutFit{.is_refused = kind.refused,
+                     .lacks_text = lacks_text,
+                     .is_recalled = is_recalled,
+                     .is_update = kind.flags.starts_with(kUpdateFlag),
+                     .are_items = kind.items,
+                     .is_named = (fields.word == field && !has_only_id) || fields.patches,
+                     .has_id_and_text = fields.items && !fields.id.empty() && !fields.word.empty()};
   };
-  const auto chosen = net::ChooseJsonLayout(text, lines, input.options.fields, judge);
+  const auto chosen = ChooseJsonLayout(text, lines, input.options.fields, judge);
   if (!chosen) return std::nullopt;
   if (chosen->rivals.empty()) return by_member.at(chosen->layout.member);
   const auto label = [](const std::string& member) { return StrCat('"', Escaped(member), '"'); };
@@ -358,7 +357,7 @@ std::optional<ListKind> JudgeRecords(std::string_view text, const std::vector<st
       "To load another array, put its name there.");
 }
 
-// `lines`: see net::LinesOfRecords.
+// `lines`: see LinesOfRecords.
 std::optional<ListKind> JudgeObjects(std::string_view text, const std::vector<std::string>& lines,
                                      const JsonInput& input) {
   const std::string& field = input.options.fields.word;
@@ -397,13 +396,13 @@ std::optional<ListKind> JudgeObjects(std::string_view text, const std::vector<st
 // Strings, one a line, as jq prints them, or several in one line, as redis-cli --csv does.
 std::optional<ListKind> JudgeStrings(std::string_view text) {
   // CSV doubles a quote.
-  for (const std::string_view line : net::FilledLines(text)) {
+  for (const std::string_view line : FilledLines(text)) {
     if (line.find("\"\"", 1) != std::string_view::npos && !CheckJson(line).ok())
       return std::nullopt;
   }
   const std::vector<std::string> values = FirstValues(text, "");
   for (size_t lines = 0; lines < kJudgedLines; ++lines) {
-    const std::string_view line = net::NextFilledLine(&text);
+    const std::string_view line = NextFilledLine(&text);
     if (line.empty()) break;
     const bool alone = lines == 0 && text.empty();
     // redis-cli escapes bytes in a way that JSON does not have.
@@ -422,7 +421,7 @@ std::optional<ListKind> JudgeStrings(std::string_view text) {
 
 ListKind JudgeNdjson(std::string_view sample, const JsonInput& input) {
   const LoadOptions& options = input.options;
-  ListKind kind = JudgeValues(net::ObjectLines(sample, true), input, Ndjson("NDJSON")).kind;
+  ListKind kind = JudgeValues(ObjectLines(sample, true), input, Ndjson("NDJSON")).kind;
   return kind.refused && !kind.is_unfit && options.fields.empty() && !options.fields.items
              ? Ndjson("NDJSON")
              : kind;
@@ -451,7 +450,7 @@ std::optional<ListKind> RecogniseJson(std::string_view sample, bool whole, const
     return NotAList("etcdctl JSON with base64-encoded keys", "",
                     "etcdctl get --prefix '' --keys-only prints only the keys.");
   }
-  if (const auto lines = net::LinesOfRecords(text); !lines.empty())
+  if (const auto lines = LinesOfRecords(text); !lines.empty())
     return JudgeObjects(text, lines, input);
   switch (text.front()) {
     case '[':

@@ -143,7 +143,7 @@ Lines CountLines(std::string_view sample, bool whole, char terminator) {
     const bool tab = line.find('\t') != std::string_view::npos;
     lines.control += control;
     lines.tabs += tab;
-    lines.odd_tabs += line.find('\t') < line.size() - 1 && !net::HasFigureAfterTab(line);
+    lines.odd_tabs += line.find('\t') < line.size() - 1 && !HasFigureAfterTab(line);
     lines.flagged += HasFlags(line);
     lines.count_before += HasCount(line, false);
     lines.count_behind += HasCount(line, true);
@@ -154,7 +154,7 @@ Lines CountLines(std::string_view sample, bool whole, char terminator) {
     const std::string_view word = line.substr(0, line.find('\t'));
     lines.quoted += word.size() > 1 && word.starts_with('"') && word.ends_with('"');
     lines.json += line.front() == '{' || line.front() == '[' || line.front() == '"';
-    lines.commas += !tab && net::HasTightSeparator(line);
+    lines.commas += !tab && HasTightSeparator(line);
     if (control || std::all_of(line.begin(), line.end(), IsAscii)) continue;
     // Without tabs, and by parts where it is too long, only the encoding can be wrong.
     std::string text(line.substr(0, kWordBytesMax));
@@ -320,7 +320,7 @@ ListKind JudgeCounts(const Lines& lines) {
 // The weights of a list, judged by its sample. Fails if most of them are invalid.
 Status SampleWeights(std::string_view sample, ListKind* kind) {
   std::vector<std::string> first;
-  for (const std::string_view line : net::FilledLines(sample)) {
+  for (const std::string_view line : FilledLines(sample)) {
     const std::string_view number = SplitTextLine(line, kind->format, kind->count_behind).second;
     if (number.empty()) continue;
     kind->weights.Observe(number);
@@ -487,7 +487,7 @@ ListKind RecogniseList(std::string_view sample, bool whole, std::string_view fil
   if (origin.sheet) return RecogniseTable(text, file_name, options, origin).value_or(ListKind());
 
   // Two lines are in order too often by accident.
-  const bool is_sorted = net::LikenessToDump(text) != net::DumpLikeness::kNone;
+  const bool is_sorted = LikenessToDump(text) != DumpLikeness::kNone;
   const bool all_weighted = lines.tabs == lines.all && lines.odd_tabs == 0 && lines.control == 0;
   const bool may_be_dump = all_weighted || (is_sorted && lines.all > 2);
   if (!options.null && !may_be_dump) {

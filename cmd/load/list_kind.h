@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "cmd/load/load_job.h"
-#include "net/file/json_layout.h"
 #include "storage/format/file_text.h"
+#include "storage/import/json_layout.h"
 
 namespace trifecta::cmd {
 
@@ -39,11 +39,11 @@ struct ListKind {
   bool count_behind = false;               // with kCounts: the numbers stand behind the words
   bool items = false;                      // the objects or rows are items
   RecordRules fields;                      // with kJson or kNdjson: the user's, or the usual ones
-  std::optional<net::TablePlan> table;     // with kCsv
+  std::optional<TablePlan> table;          // with kCsv
   WeightColumn weights;                    // with kLines or kCounts
   std::string setting;     // `fields` for a collection that remembers this input; may be empty
   std::string chosen;      // the same, even if the collection's own were recalled
-  std::string unsearched;  // see net::UnsearchedColumn
+  std::string unsearched;  // see UnsearchedColumn
   bool reads_dumped_records = false;  // the fields apply to the records in the lines of a dump
   std::vector<std::string> sampled_members;  // sorted; empty unless later objects may have others
   bool is_table = false;                     // also if it is refused
@@ -60,10 +60,10 @@ struct ListKind {
   std::string advice;  // another way, as a sentence; may be empty
   std::string note;    // on a list that may not be what the user wants; may be empty
 
-  net::Layout layout() const {
-    return {table                         ? net::Layout::kTable
-            : format == LoadFormat::kJson ? net::Layout::kJsonValues
-                                          : net::Layout::kLines,
+  Layout layout() const {
+    return {table                         ? Layout::kTable
+            : format == LoadFormat::kJson ? Layout::kJsonValues
+                                          : Layout::kLines,
             json_member};
   }
   void AddNote(std::string_view sentence) {

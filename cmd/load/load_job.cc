@@ -300,8 +300,7 @@ class LoadJob final : RecordParser::Sink {
   }
 
   bool ReadList(const BegunInput& begun, uint64_t first) {
-    net::RecordReader reader(begun.Take(),
-                             parser_.Begin(begun.kind, totals_.of_items, input_->name()));
+    RecordReader reader(begun.Take(), parser_.Begin(begun.kind, totals_.of_items, input_->name()));
     reader.OnOverlong([this](std::string_view piece) { TakePiece(piece); });
     reader.on_finding = [this](const Finding& found) {
       parser_.Note(lines_before_ + found.line, WithAdvice(found));
@@ -316,7 +315,7 @@ class LoadJob final : RecordParser::Sink {
     return failure_.ok();
   }
 
-  bool ReadLines(net::RecordReader* reader, uint64_t first) {
+  bool ReadLines(RecordReader* reader, uint64_t first) {
     Line line;
     while (reader->Next()) {
       line = reader->line();

@@ -13,7 +13,7 @@
 #include "cmd/load/progress.h"
 #include "net/client/client.h"
 #include "net/limits.h"
-#include "net/table/table_plan.h"
+#include "storage/import/table_plan.h"
 
 namespace trifecta::cmd {
 
@@ -77,9 +77,9 @@ struct LoadOptions {
   SyncOptions sync;
   LoadTarget target;  // RunLoadJob finds it
 
-  net::TableUse use() const {
-    if (op == net::BulkOp::kAdd) return net::TableUse::kAdd;
-    return op == net::BulkOp::kDelete ? net::TableUse::kDelete : net::TableUse::kIncrement;
+  TableUse use() const {
+    if (op == net::BulkOp::kAdd) return TableUse::kAdd;
+    return op == net::BulkOp::kDelete ? TableUse::kDelete : TableUse::kIncrement;
   }
   // Whether an input that has the collection's stored columns is read by them.
   bool recalls_fields() const {

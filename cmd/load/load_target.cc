@@ -64,7 +64,7 @@ LoadTarget FindLoadTarget(net::Client& client, const std::string& name,
                             : options.fields.makes_items() || !options.sync.tag.empty();
   if (!of_items || options.terse) return target;
 
-  net::LoadHistory& history = target.history;
+  LoadHistory& history = target.history;
   const bool adds = options.op == net::BulkOp::kAdd;
   bool is_empty = !target.collection;
   if (target.collection) {

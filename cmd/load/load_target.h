@@ -6,7 +6,7 @@
 
 #include "cmd/load/value_shape.h"
 #include "net/client/client.h"
-#include "net/table/field_choice.h"
+#include "storage/import/field_choice.h"
 
 namespace trifecta::cmd {
 
@@ -20,7 +20,7 @@ struct LoadTarget {
   bool splits_tags = false;                       // see Fields::splits_all
   bool keeps_records = false;                     // likewise
   bool names_details = true;                      // likewise
-  net::LoadHistory history;
+  LoadHistory history;
   ValueShape values;  // with --update
 };
 

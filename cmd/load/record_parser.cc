@@ -39,7 +39,7 @@ const RecordRules& ChosenFields(const ListKind& kind) {
 
 }  // namespace
 
-net::ImportPlan RecordParser::Begin(const ListKind& kind, bool of_items, const std::string& name) {
+ImportPlan RecordParser::Begin(const ListKind& kind, bool of_items, const std::string& name) {
   kind_ = kind;
   if (kind_.fields.empty() && !kind_.fields.items) kind_.fields = options_.fields;
   if (kind_.chosen.empty()) kind_.fields.keeps_records = false;
@@ -49,13 +49,13 @@ net::ImportPlan RecordParser::Begin(const ListKind& kind, bool of_items, const s
   field_names_ = kind_.fields.Names();
   of_items_ = of_items;
   sample_.clear();
-  net::Layout layout = kind.layout();
+  Layout layout = kind.layout();
   if (options_.null) layout.terminator = '\0';
   return {layout,   kind.table,           kind_.fields,     options_.use(),
           of_items, kind.sampled_members, RecordBytesMax(), name};
 }
 
-Status RecordParser::Parse(net::RecordReader* reader, const Line& line) {
+Status RecordParser::Parse(RecordReader* reader, const Line& line) {
   reader_ = reader;
   std::string_view text = line.text;
   if (!options_.null && text.ends_with('\r')) text.remove_suffix(1);
@@ -106,7 +106,7 @@ Status RecordParser::Parse(net::RecordReader* reader, const Line& line) {
 
 size_t RecordParser::RecordBytesMax() const {
   const bool is_document = IsJson() && kind_.fields.items && !kind_.fields.patches;
-  return is_document ? net::kJsonRecordBytesMax : net::kBulkLineBytesMax;
+  return is_document ? kJsonRecordBytesMax : net::kBulkLineBytesMax;
 }
 
 bool RecordParser::IsCutOff(const Line& line, const Status& parsed) const {

@@ -11,7 +11,7 @@
 
 #include "cmd/load/item_line.h"
 #include "cmd/load/list_kind.h"
-#include "net/file/record_reader.h"
+#include "storage/import/record_reader.h"
 
 namespace trifecta::cmd {
 
@@ -40,10 +40,10 @@ class RecordParser {
   // Those of the collection after the load. Where a list is read by others, that is an edit.
   void ExpectFields(std::optional<RecordRules> fields) { in_force_ = std::move(fields); }
   // Begins the next list, and returns the plan for its reader.
-  net::ImportPlan Begin(const ListKind& kind, bool of_items, const std::string& name);
+  ImportPlan Begin(const ListKind& kind, bool of_items, const std::string& name);
   // Passes the entry of the reader's record, if it has one, to the sink, or returns why it is
   // rejected. `line` is that of the reader, but counted through the whole input.
-  Status Parse(net::RecordReader* reader, const Line& line);
+  Status Parse(RecordReader* reader, const Line& line);
   // Passes each sentence to the sink once.
   void Note(uint64_t line, std::string_view sentence);
 
@@ -85,7 +85,7 @@ class RecordParser {
   std::vector<std::string> field_names_;
   std::optional<RecordRules> in_force_;
   bool notes_edits_ = false, of_items_ = false;
-  net::RecordReader* reader_ = nullptr;  // of the last Parse
+  RecordReader* reader_ = nullptr;  // of the last Parse
   ItemLine row_;
   std::string encoded_, sample_;
   uint64_t rows_ = 0;

@@ -7,11 +7,11 @@
 
 #include "cmd/cli/output.h"
 #include "cmd/load/field_notes.h"
-#include "net/table/table_choice.h"
 #include "storage/base/ascii.h"
 #include "storage/base/text.h"
 #include "storage/format/csv_reader.h"
 #include "storage/format/failed_cell.h"
+#include "storage/import/table_choice.h"
 #include "storage/record/column_names.h"
 
 namespace trifecta::cmd {
@@ -21,7 +21,7 @@ bool HasSuffix(std::string_view name, std::string_view suffix) {
   return LowerCase(name).ends_with(suffix);
 }
 
-std::string NameOfTable(const net::TablePlan& plan, const TextOrigin& origin) {
+std::string NameOfTable(const TablePlan& plan, const TextOrigin& origin) {
   if (origin.sheet) return *origin.sheet;
   const char separator = plan.shape.separator;
   if (separator == '\t') return "TSV";
@@ -30,7 +30,7 @@ std::string NameOfTable(const net::TablePlan& plan, const TextOrigin& origin) {
   return is_usual ? "CSV" : StrCat("CSV separated by '", separator, "'");
 }
 
-Fields LabelsOf(const net::TablePlan& plan) {
+Fields LabelsOf(const TablePlan& plan) {
   const auto one = [&plan](std::optional<size_t> index) { return index ? plan.Label(*index) : ""; };
   Fields labels{one(plan.word), one(plan.weight), one(plan.id)};
   for (const ItemMember& member : kItemMembers) {
@@ -43,9 +43,9 @@ Fields LabelsOf(const net::TablePlan& plan) {
   return labels;
 }
 
-std::string DescribeSkipped(const net::TablePlan& plan) {
+std::string DescribeSkipped(const TablePlan& plan) {
   constexpr size_t kNamedMax = 30;
-  const net::TableShape& shape = plan.shape;
+  const TableShape& shape = plan.shape;
   std::string text = shape.has_header ? "" : "; no header";
   if (shape.lines_above > 0) {
     StrAppend(&text, "; skipped ", Thousands(shape.lines_above),
@@ -64,15 +64,14 @@ std::string DescribeSkipped(const net::TablePlan& plan) {
 }
 
 // A column as the argument of a flag: its name, if that is unique and harmless to print.
-std::string ColumnArgument(const net::TableShape& shape, size_t index) {
+std::string ColumnArgument(const TableShape& shape, size_t index) {
   const std::string& name = shape.columns[index].name;
   const bool is_usable = !name.empty() && !name.starts_with('-') && Escaped(name) == name &&
-                         std::ranges::count(shape.columns, name, &net::ColumnSample::name) == 1;
+                         std::ranges::count(shape.columns, name, &ColumnSample::name) == 1;
   return is_usable ? ShellWord(name) : StrCat(index + 1);
 }
 
-ListKind RefuseTable(const net::TablePlan& plan, const std::string& name,
-                     const RecordRules& fields) {
+ListKind RefuseTable(const TablePlan& plan, const std::string& name, const RecordRules& fields) {
   ListKind kind = NotAList(Escaped(StrCat(name, ", but ", WithAdvice(plan.problem))), "",
                            Escaped(StrCat("The columns are: ", plan.ListColumns(), ".")));
   kind.is_table = true;
@@ -112,7 +111,7 @@ bool HasFigureAfterGap(std::string_view line) {
 bool LooksLikeRow(std::string_view line, bool pairs) {
   line = Trim(line);
   if (IsFigure(line) && line.find(' ') == std::string_view::npos) return false;
-  if (net::HasTightSeparator(line)) return true;
+  if (HasTightSeparator(line)) return true;
   const size_t first_end = line.find(' '), last_begin = line.find_last_of(pairs ? " :=" : " ");
   return (first_end != std::string_view::npos && IsFigure(line.substr(0, first_end))) ||
          (last_begin != std::string_view::npos && IsFigure(line.substr(last_begin + 1))) ||
@@ -128,29 +127,29 @@ bool IsNamedTable(std::string_view file_name) {
 std::optional<ListKind> RecogniseTable(std::string_view lines, std::string_view file_name,
                                        const LoadOptions& options, const TextOrigin& origin) {
   const RecordRules& fields = options.fields;
-  net::TableHints hints{.names = fields.Names(), .items = fields.items};
+  TableHints hints{.names = fields.Names(), .items = fields.items};
   // UTF-16 is what Excel writes for "Unicode Text".
   if (IsNamedTable(file_name) || origin.encoding == "UTF-16") {
-    hints.evidence = net::TableHints::kFileName;
+    hints.evidence = TableHints::kFileName;
   }
   if (options.format != LoadFormat::kAuto || !fields.empty()) {
-    hints.evidence = net::TableHints::kCertain;
+    hints.evidence = TableHints::kCertain;
   }
   if (options.format == LoadFormat::kTsv) hints.separator = '\t';
   if (origin.sheet) hints.separator = ',';
   const std::string unmarked = origin.sheet ? WithoutFailedCellMarks(lines) : "";
   const std::string_view text = origin.sheet ? unmarked : lines;
-  const net::TableUse use = options.use();
-  const net::LoadHistory& history = options.target.history;
-  std::optional<net::TableShape> shape;
-  if (options.recalls_fields()) shape = net::DetectStoredTable(text, hints, fields, history, use);
+  const TableUse use = options.use();
+  const LoadHistory& history = options.target.history;
+  std::optional<TableShape> shape;
+  if (options.recalls_fields()) shape = DetectStoredTable(text, hints, fields, history, use);
   const bool chooses = shape || fields.items || history.must_fit;
-  if (!shape) shape = net::DetectTable(text, hints);
+  if (!shape) shape = DetectTable(text, hints);
   if (!shape) return std::nullopt;
-  net::FieldChoice choice{fields};
-  net::TablePlan plan;
+  FieldChoice choice{fields};
+  TablePlan plan;
   if (chooses) {
-    net::ChosenTable chosen = net::ChooseTable(
+    ChosenTable chosen = ChooseTable(
         std::move(*shape), {lines, origin.reread ? origin.reread() : nullptr, origin.opened},
         fields, history, use);
     choice = std::move(chosen.choice);
@@ -158,13 +157,13 @@ std::optional<ListKind> RecogniseTable(std::string_view lines, std::string_view 
   } else {
     RecordRules of_words = fields;
     of_words.keeps_records = false;
-    plan = net::PlanTable(std::move(*shape), lines, of_words, use, origin.sheet.has_value());
+    plan = PlanTable(std::move(*shape), lines, of_words, use, origin.sheet.has_value());
   }
   const std::string name = NameOfTable(plan, origin);
   if (choice.is_unfit)
     return RefuseUnfitInput(name, choice, Escaped("The columns are: " + plan.ListColumns()) + ".");
   // The first sheet may be a cover or a template.
-  const bool has_rows = std::ranges::any_of(plan.shape.columns, &net::ColumnSample::filled);
+  const bool has_rows = std::ranges::any_of(plan.shape.columns, &ColumnSample::filled);
   if (origin.has_other_sheets && !(plan.shape.has_header && has_rows) && fields.empty() &&
       !choice.is_recalled) {
     plan.problem = {StrCat("it has no ", has_rows ? "header" : "rows",
@@ -193,8 +192,7 @@ std::optional<ListKind> RecogniseTable(std::string_view lines, std::string_view 
   kind.name =
       Escaped(StrCat(name, "; ", DescribeRoles(LabelsOf(plan), kind.items), DescribeSkipped(plan)));
   for (const size_t index : plan.Unused()) {
-    if (plan.weight || !fields.weight.empty() || choice.is_recalled ||
-        use == net::TableUse::kDelete)
+    if (plan.weight || !fields.weight.empty() || choice.is_recalled || use == TableUse::kDelete)
       break;
     if (!plan.shape.columns[index].has_figures()) continue;
     kind.note = "no weights are loaded; to use a column of numbers, name it with --weight-field";
@@ -231,7 +229,7 @@ ListKind RefuseZip(const ZipFile& zip) {
 }
 
 std::optional<ListKind> RefuseRowLikeLines(std::string_view sample, std::string_view file_name) {
-  const std::vector<std::string_view> lines = net::FilledLines(sample);
+  const std::vector<std::string_view> lines = FilledLines(sample);
   if (lines.empty()) return std::nullopt;
   const bool is_named = IsNamedTable(file_name);
   const bool pairs = is_named || MatchWordName(lines[0].substr(0, lines[0].find_first_of(":="))) !=
@@ -258,8 +256,8 @@ bool IsDumpOfStoredWords(std::string_view sample,
                          const std::function<bool(std::string_view word)>& is_stored) {
   constexpr size_t kLookups = 16;
   sample = sample.substr(0, sample.rfind('\n') + 1);
-  if (net::LikenessToDump(sample) == net::DumpLikeness::kNone) return false;
-  const std::vector<std::string_view> lines = net::FilledLines(sample);
+  if (LikenessToDump(sample) == DumpLikeness::kNone) return false;
+  const std::vector<std::string_view> lines = FilledLines(sample);
   const size_t lookups = std::min(lines.size(), kLookups);
   size_t missing = 0;
   for (size_t i = 0; i < lookups && missing * 2 < lookups; ++i) {

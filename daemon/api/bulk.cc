@@ -175,9 +175,9 @@ class Bulk {
  private:
   static constexpr size_t kSampleBytes = 16 * 1024;
 
-  net::TableUse UseOfTable() const {
-    if (call_.operation == WriteCall::kIncrement || Patches()) return net::TableUse::kIncrement;
-    return call_.operation == WriteCall::kAdd ? net::TableUse::kAdd : net::TableUse::kDelete;
+  TableUse UseOfTable() const {
+    if (call_.operation == WriteCall::kIncrement || Patches()) return TableUse::kIncrement;
+    return call_.operation == WriteCall::kAdd ? TableUse::kAdd : TableUse::kDelete;
   }
 
   std::optional<Response> JudgeSample() {

@@ -5,11 +5,11 @@
 #include <vector>
 
 #include "daemon/api/parameters.h"
-#include "net/table/table_shape.h"
 #include "storage/base/ascii.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
 #include "storage/format/zip_file.h"
+#include "storage/import/table_shape.h"
 #include "storage/json/json.h"
 #include "storage/json/json_source.h"
 #include "storage/record/column_names.h"
@@ -93,7 +93,7 @@ std::string_view DescribePacked(std::string_view beginning) {
 }
 
 std::string OtherThanLines(std::string_view sample, BodyType type) {
-  const std::vector<std::string_view> lines = net::FilledLines(sample);
+  const std::vector<std::string_view> lines = FilledLines(sample);
   if (lines.empty()) return "";
   const std::string_view first = lines[0], second = lines.size() > 1 ? Trim(lines[1]) : "";
   if (!ValidateWord(first).ok()) {
@@ -127,7 +127,7 @@ std::string OtherThanLines(std::string_view sample, BodyType type) {
                   kVerbatim);
   }
   // One line, such as "Paris,1919", is too little to go by.
-  if (lines.size() > 1 && net::DetectTable(sample, {})) {
+  if (lines.size() > 1 && DetectTable(sample, {})) {
     return StrCat(
         "a table: send it with 'Content-Type: text/csv' and a header, or use 'trifecta "
         "load'",

@@ -5,10 +5,10 @@
 #include <utility>
 
 #include "net/limits.h"
-#include "net/table/table_choice.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
 #include "storage/base/word.h"
+#include "storage/import/table_choice.h"
 #include "storage/record/entry_json.h"
 #include "storage/record/item_patch.h"
 
@@ -24,10 +24,10 @@ std::string_view CodeOfRejection(const Status& reason) {
   return reason.code() == StatusCode::kInvalidWord ? "invalid_word" : "bad_request";
 }
 
-std::optional<net::Layout::Form> FormOf(BodyType type) {
-  if (type == BodyType::kTable) return net::Layout::kTable;
-  if (type == BodyType::kArray) return net::Layout::kJsonArray;
-  return type == BodyType::kNdjson ? std::optional(net::Layout::kLines) : std::nullopt;
+std::optional<Layout::Form> FormOf(BodyType type) {
+  if (type == BodyType::kTable) return Layout::kTable;
+  if (type == BodyType::kArray) return Layout::kJsonArray;
+  return type == BodyType::kNdjson ? std::optional(Layout::kLines) : std::nullopt;
 }
 
 }  // namespace
@@ -44,21 +44,20 @@ void WriteRejectedLines(uint64_t count, std::span<const RejectedLine> first, Jso
 
 Result<bool> BulkReader::Begin(ByteSource body, BodyType type) {
   type_ = type;
-  return Start(std::move(body),
-               {{type == BodyType::kArray ? net::Layout::kJsonArray : net::Layout::kLines}});
+  return Start(std::move(body), {{type == BodyType::kArray ? Layout::kJsonArray : Layout::kLines}});
 }
 
-Result<bool> BulkReader::Begin(FileText* text, BodyType type, net::TableUse use, bool is_upload,
+Result<bool> BulkReader::Begin(FileText* text, BodyType type, TableUse use, bool is_upload,
                                const std::function<ByteSource()>& take) {
   type_ = BodyType::kTable;
-  if (!HasJsonObjects(type) && text->is_whole() && net::FilledLines(text->sample(), 1).empty())
+  if (!HasJsonObjects(type) && text->is_whole() && FilledLines(text->sample(), 1).empty())
     return true;
-  std::optional<net::ImportPlan> plan;
+  std::optional<ImportPlan> plan;
   if (has_records_) {
-    auto options = net::ImportOptions::Following(*fields_, use, has_patches_, leniency_);
+    auto options = ImportOptions::Following(*fields_, use, has_patches_, leniency_);
     options.history.is_stored = is_stored;
     options.form = FormOf(type);
-    Result<net::ChosenImport> chosen = net::ChooseImport(text, options);
+    Result<ChosenImport> chosen = ChooseImport(text, options);
     if (!chosen.ok()) return chosen.status();
     has_records_ = chosen->is_stored_table || adds_ || is_upload;
     if (has_records_) plan = Accept(std::move(*chosen));
@@ -66,7 +65,7 @@ Result<bool> BulkReader::Begin(FileText* text, BodyType type, net::TableUse use,
   if (!has_records_) plan = PlanWords(*text, use);
   if (!plan) return true;
   if (!plan->table)
-    type_ = plan->layout.form == net::Layout::kJsonArray ? BodyType::kArray : BodyType::kNdjson;
+    type_ = plan->layout.form == Layout::kJsonArray ? BodyType::kArray : BodyType::kNdjson;
   for (const size_t index : plan->table ? plan->table->Unused() : std::vector<size_t>()) {
     if (plan->table->fields.has_records()) break;
     const std::string& name = plan->table->shape.columns[index].name;
@@ -92,34 +91,34 @@ ByteSource BulkReader::Reserving(ByteSource text) {
   };
 }
 
-Result<bool> BulkReader::Start(ByteSource text, net::ImportPlan plan) {
-  const net::Layout::Form form = plan.layout.form;
-  if (reserve && form != net::Layout::kTable) {
-    bytes_max_ = net::kJsonRecordBytesMax;
+Result<bool> BulkReader::Start(ByteSource text, ImportPlan plan) {
+  const Layout::Form form = plan.layout.form;
+  if (reserve && form != Layout::kTable) {
+    bytes_max_ = kJsonRecordBytesMax;
     text = Reserving(std::move(text));
   }
   // One more for the CR of a line that is just as long as allowed.
-  plan.bytes_max = bytes_max_ + (form == net::Layout::kLines ? 1 : 0);
+  plan.bytes_max = bytes_max_ + (form == Layout::kLines ? 1 : 0);
   reader_.emplace(std::move(text), std::move(plan));
   if (has_records_) reader_->on_finding = note_;
-  if (form != net::Layout::kJsonArray || reader_->OpenArray()) return true;
+  if (form != Layout::kJsonArray || reader_->OpenArray()) return true;
   TRIFECTA_RETURN_IF_ERROR(reader_->status());
   return false;
 }
 
-std::optional<net::ImportPlan> BulkReader::PlanWords(const FileText& text, net::TableUse use) {
+std::optional<ImportPlan> BulkReader::PlanWords(const FileText& text, TableUse use) {
   const std::string_view lines = WholeLinesOf(text.sample(), text.is_whole());
-  std::optional<net::TableShape> shape = net::DetectKnownTable({lines, nullptr}, {}, {}, use);
-  net::ChosenImport chosen{{.layout = {net::Layout::kTable}, .use = use, .of_items = false}};
+  std::optional<TableShape> shape = DetectKnownTable({lines, nullptr}, {}, {}, use);
+  ChosenImport chosen{{.layout = {Layout::kTable}, .use = use, .of_items = false}};
   if (shape && shape->has_header)
-    chosen.plan.table = net::PlanTable(std::move(*shape), lines, {}, use, false);
+    chosen.plan.table = PlanTable(std::move(*shape), lines, {}, use, false);
   return Accept(std::move(chosen));
 }
 
-std::optional<net::ImportPlan> BulkReader::Accept(net::ChosenImport chosen) {
+std::optional<ImportPlan> BulkReader::Accept(ChosenImport chosen) {
   std::ranges::for_each(chosen.choice.notes, note_);
-  if (chosen.plan.layout.form != net::Layout::kTable) return std::move(chosen.plan);
-  const std::optional<net::TablePlan>& table = chosen.plan.table;
+  if (chosen.plan.layout.form != Layout::kTable) return std::move(chosen.plan);
+  const std::optional<TablePlan>& table = chosen.plan.table;
   if (!table) {
     problem_ = InvalidArgument(
         "no header was found; send UTF-8 text with its line breaks (curl --data-binary) and a "

@@ -12,10 +12,10 @@
 #include <vector>
 
 #include "daemon/api/bulk_body.h"
-#include "net/file/import_choice.h"
 #include "net/limits.h"
 #include "storage/base/entry.h"
 #include "storage/base/status.h"
+#include "storage/import/import_choice.h"
 #include "storage/record/entry_json.h"
 
 namespace trifecta::daemon {
@@ -46,7 +46,7 @@ class BulkReader {
   }
   // If it is set, a JSON record may be longer than a line, and this is asked for the memory.
   std::function<Status(size_t bytes)> reserve;
-  // May be null; see net::LoadHistory.
+  // May be null; see LoadHistory.
   std::function<bool(std::string_view id)> is_stored;
 
   // One of these two comes before Next. They return false if the body is said to be an array, and
@@ -57,7 +57,7 @@ class BulkReader {
   // For a table, or a file of records. `text` is open, and must outlive this object. `take` gives
   // that text once it has been examined. Without ReadRecords, and for a mere list of ids unless it
   // `is_upload`, usual names choose the columns.
-  Result<bool> Begin(FileText* text, BodyType type, net::TableUse use, bool is_upload,
+  Result<bool> Begin(FileText* text, BodyType type, TableUse use, bool is_upload,
                      const std::function<ByteSource()>& take);
   // Of a table: the names of the columns that are not read.
   const std::vector<std::string>& ignored_columns() const { return ignored_columns_; }
@@ -90,10 +90,10 @@ class BulkReader {
  private:
   bool has_table() const { return type_ == BodyType::kTable; }
   ByteSource Reserving(ByteSource text);
-  Result<bool> Start(ByteSource text, net::ImportPlan plan);
+  Result<bool> Start(ByteSource text, ImportPlan plan);
   // These two set `problem_`, and return nothing, if the body has no usable table.
-  std::optional<net::ImportPlan> PlanWords(const FileText& text, net::TableUse use);
-  std::optional<net::ImportPlan> Accept(net::ChosenImport chosen);
+  std::optional<ImportPlan> PlanWords(const FileText& text, TableUse use);
+  std::optional<ImportPlan> Accept(ChosenImport chosen);
   // These three return false if the line is skipped.
   bool TakeLine();
   bool TakeRow();
@@ -107,7 +107,7 @@ class BulkReader {
   Status ParseObject(std::string_view text);
 
   BodyType type_ = BodyType::kLines;
-  std::optional<net::RecordReader> reader_;  // none if a table is empty
+  std::optional<RecordReader> reader_;  // none if a table is empty
   uint64_t line_ = 0;
   size_t bytes_max_ = net::kBulkLineBytesMax;
   size_t unfinished_bytes_ = 0, reserved_bytes_ = 0;  // of the next record, and of the longest

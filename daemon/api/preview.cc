@@ -14,11 +14,11 @@
 #include "daemon/api/parameters.h"
 #include "daemon/api/trial_fields.h"
 #include "daemon/api/upload_reader.h"
-#include "net/file/json_choice.h"
 #include "net/limits.h"
 #include "storage/base/decay.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
+#include "storage/import/json_choice.h"
 #include "storage/record/fields_setting.h"
 #include "storage/record/named_details.h"
 #include "storage/record/rederive.h"
@@ -50,7 +50,7 @@ class Preview {
     has_file_ = !WithoutJsonSpace(text.sample()).empty();
     if (!has_file_) return Status::Ok();
     if (!upload.note().empty()) Note(upload.note());
-    Result<net::ChosenImport> chosen = net::ChooseImport(&text, {Given(), History()});
+    Result<ChosenImport> chosen = ChooseImport(&text, {Given(), History()});
     if (!chosen.ok()) return chosen.status();
     sample_ = std::move(chosen->sample);
     TakeChoice(chosen->choice);
@@ -73,7 +73,7 @@ class Preview {
     for (const MemberText& member : MembersOf(given_))
       setting_ = WithMember(setting_, member.name, member.value);
     if (!CheckFieldsSetting(setting_).ok() && stored_.fields.empty())
-      TakeChoice(net::ChooseFields(*sample_, Given(), History(), net::TableUse::kAdd));
+      TakeChoice(ChooseFields(*sample_, Given(), History(), TableUse::kAdd));
     if (!Adopt()) return Status::Ok();
     NoteAbsentPaths();
     for (size_t i = 0; i < items.size(); ++i) {
@@ -104,7 +104,7 @@ class Preview {
     const CallOptions options =
         CallOptionsOf(request_, Consistency::kQuorum).ForPart(context_.request_timeout);
     const uint64_t now = context_.clock->WallMilliseconds();
-    for (size_t bytes = 0; items->size() < net::kSampledRecords && bytes < kPreviewBytesMax;) {
+    for (size_t bytes = 0; items->size() < kSampledRecords && bytes < kPreviewBytesMax;) {
       constexpr size_t kPageSize = 200;
       const Result<storage::Page> page =
           ReadEntryPage(context_.coordinator, scope_, {},
@@ -128,15 +128,14 @@ class Preview {
     return given;
   }
 
-  net::LoadHistory History() const {
-    net::LoadHistory history{.starts_over = CheckFieldsSetting(given_).ok(),
-                             .creates = !scope_.exists};
+  LoadHistory History() const {
+    LoadHistory history{.starts_over = CheckFieldsSetting(given_).ok(), .creates = !scope_.exists};
     if (!stored_.fields.empty()) history.stored = FieldsOfSetting(stored_.fields);
     history.must_fit = history.stored && !history.starts_over;
     return history;
   }
 
-  void TakeChoice(const net::FieldChoice& choice) {
+  void TakeChoice(const FieldChoice& choice) {
     setting_ = SettingOfFields(choice.fields);
     // The parameter has the last word, also where it clears what the collection has.
     for (const MemberText& member : MembersOf(given_)) {
@@ -179,14 +178,14 @@ class Preview {
     reader.ReadRecords();
     reader.SetFields(fields_);
     reader.AddWholeItems(Leniency::kOptional);
-    Result<bool> more = reader.Begin(text, BodyType::kFile, net::TableUse::kAdd, true,
+    Result<bool> more = reader.Begin(text, BodyType::kFile, TableUse::kAdd, true,
                                      [text] { return text->Reread(); });
     if (!more.ok()) return more.status();
     Doubt(reader.problem().message());
     size_t count = 0, record_bytes = 0;
     std::set<std::string> ids;
     std::vector<std::string> repeated;
-    for (; count < net::kSampledRecords && (more = reader.Next()).ok() && *more; ++count) {
+    for (; count < kSampledRecords && (more = reader.Next()).ok() && *more; ++count) {
       const ItemObject& entry = reader.record();
       const Status valid = reader.problem().ok() ? ValidateItem(entry.item) : reader.problem();
       valid.ok() ? Show(entry.item, entry.weight.value_or(0)) : Reject(reader.line(), valid);
@@ -235,7 +234,7 @@ class Preview {
     if (doubt_.empty()) doubt_ = sentence;
   }
 
-  void WriteColumn(const net::SampledColumn& column, JsonWriter* json) const {
+  void WriteColumn(const SampledColumn& column, JsonWriter* json) const {
     json->BeginObject().Key("name").String(column.field).Key("filled").Number(column.filled);
     json->Key("examples").BeginArray();
     for (const std::string& example : column.examples) {
@@ -252,7 +251,7 @@ class Preview {
   const Mapping stored_;
   const std::string_view given_;
   bool has_file_ = false;
-  std::optional<net::RecordSample> sample_;
+  std::optional<RecordSample> sample_;
   std::string setting_, doubt_;
   std::shared_ptr<const RecordRules> fields_;
   Veil veil_;

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "net/file/import_choice.h"
+#include "storage/import/import_choice.h"
 
 namespace trifecta::net {
 

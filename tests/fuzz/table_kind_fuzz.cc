@@ -5,7 +5,7 @@
 
 #include "cmd/load/list_kind.h"
 #include "cmd/load/table_kind.h"
-#include "net/table/table_reader.h"
+#include "storage/import/table_reader.h"
 #include "storage/record/cell_list.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
@@ -26,7 +26,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   for (const cmd::LoadOptions& options : {cmd::LoadOptions(), with_fields, as_items, recalled}) {
     const cmd::ListKind kind = cmd::RecogniseList(sample, true, size % 2 ? "a.csv" : "a", options);
     if (!kind.table) continue;
-    net::TableReader table(SourceOf(sample), *kind.table);
+    TableReader table(SourceOf(sample), *kind.table);
     ItemObject entry;
     for (uint64_t line = 0; table.Next(); line = table.last_line()) {
       if (table.line() <= line) std::abort();

@@ -5,9 +5,9 @@
 #include <utility>
 #include <vector>
 
-#include "net/table/table_reader.h"
 #include "storage/base/text.h"
 #include "storage/format/csv_reader.h"
+#include "storage/import/table_reader.h"
 #include "storage/record/weight_column.h"
 #include "tests/support/catch.h"
 

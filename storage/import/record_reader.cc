@@ -1,0 +1,117 @@
+#include "storage/import/record_reader.h"
+
+#include <algorithm>
+#include <cassert>
+#include <utility>
+
+#include "storage/base/text.h"
+#include "storage/record/entry_member.h"
+#include "storage/record/json_fields.h"
+
+namespace trifecta {
+namespace {
+
+Status TakeEntry(Result<ItemObject> converted, ItemObject* entry) {
+  if (converted.ok()) *entry = std::move(*converted);
+  return converted.status();
+}
+
+}  // namespace
+
+RecordReader::RecordReader(ByteSource text, ImportPlan plan) : plan_(std::move(plan)) {
+  const Layout& layout = plan_.layout;
+  assert(plan_.table.has_value() == (layout.form == Layout::kTable));
+  if (plan_.table) {
+    table_.emplace(std::move(text), *plan_.table).on_note = [this](Finding finding) {
+      finding.line = table_->line();  // of a skipped row too, which never becomes `line_`
+      on_finding(finding);
+    };
+    shop_ = ShopRows(*plan_.table);
+  } else if (layout.form == Layout::kLines) {
+    lines_.emplace(std::move(text), layout.terminator, plan_.bytes_max);
+  } else if (layout.form == Layout::kJsonArray) {
+    json_.emplace(std::move(text), JsonReader::kArray, plan_.bytes_max);
+  } else {
+    json_.emplace(std::move(text), layout.member, plan_.bytes_max, plan_.name);
+  }
+}
+
+void RecordReader::OnOverlong(std::function<void(std::string_view piece)> sink) {
+  if (!json_) (table_ ? table_->csv().on_overlong : lines_->on_overlong) = std::move(sink);
+}
+
+bool RecordReader::Next() {
+  if (!table_) return lines_ ? lines_->Next(&line_) : json_->Next(&line_);
+  if (!table_->Next()) return false;
+  line_ = {table_->text(), table_->line(), row()->overlong ? UINT64_MAX : 0,
+           table_->last_line() - table_->line(), row()->unterminated};
+  return true;
+}
+
+const Status& RecordReader::status() const {
+  return table_ ? table_->status() : lines_ ? lines_->status() : json_->status();
+}
+
+// Files that were concatenated have a byte order mark each.
+std::string_view RecordReader::text() const {
+  std::string_view text = line_.text;
+  if (text.ends_with('\r')) text.remove_suffix(1);
+  if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
+  return text;
+}
+
+bool RecordReader::is_blank() const {
+  return table_ ? row()->is_blank() : !line_.overlong() && WithoutJsonSpace(line_.text).empty();
+}
+
+const RecordRules& RecordReader::rules() const {
+  return later_rules_ ? *later_rules_ : plan_.table ? plan_.table->fields : plan_.rules;
+}
+
+Result<bool> RecordReader::Convert(ItemObject* entry) {
+  if (!table_) TRIFECTA_RETURN_IF_ERROR(CheckJson(text()));
+  if (adds_items() &&
+      (table_ ? shop_.OmitsRow(*row(), rules(), note_) : shop_.OmitsObject(text(), rules(), note_)))
+    return false;
+  TRIFECTA_RETURN_IF_ERROR(table_ ? ConvertRow(entry) : ConvertValue(entry));
+  return !(adds_items() && OmitsVariant(entry->item));
+}
+
+Status RecordReader::ConvertRow(ItemObject* entry) {
+  if (later_rules_ == nullptr) return table_->Convert(entry, plan_.of_items);
+  const Result<std::string> record = ToRecord();
+  if (!record.ok()) return record.status();
+  return TakeEntry(Derive({*record, true}, rules(), plan_.rules.leniency, note_), entry);
+}
+
+Status RecordReader::ConvertValue(ItemObject* entry) {
+  const RecordRules& fields = rules();
+  const Leniency leniency = plan_.rules.leniency;
+  std::string_view json = WithoutJsonSpace(text());
+  // In a list such as ["Drill","Saw"], a string is the text of its record.
+  std::string wrapped;
+  if (json.starts_with('"') && fields.id.empty() && !fields.word.empty())
+    json = wrapped = JsonWriter().BeginObject().Key(fields.word).Raw(json).EndObject().Take();
+  if (!plan_.sampled_members.empty()) NoteUnsampledMembers(MembersOf(json));
+  if (!fields.patches) return TakeEntry(Derive({json}, fields, leniency, note_), entry);
+  return TakeEntry(
+      ItemOfRecord(json, MembersOf(json), fields, note_, {.is_json = true, .leniency = leniency}),
+      entry);
+}
+
+// Comparing the names of every object would slow the load.
+void RecordReader::NoteUnsampledMembers(const std::vector<MemberText>& members) {
+  if (std::exchange(member_count_, members.size()) == members.size()) return;
+  for (const MemberText& member : members) {
+    if (!std::ranges::binary_search(plan_.sampled_members, member.name))
+      note_({StrCat('"', member.name, "\" is not loaded, as the first records lack it")});
+  }
+}
+
+Result<std::string> RecordReader::ToRecord() const {
+  if (table_) return table_->ToRecord();
+  TRIFECTA_RETURN_IF_ERROR(CheckJson(text()));
+  return CompactJson(WithoutJsonSpace(text()));
+}
+
+}  // namespace trifecta

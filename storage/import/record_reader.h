@@ -1,0 +1,101 @@
+// Reads the records of a text, for the CLI, bulk requests and previews alike. It divides the text,
+// omits what a shop does not show, and converts each other record. import_choice.h makes its plan.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "storage/format/json_reader.h"
+#include "storage/format/line_reader.h"
+#include "storage/import/json_layout.h"
+#include "storage/import/shop_rows.h"
+#include "storage/import/table_reader.h"
+#include "storage/record/derive.h"
+
+namespace trifecta {
+
+// An item is often a small part of its record, such as the name of a country with its borders.
+inline constexpr size_t kJsonRecordBytesMax = size_t{16} << 20;
+
+struct ImportPlan {
+  Layout layout{};
+  std::optional<TablePlan> table{};  // with Layout::kTable
+  RecordRules rules{};               // for JSON; a table's plan has its own
+  TableUse use = TableUse::kAdd;
+  bool of_items = true;  // otherwise, the rows of a table are words
+  // Sorted. If there are any, a later object with another member gets a note.
+  std::vector<std::string> sampled_members{};
+  size_t bytes_max = kLineBytesMax;  // of a line or a JSON value
+  std::string name = "the file";     // for errors
+};
+
+// One thread.
+class RecordReader {
+ public:
+  // `text` gives UTF-8 from its first line, without a byte order mark.
+  RecordReader(ByteSource text, ImportPlan plan);
+  RecordReader(const RecordReader&) = delete;
+  RecordReader& operator=(const RecordReader&) = delete;
+
+  // Receives the findings about records, with their lines. It must not be null.
+  NoteSink on_finding = IgnoreNote;
+  // Before the first Next. `sink` receives all bytes of an overlong line or row, in pieces.
+  void OnOverlong(std::function<void(std::string_view piece)> sink);
+  // With Layout::kJsonArray, before the first Next. False if the text is no array: see status().
+  bool OpenArray() { return json_->Open(); }
+  // From now on, these rules derive the items. `rules` is not null.
+  void Follow(std::shared_ptr<const RecordRules> rules) { later_rules_ = std::move(rules); }
+
+  // Moves to the next line, value or row. False at the end, and after a failure: see status().
+  bool Next();
+  const Status& status() const;
+  const ImportPlan& plan() const { return plan_; }
+  // See JsonReader::found_beside.
+  std::string_view found_beside() const { return json_ ? json_->found_beside() : ""; }
+
+  // The rest is about the current record, and valid until the next call of Next.
+
+  const Line& line() const { return line_; }
+  // The line without a carriage return at its end, or a byte order mark before it.
+  std::string_view text() const;
+  // Null unless the text is a table.
+  const CsvRow* row() const { return table_ ? &table_->row() : nullptr; }
+  // Whether it has no cell, or only white space.
+  bool is_blank() const;
+
+  // For a record that is neither blank nor overlong. Returns false if it is omitted, which a
+  // finding explains. The item of a record without a text has only an id.
+  Result<bool> Convert(ItemObject* entry);
+  // For a caller that has converted a record itself: whether Convert would have omitted the item.
+  bool OmitsVariant(const Item& item) { return shop_.OmitsVariant(item, note_); }
+  // The record as compact JSON; that of a row has its filled cells.
+  Result<std::string> ToRecord() const;
+
+ private:
+  const RecordRules& rules() const;
+  bool adds_items() const { return plan_.of_items && plan_.use == TableUse::kAdd; }
+  Status ConvertRow(ItemObject* entry);
+  Status ConvertValue(ItemObject* entry);
+  void NoteUnsampledMembers(const std::vector<MemberText>& members);
+
+  const ImportPlan plan_;
+  std::optional<LineReader> lines_;  // exactly one of these three is set
+  std::optional<JsonReader> json_;
+  std::optional<TableReader> table_;
+  std::shared_ptr<const RecordRules> later_rules_;
+  ShopRows shop_;
+  Line line_;
+  size_t member_count_ = 0;  // of the previous object
+  const NoteSink note_ = [this](Finding finding) {
+    finding.line = line_.number;
+    on_finding(finding);
+  };
+};
+
+}  // namespace trifecta

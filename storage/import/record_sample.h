@@ -1,0 +1,84 @@
+// What the first records of a table or of JSON have in each column. Cells are kept as hashes.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <vector>
+
+#include "storage/format/csv_reader.h"
+#include "storage/import/table_shape.h"
+#include "storage/record/location_cell.h"
+
+namespace trifecta {
+
+inline constexpr size_t kSampledRecords = 10'000;
+
+struct SampledColumn {
+  std::string field;  // how Fields names it: a header, a path, or else its number
+  std::string name;   // what is compared with usual names; empty for most nested members
+  size_t first_record = 0, filled = 0;
+  // Of the first filled cells. Lists, objects and booleans are neither texts nor figures.
+  size_t judged = 0, texts = 0, figures = 0, bytes = 0;
+  size_t fractions = 0, codes = 0, links = 0, emails = 0;
+  size_t lists = 0, objects = 0;           // JSON arrays of strings; cells that hold objects
+  std::vector<std::string> examples{};     // the beginnings of a few different cells
+  size_t strings = 0, array_literals = 0;  // of all JSON strings; see TextsOfArrayCell
+  bool has_counts = false;                 // see ColumnSample; only in tables
+  bool has_locations = false;  // under a usual name for them, some cell has both coordinates
+  LocationName location_name = MatchLocationName(field);
+  std::vector<uint64_t> hashes{};  // by record, up to the last one that has it
+
+  bool Mostly(size_t count) const { return count * 2 > judged; }
+  bool has_text() const { return Mostly(texts); }
+  bool has_figures() const { return Mostly(figures); }
+  // 0 if the record lacks it.
+  uint64_t HashAt(size_t record) const { return record < hashes.size() ? hashes[record] : 0; }
+  size_t CountDistinct() const;
+  // Whether several records have the same stand-in for a missing cell, such as -99 or N/A.
+  bool RepeatsPlaceholder() const;
+};
+using SampledColumns = std::vector<const SampledColumn*>;
+
+class RecordSample {
+ public:
+  // Of JSON objects, with a column for each member, each member of those, and each of `paths`.
+  explicit RecordSample(std::vector<std::string> paths);
+  // Of the table that `source` gives from its first line.
+  RecordSample(const TableShape& shape, ByteSource source);
+
+  // `json` is valid. Anything but an object is ignored.
+  void AddObject(std::string_view json);
+
+  bool is_json() const { return is_json_; }
+  bool has_names() const { return has_names_; }
+  size_t size() const { return size_; }
+  const std::vector<SampledColumn>& columns() const { return columns_; }
+  // By its name in any letter case, or by its number. Null if there is none.
+  const SampledColumn* Find(std::string_view field) const;
+
+  struct KeyFaults {
+    size_t missing = 0;  // records without the key
+    size_t merged = 0;   // records that a different one with the same key would replace
+  };
+  // Of the records that have `text`. A difference in `ignored`, which may be null, is none.
+  KeyFaults CheckKey(const SampledColumns& key, const SampledColumn& text,
+                     const SampledColumn* ignored) const;
+
+  bool is_partial = false;  // more records may follow
+  bool is_regular = true;   // false: the rows may as well be lines of a list
+
+ private:
+  void AddMember(const std::string& path, std::string_view name, std::string_view json);
+  void AddCell(size_t index, std::string_view cell, bool is_scalar);
+
+  bool is_json_ = true, has_names_ = true;
+  size_t size_ = 0, nested_ = 0;
+  std::vector<std::string> paths_;
+  std::vector<SampledColumn> columns_;
+  std::unordered_map<std::string, size_t> indexes_;  // of JSON members
+};
+
+}  // namespace trifecta

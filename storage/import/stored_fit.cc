@@ -1,0 +1,104 @@
+#include "storage/import/stored_fit.h"
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "storage/base/text.h"
+
+namespace trifecta {
+namespace {
+
+bool LacksId(const RecordSample& sample, const RecordRules& given, const Fields& stored) {
+  return given.id.empty() && !stored.id.empty() && !HasStoredId(sample, stored);
+}
+
+bool LacksText(const RecordSample& sample, const RecordRules& given, const Fields& stored) {
+  return given.word.empty() && !HasStoredText(sample, stored);
+}
+
+}  // namespace
+
+bool HasStoredColumn(const RecordSample& sample, std::string_view field) {
+  const SampledColumn* const column = sample.Find(field);
+  return column != nullptr && IsSameName(column->field, field);
+}
+
+bool HasStoredText(const RecordSample& sample, const Fields& stored) {
+  if (stored.word.empty()) return true;  // `search` gives it
+  const auto has = [&sample](const std::string& field) { return HasStoredColumn(sample, field); };
+  return has(stored.word) && (sample.is_json() || std::ranges::all_of(stored.joined, has)) &&
+         (sample.has_names() || !sample.Find(stored.word)->has_figures());
+}
+
+bool HasStoredId(const RecordSample& sample, const Fields& stored) {
+  const auto has = [&sample](const std::string& field) { return HasStoredColumn(sample, field); };
+  return has(stored.id) && std::ranges::all_of(stored.id_parts, has);
+}
+
+bool FitsStoredFields(const RecordSample& sample, const RecordRules& given, const Fields& stored) {
+  return !LacksId(sample, given, stored) && !LacksText(sample, given, stored);
+}
+
+FieldChoice RefuseUnfit(const RecordSample& sample, const RecordRules& given,
+                        const LoadHistory& history) {
+  const Fields& stored = *history.stored;
+  const bool lacks_id = LacksId(sample, given, stored);
+  FieldChoice choice{.fields = given,
+                     .lacks_text = LacksText(sample, given, stored),
+                     .is_unfit = true,
+                     .lacks_id = lacks_id};
+  std::vector<std::string> texts = stored.joined, ids = stored.id_parts;
+  texts.insert(texts.begin(), stored.word);
+  ids.insert(ids.begin(), stored.id);
+  choice.doubt = {StrCat(
+      "it lacks the collection's ", lacks_id ? StrCat("id '", StrJoin(ids, "' and '"), "'") : "",
+      lacks_id && choice.lacks_text ? " and " : "",
+      choice.lacks_text ? StrCat("text '", StrJoin(texts, "' and '"), "'") : "")};
+  choice.may_merge = given.keeps_records && !stored.discards_all() && !lacks_id;
+  if (choice.may_merge) {
+    choice.suggested.patches = choice.suggested.merges = given.id.empty() && !stored.id.empty();
+    return choice;
+  }
+  RecordRules update = given;
+  update.patches = update.is_object_value = true;
+  const FieldChoice patch = ChooseFields(sample, update, {.stored = stored}, TableUse::kIncrement);
+  // Where the id has another name, the text probably has too.
+  choice.suggested.patches = !lacks_id && given.id.empty() && patch.doubt.empty();
+  std::vector<std::string> shown = patch.fields.values();
+  std::erase_if(shown,
+                [&](const auto& field) { return !FindName(stored.values(), field).empty(); });
+  if (!lacks_id && patch.doubt.empty() && (stored.whole_record || !shown.empty()))
+    choice.exposed = stored.whole_record ? "all columns" : StrCat("'", StrJoin(shown, "', '"), "'");
+  return choice;
+}
+
+bool FollowsStoredFields(const RecordSample& sample, const RecordRules& given,
+                         const LoadHistory& history, TableUse use) {
+  if (!history.stored || history.starts_over || (use != TableUse::kAdd && given.has_column_flags()))
+    return false;
+  const Fields& stored = *history.stored;
+  if (given.patches) return HasStoredId(sample, stored);
+  return FitsStoredFields(sample, given, stored);
+}
+
+std::optional<TableShape> DetectStoredTable(std::string_view lines, TableHints hints,
+                                            const RecordRules& given, const LoadHistory& history,
+                                            TableUse use) {
+  if (!history.stored) return std::nullopt;
+  RecordRules named = given;
+  if (named.id.empty()) named.id = history.stored->id;
+  if (named.word.empty() && !given.patches) named.word = history.stored->word;
+  hints.names = named.Names();
+  hints.items = true;
+  hints.evidence = TableHints::kCertain;
+  std::optional<TableShape> shape = DetectTable(lines, hints);
+  if (!shape || (shape->columns.size() == 1 && (!shape->has_header || shape->lines_above > 0)))
+    return std::nullopt;
+  const RecordSample first(*shape, SourceOf(shape->has_header ? "" : lines));
+  const bool has_id = shape->has_header && HasStoredColumn(first, history.stored->id);
+  if (FollowsStoredFields(first, given, history, use) || (history.must_fit && has_id)) return shape;
+  return std::nullopt;
+}
+
+}  // namespace trifecta

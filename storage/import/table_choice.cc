@@ -1,0 +1,65 @@
+#include "storage/import/table_choice.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "storage/base/text.h"
+#include "storage/format/failed_cell.h"
+
+namespace trifecta {
+namespace {
+
+// Whether all ids are whole numbers, some with a zero fraction. Releases before 0.5.0 stored those
+// as they are written, and such items must not come to exist twice.
+bool HasWholeIds(const TablePlan& plan, std::string_view lines, const LoadHistory& history) {
+  constexpr size_t kLookups = 16;
+  std::vector<std::string> marked;
+  for (CsvReader reader(SourceOf(lines), plan.shape.separator); reader.Next();) {
+    const CsvRow& row = reader.row();
+    if (row.line < plan.shape.first_line || *plan.id >= row.cells.size()) continue;
+    const std::string_view cell = row.cells[*plan.id], whole = WithoutZeroFraction(cell);
+    if (!cell.empty() && !ParseDecimal<uint64_t>(whole)) return false;
+    if (whole != cell) marked.emplace_back(cell);
+  }
+  const size_t lookups = history.is_stored ? std::min(marked.size(), kLookups) : 0;
+  for (size_t i = 0; i < lookups; ++i) {
+    if (history.is_stored(marked[i * marked.size() / lookups])) return false;
+  }
+  return !marked.empty();
+}
+
+}  // namespace
+
+std::optional<TableShape> DetectKnownTable(const TableText& text, const RecordRules& given,
+                                           const LoadHistory& history, TableUse use,
+                                           bool* is_stored) {
+  const std::string lines = WithoutFailedCellMarks(text.sheet != nullptr ? text.lines : "");
+  const std::string_view plain = text.sheet != nullptr ? lines : text.lines;
+  TableHints hints{TableHints::kCertain, text.sheet != nullptr ? ',' : '\0', given.Names(),
+                   given.items};
+  std::optional<TableShape> shape = DetectStoredTable(plain, hints, given, history, use);
+  if (is_stored != nullptr) *is_stored = shape.has_value();
+  if (history.stored && !history.starts_over) hints.names = history.stored->Names();
+  return shape ? shape : DetectTable(plain, hints);
+}
+
+ChosenTable ChooseTable(TableShape shape, const TableText& text, const RecordRules& given,
+                        const LoadHistory& history, TableUse use) {
+  RecordSample sample(shape, text.source ? text.source : SourceOf(text.lines));
+  FieldChoice choice = ChooseFields(sample, given, history, use);
+  TablePlan plan =
+      PlanTable(std::move(shape), text.lines, choice.fields, use, text.sheet != nullptr);
+  plan.source = choice.source;
+  if (!plan.problem.empty()) return {std::move(sample), std::move(choice), std::move(plan)};
+  if (given.has_records() && history.is_first && !choice.is_recalled) {
+    const char usual = plan.shape.separator == ';' ? ',' : '.';
+    plan.fields.decimal = choice.fields.decimal = plan.weight ? plan.weights.DecimalMark() : usual;
+  }
+  plan.has_whole_ids = plan.id && plan.id != plan.word && plan.id_parts.empty() &&
+                       HasWholeIds(plan, text.lines, history);
+  return {std::move(sample), std::move(choice), std::move(plan)};
+}
+
+}  // namespace trifecta

@@ -1,0 +1,297 @@
+#include "storage/import/table_reader.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "storage/base/ascii.h"
+#include "storage/base/text.h"
+#include "storage/base/word.h"
+#include "storage/format/failed_cell.h"
+#include "storage/import/stray_quotes.h"
+#include "storage/record/column_names.h"
+#include "storage/record/derive.h"
+
+namespace trifecta {
+
+TableReader::TableReader(ByteSource source, TablePlan plan)
+    : plan_(std::move(plan)), csv_(std::move(source), plan_.shape.separator) {
+  if (!plan_.fields.items) plan_.fields.leniency = Leniency::kNone;
+  for (const std::string& field : plan_.shape.FieldNames())
+    keys_.push_back(JsonWriter().String(field).Take() + ':');
+  is_exact_.resize(keys_.size());
+  for (const auto& [name, index] : plan_.members[kTagsMember])
+    is_exact_[index] = is_exact_[index] || plan_.fields.IsExact(name);
+  if (plan_.is_workbook) return;
+  for (const auto& index : {plan_.word, plan_.weight, plan_.id}) {
+    if (index) cells_needed_ = std::max(cells_needed_, *index + 1);
+  }
+  // A heading or a footer is not a row, even if only the first column is read.
+  cells_needed_ = std::max(cells_needed_, std::min<size_t>(plan_.shape.columns.size(), 2));
+}
+
+bool TableReader::Next() {
+  while (csv_.Next()) {
+    ++rows_;
+    const bool is_data = row().line >= plan_.shape.first_line;
+    if (plan_.is_workbook) sheet_text_ = WithoutFailedCellMarks(row().text);
+    problem_ = plan_.is_workbook && is_data ? CheckFailedCells() : ResolveQuotes();
+    // An overlong row has been passed on already.
+    if (row().overlong || !problem_.ok() || (is_data && !IsSkipped())) return true;
+  }
+  return false;
+}
+
+Status TableReader::ResolveQuotes() {
+  const Quoting quoting = JudgeQuoting(row(), plan_);
+  if (quoting == Quoting::kReal) return Status::Ok();
+  if (quoting == Quoting::kLikelyReal) {
+    Note(
+        {"a quoted cell has lines that resemble rows; they are read as one cell, like any others"});
+    return Status::Ok();
+  }
+  // The plan was made from the header as it is, so only a row below it can be read again.
+  if (quoting == Quoting::kStray && row().line >= plan_.shape.first_line) {
+    csv_.RereadFirstLine();
+    Note({"a quote in this row would join cells or rows; it is read as text, like any others"});
+    return Status::Ok();
+  }
+  return InvalidArgument(StrCat("quotes join lines ", row().line, " to ", row().last_line,
+                                ", which look like separate rows; remove the stray quotes, or "
+                                "quote every cell if this is one row"));
+}
+
+// With leniency, the part that reads such a cell decides.
+Status TableReader::CheckFailedCells() const {
+  for (size_t i = 0; i < row().cells.size() && !in_another_table_; ++i) {
+    if (!IsFailedCell(Cell(i)) || !plan_.Reads(i)) continue;
+    if (plan_.fields.leniency == Leniency::kNone || i == plan_.id || i == plan_.word)
+      return CheckCell(i);
+  }
+  return Status::Ok();
+}
+
+Status TableReader::CheckCell(size_t index) const {
+  if (!plan_.is_workbook || !IsFailedCell(Cell(index))) return Status::Ok();
+  const std::string_view error = Cell(index).substr(1);
+  if (error != kUncalculatedCell) {
+    return InvalidArgument(
+        StrCat(plan_.Label(index), " has the error ", error, "; correct the cell"));
+  }
+  return InvalidArgument(StrCat(plan_.Label(index),
+                                " is a formula without a stored result; recalculate the workbook "
+                                "in Excel or LibreOffice, and save it"));
+}
+
+bool TableReader::IsSkipped() {
+  const CsvRow& row = csv_.row();
+  const TableShape& shape = plan_.shape;
+  const bool is_blank = row.is_blank();
+  const bool is_comment = shape.has_comments && row.text.starts_with('#') &&
+                          (row.text.starts_with("# ") || !CheckWidth().ok());
+  // A formula that is not read may be filled down beyond the data.
+  const bool is_filler = plan_.is_workbook && row.problem.ok() &&
+                         std::ranges::all_of(row.cells, [](std::string_view cell) {
+                           return cell.empty() || IsFailedCell(cell);
+                         });
+  const bool follows_gap = std::exchange(follows_gap_, is_blank || is_comment || is_filler);
+  if (is_blank) return in_another_table_;
+  if (is_filler) return true;
+  if (is_comment) {
+    Note({"this comment is skipped, like any others"});
+    return true;
+  }
+  if (RepeatsHeader()) {
+    Note({"the header is repeated here; the rows below it are loaded too"});
+    in_another_table_ = false;
+    return true;
+  }
+  if (IsTotal()) {
+    Note({"this row is a total, and is skipped"});
+    return true;
+  }
+  if (follows_gap && BeginsAnotherTable()) {
+    Note({"a table with other columns begins here, and is skipped"});
+    in_another_table_ = true;
+  }
+  return in_another_table_;
+}
+
+bool TableReader::RepeatsHeader() const {
+  const std::vector<ColumnSample>& columns = plan_.shape.columns;
+  // In one column, a word may equal the header.
+  if (!plan_.shape.has_header || columns.size() < 2) return false;
+  // The cells of a header may be merged over two rows.
+  if (plan_.is_workbook && plan_.fields.items && plan_.word &&
+      row().line == plan_.shape.first_line) {
+    return Cell(*plan_.word) == columns[*plan_.word].name;
+  }
+  return std::ranges::equal(row().cells, columns, {}, {}, &ColumnSample::name);
+}
+
+// "total" may also be a word, so its weight must be the sum. Analytics leaves the word empty, and
+// its total includes rows that were not exported.
+bool TableReader::IsTotal() const {
+  constexpr std::array<std::string_view, 6> kNames = {"total", "totals", "grand total",
+                                                      "sum",   "summe",  "gesamt"};
+  const auto is_name = [&kNames](std::string_view cell) {
+    return std::ranges::any_of(kNames,
+                               [cell](auto name) { return EqualsIgnoringCase(cell, name); });
+  };
+  if (!plan_.word) return false;
+  const std::string_view word = Cell(*plan_.word), id = plan_.id ? Cell(*plan_.id) : "";
+  if (!word.empty() && !is_name(word)) return false;
+  if (plan_.fields.items && !id.empty() && !is_name(id)) return false;
+  if (!plan_.weight) {
+    // The column that it sums is not read.
+    const auto fits = [&](auto cell) { return cell.empty() || is_name(cell) || IsFigure(cell); };
+    return plan_.fields.items && plan_.id && (id.empty() || word.empty()) &&
+           std::ranges::any_of(row().cells, IsFigure) && std::ranges::all_of(row().cells, fits);
+  }
+  if (word.empty() && std::ranges::any_of(row().cells, is_name)) return true;
+  const Result<uint64_t> weight = WeightColumn(plan_.weights).Parse(Cell(*plan_.weight));
+  return weight.ok() && weighted_rows_ > 1 && sum_ > 0 &&
+         (word.empty() ? *weight >= sum_ : *weight == sum_);
+}
+
+// Analytics exports end with a table of totals by day.
+bool TableReader::BeginsAnotherTable() const {
+  const auto& cells = row().cells;
+  if (!plan_.shape.has_header || !plan_.weight || cells.size() < 2) return false;
+  return std::ranges::none_of(cells, IsFigure) &&
+         std::any_of(
+             cells.begin() + 1, cells.end(),
+             [](std::string_view cell) { return MatchWeightName(cell) != NameMatch::kNone; }) &&
+         MatchWordName(Cell(plan_.word.value_or(0))) == NameMatch::kNone;
+}
+
+Status TableReader::CheckWidth() const {
+  const auto& cells = row().cells;
+  const size_t width = plan_.shape.columns.size();
+  if (cells.size() < cells_needed_) {
+    return InvalidArgument(StrCat("the row has only ", cells.size(), " of ", width, " cells"));
+  }
+  // In a workbook, a stray cell cannot shift the others.
+  for (size_t i = width; i < cells.size() && !plan_.is_workbook; ++i) {
+    if (cells[i].empty()) continue;
+    return InvalidArgument(StrCat("the row has ", cells.size(), " cells instead of ", width,
+                                  "; put quotes around a cell that contains the separator"));
+  }
+  return Status::Ok();
+}
+
+std::string_view TableReader::Cell(size_t index) const {
+  const std::string_view cell = index < row().cells.size() ? row().cells[index] : "";
+  return plan_.has_whole_ids && index == plan_.id ? WithoutZeroFraction(cell) : cell;
+}
+
+// With the spaces that the reader drops around an unquoted cell.
+std::string_view TableReader::UntrimmedCell(size_t index) const {
+  const std::string_view cell = Cell(index);
+  std::string_view rest = row().text;
+  if (rest.ends_with('\r')) rest.remove_suffix(1);
+  for (size_t i = 0; i < index; ++i) {
+    const auto separators = std::ranges::count(Cell(i), plan_.shape.separator) + 1;
+    for (auto left = separators; left > 0; --left)
+      rest.remove_prefix(std::min(rest.find(plan_.shape.separator), rest.size() - 1) + 1);
+  }
+  rest = rest.substr(0, rest.find(plan_.shape.separator));
+  return !cell.empty() && Trim(rest) == cell ? rest : cell;
+}
+
+Status TableReader::CheckRow() const {
+  TRIFECTA_RETURN_IF_ERROR(row().problem);
+  TRIFECTA_RETURN_IF_ERROR(problem_);
+  return CheckWidth();
+}
+
+Status TableReader::ReadWeight(Record* record) {
+  TRIFECTA_RETURN_IF_ERROR(CheckCell(*plan_.weight));
+  const std::string_view cell = Trim(Cell(*plan_.weight));
+  if (plan_.fields.items && IsWeightPlaceholder(cell)) return Status::Ok();
+  const Result<uint64_t> weight = plan_.weights.Parse(cell);
+  if (!weight.ok()) return weight.status();
+  record->weight = *weight;
+  sum_ += *weight;
+  ++weighted_rows_;
+  if (const auto note = plan_.weights.TakeNote()) Note({std::string(*note)});
+  return Status::Ok();
+}
+
+Status TableReader::Convert(ItemObject* entry, bool is_item) {
+  TRIFECTA_RETURN_IF_ERROR(CheckRow());
+  if (const auto key = plan_.id ? plan_.id : plan_.word;
+      key && Cell(*key).empty() && (plan_.id ? plan_.id_parts : plan_.joined).empty()) {
+    return {key == plan_.word ? StatusCode::kInvalidWord : StatusCode::kInvalidItem,
+            StrCat(plan_.Label(*key), " is empty")};
+  }
+  const auto field_of = [this](const NamedColumn& column) {
+    return RecordField{column.name.empty() ? plan_.shape.columns[column.index].name : column.name,
+                       Cell(column.index),
+                       column.name,
+                       {},
+                       CheckCell(column.index)};
+  };
+  const RecordRules& fields = plan_.fields;
+  Record record{.is_item = is_item, .leniency = fields.leniency};
+  if (plan_.word) record.text.content = Cell(*plan_.word);
+  for (const NamedColumn& column : plan_.joined) record.joined.push_back(field_of(column));
+  if (plan_.id) record.id = {fields.id, Cell(*plan_.id)};
+  for (const NamedColumn& column : plan_.id_parts) record.id_parts.push_back(field_of(column));
+  if (plan_.weight && !Cell(*plan_.weight).empty()) record.weight_problem = ReadWeight(&record);
+  for (const ItemMember& member : kItemMembers) {
+    for (const NamedColumn& column : plan_.members[member]) {
+      RecordField& field = record.members[member].emplace_back(field_of(column));
+      if (member == kTagsMember
+              ? fields.IsExact(column.name)
+              : member == kValueMember && fields.whole_record && is_exact_[column.index])
+        field.content = UntrimmedCell(column.index);
+    }
+  }
+  const NoteSink note = [this](const Finding& finding) { Note(finding); };
+  TRIFECTA_RETURN_IF_ERROR(ConvertRecord(record, fields, note, entry));
+  if (is_item && !fields.patches &&
+      (fields.has_records() || fields.reads_any_member() || !entry->unfitted_details.empty()))
+    KeepRow(note, entry);
+  return Status::Ok();
+}
+
+void TableReader::KeepRow(const NoteSink& note, ItemObject* entry) const {
+  const RecordRules& fields = plan_.fields;
+  const std::optional<uint64_t> weight = entry->weight;
+  // A row alone may not tell what its column has told of the weight's marks.
+  if (weight && !ParseDecimal<uint64_t>(Cell(*plan_.weight))) {
+    const auto alone = WeightColumn::ParseAlone(Trim(Cell(*plan_.weight)), fields.decimal);
+    entry->weight = alone.ok() ? *alone : 0;
+  }
+  KeepRecord({fields.whole_record ? std::string(entry->item.value) : RowJson(), true}, fields, note,
+             entry);
+  if (fields.order.empty() && std::exchange(entry->weight, weight) != weight)
+    NoteGivenWeight(*weight, &entry->item);
+}
+
+std::string TableReader::RowJson() const {
+  std::string json;
+  json.reserve(2 * row().text.size());
+  for (size_t i = 0; i < keys_.size(); ++i) {
+    const std::string_view cell = is_exact_[i] ? UntrimmedCell(i) : Cell(i);
+    if (cell.empty() || !IsValidUtf8(cell)) continue;
+    AppendJsonString(&json.append(",").append(keys_[i]), cell);
+  }
+  return std::move(json.replace(0, 1, "{")) + '}';
+}
+
+Result<std::string> TableReader::ToRecord() const {
+  TRIFECTA_RETURN_IF_ERROR(CheckRow());
+  for (size_t i = 0; i < keys_.size(); ++i) {
+    if (IsFailedCell(Cell(i)) || IsValidUtf8(Cell(i))) continue;
+    return Status(StatusCode::kInvalidItem, StrCat(plan_.Label(i), " is not valid UTF-8"));
+  }
+  return RowJson();
+}
+
+void TableReader::Note(const Finding& finding) {
+  if (on_note && noted_.insert(finding.sentence).second) on_note(finding);
+}
+
+}  // namespace trifecta

@@ -1,0 +1,78 @@
+// Reads the rows of a table as words or items.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "storage/base/status.h"
+#include "storage/format/csv_reader.h"
+#include "storage/import/table_plan.h"
+#include "storage/record/entry_json.h"
+#include "storage/record/record.h"
+
+namespace trifecta {
+
+// One thread.
+class TableReader {
+ public:
+  // `source` gives the table from its first line. `plan` has no problem.
+  TableReader(ByteSource source, TablePlan plan);
+
+  // Moves to the next row below the header. Comments, a repeated header, a total and a second table
+  // are skipped. False at the end, and after a failure of the source: see status().
+  bool Next();
+  const Status& status() const { return csv_.status(); }
+
+  // These are valid until the next call of Next.
+  const CsvRow& row() const { return csv_.row(); }
+  // The row as the user is shown it.
+  std::string_view text() const { return plan_.is_workbook ? sheet_text_ : row().text; }
+  // In a workbook, these count rows of the sheet.
+  uint64_t line() const { return plan_.is_workbook ? rows_ : row().line; }
+  uint64_t last_line() const { return plan_.is_workbook ? rows_ : row().last_line; }
+
+  // Converts the row, which is not blank, with ConvertRecord. An item keeps it as its record if the
+  // fields say so.
+  Status Convert(ItemObject* entry, bool is_item = false);
+  // The row as a JSON object of its filled cells.
+  Result<std::string> ToRecord() const;
+
+  CsvReader& csv() { return csv_; }
+  // If set, receives the findings about the current row. Each kind of note comes once.
+  NoteSink on_note;
+
+ private:
+  Status ResolveQuotes();
+  Status CheckFailedCells() const;
+  Status CheckCell(size_t index) const;
+  Status CheckRow() const;
+  Status ReadWeight(Record* record);
+  void KeepRow(const NoteSink& note, ItemObject* entry) const;
+  std::string RowJson() const;
+  bool IsSkipped();
+  bool RepeatsHeader() const;
+  bool IsTotal() const;
+  bool BeginsAnotherTable() const;
+  Status CheckWidth() const;
+  std::string_view Cell(size_t index) const;
+  std::string_view UntrimmedCell(size_t index) const;
+  void Note(const Finding& finding);
+
+  TablePlan plan_;
+  CsvReader csv_;
+  Status problem_;  // of the row, which is then rejected and never skipped
+  std::string sheet_text_;
+  std::vector<std::string> keys_;  // of the columns in a record: quoted, with the colon
+  std::vector<bool> is_exact_;     // by column
+  size_t cells_needed_ = 0;
+  uint64_t rows_ = 0;
+  uint64_t weighted_rows_ = 0, sum_ = 0;  // of the converted rows
+  bool follows_gap_ = false;              // the previous row was blank or a comment
+  bool in_another_table_ = false;
+  std::set<std::string, std::less<>> noted_;
+};
+
+}  // namespace trifecta
