@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "cmd/cli/command.h"
-#include "net/result_kind.h"
+#include "net/api/result_kind.h"
 #include "storage/base/text.h"
 #include "storage/json/json_source.h"
 

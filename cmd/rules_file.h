@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "cmd/load/input.h"
-#include "net/rule_list.h"
+#include "net/api/rule_list.h"
 
 namespace trifecta::cmd {
 

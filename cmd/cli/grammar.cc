@@ -4,7 +4,7 @@
 #include <array>
 
 #include "cmd/cli/command.h"
-#include "net/collection_settings.h"
+#include "net/api/collection_settings.h"
 #include "storage/base/ascii.h"
 #include "storage/base/item_members.h"
 

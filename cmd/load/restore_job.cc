@@ -16,7 +16,7 @@
 #include "cmd/load/load_target.h"
 #include "cmd/load/rejects.h"
 #include "cmd/load/stored_words.h"
-#include "net/lasting_lists.h"
+#include "net/api/lasting_lists.h"
 #include "storage/base/clock.h"
 #include "storage/base/text.h"
 #include "storage/record/fields_setting.h"

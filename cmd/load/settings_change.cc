@@ -3,7 +3,7 @@
 #include <optional>
 
 #include "cmd/cli/output.h"
-#include "net/lasting_lists.h"
+#include "net/api/lasting_lists.h"
 #include "storage/base/text.h"
 #include "storage/record/fields_setting.h"
 

@@ -8,7 +8,7 @@
 #include "daemon/algolia/plan.h"
 #include "daemon/api/bulk_writer.h"
 #include "daemon/api/parameters.h"
-#include "net/algolia_name.h"
+#include "net/api/algolia_name.h"
 #include "storage/base/remembered.h"
 #include "storage/base/text.h"
 #include "storage/record/item_patch.h"

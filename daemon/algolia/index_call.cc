@@ -9,7 +9,7 @@
 #include "daemon/api/collection_request.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/readiness.h"
-#include "net/algolia_name.h"
+#include "net/api/algolia_name.h"
 #include "storage/base/ascii.h"
 #include "storage/base/expiry.h"
 #include "storage/base/origin.h"

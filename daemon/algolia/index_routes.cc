@@ -11,7 +11,7 @@
 #include "daemon/api/credential.h"
 #include "daemon/api/openapi.h"
 #include "daemon/api/parameters.h"
-#include "net/algolia_name.h"
+#include "net/api/algolia_name.h"
 #include "storage/base/ascii.h"
 #include "storage/base/text.h"
 #include "storage/base/utc_time.h"

@@ -7,7 +7,7 @@
 #include "daemon/algolia/filters.h"
 #include "daemon/algolia/hit_writer.h"
 #include "daemon/api/authorization.h"
-#include "net/algolia_name.h"
+#include "net/api/algolia_name.h"
 #include "storage/base/origin.h"
 #include "storage/base/text.h"
 #include "storage/json/json_source.h"

@@ -11,7 +11,7 @@
 #include "daemon/algolia/plan.h"
 #include "daemon/api/bulk_writer.h"
 #include "daemon/api/entry_pages.h"
-#include "net/algolia_key.h"
+#include "net/api/algolia_key.h"
 #include "storage/base/text.h"
 #include "storage/base/utc_time.h"
 

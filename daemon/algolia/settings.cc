@@ -4,7 +4,7 @@
 
 #include "daemon/algolia/handlers.h"
 #include "daemon/algolia/request.h"
-#include "net/lasting_lists.h"
+#include "net/api/lasting_lists.h"
 #include "storage/json/json_source.h"
 
 namespace trifecta::daemon::algolia {

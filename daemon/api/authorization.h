@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "daemon/api/routes.h"
-#include "net/grant.h"
+#include "net/api/grant.h"
 #include "net/http/http.h"
 
 namespace trifecta::daemon {

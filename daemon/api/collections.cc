@@ -7,8 +7,8 @@
 
 #include "daemon/api/collection_request.h"
 #include "daemon/api/parameters.h"
-#include "net/collection_settings.h"
-#include "net/rule_list.h"
+#include "net/api/collection_settings.h"
+#include "net/api/rule_list.h"
 #include "storage/base/ascii.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"

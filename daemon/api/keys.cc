@@ -9,7 +9,7 @@
 #include "daemon/api/collection_request.h"
 #include "daemon/api/parameters.h"
 #include "daemon/cluster/node_identity.h"
-#include "net/search_key.h"
+#include "net/api/search_key.h"
 #include "storage/base/expiry.h"
 #include "storage/base/item.h"
 #include "storage/base/text.h"

@@ -9,7 +9,7 @@
 #include "daemon/api/context_parameters.h"
 #include "daemon/api/credential.h"
 #include "daemon/api/search_request.h"
-#include "net/collection_settings.h"
+#include "net/api/collection_settings.h"
 #include "storage/base/ascii.h"
 #include "storage/base/item_members.h"
 #include "storage/base/text.h"

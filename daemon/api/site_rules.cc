@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "net/api/host_pattern.h"
 #include "net/endpoint.h"
-#include "net/host_pattern.h"
 #include "storage/base/ascii.h"
 #include "storage/base/text.h"
 

@@ -17,7 +17,7 @@ namespace trifecta::daemon {
 // Filled in before the server answers, and not changed afterwards: then any thread may ask.
 class SiteRules {
  public:
-  // `host` without a port, in any case, or a pattern (net/host_pattern.h).
+  // `host` without a port, in any case, or a pattern (net/api/host_pattern.h).
   void AllowHost(std::string_view host);
   // `origin` as browsers send it, "https://shop.example", or a pattern. Its host is allowed, too;
   // "*" has none.

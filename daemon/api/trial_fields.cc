@@ -1,6 +1,6 @@
 #include "daemon/api/trial_fields.h"
 
-#include "net/collection_settings.h"
+#include "net/api/collection_settings.h"
 #include "storage/base/text.h"
 #include "storage/json/json_source.h"
 #include "storage/record/fields.h"

@@ -8,7 +8,7 @@
 #include "daemon/replication/lookup_operation.h"
 #include "daemon/replication/states_operation.h"
 #include "daemon/replication/write_operation.h"
-#include "net/half_life.h"
+#include "net/api/half_life.h"
 #include "net/tls/hmac.h"
 #include "storage/base/crc32c.h"
 #include "storage/base/limits.h"

@@ -23,8 +23,8 @@
 
 #include "daemon/replication/operation.h"
 #include "daemon/replication/stamper.h"
-#include "net/collection_settings.h"
-#include "net/rule_list.h"
+#include "net/api/collection_settings.h"
+#include "net/api/rule_list.h"
 #include "storage/base/entry.h"
 #include "storage/base/key.h"
 #include "storage/record/mapping.h"

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "daemon/config/scoped_tokens.h"
-#include "net/grant.h"
-#include "net/search_key.h"
+#include "net/api/grant.h"
+#include "net/api/search_key.h"
 #include "storage/base/mutex.h"
 
 namespace trifecta::daemon {

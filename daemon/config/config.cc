@@ -6,8 +6,8 @@
 #include <array>
 #include <cstdio>
 
+#include "net/api/host_pattern.h"
 #include "net/client_address.h"
-#include "net/host_pattern.h"
 #include "net/ring/ring.h"
 #include "storage/base/key.h"
 #include "storage/base/limits.h"

@@ -3,7 +3,7 @@
 #include <cstddef>
 #include <vector>
 
-#include "net/secret_file.h"
+#include "net/api/secret_file.h"
 #include "storage/base/ascii.h"
 #include "storage/base/key.h"
 #include "storage/base/small_file.h"

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "net/grant.h"
+#include "net/api/grant.h"
 #include "storage/base/status.h"
 
 namespace trifecta::daemon {

@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "daemon/config/kubernetes.h"
-#include "net/secret_file.h"
+#include "net/api/secret_file.h"
 #include "storage/base/small_file.h"
 #include "storage/base/text.h"
 

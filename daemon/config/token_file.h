@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "net/search_key.h"
+#include "net/api/search_key.h"
 #include "storage/base/status.h"
 
 namespace trifecta::daemon {

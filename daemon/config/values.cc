@@ -7,7 +7,7 @@
 #include <optional>
 #include <span>
 
-#include "net/host_pattern.h"
+#include "net/api/host_pattern.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon {

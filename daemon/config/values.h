@@ -45,7 +45,8 @@ std::string JoinList(const std::vector<std::string>& parts);
 // A list of names by which a node may be asked; a port is dropped.
 Result<std::vector<std::string>> ParseHosts(std::string_view text);
 // A list of origins of web pages as browsers send them, "https://shop.example" or with a port; a
-// slash at the end is dropped. "*" and "https://*.shop.example" are patterns (net/host_pattern.h).
+// slash at the end is dropped. "*" and "https://*.shop.example" are patterns
+// (net/api/host_pattern.h).
 Result<std::vector<std::string>> ParseOrigins(std::string_view text);
 
 // How many replicas a read or write waits for; 0 stands for the majority.

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "net/result_kind.h"
+#include "net/api/result_kind.h"
 #include "storage/base/ascii.h"
 #include "storage/base/group_id.h"
 #include "storage/base/item.h"

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "net/collection_settings.h"
+#include "net/api/collection_settings.h"
 #include "storage/base/entry.h"
 #include "storage/base/key.h"
 #include "storage/base/text.h"

@@ -24,10 +24,10 @@
 #include <utility>
 #include <vector>
 
+#include "net/api/collection_settings.h"
+#include "net/api/rule_list.h"
 #include "net/client/http_client.h"
-#include "net/collection_settings.h"
 #include "net/endpoint.h"
-#include "net/rule_list.h"
 #include "storage/base/entry.h"
 #include "storage/base/item.h"
 #include "storage/base/status.h"

@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "net/grant.h"
+#include "net/api/grant.h"
 
 namespace trifecta::net {
 

@@ -13,9 +13,9 @@
 #include <vector>
 
 #include "net/http/http.h"
+#include "net/http/rate_guard.h"
 #include "net/http/server_connection.h"
 #include "net/http/worker_lane.h"
-#include "net/rate_guard.h"
 
 namespace trifecta::net {
 

@@ -14,8 +14,8 @@
 #include <string>
 #include <string_view>
 
-#include "net/body_decoder.h"
 #include "net/client_link.h"
+#include "net/http/body_decoder.h"
 #include "net/http/departure_probe.h"
 #include "net/http/http.h"
 #include "net/http/http_head.h"

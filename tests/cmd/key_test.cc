@@ -1,7 +1,7 @@
 #include <fstream>
 #include <string>
 
-#include "net/search_key.h"
+#include "net/api/search_key.h"
 #include "storage/base/clock.h"
 #include "storage/json/json.h"
 #include "tests/cmd/tool.h"

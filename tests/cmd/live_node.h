@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "net/collection_settings.h"
+#include "net/api/collection_settings.h"
 #include "storage/base/decay.h"
 #include "tests/cmd/backup/backup_text.h"
 #include "tests/cmd/tool.h"

@@ -9,8 +9,8 @@
 #include "daemon/algolia/request.h"
 #include "daemon/catalog/unpublished.h"
 #include "daemon/coordinator/copy_progress.h"
-#include "net/algolia_name.h"
-#include "net/search_key.h"
+#include "net/api/algolia_name.h"
+#include "net/api/search_key.h"
 #include "storage/record/order_weight.h"
 #include "tests/support/signed_key.h"
 

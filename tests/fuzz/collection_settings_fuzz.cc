@@ -2,7 +2,7 @@
 #include <cstdint>
 #include <cstdlib>
 
-#include "net/collection_settings.h"
+#include "net/api/collection_settings.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using trifecta::ParseJson;

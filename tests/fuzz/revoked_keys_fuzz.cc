@@ -3,8 +3,8 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "net/search_key.h"
-#include "net/secret_file.h"
+#include "net/api/search_key.h"
+#include "net/api/secret_file.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace trifecta;

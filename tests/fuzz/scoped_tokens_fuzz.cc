@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "daemon/config/scoped_tokens.h"
-#include "net/secret_file.h"
+#include "net/api/secret_file.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace trifecta;

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "daemon/api/credential.h"
-#include "net/search_key.h"
+#include "net/api/search_key.h"
 #include "net/tls/hmac.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {

@@ -2,9 +2,9 @@
 #include <string>
 #include <vector>
 
-#include "net/algolia_name.h"
-#include "net/algolia_setting.h"
-#include "net/collection_settings.h"
+#include "net/api/algolia_name.h"
+#include "net/api/algolia_setting.h"
+#include "net/api/collection_settings.h"
 #include "storage/base/random.h"
 #include "storage/base/text.h"
 #include "storage/record/order_weight.h"

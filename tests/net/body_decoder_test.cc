@@ -1,4 +1,4 @@
-#include "net/body_decoder.h"
+#include "net/http/body_decoder.h"
 
 #include <string>
 

@@ -1,4 +1,4 @@
-#include "net/collection_settings.h"
+#include "net/api/collection_settings.h"
 
 #include <set>
 

@@ -1,4 +1,4 @@
-#include "net/rate_guard.h"
+#include "net/http/rate_guard.h"
 
 #include "tests/support/catch.h"
 

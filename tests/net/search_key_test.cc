@@ -1,4 +1,4 @@
-#include "net/search_key.h"
+#include "net/api/search_key.h"
 
 #include <string>
 #include <vector>

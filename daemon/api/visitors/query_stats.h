@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "net/result_kind.h"
+#include "net/api/result_kind.h"
 
 namespace trifecta::daemon {
 

@@ -7,7 +7,7 @@
 #include <fstream>
 #include <memory>
 
-#include "net/search_key.h"
+#include "net/api/search_key.h"
 #include "tests/bench/common/cluster_words.h"
 #include "tests/bench/common/collection_calls.h"
 #include "tests/bench/common/die.h"

@@ -3,7 +3,7 @@
 #include <memory>
 #include <set>
 
-#include "net/rule_list.h"
+#include "net/api/rule_list.h"
 #include "storage/base/random.h"
 #include "storage/query/pins.h"
 #include "storage/relevance/text_parts.h"

@@ -1,7 +1,7 @@
 // Named collections on a single node. tests/daemon/cluster has the same on real clusters.
 #include <string>
 
-#include "net/rule_list.h"
+#include "net/api/rule_list.h"
 #include "tests/daemon/api/api_fixture.h"
 #include "tests/support/signed_key.h"
 

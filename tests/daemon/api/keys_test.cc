@@ -2,7 +2,7 @@
 #include <string>
 #include <vector>
 
-#include "net/search_key.h"
+#include "net/api/search_key.h"
 #include "tests/daemon/api/shop_fixture.h"
 
 namespace trifecta::test {

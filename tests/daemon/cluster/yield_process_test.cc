@@ -2,7 +2,7 @@
 #include <filesystem>
 #include <string>
 
-#include "net/collection_settings.h"
+#include "net/api/collection_settings.h"
 #include "tests/daemon/cluster/node_process.h"
 #include "tests/support/catch.h"
 #include "tests/support/daemon_process.h"

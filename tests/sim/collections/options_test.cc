@@ -1,5 +1,5 @@
 // Settings and synonyms that change concurrently, over bad links and beside a failed node.
-#include "net/lasting_lists.h"
+#include "net/api/lasting_lists.h"
 #include "storage/base/text.h"
 #include "tests/sim/collections/sim_collections.h"
 #include "tests/sim/sim_cluster.h"

@@ -1,4 +1,4 @@
-#include "net/secret_file.h"
+#include "net/api/secret_file.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "net/rule_list.h"
+#include "net/api/rule_list.h"
 
 #include <algorithm>
 #include <span>

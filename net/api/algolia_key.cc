@@ -1,12 +1,12 @@
-#include "net/algolia_key.h"
+#include "net/api/algolia_key.h"
 
 #include <algorithm>
 #include <charconv>
 #include <utility>
 #include <vector>
 
-#include "net/algolia_name.h"
-#include "net/search_key.h"
+#include "net/api/algolia_name.h"
+#include "net/api/search_key.h"
 #include "storage/base/ascii.h"
 #include "storage/base/text.h"
 #include "storage/json/json.h"

@@ -1,4 +1,4 @@
-#include "net/language_setting.h"
+#include "net/api/language_setting.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,12 +1,12 @@
 // Algolia's secured API keys: the Base64 of a hexadecimal HMAC-SHA256 and the URL-encoded
-// parameters that it signs. net/search_key.h verifies them.
+// parameters that it signs. net/api/search_key.h verifies them.
 #pragma once
 
 #include <optional>
 #include <string>
 #include <string_view>
 
-#include "net/grant.h"
+#include "net/api/grant.h"
 #include "net/url.h"
 #include "storage/base/status.h"
 

@@ -1,10 +1,10 @@
-#include "net/algolia_setting.h"
+#include "net/api/algolia_setting.h"
 
 #include <algorithm>
 #include <utility>
 #include <variant>
 
-#include "net/algolia_name.h"
+#include "net/api/algolia_name.h"
 #include "storage/base/ascii.h"
 #include "storage/base/text.h"
 #include "storage/record/fields_setting.h"

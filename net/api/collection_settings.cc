@@ -1,11 +1,11 @@
-#include "net/collection_settings.h"
+#include "net/api/collection_settings.h"
 
 #include <algorithm>
 #include <charconv>
 #include <optional>
 #include <utility>
 
-#include "net/half_life.h"
+#include "net/api/half_life.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
 #include "storage/json/json_source.h"

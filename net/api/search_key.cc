@@ -1,4 +1,4 @@
-#include "net/search_key.h"
+#include "net/api/search_key.h"
 
 #include <algorithm>
 #include <functional>
@@ -6,8 +6,8 @@
 #include <utility>
 #include <variant>
 
-#include "net/algolia_key.h"
-#include "net/secret_file.h"
+#include "net/api/algolia_key.h"
+#include "net/api/secret_file.h"
 #include "storage/base/text.h"
 #include "storage/json/json.h"
 

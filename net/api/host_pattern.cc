@@ -1,4 +1,4 @@
-#include "net/host_pattern.h"
+#include "net/api/host_pattern.h"
 
 #include <cstddef>
 

@@ -13,7 +13,7 @@
 #include <string_view>
 #include <vector>
 
-#include "net/grant.h"
+#include "net/api/grant.h"
 #include "net/tls/hmac.h"
 #include "storage/base/mutex.h"
 #include "storage/base/status.h"
@@ -48,7 +48,7 @@ class SearchKeys {
   // `expires` is in seconds since 1970. The strings of `scope` are valid UTF-8.
   std::string Sign(std::optional<uint64_t> expires, const SearchScope& scope = {}) const;
 
-  // Also takes Algolia's secured keys (net/algolia_key.h).
+  // Also takes Algolia's secured keys (net/api/algolia_key.h).
   // `now` is in seconds since 1970. An error says why the key is invalid, and never quotes it.
   Result<GrantPtr> Verify(std::string_view key, uint64_t now) const;
 

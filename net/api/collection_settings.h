@@ -13,8 +13,8 @@
 #include <string_view>
 #include <vector>
 
-#include "net/algolia_setting.h"
-#include "net/language_setting.h"
+#include "net/api/algolia_setting.h"
+#include "net/api/language_setting.h"
 #include "net/protocol_version.h"
 #include "storage/base/key.h"
 #include "storage/json/json.h"

@@ -1,4 +1,4 @@
-#include "net/algolia_name.h"
+#include "net/api/algolia_name.h"
 
 #include "net/tls/hmac.h"
 #include "storage/base/ascii.h"

@@ -1,10 +1,10 @@
-#include "net/lasting_lists.h"
+#include "net/api/lasting_lists.h"
 
 #include <algorithm>
 #include <utility>
 #include <vector>
 
-#include "net/collection_settings.h"
+#include "net/api/collection_settings.h"
 #include "storage/record/field_path.h"
 #include "storage/record/fields_setting.h"
 
