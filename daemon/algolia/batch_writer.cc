@@ -6,7 +6,7 @@
 
 #include "daemon/admin/cluster_snapshot.h"
 #include "daemon/algolia/plan.h"
-#include "daemon/api/bulk_writer.h"
+#include "daemon/api/bulk/bulk_writer.h"
 #include "daemon/api/parameters.h"
 #include "net/api/algolia_name.h"
 #include "storage/base/remembered.h"

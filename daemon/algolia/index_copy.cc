@@ -8,7 +8,7 @@
 
 #include "daemon/algolia/attributes.h"
 #include "daemon/algolia/handlers.h"
-#include "daemon/api/bulk_writer.h"
+#include "daemon/api/bulk/bulk_writer.h"
 #include "daemon/api/current_weight.h"
 #include "daemon/api/entry_pages.h"
 #include "daemon/catalog/unpublished.h"

@@ -9,7 +9,7 @@
 #include "daemon/algolia/filters.h"
 #include "daemon/algolia/handlers.h"
 #include "daemon/algolia/plan.h"
-#include "daemon/api/bulk_writer.h"
+#include "daemon/api/bulk/bulk_writer.h"
 #include "daemon/api/entry_pages.h"
 #include "net/api/algolia_key.h"
 #include "storage/base/text.h"

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "daemon/api/bulk_reader.h"
+#include "daemon/api/bulk/bulk_reader.h"
 #include "daemon/api/decompressing_reader.h"
 
 namespace {

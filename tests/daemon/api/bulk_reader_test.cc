@@ -1,4 +1,4 @@
-#include "daemon/api/bulk_reader.h"
+#include "daemon/api/bulk/bulk_reader.h"
 
 #include "daemon/api/decompressing_reader.h"
 #include "net/limits.h"

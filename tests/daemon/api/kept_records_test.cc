@@ -2,7 +2,7 @@
 #include <string>
 #include <string_view>
 
-#include "daemon/api/upload_reader.h"
+#include "daemon/api/bulk/upload_reader.h"
 #include "storage/json/json_source.h"
 #include "tests/daemon/api/shop_fixture.h"
 

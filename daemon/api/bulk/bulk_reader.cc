@@ -1,4 +1,4 @@
-#include "daemon/api/bulk_reader.h"
+#include "daemon/api/bulk/bulk_reader.h"
 
 #include <algorithm>
 #include <cassert>

@@ -8,12 +8,12 @@
 #include <utility>
 #include <vector>
 
-#include "daemon/api/bulk_reader.h"
+#include "daemon/api/bulk/bulk_reader.h"
+#include "daemon/api/bulk/trial_fields.h"
+#include "daemon/api/bulk/upload_reader.h"
 #include "daemon/api/collection_request.h"
 #include "daemon/api/entry_pages.h"
 #include "daemon/api/parameters.h"
-#include "daemon/api/trial_fields.h"
-#include "daemon/api/upload_reader.h"
 #include "net/limits.h"
 #include "storage/base/decay.h"
 #include "storage/base/text.h"

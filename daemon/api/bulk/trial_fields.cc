@@ -1,4 +1,4 @@
-#include "daemon/api/trial_fields.h"
+#include "daemon/api/bulk/trial_fields.h"
 
 #include "net/api/collection_settings.h"
 #include "storage/base/text.h"

@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/api/bulk_body.h"
+#include "daemon/api/bulk/bulk_body.h"
 #include "net/limits.h"
 #include "storage/base/entry.h"
 #include "storage/base/status.h"

@@ -1,4 +1,4 @@
-#include "daemon/api/upload_reader.h"
+#include "daemon/api/bulk/upload_reader.h"
 
 #include <algorithm>
 #include <chrono>
@@ -6,7 +6,7 @@
 #include <string_view>
 #include <utility>
 
-#include "daemon/api/bulk_body.h"
+#include "daemon/api/bulk/bulk_body.h"
 #include "storage/base/ascii.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/api/bulk_reader.h"
+#include "daemon/api/bulk/bulk_reader.h"
 #include "daemon/api/bulk_window.h"
 #include "daemon/api/write_call.h"
 #include "daemon/coordinator/coordinator.h"

@@ -1,4 +1,4 @@
-#include "daemon/api/bulk_writer.h"
+#include "daemon/api/bulk/bulk_writer.h"
 
 #include <algorithm>
 #include <memory>

@@ -1,4 +1,4 @@
-#include "daemon/api/bulk_body.h"
+#include "daemon/api/bulk/bulk_body.h"
 
 #include <algorithm>
 #include <utility>
