@@ -63,6 +63,7 @@ if(TRIFECTA_TESTS)
   endif()
   trifecta_add_tests(storage "storage;storage/*" trifecta_storage ${test_timeout_seconds}
                      ${storage_tag})
+  trifecta_add_tests(records records trifecta_records ${test_timeout_seconds})
   trifecta_add_tests(net "net;net/*" trifecta_client ${test_timeout_seconds})
   trifecta_add_tests(replication "daemon/topology;daemon/replication;daemon/repair;daemon/update"
                      trifecta_replication ${test_timeout_seconds})

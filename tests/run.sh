@@ -5,8 +5,8 @@
 # Each fuzz target runs for this long here; `./dev fuzz` runs them for longer.
 fuzz_seconds=3
 # What `./dev check short` sanitizes: the layers that read mapped files and sockets, and every parser.
-short_targets=(storage_tests net_tests fuzz)
-short_layers='^(storage|net)$'
+short_targets=(storage_tests records_tests net_tests fuzz)
+short_layers='^(storage|records|net)$'
 passed=0
 failed=0
 failures=()

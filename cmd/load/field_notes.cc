@@ -11,7 +11,6 @@ namespace trifecta::cmd {
 namespace {
 
 std::string AdviceOnFinding(const Finding& finding) {
-  using Finding;
   switch (finding.kind) {
     case Finding::kRemark:
     case Finding::kLoss:

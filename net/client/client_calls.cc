@@ -5,8 +5,8 @@
 #include "net/url.h"
 #include "storage/base/text.h"
 #include "storage/json/json_source.h"
-#include "storage/json/known_members.h"
 #include "storage/record/entry_json.h"
+#include "storage/record/known_members.h"
 
 namespace trifecta::net {
 namespace {

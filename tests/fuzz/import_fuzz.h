@@ -9,7 +9,7 @@
 
 #include "storage/import/import_choice.h"
 
-namespace trifecta::net {
+namespace trifecta {
 
 inline void FuzzImport(const uint8_t* data, size_t size, std::optional<Layout::Form> form) {
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
@@ -34,4 +34,4 @@ inline void FuzzImport(const uint8_t* data, size_t size, std::optional<Layout::F
   }
 }
 
-}  // namespace trifecta::net
+}  // namespace trifecta

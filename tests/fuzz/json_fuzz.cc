@@ -4,8 +4,8 @@
 #include <cstdlib>
 
 #include "storage/json/json_source.h"
-#include "storage/json/known_members.h"
 #include "storage/record/entry_json.h"
+#include "storage/record/known_members.h"
 
 using trifecta::AppendJsonString;
 using trifecta::JsonValue;

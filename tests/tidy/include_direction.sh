@@ -5,6 +5,8 @@ set -euo pipefail
 cd "$(dirname "$0")/../.."
 protocols='daemon/topology daemon/replication daemon/catalog daemon/search daemon/repair daemon/update'
 store='storage storage/base storage/match storage/query'
+records='storage/base storage/json storage/record'
+files='storage/format storage/import'
 table="
 storage/base:
 storage/log: storage/base
@@ -20,35 +22,38 @@ storage/collect: storage/base storage/match storage/relevance storage/query stor
 storage/search: storage/base storage/match storage/relevance storage/query storage/scan storage/collect storage/index storage/memtable storage/tablet storage/view
 storage: storage/view storage/query storage/search storage/base storage/log storage/match storage/index storage/memtable storage/tablet
 storage/check: storage storage/index storage/base storage/log storage/memtable storage/tablet
+storage/json: storage/base
+storage/record: storage/base storage/json
+storage/format: storage/base storage/json
+storage/import: storage/base storage/json storage/record storage/format
 net/tls: storage/base
-net: storage/base net/tls
-net/http: storage/base net net/tls
-net/client: storage/base net net/tls
-net/peer: storage/base net net/tls net/http net/client
+net: storage/base storage/json net/tls
+net/api: $records net net/tls
+net/http: storage/base storage/json net net/api net/tls
+net/client: $records storage/format net net/api net/tls
+net/peer: storage/base storage/json net net/tls net/http net/client
 net/ring: storage/base net
-net/record: storage/base net
-net/table: storage/base net net/record
-net/file: storage/base net net/record net/table
 net/membership: storage/base net net/ring
 daemon/topology: storage/base net net/ring net/membership
-daemon/replication: $store net net/record net/ring daemon/topology
-daemon/catalog: $store net net/tls net/record net/ring daemon/topology daemon/replication
+daemon/replication: $store net $records net/api net/ring daemon/topology
+daemon/catalog: $store net net/tls $records net/api net/ring daemon/topology daemon/replication
 daemon/search: $store net net/ring daemon/topology daemon/replication
-daemon/update: $store net net/record daemon/topology daemon/replication daemon/catalog
+daemon/update: $store net $records net/api daemon/topology daemon/replication daemon/catalog
 daemon/repair: $store storage/log net net/ring daemon/topology daemon/replication daemon/catalog daemon/search
 daemon/upgrade: storage storage/base storage/log storage/tablet net net/ring
-daemon/config: storage/base net net/tls net/ring
-daemon/coordinator: $store storage/collect net net/record net/ring net/peer $protocols
+daemon/config: storage/base net net/api net/tls net/ring
+daemon/coordinator: $store storage/collect net $records net/api net/ring net/peer $protocols
 daemon/admin: $store net net/ring net/membership net/peer daemon/config daemon/coordinator $protocols
-daemon/cluster: $store net net/tls net/ring net/membership net/peer daemon/config daemon/coordinator daemon/admin $protocols
-daemon/api: $store net net/record net/table net/file net/http net/ring daemon/coordinator daemon/admin daemon/cluster daemon/api/visitors
-daemon/api/visitors: $store net net/http daemon/coordinator daemon/api
-daemon/algolia: $store net net/tls net/http net/record net/table daemon/catalog daemon/admin daemon/coordinator daemon/api daemon/api/visitors
+daemon/cluster: $store net net/api net/tls net/ring net/membership net/peer daemon/config daemon/coordinator daemon/admin $protocols
+daemon/api: $store net $records $files net/api net/http net/ring daemon/coordinator daemon/admin daemon/cluster daemon/api/visitors
+daemon/api/bulk: $store $records $files net net/api net/http daemon/coordinator daemon/admin daemon/api
+daemon/api/visitors: $store storage/json net net/api net/http daemon/coordinator daemon/api
+daemon/algolia: $store net net/tls net/http $records storage/format net/api daemon/catalog daemon/admin daemon/coordinator daemon/api daemon/api/bulk daemon/api/visitors
 daemon: $store storage/check net net/tls net/http net/client net/peer daemon/config daemon/coordinator daemon/admin daemon/cluster daemon/api daemon/api/visitors daemon/algolia daemon/upgrade
-cmd/cli: storage/base net net/tls net/client
-cmd/backup: storage/base net net/client
-cmd/load: storage/base net net/record net/table net/file net/client cmd/cli cmd/backup
-cmd: storage/base storage/query storage/check net net/record net/table net/file net/client cmd/cli cmd/backup cmd/load daemon/upgrade
+cmd/cli: storage/base storage/json net net/api net/tls net/client
+cmd/backup: $records net net/client
+cmd/load: storage/base net $records $files net/api net/client cmd/cli cmd/backup
+cmd: storage/base storage/query storage/check net $records $files net/api net/client cmd/cli cmd/backup cmd/load daemon/upgrade
 "
 
 # "FILE FOLDER INCLUDED-FOLDER" of each include of ours, held against the table.

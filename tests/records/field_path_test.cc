@@ -8,7 +8,7 @@
 #include "storage/json/json.h"
 #include "tests/support/catch.h"
 
-namespace trifecta::net {
+namespace trifecta {
 namespace {
 
 using Paths = std::vector<std::string>;
@@ -69,4 +69,4 @@ TEST_CASE("Text that is no JSON never grows when paths are removed") {
 }
 
 }  // namespace
-}  // namespace trifecta::net
+}  // namespace trifecta

@@ -1,4 +1,4 @@
-#include "storage/json/known_members.h"
+#include "storage/record/known_members.h"
 
 #include "storage/base/text.h"
 #include "storage/record/entry_member.h"

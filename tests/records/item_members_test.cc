@@ -11,7 +11,7 @@
 #include "tests/support/catch.h"
 #include "tests/support/member_samples.h"
 
-namespace trifecta::net {
+namespace trifecta {
 namespace {
 
 ItemMember UnlistedMember(size_t number, ItemMember::Type type) {
@@ -74,13 +74,13 @@ TEST_CASE("Every item member needs a text, and is refused by name if it is too l
 TEST_CASE("An item and a patch need the protocol of their newest member") {
   for (const ItemMember& member : kItemMembers) {
     CAPTURE(member.name);
-    CHECK(member.needs.protocol <= kProtocolVersion);
+    CHECK(member.needs.protocol <= net::kProtocolVersion);
     Item item{"7", "a"};
     item.Set(member, {test::MemberText(member, std::string(member.needs_above_bytes + 1, '1'))});
     CHECK(ProtocolNeedOf(item).feature == member.needs.feature);
     const auto removal = ParseItemPatch(StrCat("{\"", member.name, "\":null}"), "7");
     CHECK(ProtocolNeedOf(*removal->patch).protocol ==
-          std::max(member.needs.protocol, kUpdateProtocol));
+          std::max(member.needs.protocol, net::kUpdateProtocol));
   }
   CHECK(ProtocolNeedOf(Item{"7", "a", {}, {std::string(64, 't')}}).protocol == 1);
   CHECK(ProtocolNeedOf(Item{"7", "a", {}, {std::string(65, 't')}}).protocol == 3);
@@ -252,4 +252,4 @@ TEST_CASE("What a patch removes from a value does not count toward its limit") {
 }
 
 }  // namespace
-}  // namespace trifecta::net
+}  // namespace trifecta

@@ -11,7 +11,7 @@
 #include "storage/record/weight_column.h"
 #include "tests/support/catch.h"
 
-namespace trifecta::net {
+namespace trifecta {
 namespace {
 
 using Cells = std::vector<std::string>;
@@ -194,4 +194,4 @@ TEST_CASE("A weight that could be read in two ways is noted once, and a fraction
 }
 
 }  // namespace
-}  // namespace trifecta::net
+}  // namespace trifecta

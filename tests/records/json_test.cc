@@ -8,7 +8,7 @@
 #include "storage/record/entry_json.h"
 #include "tests/support/catch.h"
 
-namespace trifecta::net {
+namespace trifecta {
 namespace {
 
 std::string Quoted(std::string_view text) {
@@ -240,4 +240,4 @@ TEST_CASE("a byte order mark before a document is ignored") {
   CHECK_FALSE(ParseJson(mark).ok());
 }
 
-}  // namespace trifecta::net
+}  // namespace trifecta

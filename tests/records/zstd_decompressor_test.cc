@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "tests/net/decompressed.h"
+#include "tests/records/decompressed.h"
 #include "tests/support/catch.h"
 #include "tests/support/zstd.h"
 

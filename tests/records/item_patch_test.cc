@@ -2,7 +2,7 @@
 
 #include "tests/support/catch.h"
 
-namespace trifecta::net {
+namespace trifecta {
 namespace {
 
 TEST_CASE("a merge patch replaces, adds and removes members, and keeps the spelling of the rest") {
@@ -24,4 +24,4 @@ TEST_CASE("a patch that no item could take is rejected when it is parsed") {
 }
 
 }  // namespace
-}  // namespace trifecta::net
+}  // namespace trifecta

@@ -6,7 +6,7 @@
 #include "storage/record/entry_json.h"
 #include "tests/support/catch.h"
 
-namespace trifecta::net {
+namespace trifecta {
 namespace {
 
 // The object as a node would return it after storing it.
@@ -100,4 +100,4 @@ TEST_CASE("JSON source text is split only outside strings and nested values") {
   for (const char* none : {"", "[]", "[", "[1,", "[1,\"\\"}) CHECK(JsonParts(none).empty());
 }
 
-}  // namespace trifecta::net
+}  // namespace trifecta
