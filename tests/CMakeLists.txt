@@ -14,7 +14,7 @@ endif()
 # They keep NDEBUG, on which the size of a Mutex depends.
 if(TRIFECTA_TESTS AND CMAKE_BUILD_TYPE STREQUAL "Release")
   target_compile_options(trifecta_support PRIVATE -O1)
-  add_compile_options(-O1)
+  add_compile_options(-O1 -g0)  # a failed check names its own line
 endif()
 
 # A test that hangs is stopped after this many seconds. The longest takes a few seconds on an idle

@@ -43,7 +43,7 @@ start_stage() {
 # Waits for a stage, which counts as one test. Its output is shown only if it fails.
 await_stage() {
   local name=$1 log=build/test/${1//: /-}.log
-  if wait "${stage_processes[$name]}"; then
+  if with_progress "$name" "$log" wait "${stage_processes[$name]}"; then
     count 1 0
     report "$name" "$(tail -n 1 "$log")" ok
     return 0
@@ -67,12 +67,28 @@ when_idle() {
   "$@"
 }
 
+# Prints the seconds of each layer and the slowest cases, from a log of CTest. Cases run in parallel, so
+# the sum exceeds the time of the stage.
+report_times() {
+  echo "seconds by layer:"
+  sed -nE 's/^(\S+) += +([0-9.]+) sec\*proc \((.*)\)$/\2 \1 (\3)/p' "$1" | slowest_first 100
+  echo "slowest cases:"
+  sed -nE 's/^ *[0-9]+\/[0-9]+ Test +#[0-9]+: (.*[^.]) \.+[ *]+[A-Z].* ([0-9.]+) sec$/\2 \1/p' "$1" |
+    slowest_first 20
+}
+
+# Prints the N lines with the greatest first number.
+slowest_first() {
+  sort -rn | awk -v count="$1" 'NR <= count { seconds = $1; $1 = ""; printf "%6.0f s %s\n", seconds, $0 }'
+}
+
 # Runs the CTest tests of a preset, and counts each of them. Further arguments go to CTest.
 ctest_stage() {
   local preset=$1 log=build/test/$1-tests.log started=$SECONDS total bad skipped
   local jobs=$(($(nproc) + 2))  # many tests wait for a deadline, a peer or the disk
-  ctest --test-dir "build/$preset" -j "$jobs" --output-on-failure "${@:2}" >"$log" 2>&1 </dev/null ||
-    true
+  with_progress "$preset: tests" "$log" into_log "$log" \
+    ctest --test-dir "build/$preset" -j "$jobs" --output-on-failure "${@:2}" </dev/null || true
+  report_times "$log"
   read -r bad total < <(sed -nE 's/.*tests passed, ([0-9]+) tests failed out of ([0-9]+)/\1 \2/p' \
     "$log") || { bad=1 total=1; }
   mapfile -t skipped < <(sed -nE 's/^\s+[0-9]+ - (.*) \(Skipped\).*/\1/p' "$log")
@@ -97,7 +113,7 @@ layer_stages() {
 # Runs each fuzz target for a short time, and counts each of them.
 fuzz_stage() {
   local log=build/test/fuzz.log started=$SECONDS good bad
-  tests/fuzz/run.sh asan "$fuzz_seconds" >"$log" 2>&1 </dev/null || true
+  with_progress fuzz "$log" into_log "$log" tests/fuzz/run.sh asan "$fuzz_seconds" </dev/null || true
   good=$(grep -c '^ok' "$log") || true
   bad=$(grep -c '^FAILED' "$log") || true
   ((good + bad)) || bad=1
