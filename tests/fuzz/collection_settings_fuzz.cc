@@ -10,7 +10,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const auto json = ParseJson({reinterpret_cast<const char*>(data), size});
   if (!json.ok()) return 0;
   const auto values = ParseSettings(*json, true);
-  if (values.ok() && values->size() < SettingsOfJson(*json).size()) std::abort();
+  if (values.ok() && values->size() < trifecta::net::SettingsOfJson(*json).size()) std::abort();
   for (const auto type :
        {Setting::kString, Setting::kBoolean, Setting::kDuration, Setting::kObject}) {
     const Setting setting{"x", 'x', type, "", Setting::kAll, 4, "--x X", "", ""};

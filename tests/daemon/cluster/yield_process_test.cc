@@ -92,7 +92,8 @@ TEST_CASE("A node that was alone merges its collections by name, and its drops c
   net::SettingValues all;
   for (const net::Setting& setting : net::kSettings) all.emplace(setting.name, setting.example);
   all["fields"] = R"({"hidden":["cost"],"text":"name"})";  // `withheld` has only hidden paths
-  send(*tried, "PUT", "empty", WriteSettings(all, JsonWriter().BeginObject()).EndObject().Take());
+  send(*tried, "PUT", "empty",
+       net::WriteSettings(all, JsonWriter().BeginObject()).EndObject().Take());
   send(*tried, "PUT", "empty/synonyms", R"({"synonyms":[["a","b"]]})");
   const std::string pins = R"({"pins":[{"query":"a","ids":["1"]}]})";
   send(*tried, "PUT", "empty/pins", pins);
@@ -100,7 +101,7 @@ TEST_CASE("A node that was alone merges its collections by name, and its drops c
   CHECK(Get(*cluster, "/api/v1/collections/shop/search?values=true") ==
         R"({"results":["desk","lamp"],"values":[7,null]})");
   CHECK(Get(*cluster, "/api/v1/collections/shop/export?blocked=true") == "rude\n");
-  CHECK(SettingsOfJson(*ParseJson(Get(*cluster, "/api/v1/collections/empty"))) == all);
+  CHECK(net::SettingsOfJson(*ParseJson(Get(*cluster, "/api/v1/collections/empty"))) == all);
   CHECK(Get(*cluster, "/api/v1/collections/empty/pins") == pins);
   CHECK(Get(*cluster, "/api/v1/collections/empty/synonyms") == R"({"synonyms":[["a","b"]]})");
   CHECK(joined->Stop().status == 0);
