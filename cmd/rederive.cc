@@ -30,12 +30,6 @@ void WarnOfFailures(const JsonValue& errors, Output* out) {
   }
 }
 
-void PrintNotesOf(std::string_view preview, Output* out) {
-  const Result<JsonValue> notes = ParseJson(JsonMember(preview, "notes"));
-  for (size_t i = 0; notes.ok() && i < notes->array().size(); ++i)
-    out->Note("note: " + Escaped(notes->array()[i].string()));
-}
-
 // The last report, once it is done.
 Result<std::string> PollDerivation(Context& context, const std::string& name) {
   constexpr std::chrono::milliseconds kPauseMin{50}, kPauseMax{1000};
@@ -69,29 +63,43 @@ Result<std::string> PollDerivation(Context& context, const std::string& name) {
 
 }  // namespace
 
+void PrintNotesOf(std::string_view preview, Output* out) {
+  const Result<JsonValue> notes = ParseJson(JsonMember(preview, "notes"));
+  for (size_t i = 0; notes.ok() && i < notes->array().size(); ++i)
+    out->Note("note: " + Escaped(notes->array()[i].string()));
+}
+
+std::optional<int> RefuseDoubt(std::string_view preview, Output* out) {
+  const Result<JsonValue> doubt = ParseJson(JsonMember(preview, "doubt"));
+  if (!doubt.ok() || doubt->is_null()) return std::nullopt;
+  return out->Fail({kExitRefused, "invalid_collection", Escaped(doubt->string()), ""});
+}
+
+int ReportDryRun(std::string_view preview, Output* out) {
+  const uint64_t failed = ParseDecimal<uint64_t>(JsonMember(preview, "rejected")).value_or(0);
+  if (const Result<JsonValue> errors = ParseJson(JsonMember(preview, "errors"));
+      errors.ok() && !out->json()) {
+    WarnOfFailures(*errors, out);
+    out->Note(StrCat("nothing was changed; of the first stored items, ", Thousands(failed),
+                     " would fail"));
+  }
+  return failed > 0 ? kExitPartial : kExitDone;
+}
+
 int PreviewFields(Context& context, const std::string& name, const std::string& fields) {
   Output& out = context.out();
   const Result<std::string> preview = context.client().Preview(name, fields);
   if (!preview.ok()) return context.FailCall();
-  const auto part = [&preview](std::string_view member) {
-    Result<JsonValue> json = ParseJson(JsonMember(*preview, member));
-    return json.ok() ? std::move(*json) : JsonValue();
-  };
-  if (const JsonValue doubt = part("doubt"); !doubt.is_null())
-    return out.Fail({kExitRefused, "invalid_collection", Escaped(doubt.string()), ""});
-  const uint64_t failed = part("rejected").number();
+  if (const std::optional<int> refused = RefuseDoubt(*preview, &out)) return *refused;
   if (out.json()) {
     out.Data(*preview + "\n");
-    return failed > 0 ? kExitPartial : kExitDone;
+  } else {
+    for (const std::string_view item : JsonParts(JsonMember(*preview, "items")))
+      out.Json(StrCat(item, '\n'));
+    out.Flush();
+    PrintNotesOf(*preview, &out);
   }
-  for (const std::string_view item : JsonParts(JsonMember(*preview, "items")))
-    out.Json(StrCat(item, '\n'));
-  out.Flush();
-  WarnOfFailures(part("errors"), &out);
-  PrintNotesOf(*preview, &out);
-  out.Note(
-      StrCat("nothing was changed; of the first stored items, ", Thousands(failed), " would fail"));
-  return failed > 0 ? kExitPartial : kExitDone;
+  return ReportDryRun(*preview, &out);
 }
 
 void NoteOnFields(Context& context, const std::string& name, const std::string& fields) {

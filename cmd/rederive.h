@@ -1,11 +1,20 @@
-// The options of `collection set NAME fields`: a preview, and the wait for the stored items.
+// What commands that change the fields share: a preview, and the wait for the stored items.
 #pragma once
 
+#include <optional>
 #include <string>
+#include <string_view>
 
 #include "cmd/cli/command.h"
 
 namespace trifecta::cmd {
+
+// These three take the response of a preview.
+void PrintNotesOf(std::string_view preview, Output* out);
+// Fails, and returns the exit status, if no collection would take the fields.
+std::optional<int> RefuseDoubt(std::string_view preview, Output* out);
+// Says which items would fail. Returns the exit status.
+int ReportDryRun(std::string_view preview, Output* out);
 
 // Prints what `fields` make of the stored records. Returns the exit status.
 int PreviewFields(Context& context, const std::string& name, const std::string& fields);

@@ -107,6 +107,7 @@ int RunRestore(Context& context);
 int RunCollectionList(Context& context);
 int RunCollectionCreate(Context& context);
 int RunCollectionSet(Context& context);
+int RunCollectionFields(Context& context);
 int RunSynonyms(Context& context);
 int RunPins(Context& context);
 int RunMisses(Context& context);

@@ -162,6 +162,14 @@ constexpr OptionSpec kSetOptions[] = {
     kProgressOption,
 };
 
+constexpr OptionSpec kFieldsOptions[] = {
+    {"--add", "ROLE=COLUMN", "give a column a role, such as details=author; may be repeated", ""},
+    {"--remove", "ROLE=COLUMN", "take a role from a column; may be repeated", ""},
+    {"--no-wait", "", "return before the stored items follow the change", ""},
+    {"--dry-run", "", "print the table after the change, but change nothing", ""},
+    kProgressOption,
+};
+
 constexpr OptionSpec kDropOptions[] = {
     {"--yes", "", "do not ask for confirmation", ""},
 };
@@ -458,6 +466,12 @@ constexpr CommandSpec kCommands[] = {
      "trifecta collection set shop ranking relevance\n"
      R"(trifecta collection set shop fields '{"id":"sku","text":"name"}' --rederive)",
      3, 3, ArgumentKind::kCollection, kSetOptions, RunCollectionSet},
+    {"collection fields", "NAME", "show or change the roles of a collection's columns",
+     "The roles are the members of the setting fields: id, text, weight, order, aliases, tags, "
+     "exact, split, details, search, location, expires, value, hidden and discard. After a change, "
+     "the nodes derive the stored items again from their records.",
+     "trifecta collection fields shop --add details=brand --add hidden=cost", 1, 1,
+     ArgumentKind::kCollection, kFieldsOptions, RunCollectionFields},
     {"collection show",
      "NAME",
      "show a collection's settings and size",

@@ -52,7 +52,7 @@ std::string AdviceOnFinding(const Finding& finding) {
     case Finding::kPublicValue:
       return "to keep them private, use --update --records";
     case Finding::kUnpublished:
-      return StrCat("to filter by it, add --tag-field ", ShellWord(finding.column));
+      return StrCat("or to filter by it, add --tag-field ", ShellWord(finding.column));
   }
   return "";
 }
@@ -156,13 +156,27 @@ ListKind RefuseUnfitInput(std::string_view name, const FieldChoice& choice,
   return kind;
 }
 
-void ReportChoice(const FieldChoice& choice, bool leaves_columns_out, const LoadOptions& options,
-                  ListKind* kind) {
-  for (const Finding& note : choice.notes) kind->AddNote(Escaped(WithAdvice(note)));
+bool ShowsRoleTable(const FieldChoice& choice, const LoadOptions& options) {
+  return options.target.history.creates && options.op == net::BulkOp::kAdd &&
+         !options.prints_json && (choice.fields.has_records() || choice.fields.has_policy());
+}
+
+void ReportChoice(const FieldChoice& choice, const RecordSample& sample, bool leaves_columns_out,
+                  const LoadOptions& options, ListKind* kind) {
+  for (const Finding& note : choice.notes) {
+    const std::string sentence = Escaped(WithAdvice(note));
+    note.kind == Finding::kUnpublished ? kind->warnings.push_back(sentence)
+                                       : kind->AddNote(sentence);
+  }
   kind->chosen = SettingOfFields(choice.fields);
   if (choice.is_recalled || options.op != net::BulkOp::kAdd) return;
   kind->setting = kind->chosen;
   kind->unsearched = choice.unsearched;
+  for (const SampledColumn& column : sample.columns()) {
+    const std::vector<std::string> examples = sample.ExamplesOf(column);
+    if (ShowsRoleTable(choice, options) && (!column.name.empty() || column.filled > 0))
+      kind->columns.push_back({column.field, examples.empty() ? "" : examples[0]});
+  }
   if (!choice.unread_location.empty()) {
     Fields located;
     located.members[kLocationMember] = choice.unread_location;

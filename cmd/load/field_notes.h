@@ -35,9 +35,12 @@ std::string WithAdvice(const Finding& finding);
 ListKind RefuseUnfitInput(std::string_view name, const FieldChoice& choice,
                           std::string_view columns);
 
+// Whether the load prints a RoleTable of the choice, in place of sentences.
+bool ShowsRoleTable(const FieldChoice& choice, const LoadOptions& options);
+
 // Gives `kind` the notes and the setting of a choice without a doubt.
-void ReportChoice(const FieldChoice& choice, bool leaves_columns_out, const LoadOptions& options,
-                  ListKind* kind);
+void ReportChoice(const FieldChoice& choice, const RecordSample& sample, bool leaves_columns_out,
+                  const LoadOptions& options, ListKind* kind);
 
 // In a load without --items, notes what that flag would read differently. `names` are the input's
 // fields in order, and `weight` is the chosen one.

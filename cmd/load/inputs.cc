@@ -99,10 +99,11 @@ void Inputs::Remember(const ListKind& kind) {
 void Inputs::Tell(const BegunInput& begun) {
   // Said once of files that are alike, since there may be thousands of them.
   const std::string& kind = begun.kind.name;
-  const std::string& note = begun.kind.note;
+  std::vector<std::string> notes = begun.kind.warnings;
+  if (!begun.kind.note.empty()) notes.push_back(begun.kind.note);
   const bool tells = !kind.empty() && kind != told_;
   told_ = kind;
-  if ((!tells && note.empty()) || told_count_ > kToldMax) return;
+  if ((!tells && notes.empty()) || told_count_ > kToldMax) return;
   if (++told_count_ > kToldMax) {
     told_lines_.emplace_back("note: further inputs are not reported");
     return;
@@ -110,9 +111,16 @@ void Inputs::Tell(const BegunInput& begun) {
   if (tells) told_lines_.push_back(StrCat(NameOf(begun), ": ", kind));
   if (tells && (begun.kind.is_table || options_.fields.items || begun.kind.fields.items))
     notes_.push_back(told_lines_.back());
-  if (note.empty()) return;
-  notes_.push_back(StrCat(NameOf(begun), ": ", note));
-  told_lines_.push_back("note: " + notes_.back());
+  if (tells && !begun.kind.columns.empty() && setting_.empty()) {
+    told_lines_.back() =
+        StrCat(NameOf(begun), ": ", begun.kind.brief_name, '\n',
+               RoleTable(begun.kind.columns, FieldsOfSetting(begun.kind.setting)).Format());
+    told_lines_.back().pop_back();
+  }
+  for (const std::string& note : notes) {
+    notes_.push_back(StrCat(NameOf(begun), ": ", note));
+    told_lines_.push_back("note: " + notes_.back());
+  }
 }
 
 Result<BegunInput> Inputs::Take(size_t index) {

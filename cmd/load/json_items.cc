@@ -195,13 +195,14 @@ std::optional<JudgedJson> JudgeJsonItems(JsonValues values, const JsonInput& inp
   }
   if (const size_t at = kind.name.find("objects"); is_native && at != std::string::npos)
     kind.name.replace(at, std::string_view("objects").size(), "items");
+  kind.brief_name = kind.name;
   kind.name += "; " + DescribeMembers(shown);
   kind.items = true;
   const std::vector<std::string> unread = UnreadMembers(sample, shown, is_native, is_dump);
-  if (!unread.empty())
+  if (!unread.empty() && !ShowsRoleTable(choice, options))
     kind.AddNote(
         StrCat("members that are ", FateOfUnread(shown), ": ", ListAtMost(unread, kJudgedLines)));
-  if (!is_dump) ReportChoice(choice, !unread.empty(), options, &kind);
+  if (!is_dump) ReportChoice(choice, sample, !unread.empty(), options, &kind);
   if (is_native) {
     if (kind.fields.weight.empty() && sample.Find("weight") != nullptr)
       kind.fields.weight = kNoWeightField;

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "cmd/load/load_job.h"
+#include "cmd/load/role_table.h"
 #include "storage/format/file_text.h"
 #include "storage/import/json_layout.h"
 
@@ -41,10 +42,12 @@ struct ListKind {
   RecordRules fields;                      // with kJson or kNdjson: the user's, or the usual ones
   std::optional<TablePlan> table;          // with kCsv
   WeightColumn weights;                    // with kLines or kCounts
-  std::string setting;     // `fields` for a collection that remembers this input; may be empty
-  std::string chosen;      // the same, even if the collection's own were recalled
-  std::string unsearched;  // see UnsearchedColumn
-  bool reads_dumped_records = false;  // the fields apply to the records in the lines of a dump
+  std::string setting;  // `fields` for a collection that remembers this input; may be empty
+  std::string chosen;   // the same, even if the collection's own were recalled
+  std::vector<ColumnExample> columns;  // empty unless ShowsRoleTable
+  std::string brief_name;              // then: `name` without the roles
+  std::string unsearched;              // see UnsearchedColumn
+  bool reads_dumped_records = false;   // the fields apply to the records in the lines of a dump
   std::vector<std::string> sampled_members;  // sorted; empty unless later objects may have others
   bool is_table = false;                     // also if it is refused
   bool keeps_marks = false;                  // a word may begin with U+FEFF, as in a dump
@@ -56,9 +59,10 @@ struct ListKind {
   // With a refusal: the shell command that makes a list of it, "cut -f1 %", where % is the file;
   // may be empty.
   std::string command;
-  std::string flags;   // or the flags that make it load, each after a space
-  std::string advice;  // another way, as a sentence; may be empty
-  std::string note;    // on a list that may not be what the user wants; may be empty
+  std::string flags;                  // or the flags that make it load, each after a space
+  std::string advice;                 // another way, as a sentence; may be empty
+  std::vector<std::string> warnings;  // each gets a line of its own
+  std::string note;                   // on a list that may not be what the user wants; may be empty
 
   Layout layout() const {
     return {table                         ? Layout::kTable

@@ -138,20 +138,16 @@ bool LoadFields::Store() {
   return true;
 }
 
-void LoadFields::Describe(std::string_view item) const {
+void LoadFields::DescribeVisible(const ItemObject& first) const {
   constexpr size_t kListedMax = 30;
-  if (!options_.target.history.creates || chosen_.empty()) return;
-  const Result<ItemObject> first = ParseItemObject(item);
-  // The API's own items show all that they have.
-  if (!first.ok() || (RecordOf(first->item).empty() && !options_.fields.has_policy())) return;
   RecordRules fields = *Mapping{chosen_, false, true}.Parse();
   const Veil veil({chosen_, false, true}, true);
-  const Value body = EncodeItem(first->item);
-  Item shown = veil.Cover(ItemView(first->item.id, body.bytes())).value_or(first->item);
+  const Value body = EncodeItem(first.item);
+  Item shown = veil.Cover(ItemView(first.item.id, body.bytes())).value_or(first.item);
   SetOrigin({}, "", &shown);
   shown.set_field(kDetailNamesField, "");
   note_("visitors see the first item as " +
-        Escaped(ItemJson({shown, veil.hides_weights() ? std::nullopt : first->weight})));
+        Escaped(ItemJson({shown, veil.hides_weights() ? std::nullopt : first.weight})));
   if (!options_.target.names_details && (veil.hides_any() || !fields.search.empty()))
     fields.members[kDetailsMember].clear();
   std::vector<std::string> labels;
@@ -164,16 +160,22 @@ void LoadFields::Describe(std::string_view item) const {
   note_(fields.whole_record
             ? StrCat("visitors can see every column", veil.hides_any() ? " that is not hidden" : "")
             : "visitors can see only " + ListAtMost(labels, kListedMax));
-  if (!fields.has_records()) return;
+}
+
+void LoadFields::Describe(std::string_view item) const {
+  if (!options_.target.history.creates || chosen_.empty()) return;
+  const Result<ItemObject> first = ParseItemObject(item);
+  // The API's own items show all that they have.
+  if (!first.ok() || (RecordOf(first->item).empty() && !options_.fields.has_policy())) return;
+  // A person has seen the table of the roles.
+  if (options_.prints_json) DescribeVisible(*first);
+  if (!Mapping{chosen_, false, true}.Parse()->has_records()) return;
   std::string note = "each item keeps its whole record, so the fields can change later";
   if (!unsearched_.empty()) {
-    std::string list;
-    AppendJsonStrings(&list, std::vector{unsearched_});
     StrAppend(&note, "; to search '", Escaped(unsearched_),
               "' or another column without the file (visitors do not see it, but can guess it), "
-              "run:\n  trifecta collection set ",
-              context_.settings().collection, " fields ",
-              PrintedShellWord(WithMember(chosen_, "search", list)), " --rederive",
+              "run:\n  trifecta collection fields ",
+              context_.settings().collection, " --add ", PrintedShellWord("search=" + unsearched_),
               options_.cluster_options);
   }
   note_(std::move(note));

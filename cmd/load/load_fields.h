@@ -45,6 +45,7 @@ class LoadFields {
   std::string SettingOver(std::string_view stored) const;
   // Null if nothing changes.
   SettingsFor Changes() const;
+  void DescribeVisible(const ItemObject& first) const;
   bool StopsDeriving(std::string_view stored) const;
 
   Context& context_;

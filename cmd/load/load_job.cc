@@ -606,6 +606,7 @@ class LoadJob final : RecordParser::Sink {
 
 int RunLoadJob(Context& context, const LoadOptions& options) {
   LoadOptions all = options;
+  all.prints_json = context.out().json();
   all.target = FindLoadTarget(context.client(), context.settings().collection, options);
   all.fields.splits_all = all.target.splits_tags;
   all.fields.names_details = all.target.names_details;

@@ -68,7 +68,7 @@ struct LoadOptions {
   std::string rejects;      // a file for rejected lines; empty: none
   bool continues = false;   // the file has those of the lines before `start_line`: keep them
   uint64_t start_line = 1;  // of the first file; of JSON that is not by line, the number of a word
-  bool dry_run = false;
+  bool dry_run = false, prints_json = false;
   bool awaits_index = true;
   ProgressKind progress = ProgressKind::kAuto;
   bool terse = false;           // the summary is that of add and del

@@ -43,15 +43,20 @@ Fields LabelsOf(const TablePlan& plan) {
   return labels;
 }
 
-std::string DescribeSkipped(const TablePlan& plan) {
-  constexpr size_t kNamedMax = 30;
-  const TableShape& shape = plan.shape;
+std::string DescribeHeader(const TableShape& shape) {
   std::string text = shape.has_header ? "" : "; no header";
   if (shape.lines_above > 0) {
     StrAppend(&text, "; skipped ", Thousands(shape.lines_above),
               shape.lines_above == 1 ? " line" : " lines", " above the ",
               shape.has_header ? "header" : "table");
   }
+  return text;
+}
+
+std::string DescribeSkipped(const TablePlan& plan) {
+  constexpr size_t kNamedMax = 30;
+  const TableShape& shape = plan.shape;
+  std::string text = DescribeHeader(shape);
   std::vector<std::string> unused, discarded;
   for (const size_t index : plan.Unused()) {
     const bool stays = !AnyCovers(plan.fields.discarded_paths(), shape.columns[index].name);
@@ -128,6 +133,8 @@ std::optional<ListKind> RecogniseTable(std::string_view lines, std::string_view 
                                        const LoadOptions& options, const TextOrigin& origin) {
   const RecordRules& fields = options.fields;
   TableHints hints{.names = fields.Names(), .items = fields.items};
+  hints.fears_lines =
+      fields.items || (options.target.collection && options.target.collection->has_items());
   // UTF-16 is what Excel writes for "Unicode Text".
   if (IsNamedTable(file_name) || origin.encoding == "UTF-16") {
     hints.evidence = TableHints::kFileName;
@@ -148,12 +155,14 @@ std::optional<ListKind> RecogniseTable(std::string_view lines, std::string_view 
   if (!shape) return std::nullopt;
   FieldChoice choice{fields};
   TablePlan plan;
+  std::optional<RecordSample> sample;
   if (chooses) {
     ChosenTable chosen = ChooseTable(
         std::move(*shape), {lines, origin.reread ? origin.reread() : nullptr, origin.opened},
         fields, history, use);
     choice = std::move(chosen.choice);
     plan = std::move(chosen.plan);
+    sample = std::move(chosen.sample);
   } else {
     RecordRules of_words = fields;
     of_words.keeps_records = false;
@@ -198,7 +207,8 @@ std::optional<ListKind> RecogniseTable(std::string_view lines, std::string_view 
     kind.note = "no weights are loaded; to use a column of numbers, name it with --weight-field";
   }
   const std::vector<std::string> names = plan.shape.Names();
-  if (chooses) ReportChoice(choice, !plan.Unused().empty(), options, &kind);
+  kind.brief_name = Escaped(name + DescribeHeader(plan.shape));
+  if (sample) ReportChoice(choice, *sample, !plan.Unused().empty(), options, &kind);
   if (!chooses) NoteItemsFlag(names, plan.weight ? names[*plan.weight] : "", options, &kind);
   kind.table = std::move(plan);
   return kind;

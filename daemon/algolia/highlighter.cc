@@ -10,6 +10,7 @@
 #include "storage/match/fold_table.h"
 #include "storage/match/graphemes.h"
 #include "storage/match/letter_kinds.h"
+#include "storage/record/markup.h"
 
 namespace trifecta::daemon::algolia {
 namespace {
@@ -51,9 +52,20 @@ Highlighter::Highlighter(const Query& query, const storage::TermQuery& terms, Re
       tag_bytes_(EscapedSizeOf(query.pre_tag) + EscapedSizeOf(query.post_tag)),
       matcher_(terms.parsed.get(), terms.typos.allowed) {}
 
+Highlighter::Pieces Highlighter::MarkOutsideTags(std::string_view text) {
+  if (!HasMarkup(text)) return matcher_.Mark(text);
+  blanked_ = WithBlankedMarkup(text);
+  pieces_.clear();
+  for (const std::string_view piece : matcher_.Mark(blanked_)) {
+    pieces_.push_back(text.substr(0, piece.size()));
+    text.remove_prefix(piece.size());
+  }
+  return pieces_;
+}
+
 void Highlighter::Append(std::string_view text, size_t words, std::string* json) {
   if (is_refused_) return void(json->append("{}"));
-  const Pieces pieces = matcher_.Mark(text);
+  const Pieces pieces = MarkOutsideTags(text);
   const bool is_snippet = words != Attributes::kWhole;
   const std::string_view shown = is_snippet ? SnippetOf(text, pieces, words) : text;
   // The tags can make it hundreds of times as long as the text, so they are charged beforehand.
@@ -90,7 +102,7 @@ void Highlighter::Append(std::string_view text, size_t words, std::string* json)
 
 std::string_view Highlighter::Mark(std::string_view text) {
   marked_.clear();
-  AppendMarked(matcher_.Mark(text), text);
+  AppendMarked(MarkOutsideTags(text), text);
   return marked_;
 }
 

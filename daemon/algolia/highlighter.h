@@ -38,6 +38,7 @@ class Highlighter {
   using Pieces = std::span<const std::string_view>;  // of a text; every second one matched
 
   // Up to `words` words of `text`, which include the beginning of the first match.
+  Pieces MarkOutsideTags(std::string_view text);
   std::string_view SnippetOf(std::string_view text, Pieces pieces, size_t words);
   // Appends to `marked_` what `shown` has of the pieces.
   void AppendMarked(Pieces pieces, std::string_view shown);
@@ -48,7 +49,8 @@ class Highlighter {
   const size_t tag_bytes_;  // of both tags, in JSON
   storage::ItemMatcher matcher_;
   bool is_refused_ = false;  // the rest of the hit is then not matched
-  std::string marked_;
+  std::string marked_, blanked_;
+  std::vector<std::string_view> pieces_;
   std::vector<std::string_view> words_;
 };
 

@@ -98,7 +98,7 @@ Status FileText::Convert(Result<ByteSource> converted, Conversion conversion) {
 Status FileText::OpenWorkbook() {
   Result<std::unique_ptr<ZipFile>> zip = options_.open_zip(Take());
   if (!zip.ok()) return zip.status().WithContext(options_.name);
-  if (!IsWorkbook(**zip)) {
+  if (!IsWorkbook(zip->get())) {
     archive_ = std::move(*zip);
     return Status::Ok();
   }

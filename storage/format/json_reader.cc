@@ -247,9 +247,9 @@ std::vector<std::string> NamesOfArrays(std::string_view text) {
 }
 
 bool IsAsideName(std::string_view name) {
-  constexpr std::string_view kAsides[] = {"links",    "_links", "errors",  "warnings",
-                                          "included", "facets", "tags",    "_tags",
-                                          "aliases",  "images", "variants"};
+  constexpr std::string_view kAsides[] = {"links",    "_links", "errors",   "warnings",
+                                          "included", "facets", "tags",     "_tags",
+                                          "aliases",  "images", "variants", "reviews"};
   return std::ranges::count(kAsides, name) > 0;
 }
 

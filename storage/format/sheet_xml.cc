@@ -7,6 +7,7 @@
 #include <charconv>
 #include <utility>
 
+#include "storage/base/ascii.h"
 #include "storage/base/text.h"
 #include "storage/format/csv_reader.h"
 #include "storage/format/failed_cell.h"
@@ -144,6 +145,26 @@ void SheetParser::Start(std::string_view element) {
   has_value_ |= element == "v" || element == "is";
   if (element == "c") StartCell();
   if (element == "row") StartRow();
+  if (element == "col") StartColumns();
+}
+
+void SheetParser::StartColumns() {
+  const size_t first = ParseDecimal<size_t>(Attribute("min")).value_or(0);
+  const bool is_hidden =
+      Attribute("hidden") == "1" || Attribute("hidden") == "true" || Attribute("width") == "0";
+  if (!is_hidden || first == 0 || first > kSheetColumnsMax) return;
+  const size_t last =
+      std::min(ParseDecimal<size_t>(Attribute("max")).value_or(first), kSheetColumnsMax);
+  hidden_[first] = std::max(hidden_[first], last);
+}
+
+std::vector<bool> SheetParser::HiddenColumns() const {
+  std::vector<bool> columns;
+  for (const auto& [first, last] : hidden_) {
+    columns.resize(std::max(columns.size(), first - 1), false);
+    columns.resize(std::max(columns.size(), last), true);
+  }
+  return columns;
 }
 
 void SheetParser::End(std::string_view element) {
@@ -152,8 +173,7 @@ void SheetParser::End(std::string_view element) {
   if (element != "row") return;
   if (written_ > 0) AppendMergedCells(kSheetColumnsMax + 1);
   // Rows of equal width are what tells a table from its title.
-  widest_ = std::max(widest_, cells_);
-  if (!row_.empty()) row_.append(widest_ - cells_, ',');
+  if (!row_.empty() && cells_ < widest_) row_.append(widest_ - cells_, ',');
   StrAppend(&csv_, row_, '\n');
 }
 
@@ -208,7 +228,7 @@ void SheetParser::EndCell() {
     if (!shared) return Fail(InvalidSheet(StrCat("row ", row_number_, " lacks a shared string")));
     text = *shared;
   } else if (type_ == "b") {
-    text = text == "0" ? "FALSE" : "TRUE";
+    text = text == "0" || EqualsIgnoringCase(text, "false") ? "FALSE" : "TRUE";
   } else if (type_.empty() || type_ == "n") {
     text = ShownNumber(std::move(text));
     if (options_.formats != nullptr) text = options_.formats->Show(style_, text).value_or(text);
@@ -228,6 +248,9 @@ void SheetParser::AppendMergedCells(size_t end_column) {
 }
 
 void SheetParser::AppendCell(size_t column, std::string_view text) {
+  // A stray cell far to the right must not widen all later rows.
+  constexpr size_t kGapMax = 256;
+  if (column <= widest_ + kGapMax) widest_ = std::max(widest_, column);
   row_.append(column - cells_, ',');
   cells_ = written_ = column;
   AppendCsvCell(&row_, text);

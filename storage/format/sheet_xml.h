@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <optional>
 #include <string>
@@ -39,12 +40,13 @@ class CellTextParser : public XmlParser {
 class SharedStrings final : public CellTextParser {
  public:
   std::optional<std::string_view> Find(size_t index) const;
+  size_t memory_bytes() const { return bytes_.size() + ends_.size() * sizeof(size_t); }
 
  private:
   void End(std::string_view element) override;
 
   std::string bytes_;
-  std::vector<size_t> ends_;
+  std::deque<size_t> ends_;  // growing a vector would hold it three times
 };
 
 // The cells of a sheet that are merged over several rows. They are listed after all the rows.
@@ -74,9 +76,13 @@ class SheetParser final : public CellTextParser {
   SheetParser(const SharedStrings* strings, std::string* csv, const SheetOptions& options = {})
       : strings_(*strings), csv_(*csv), options_(options) {}
 
+  // By column, from the first. They are listed before the rows.
+  std::vector<bool> HiddenColumns() const;
+
  private:
   void Start(std::string_view element) override;
   void End(std::string_view element) override;
+  void StartColumns();
   void StartRow();
   void StartCell();
   void EndCell();
@@ -97,7 +103,8 @@ class SheetParser final : public CellTextParser {
   std::string row_, type_;
   bool has_formula_ = false, has_value_ = false;  // the current cell has such an element
   size_t row_number_ = 0, column_ = 0;            // from 1
-  size_t cells_ = 1, widest_ = 1;                 // of `row_`, and of all rows
+  std::map<size_t, size_t> hidden_;  // the last column of each such range, by its first
+  size_t cells_ = 1, widest_ = 1;    // of `row_`, and of all rows
 };
 
 }  // namespace trifecta

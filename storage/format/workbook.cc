@@ -16,9 +16,6 @@
 namespace trifecta {
 namespace {
 
-constexpr std::string_view kWorkbookPart = "xl/workbook.xml";
-constexpr std::string_view kRelationshipsPart = "xl/_rels/workbook.xml.rels";
-
 // Bounds the search for cells, which scans the archive's directory for each sheet.
 constexpr size_t kTriedSheetsMax = 32;
 
@@ -80,25 +77,51 @@ class SheetList final : public XmlParser {
 
 class Relationships final : public XmlParser {
  public:
-  // Sets the paths of `sheets`, which outlives this.
-  explicit Relationships(std::vector<ListedSheet>* sheets) : sheets_(*sheets) {}
+  // Those of the part `source`, or of the package if that is empty. Sets the paths of `sheets`,
+  // which outlives this.
+  Relationships(const std::filesystem::path& source, std::vector<ListedSheet>* sheets)
+      : part(source.parent_path() / "_rels" / source.filename() += ".rels"),
+        directory_("/" / source.parent_path()),
+        sheets_(*sheets) {}
 
-  std::string strings, styles;  // paths in the archive
+  const std::string part;                 // which has them
+  std::string strings, styles, document;  // paths in the archive
 
  private:
   void Start(std::string_view element) override {
     if (element != "Relationship") return;
     const std::filesystem::path target = Attribute("Target").substr(0, PATH_MAX);
-    const std::string path = ("/xl" / target).lexically_normal().relative_path();
+    const std::string path = (directory_ / target).lexically_normal().relative_path();
     for (ListedSheet& sheet : sheets_) {
       if (Attribute("Id") == sheet.relationship) sheet.path = path;
     }
     if (Attribute("Type").ends_with("/sharedStrings")) strings = path;
     if (Attribute("Type").ends_with("/styles")) styles = path;
+    if (Attribute("Type").ends_with("/officeDocument")) document = path;
   }
 
+  const std::filesystem::path directory_;
   std::vector<ListedSheet>& sheets_;
 };
+
+// The part that lists the sheets; empty if the archive is no workbook.
+std::string FindWorkbookPart(ZipFile* zip) {
+  constexpr size_t kListBytesMax = size_t{1} << 20;
+  std::vector<ListedSheet> none;
+  Relationships package("", &none);
+  const std::string_view list = FindPart(*zip, package.part);
+  for (size_t bytes = !list.empty() && zip->Seek(list).ok() ? 0 : kListBytesMax;
+       bytes < kListBytesMax;) {
+    const Result<std::string_view> piece = zip->Read();
+    if (!piece.ok() || !package.Parse(*piece).ok() || piece->empty()) break;
+    bytes += piece->size();
+  }
+  const std::string& named = package.document;
+  const bool may_be_workbook = named.ends_with(".xml") && !named.starts_with("word/") &&
+                               !named.starts_with("ppt/") && !named.starts_with("visio/");
+  const std::string_view part = may_be_workbook ? FindPart(*zip, named) : "";
+  return std::string(part.empty() ? FindPart(*zip, "xl/workbook.xml") : part);
+}
 
 class SheetReader {
  public:
@@ -112,15 +135,16 @@ class SheetReader {
   Status Open(const std::string& wanted, bool as_shown, const Reserve& reserve,
               OpenedSheet* opened) {
     SheetList sheets(wanted);
-    TRIFECTA_RETURN_IF_ERROR(ParsePart(kWorkbookPart, &sheets));
+    const std::string main_part = FindWorkbookPart(zip_.get());
+    TRIFECTA_RETURN_IF_ERROR(ParsePart(main_part, &sheets));
     if (!wanted.empty() && sheets.tried.empty()) {
       return InvalidArgument(
           StrCat("the workbook has no sheet '", wanted, "'; it has: ", sheets.choices));
     }
     opened->choices = sheets.choices;
     options_.is_stale = sheets.is_stale;
-    Relationships parts(&sheets.tried);
-    TRIFECTA_RETURN_IF_ERROR(ParsePart(kRelationshipsPart, &parts));
+    Relationships parts(main_part, &sheets.tried);
+    TRIFECTA_RETURN_IF_ERROR(ParsePart(parts.part, &parts));
     if (sheets.tried.empty() || sheets.tried[0].path.empty()) {
       return {StatusCode::kDataDamaged, "the workbook has no visible sheet"};
     }
@@ -132,6 +156,7 @@ class SheetReader {
     if (!chosen.ok()) return chosen.status();
     opened->name = sheets.tried[*chosen].name;
     opened->skipped_sheets = *chosen;
+    opened->hidden_columns = sheet_->HiddenColumns();
     NumberFormats& formats = formats_.emplace(sheets.counts_from_1904);
     Status formatting = ReadMergedCells(sheets.tried[*chosen].path);
     if (formatting.ok() && !FindPart(*zip_, parts.styles).empty())
@@ -233,8 +258,10 @@ class SheetReader {
     Status status = BeginPart(path);
     for (uint64_t reserved = 0; status.ok() && !ended_;) {
       status = ParseSlice(parser);
-      if (status.ok() && reserve && reserved < part_bytes_)
-        status = reserve(part_bytes_ - std::exchange(reserved, part_bytes_));
+      // An empty string takes more memory than XML.
+      const uint64_t needed = std::max<uint64_t>(part_bytes_, strings_.memory_bytes());
+      if (status.ok() && reserve && reserved < needed)
+        status = reserve(needed - std::exchange(reserved, needed));
     }
     return status;
   }
@@ -256,7 +283,7 @@ class SheetReader {
 
 }  // namespace
 
-bool IsWorkbook(const ZipFile& zip) { return !FindPart(zip, kWorkbookPart).empty(); }
+bool IsWorkbook(ZipFile* zip) { return !FindWorkbookPart(zip).empty(); }
 
 bool IsOfficeDocument(const ZipFile& zip) {
   return zip.members().contains("mimetype") || zip.members().contains("[Content_Types].xml");

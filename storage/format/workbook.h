@@ -4,6 +4,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "storage/base/status.h"
 #include "storage/format/byte_source.h"
@@ -15,12 +16,13 @@ struct OpenedSheet {
   ByteSource csv;
   std::string name;
   size_t other_sheets = 0;
-  size_t skipped_sheets = 0;    // of the others: charts and empty sheets before this one
-  std::string choices;          // "1 'Cover', 2 'Data'"
-  bool has_formatting = false;  // that `as_shown` applies
+  size_t skipped_sheets = 0;         // of the others: charts and empty sheets before this one
+  std::string choices;               // "1 'Cover', 2 'Data'"
+  bool has_formatting = false;       // that `as_shown` applies
+  std::vector<bool> hidden_columns;  // it may be shorter than a row
 };
 
-bool IsWorkbook(const ZipFile& zip);
+bool IsWorkbook(ZipFile* zip);
 // Whether it is a document of Microsoft Office or of LibreOffice.
 bool IsOfficeDocument(const ZipFile& zip);
 

@@ -10,6 +10,7 @@
 #include "storage/base/text.h"
 #include "storage/import/location_choice.h"
 #include "storage/import/public_columns.h"
+#include "storage/import/shop_rows.h"
 #include "storage/import/stored_fit.h"
 #include "storage/record/cell_list.h"
 #include "storage/record/column_names.h"
@@ -54,6 +55,10 @@ class FieldChooser {
         (location_.size() == 1 ? MatchLocationName(location_[0]) == LocationName::kReserved
                                : picks_public_);
     if (adds() && !choice_.is_recalled) choice_.unsearched = UnsearchedColumn(sample_, fields_);
+    for (const Column& column : sample_.columns()) {
+      if (adds() && !column.unpublished.empty() && !IsRead(column))
+        NoteUnpublished(sample_, column, choice_.source, &choice_.notes);
+    }
     return std::move(choice_);
   }
 
@@ -95,6 +100,10 @@ class FieldChooser {
     return is_it(fields_.id) || is_it(fields_.word) || is_it(fields_.weight) ||
            std::ranges::any_of(fields_.joined, is_it) ||
            std::ranges::any_of(fields_.id_parts, is_it);
+  }
+
+  bool IsPrivatePath(std::string_view path) const {
+    return AnyCovers(fields_.hidden, path) || AnyCovers(fields_.discarded_paths(), path);
   }
 
   bool IsFreeText(const Column& column) const {
@@ -152,6 +161,8 @@ class FieldChooser {
         } else if (sample_.Find(path.substr(0, path.find('.'))) == nullptr &&
                    (is_new || (fields_.whole_record && adds()))) {
           NoteLack(path, "check that it has no other name, which would not be private");
+        } else if (is_new && !sample_.HasAnyAt(path)) {
+          NoteLack(path, "nothing is private by it; " + SpellingAdviceOn(path));
         }
       }
     }
@@ -163,7 +174,9 @@ class FieldChooser {
   }
 
   const Column* OfSource(std::string_view KnownExport::*role) const {
-    return choice_.source == nullptr ? nullptr : sample_.Find(choice_.source->*role);
+    const Column* const column =
+        choice_.source == nullptr ? nullptr : sample_.Find(choice_.source->*role);
+    return column != nullptr && !column->is_concealed ? column : nullptr;
   }
 
   // Even beside flags, the same records must get the same ids and texts as before.
@@ -336,6 +349,7 @@ class FieldChooser {
     AddPublicColumns(sample_, choice_.source, &fields_);
     if (!location_.empty()) choice_.unread_location.clear();
     if (!choice_.doubt.empty() && !is_misspelled_) SettleDoubt();
+    AddPublicCodes(sample_, &fields_);
   }
 
   // An input that earlier releases refused has no ids or weights to keep.
@@ -386,7 +400,8 @@ class FieldChooser {
 
   void GuessMembers() {
     std::vector<std::string> names;
-    for (const Column& column : sample_.columns()) names.push_back(column.field);
+    for (const Column& column : sample_.columns())
+      names.push_back(column.is_concealed ? "" : column.field);
     const Fields usual = fields_.WithUsualItemParts(names);
     for (const ItemMember& member : kItemMembers) {
       if (!follows_ || IsGiven(member) || stored_->members[member].empty())
@@ -405,6 +420,9 @@ class FieldChooser {
 
   void GuessDetails() {
     const Column* sku = OfSource(&KnownExport::details);
+    if (sku == nullptr && sample_.is_json() && !IsPrivatePath(kVariantSkusPath) &&
+        choice_.source != nullptr)
+      sku = sample_.Find(kVariantSkusPath);
     if (sku == nullptr) sku = FindUsual({"sku", "product sku", "item sku", "variant sku"});
     std::vector<std::string>& details = fields_.members[kDetailsMember];
     if (sku == nullptr || fields_.only_named[kDetailsMember] ||
@@ -442,17 +460,19 @@ class FieldChooser {
       for (const Column& one : sample_.columns()) {
         if (wanted < least || &one == &text || MatchIdName(one.name) != wanted || one.filled == 0 ||
             one.texts + one.figures < one.judged || one.bytes > one.judged * kIdBytesMax ||
-            (sample_.is_json() && one.fractions > 0) || IsSameName(one.field, fields_.weight))
+            (sample_.is_json() && one.fractions > 0) || IsSameName(one.field, fields_.weight) ||
+            one.CountsRows())
           continue;
+        const bool is_public =
+            IsPublicId(one) || (picks_public_ && MayPublishCodes(sample_, one, fields_));
         // Numbers further right are measures, which change.
         const bool looks_like_id = one.Mostly(one.codes + one.links) &&
                                    !one.Mostly(one.fractions) &&
                                    (one.has_text() || &one == sample_.columns().data());
-        if (wanted == NameMatch::kNone && !looks_like_id && !(suggests && IsPublicId(one)))
-          continue;
+        if (wanted == NameMatch::kNone && !looks_like_id && !(suggests && is_public)) continue;
         const bool is_first =
             &one == sample_.columns().data() && !one.Mostly(one.links + one.emails);
-        if (suggests && !IsPublicId(one) && (picks_public_ || !is_first)) continue;
+        if (suggests && !is_public && (picks_public_ || !is_first)) continue;
         const auto faults = CheckKey({&one}, text);
         if (faults.missing + faults.merged == 0) return &one;
       }
@@ -496,7 +516,8 @@ class FieldChooser {
         is_usual && !id->RepeatsPlaceholder() ? NameMatch::kLastWord : NameMatch::kNone;
     const bool text_serves =
         least == NameMatch::kNone && id != nullptr && CheckKey({&text}, text).merged == 0;
-    if (id != nullptr && !text_serves && FindUniqueId(text, least) == nullptr) return;
+    if (id != nullptr && !text_serves && FindUniqueId(text, least) == nullptr)
+      return choice_.notes.push_back({reason + "; the last of each counts"});
     better = FindUniqueId(text, least, true);
     if (better == nullptr && text_serves) better = &text;
     if (better == nullptr)
@@ -742,6 +763,12 @@ class FieldChooser {
 };
 
 }  // namespace
+
+std::string SpellingAdviceOn(std::string_view path) {
+  if (!path.ends_with(".*")) return "check its spelling";
+  return StrCat("a path covers all that is below it, so write '", path.substr(0, path.size() - 2),
+                "'");
+}
 
 FieldChoice ChooseFields(const RecordSample& sample, const RecordRules& given,
                          const LoadHistory& history, TableUse use) {

@@ -56,6 +56,9 @@ std::optional<TableShape> DetectStoredTable(std::string_view lines, TableHints h
                                             const RecordRules& given, const LoadHistory& history,
                                             TableUse use);
 
+// What to do about a path that covers nothing.
+std::string SpellingAdviceOn(std::string_view path);
+
 // A field of `given` that the sample lacks is left for the caller to report.
 FieldChoice ChooseFields(const RecordSample& sample, const RecordRules& given,
                          const LoadHistory& history, TableUse use);

@@ -30,9 +30,11 @@ RecordSample SampleJson(const Layout& layout, ByteSource source, const Fields& g
 }
 
 std::vector<std::string> SampledPathsOf(const Fields& given, const LoadHistory& history) {
-  std::vector<std::string> paths = given.Names();
-  for (std::string& path : history.stored.value_or(Fields()).Names())
-    paths.push_back(std::move(path));
+  std::vector<std::string> paths = {std::string(kVariantSkusPath)};
+  for (const Fields& fields : {given, history.stored.value_or(Fields())}) {
+    for (const auto& list : {fields.Names(), fields.search, fields.hidden, fields.discard})
+      paths.insert(paths.end(), list.begin(), list.end());
+  }
   paths.push_back(given.word.substr(0, given.word.rfind('.') + 1) + "weight");
   return paths;
 }

@@ -30,6 +30,11 @@ struct KnownExport {
   bool has_bare_variants = false;  // a row without a text is a variant, even with an id of its own
 };
 
+inline constexpr std::array<KnownExport::State, 3> kMagentoStates = {
+    {{"product_online", "|0|2|"}, {"visibility", "|not visible individually|"}}};
+// In Shopify's JSON, in place of the column "Variant SKU".
+inline constexpr std::string_view kVariantSkusPath = "variants.sku";
+
 // The first that matches counts.
 // clang-format off
 inline constexpr KnownExport kKnownExports[] = {
@@ -38,11 +43,21 @@ inline constexpr KnownExport kKnownExports[] = {
     {.name = "Shopify", .headers{"Handle", "Title"}, .details = "Variant SKU", .separator = ",",
      .has_weights = true, .states{{{"Status"}, {"Published"}, {"Published on online store"}}}},
     {.name = "WooCommerce", .headers{"Name", "Regular price"}, .text = "Name", .separator = ",",
-     .states{{{"Published"}}}, .parent = "Parent"},
+     .states{{{"Published"}, {"Visibility in catalog", "|hidden|"}}}, .parent = "Parent"},
     {.name = "WooCommerce", .headers{"ID", "Type", "SKU", "Name", "Tags"}, .text = "Name",
-     .separator = ",", .has_weights = true, .states{{{"Published"}}}, .parent = "Parent"},
-    {.name = "Magento", .headers{"sku", "name", "product_type"}, .text = "name"},
-    {.name = "Magento", .headers{"sku", "name", "attribute_set_code"}, .text = "name"},
+     .separator = ",", .has_weights = true, .states{{{"Published"}, {"Visibility in catalog", "|hidden|"}}}, .parent = "Parent"},
+    {.name = "WooCommerce", .headers{"name", "regular_price", "catalog_visibility"}, .text = "name",
+     .states{{{"status", "|draft|pending|private|trash|"}, {"catalog_visibility", "|hidden|"}}}},
+    {.name = "Magento", .headers{"sku", "name", "product_type"}, .text = "name",
+     .states = kMagentoStates, .store = "store_view_code"},
+    {.name = "Magento", .headers{"sku", "name", "attribute_set_code"}, .text = "name",
+     .states = kMagentoStates, .store = "store_view_code"},
+    {.name = "Magento", .headers{"sku", "name", "store_view_code"}, .text = "name",
+     .states = kMagentoStates, .store = "store_view_code"},
+    {.name = "Magento", .headers{"sku", "name", "product_online"}, .text = "name",
+     .states = kMagentoStates},
+    {.name = "Magento", .headers{"sku", "name", "attribute_set_id", "type_id"}, .text = "name",
+     .states{{{"status", "|2|"}, {"visibility", "|1|"}}}},
     {.name = "PrestaShop", .headers{"Name *", "Active (0/1)"}, .text = "Name *",
      .details = "Reference #", .states{{{"Active (0/1)"}}}},
     {.name = "Vendure", .headers{"name", "slug", "sku", "optionValues"}, .text = "name",

@@ -34,7 +34,7 @@ constexpr PublicKind kPublicKinds[] = {
      " brand team department marke marken mannschaft abteilung marque equipe departement marca"
      " equipo departamento "},
     {PublicKind::kClass, true,
-     " category subcategory genre type style color colour language stil estilo"
+     " category subcategory genre type style color colour language platform stil estilo"
      " kategorie kategorien unterkategorie warengruppe gruppe rubrik sorte gattung typ farbe "
      "farben sprache sprachen"
      " categorie souscategorie rubrique couleur langue categoria subcategoria rubro genero tipo "
@@ -74,7 +74,8 @@ constexpr std::string_view kTitleWords =
     " libelle produit titulo nombre producto nome produto ";
 // These only keep a column from being the example in a note.
 constexpr std::string_view kConfidentialWords =
-    " note comment remark internal private password phone firstname lastname salutation contact"
+    " note comment remark internal private password secret token pin phone firstname lastname "
+    "salutation contact"
     " notiz bemerkung intern remarque commentaire interne nota comentario observacion observacao"
     " observacoes obs address street adresse strasse anschrift rue domicilio direccion endereco ";
 // A header such as PERS_NR or "Item no." names an id. A phone's or a passport's number is none.
@@ -154,13 +155,20 @@ bool NamesRecordNumber(std::string_view header) {
          });
 }
 
+// "Part no." or "artnr", but not "No." or "Ref" alone.
+bool NamesItemNumber(std::string_view header) {
+  const HeaderWords words = WordsOfHeader(header);
+  return NamesRecordNumber(header) && !HasListedWord(header, " id ") &&
+         (words.size() > 1 || !IsListed(kNumberWords, words[0]));
+}
+
 // Whole numbers that all differ, although they have no more digits than the number of records, tell
 // nothing about a record.
 bool IsSerialNumber(const SampledColumn& column, size_t records) {
   constexpr size_t kRecordsMin = 30;
   return records >= kRecordsMin && column.figures == column.judged && column.fractions == 0 &&
          column.bytes <= column.judged * std::to_string(records).size() &&
-         column.CountDistinct() == records;
+         column.CountDistinct() == records && !column.CountsRows();
 }
 
 bool HasPlainTexts(const SampledColumn& column) {
@@ -186,6 +194,29 @@ bool IsPrivate(const SampledColumn& column, const Fields& fields) {
          AnyOverlaps(fields.discarded_paths(), column.field);
 }
 
+// A column that numbers the rows does not count.
+bool ComesFirst(const RecordSample& sample, const SampledColumn& column) {
+  const SampledColumn* const first = sample.columns().data();
+  return &column == first || (&column == first + 1 && first->CountsRows());
+}
+
+bool HasUniqueCodes(const RecordSample& sample, const SampledColumn& column) {
+  constexpr size_t kMeanBytesMin = 3, kDigitsMin = 5;
+  if (column.part_codes == 0 || column.part_codes * 10 < column.judged * 9 ||
+      column.bytes < column.judged * kMeanBytesMin || column.filled * 2 <= sample.size() ||
+      column.CountDistinct() * 10 < column.filled * 9 || column.CountsRows() ||
+      HasListedWord(column.name, kConfidentialWords))
+    return false;
+  // Plain numbers are mostly amounts, or the keys of a database, which nobody types.
+  const bool have_one_width =
+      column.bytes_min >= kDigitsMin && column.bytes == column.judged * column.bytes_min;
+  return !column.has_figures() || column.padded > 0 ||
+         (MatchIdName(column.name) == NameMatch::kNone && !NamesOtherNumbers(column.name) &&
+          MatchWeightName(column.name) == NameMatch::kNone && have_one_width) ||
+         (NamesRecordNumber(column.name) && !HasListedWord(column.name, " id ")) ||
+         HasListedWord(column.name, " code ");
+}
+
 void AddCoordinates(const RecordSample& sample, Fields* fields) {
   std::vector<std::string> pair;
   for (const LocationName name : {LocationName::kLatitude, LocationName::kLongitude}) {
@@ -204,7 +235,30 @@ bool IsPublicId(const SampledColumn& column) {
   const bool is_named = MatchIdName(column.name) != NameMatch::kNone ||
                         (kind != nullptr && kind->group == PublicKind::kCode) ||
                         NamesRecordNumber(column.name);
-  return is_named && !column.Mostly(column.links + column.emails + column.fractions);
+  return is_named && !column.CountsRows() &&
+         !column.Mostly(column.links + column.emails + column.fractions);
+}
+
+bool MayPublishCodes(const RecordSample& sample, const SampledColumn& column,
+                     const Fields& fields) {
+  const auto has_addresses = [](const SampledColumn& one) { return one.Mostly(one.emails); };
+  return !column.name.empty() && HasUniqueCodes(sample, column) && !IsPrivate(column, fields) &&
+         (ComesFirst(sample, column) || NamesItemNumber(column.name) ||
+          column.lettered_codes * 10 >= column.judged * 9) &&
+         !DescribesPeople(sample, fields) && std::ranges::none_of(sample.columns(), has_addresses);
+}
+
+void AddPublicCodes(const RecordSample& sample, Fields* fields) {
+  if (DescribesPeople(sample, *fields)) return;
+  for (const SampledColumn& column : sample.columns()) {
+    const bool is_id =
+        IsSameName(column.field, fields->id) || !FindName(fields->id_parts, column.field).empty();
+    const bool is_searched = is_id ? HasUniqueCodes(sample, column)
+                                   : (ComesFirst(sample, column) || NamesItemNumber(column.name)) &&
+                                         MayPublishCodes(sample, column, *fields);
+    if (is_searched && !IsSearched(column, *fields) && !IsSameName(column.field, fields->weight))
+      fields->members[kDetailsMember].push_back(column.field);
+  }
 }
 
 bool NamesTitle(std::string_view header) { return HasListedWord(header, kTitleWords); }
@@ -215,7 +269,8 @@ bool NamesMakerOrClass(std::string_view header) {
 }
 
 bool NamesCatalogColumns(std::span<const std::string> cells) {
-  const auto is_title = [](std::string_view cell) {
+  const auto is_telling = [](std::string_view cell) {
+    if (NamesItemNumber(cell)) return true;
     return NamesTitle(cell) && std::ranges::all_of(WordsOfHeader(cell), [](const auto& word) {
              return IsListed(kTitleWords, word) || IsListed(kFillerWords, word);
            });
@@ -225,7 +280,7 @@ bool NamesCatalogColumns(std::span<const std::string> cells) {
     return KindOfHeader(cell) != nullptr || HasListedWord(cell, kPersonalWords) ||
            (!words.empty() && words.back() == "code");
   };
-  return std::ranges::any_of(cells, is_title) || std::ranges::count_if(cells, is_known) > 1;
+  return std::ranges::any_of(cells, is_telling) || std::ranges::count_if(cells, is_known) > 1;
 }
 
 bool NamesVotes(std::string_view header) {
@@ -237,7 +292,8 @@ void AddPublicColumns(const RecordSample& sample, const KnownExport* source, Fie
   constexpr size_t kMeanBytesMax = 120, kStatusesMax = 5;
   const bool of_people = DescribesPeople(sample, *fields);
   for (const SampledColumn& column : sample.columns()) {
-    const bool is_brand = source != nullptr && source->name == "Shopify" && column.name == "Vendor";
+    const bool is_brand =
+        source != nullptr && source->name == "Shopify" && IsSameName(column.name, "Vendor");
     const PublicKind* const kind = KindOfHeader(is_brand ? "brand" : column.name);
     if (kind == nullptr || IsSearched(column, *fields) || IsPrivate(column, *fields) ||
         (of_people &&
@@ -265,7 +321,8 @@ size_t ChooseListedId(const RecordSample& sample, Fields* fields) {
   std::erase(key, nullptr);
   // An id that some records share still separates most.
   for (const SampledColumn& column : sample.columns()) {
-    if (&column != &text && IsPublicId(column) && 10 * column.CountDistinct() >= 9 * sample.size())
+    if (&column != &text && (IsPublicId(column) || MayPublishCodes(sample, column, *fields)) &&
+        10 * column.CountDistinct() >= 9 * sample.size())
       further.push_back(&column);
   }
   for (const SampledColumn& column : sample.columns()) {

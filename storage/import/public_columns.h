@@ -1,6 +1,6 @@
 // The columns that a first load may show to visitors. A search key sees ids, details, tags and
-// locations, so only headers that are known to be public count: a list of private ones would never
-// be complete.
+// locations, so only headers that are known to be public count, and codes: a list of private
+// headers would never be complete.
 #pragma once
 
 #include <cstddef>
@@ -16,6 +16,14 @@ namespace trifecta {
 
 // Whether the column has a usual name for ids or codes, and neither links nor email addresses.
 bool IsPublicId(const SampledColumn& column);
+
+// Whether the cells are nearly unique codes, such as AB-1042, that a first load may show whatever
+// their header: they come first, have capital letters or are named like the number of a part, and
+// the table does not describe people.
+bool MayPublishCodes(const RecordSample& sample, const SampledColumn& column, const Fields& fields);
+// Adds the codes that are the id, come first, or are named like the number of a part, to the
+// details.
+void AddPublicCodes(const RecordSample& sample, Fields* fields);
 
 // Hints for the text, in German, French, Spanish and Portuguese too.
 bool NamesTitle(std::string_view header);

@@ -4,7 +4,10 @@
 #include <cassert>
 #include <utility>
 
+#include "storage/base/details.h"
 #include "storage/base/text.h"
+#include "storage/import/cell_kinds.h"
+#include "storage/record/cell_list.h"
 #include "storage/record/entry_member.h"
 #include "storage/record/json_fields.h"
 
@@ -14,6 +17,20 @@ namespace {
 Status TakeEntry(Result<ItemObject> converted, ItemObject* entry) {
   if (converted.ok()) *entry = std::move(*converted);
   return converted.status();
+}
+
+// Different codes would become one id.
+Status CheckIsNotRounded(std::string_view id, const Fields& fields) {
+  if (id.find("E+") == std::string_view::npos) return Status::Ok();
+  for (const std::string& part : SplitCell(id, "|")) {
+    if (!IsRoundedNumber(part)) continue;
+    return {
+        StatusCode::kInvalidItem,
+        StrCat("the id ", part, fields.id_parts.empty() ? StrCat(" in '", fields.id, "'") : "",
+               " is a long number that a spreadsheet has rounded; take the codes from their source "
+               "again, into a column that is formatted as text")};
+  }
+  return Status::Ok();
 }
 
 }  // namespace
@@ -74,7 +91,18 @@ Result<bool> RecordReader::Convert(ItemObject* entry) {
       (table_ ? shop_.OmitsRow(*row(), rules(), note_) : shop_.OmitsObject(text(), rules(), note_)))
     return false;
   TRIFECTA_RETURN_IF_ERROR(table_ ? ConvertRow(entry) : ConvertValue(entry));
-  return !(adds_items() && OmitsVariant(entry->item));
+  if (!adds_items()) return true;
+  if (OmitsVariant(entry->item)) return false;
+  if (rules().items && !rules().id.empty())
+    TRIFECTA_RETURN_IF_ERROR(CheckIsNotRounded(entry->item.id, rules()));
+  if (entry->item.field(kDetailsMember.number).find("E+") != std::string_view::npos) {
+    for (const DetailView& one : DetailsOf(entry->item)) {
+      if (IsRoundedNumber(one.text))
+        note_({StrCat('\'', one.name,
+                      "' has long numbers that a spreadsheet has rounded, which no search finds")});
+    }
+  }
+  return true;
 }
 
 Status RecordReader::ConvertRow(ItemObject* entry) {

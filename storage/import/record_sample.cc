@@ -5,7 +5,9 @@
 #include <utility>
 
 #include "storage/base/text.h"
+#include "storage/base/word.h"
 #include "storage/format/failed_cell.h"
+#include "storage/import/cell_kinds.h"
 #include "storage/record/cell_list.h"
 #include "storage/record/column_names.h"
 #include "storage/record/json_fields.h"
@@ -58,6 +60,14 @@ bool SampledColumn::RepeatsPlaceholder() const {
   });
 }
 
+bool SampledColumn::CountsRows() const {
+  constexpr size_t kShuffledMin = 30;
+  const bool is_in_order = judged > 1 && successors * 10 >= judged * 9;
+  return (is_in_order ||
+          (filled >= kShuffledMin && number_max <= filled && CountDistinct() == filled)) &&
+         has_header && MatchIdName(name) == NameMatch::kNone;
+}
+
 RecordSample::RecordSample(std::vector<std::string> paths) : paths_(std::move(paths)) {
   std::erase_if(paths_, [](const auto& path) { return path.find('.') == std::string::npos; });
 }
@@ -71,7 +81,8 @@ RecordSample::RecordSample(const TableShape& shape, ByteSource source)
     columns_.push_back(
         {.field = fields[columns_.size()],
          .name = column.name,
-         .has_counts = column.has_counts() && (column.distinct > 1 || column.example != "0")});
+         .has_counts = column.has_counts() && (column.distinct > 1 || column.example != "0"),
+         .has_header = shape.has_header});
   }
   CsvReader reader(std::move(source), shape.separator);
   while (size_ < kSampledRecords && reader.Next()) {
@@ -145,8 +156,16 @@ void RecordSample::AddCell(size_t index, std::string_view cell, bool is_scalar) 
     const auto location = LocationOfFields({&field, 1}, false, false, IgnoreNote);
     column.has_locations = location.ok() && location->has_value();
   }
+  if (const std::string_view state = UnpublishedStateOf(cell); !state.empty()) {
+    if (column.unpublished.empty()) column.unpublished = state;
+    column.unpublished_count += state == column.unpublished ? 1 : 0;
+  }
+  if (column.number_max != UINT64_MAX)
+    column.number_max =
+        std::max(column.number_max, ParseDecimal<uint64_t>(cell).value_or(UINT64_MAX));
   if (column.judged == kJudgedCells) return;
   ++column.judged;
+  column.bytes_min = std::min(column.bytes_min, cell.size());
   column.bytes += cell.size();
   const std::string_view example = FirstBytesOf(cell, kExampleBytesMax);
   if (column.examples.size() < kExamplesMax && std::ranges::count(column.examples, example) == 0)
@@ -161,8 +180,41 @@ void RecordSample::AddCell(size_t index, std::string_view cell, bool is_scalar) 
   ++(is_figure ? column.figures : column.texts);
   column.fractions +=
       is_figure && (has(".") || has(",")) && !WeightColumn().Parse(cell).ok() ? 1 : 0;
+  column.part_codes += IsPartCode(cell) ? 1 : 0;
+  column.lettered_codes += IsLetteredCode(cell) ? 1 : 0;
+  // Lists also number their rows "1.", "2." and so on.
+  if (const auto number =
+          ParseDecimal<uint64_t>(cell.substr(0, cell.size() - (cell.ends_with('.') ? 1 : 0)))) {
+    const bool follows = column.successors > 0 ? *number == column.last_number + 1 : *number <= 1;
+    column.successors += follows ? 1 : 0;
+    column.last_number = *number;
+    column.padded += cell.size() > 1 && cell[0] == '0' ? 1 : 0;
+  }
   column.codes += IsCodeCell(cell) ? 1 : 0;
   column.links += has("://") || cell.starts_with('/') ? 1 : 0;
+}
+
+void RecordSample::Conceal(size_t index) {
+  SampledColumn& column = columns_[index];
+  column = {.field = column.field,
+            .name = "",
+            .filled = column.filled,
+            .judged = column.judged,
+            .examples = column.examples,
+            .is_concealed = true,
+            .unpublished = column.unpublished,
+            .unpublished_count = column.unpublished_count,
+            .location_name = LocationName::kNone,
+            .hashes = column.hashes};
+}
+
+std::vector<std::string> RecordSample::ExamplesOf(const SampledColumn& column) const {
+  std::vector<std::string> examples;
+  for (const std::string& example : column.examples) {
+    const Result<JsonValue> decoded = ParseJson(is_json_ ? StrCat('"', example, '"') : "");
+    if (IsValidUtf8(example)) examples.emplace_back(decoded.ok() ? decoded->string() : example);
+  }
+  return examples;
 }
 
 const SampledColumn* RecordSample::Find(std::string_view field) const {
@@ -174,6 +226,11 @@ const SampledColumn* RecordSample::Find(std::string_view field) const {
   if (found != columns_.end()) return &*found;
   const size_t number = is_json_ ? 0 : ParseDecimal<size_t>(field).value_or(0);
   return number >= 1 && number <= columns_.size() ? &columns_[number - 1] : nullptr;
+}
+
+bool RecordSample::HasAnyAt(std::string_view path) const {
+  return std::ranges::any_of(columns_,
+                             [path](const auto& one) { return PathCovers(path, one.field); });
 }
 
 RecordSample::KeyFaults RecordSample::CheckKey(const SampledColumns& key, const SampledColumn& text,
@@ -194,7 +251,8 @@ RecordSample::KeyFaults RecordSample::CheckKey(const SampledColumns& key, const 
   if (distinct == keys.size()) return faults;
   SampledColumns all = key;
   for (const SampledColumn& column : columns_) {
-    if (&column != ignored && !column.hashes.empty()) all.push_back(&column);
+    if (&column != ignored && !column.hashes.empty() && !column.CountsRows())
+      all.push_back(&column);
   }
   faults.merged = std::max(CountDifferent(hashes_of(all)), distinct) - distinct;
   return faults;

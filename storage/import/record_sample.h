@@ -23,17 +23,28 @@ struct SampledColumn {
   // Of the first filled cells. Lists, objects and booleans are neither texts nor figures.
   size_t judged = 0, texts = 0, figures = 0, bytes = 0;
   size_t fractions = 0, codes = 0, links = 0, emails = 0;
-  size_t lists = 0, objects = 0;           // JSON arrays of strings; cells that hold objects
-  std::vector<std::string> examples{};     // the beginnings of a few different cells
-  size_t strings = 0, array_literals = 0;  // of all JSON strings; see TextsOfArrayCell
-  bool has_counts = false;                 // see ColumnSample; only in tables
+  size_t part_codes = 0, lettered_codes = 0;  // see cell_kinds.h
+  size_t bytes_min = SIZE_MAX, padded = 0;    // `padded` are numbers with a leading zero
+  size_t successors = 0;                      // of the number above, in a run from 0 or 1
+  uint64_t last_number = 0, number_max = 0;   // the latter of all cells; any other text is greatest
+  size_t lists = 0, objects = 0;              // JSON arrays of strings; cells that hold objects
+  std::vector<std::string> examples{};        // the beginnings of a few different cells
+  size_t strings = 0, array_literals = 0;     // of all JSON strings; see TextsOfArrayCell
+  bool has_counts = false;                    // see ColumnSample; only in tables
   bool has_locations = false;  // under a usual name for them, some cell has both coordinates
+  bool has_header = true;
+  bool is_concealed = false;       // see RecordSample::Conceal
+  std::string_view unpublished{};  // the first result of UnpublishedStateOf
+  size_t unpublished_count = 0;
   LocationName location_name = MatchLocationName(field);
   std::vector<uint64_t> hashes{};  // by record, up to the last one that has it
 
   bool Mostly(size_t count) const { return count * 2 > judged; }
   bool has_text() const { return Mostly(texts); }
   bool has_figures() const { return Mostly(figures); }
+  // Whether it numbers the rows, in any order, under a header that is no usual name for ids. The
+  // next export may shift it.
+  bool CountsRows() const;
   // 0 if the record lacks it.
   uint64_t HashAt(size_t record) const { return record < hashes.size() ? hashes[record] : 0; }
   size_t CountDistinct() const;
@@ -52,6 +63,9 @@ class RecordSample {
   // `json` is valid. Anything but an object is ignored.
   void AddObject(std::string_view json);
 
+  // No guess gives the column a role. For one that its sheet hides.
+  void Conceal(size_t index);
+
   bool is_json() const { return is_json_; }
   bool has_names() const { return has_names_; }
   size_t size() const { return size_; }
@@ -59,11 +73,17 @@ class RecordSample {
   // By its name in any letter case, or by its number. Null if there is none.
   const SampledColumn* Find(std::string_view field) const;
 
+  // Whether the path covers a column.
+  bool HasAnyAt(std::string_view path) const;
+  // Those of the column that are valid UTF-8, without the escapes of JSON.
+  std::vector<std::string> ExamplesOf(const SampledColumn& column) const;
+
   struct KeyFaults {
     size_t missing = 0;  // records without the key
     size_t merged = 0;   // records that a different one with the same key would replace
   };
-  // Of the records that have `text`. A difference in `ignored`, which may be null, is none.
+  // Of the records that have `text`. A difference in `ignored`, which may be null, is none, and nor
+  // is one in a column that CountsRows.
   KeyFaults CheckKey(const SampledColumns& key, const SampledColumn& text,
                      const SampledColumn* ignored) const;
 

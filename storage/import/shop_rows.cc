@@ -23,7 +23,58 @@ bool IsLeftToFilters(const KnownExport::State& state, const Fields& fields, bool
 
 }  // namespace
 
-ShopRows::ShopRows(const TablePlan& plan) : source_(plan.source) {
+void NoteUnpublished(const RecordSample& sample, const SampledColumn& column,
+                     const KnownExport* source, std::vector<Finding>* notes) {
+  constexpr size_t kStatesMax = 8, kFlagsMax = 3;
+  const auto is_it = [&column](const auto& state) {
+    return IsSameName(state.column, column.field);
+  };
+  if (source != nullptr && std::ranges::any_of(source->states, is_it)) return;
+  // Shops also write 1, 0 and -1.
+  const bool is_flag = column.unpublished.ends_with("-1");
+  if (column.CountDistinct() > (is_flag ? kFlagsMax : kStatesMax) ||
+      (is_flag && std::ranges::count(column.examples, "1") == 0))
+    return;
+  notes->push_back(
+      {StrCat('\'', column.field, "' is '", column.unpublished, "' in ", column.unpublished_count,
+              " of ", sample.is_partial ? "the first " : "", sample.size(),
+              " records, which searches find too; remove them from the file if they are not "
+              "published"),
+       Finding::kUnpublished, kTagsMember.name, column.field, std::string(column.unpublished)});
+}
+
+bool FindTranslatedExport(TablePlan* plan) {
+  constexpr size_t kPublishedMin = 4,
+                   kPublishedMax = 5;  // a later release added a column before it
+  const std::vector<ColumnSample>& columns = plan->shape.columns;
+  const auto is_one_of = [&columns](size_t index, std::string_view values) {
+    const std::string_view cell =
+        index < columns.size() ? std::string_view(columns[index].example) : "";
+    return values.find(StrCat('|', cell.substr(0, cell.find(',')), '|')) < values.size();
+  };
+  if (!is_one_of(1, "|simple|variable|variation|grouped|external|") &&
+      (columns.empty() || columns[0].name != kShopIdName))
+    return false;
+  for (size_t published = kPublishedMin; published <= kPublishedMax; ++published) {
+    if (!is_one_of(published, "|1|0|-1|'-1|") ||
+        !is_one_of(published + 2, "|visible|catalog|search|hidden|"))
+      continue;
+    plan->source =
+        FindKnownExport([](auto name) { return name == "Name" || name == "Regular price"; });
+    plan->source_columns = {{kShopIdName, 0},
+                            {kShopSkuName, 2},
+                            {"Published", published},
+                            {"Visibility in catalog", published + 2}};
+    for (size_t i = 0; i < columns.size(); ++i) {
+      if (columns[i].example.starts_with("id:"))
+        plan->source_columns.try_emplace(plan->source->parent, i);
+    }
+    return true;
+  }
+  return false;
+}
+
+ShopRows::ShopRows(const TablePlan& plan) : source_(plan.source), indexes_(plan.source_columns) {
   if (source_ == nullptr) return;
   std::vector<std::string_view> names = {source_->parent, source_->store, kShopIdName,
                                          kShopSkuName};

@@ -8,11 +8,22 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "storage/format/csv_reader.h"
+#include "storage/import/record_sample.h"
 #include "storage/import/table_plan.h"
 
 namespace trifecta {
+
+// Only a known export's drafts are omitted. If another private column has a few values, of which
+// one is such as "draft", this adds a note. `source` may be null.
+void NoteUnpublished(const RecordSample& sample, const SampledColumn& column,
+                     const KnownExport* source, std::vector<Finding>* notes);
+
+// Knows WooCommerce by its cells, which are English under any headers. If the table is such an
+// export, this sets the source of `plan` and its columns.
+bool FindTranslatedExport(TablePlan* plan);
 
 // Takes the records of one input, in their order. Each omission has a note. One thread.
 class ShopRows {

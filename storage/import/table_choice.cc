@@ -7,6 +7,7 @@
 
 #include "storage/base/text.h"
 #include "storage/format/failed_cell.h"
+#include "storage/import/shop_rows.h"
 
 namespace trifecta {
 namespace {
@@ -39,6 +40,7 @@ std::optional<TableShape> DetectKnownTable(const TableText& text, const RecordRu
   const std::string_view plain = text.sheet != nullptr ? lines : text.lines;
   TableHints hints{TableHints::kCertain, text.sheet != nullptr ? ',' : '\0', given.Names(),
                    given.items};
+  hints.fears_lines = given.items || history.stored;
   std::optional<TableShape> shape = DetectStoredTable(plain, hints, given, history, use);
   if (is_stored != nullptr) *is_stored = shape.has_value();
   if (history.stored && !history.starts_over) hints.names = history.stored->Names();
@@ -48,10 +50,21 @@ std::optional<TableShape> DetectKnownTable(const TableText& text, const RecordRu
 ChosenTable ChooseTable(TableShape shape, const TableText& text, const RecordRules& given,
                         const LoadHistory& history, TableUse use) {
   RecordSample sample(shape, text.source ? text.source : SourceOf(text.lines));
+  // Stored items keep the columns that they have.
+  const bool is_new = history.is_first && !history.stored && !history.keeps_ids;
+  for (size_t i = 0; text.sheet != nullptr && is_new &&
+                     i < std::min(shape.columns.size(), text.sheet->hidden_columns.size());
+       ++i) {
+    if (text.sheet->hidden_columns[i]) sample.Conceal(i);
+  }
   FieldChoice choice = ChooseFields(sample, given, history, use);
   TablePlan plan =
       PlanTable(std::move(shape), text.lines, choice.fields, use, text.sheet != nullptr);
   plan.source = choice.source;
+  plan.checks_short_rows = use == TableUse::kAdd;
+  if (plan.source == nullptr && FindTranslatedExport(&plan))
+    std::erase_if(choice.notes,
+                  [](const Finding& note) { return note.kind == Finding::kUnpublished; });
   if (!plan.problem.empty()) return {std::move(sample), std::move(choice), std::move(plan)};
   if (given.has_records() && history.is_first && !choice.is_recalled) {
     const char usual = plan.shape.separator == ';' ? ',' : '.';

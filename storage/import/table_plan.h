@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -29,8 +30,10 @@ struct TablePlan {
   std::optional<size_t> word{}, weight{}, id{};  // there is a word or an id
   PerMember<std::vector<NamedColumn>> members{};
   std::vector<NamedColumn> joined{}, id_parts{};
-  bool has_whole_ids = false;  // so the id 7.0 is 7, as a data frame with gaps prints it
+  bool has_whole_ids = false;      // so the id 7.0 is 7, as a data frame with gaps prints it
+  bool checks_short_rows = false;  // they become whole items
   const KnownExport* source = nullptr;
+  std::map<std::string_view, size_t> source_columns{};  // by its English headers, if it has others
   WeightColumn weights{};
 
   // Why the table cannot be read; empty if it can.

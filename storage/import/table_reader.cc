@@ -199,6 +199,37 @@ std::string_view TableReader::UntrimmedCell(size_t index) const {
   return !cell.empty() && Trim(rest) == cell ? rest : cell;
 }
 
+// Nothing tells which cell is missing, so each one may stand in the column before its own.
+Status TableReader::CheckShortItemRow() const {
+  const Fields& fields = plan_.fields;
+  const size_t cells = row().cells.size(), width = std::min(plan_.shape.full_width, keys_.size());
+  if (plan_.is_workbook || cells >= width) return Status::Ok();
+  const std::string has = StrCat("the row has only ", cells, " of ", width, " cells");
+  // A program may omit the last cells if they are empty, which they then are in other rows too.
+  const std::vector<ColumnSample>& columns = plan_.shape.columns;
+  const size_t rows = std::ranges::max_element(columns, {}, &ColumnSample::filled)->filled;
+  const bool may_be_trimmed = std::all_of(
+      columns.begin() + std::ssize(row().cells), columns.begin() + static_cast<ptrdiff_t>(width),
+      [rows](const ColumnSample& one) { return one.filled + 2 < rows || one.filled == 0; });
+  if (row().unterminated && !may_be_trimmed)
+    return InvalidArgument(has + ", and ends the input; check that the file is complete");
+  const auto is_shown = [&](size_t i) {
+    return plan_.Reads(i) && !AnyCovers(fields.hidden, columns[i].name);
+  };
+  for (size_t shown = 0; shown < cells; ++shown) {
+    const std::string_view cell = Cell(shown);
+    const bool is_odd =
+        IsFigure(cell) ? columns[shown].has_text() : !cell.empty() && columns[shown].has_figures();
+    if (!is_shown(shown) || (may_be_trimmed && !is_odd)) continue;
+    for (size_t i = shown + 1; i <= shown + width - cells; ++i) {
+      if (is_shown(i)) continue;
+      return InvalidArgument(StrCat(has, ", so ", plan_.Label(shown), " may hold the private ",
+                                    plan_.Label(i), "; add a separator for each empty cell"));
+    }
+  }
+  return Status::Ok();
+}
+
 Status TableReader::CheckRow() const {
   TRIFECTA_RETURN_IF_ERROR(row().problem);
   TRIFECTA_RETURN_IF_ERROR(problem_);
@@ -220,6 +251,7 @@ Status TableReader::ReadWeight(Record* record) {
 
 Status TableReader::Convert(ItemObject* entry, bool is_item) {
   TRIFECTA_RETURN_IF_ERROR(CheckRow());
+  if (is_item && plan_.checks_short_rows) TRIFECTA_RETURN_IF_ERROR(CheckShortItemRow());
   if (const auto key = plan_.id ? plan_.id : plan_.word;
       key && Cell(*key).empty() && (plan_.id ? plan_.id_parts : plan_.joined).empty()) {
     return {key == plan_.word ? StatusCode::kInvalidWord : StatusCode::kInvalidItem,
@@ -273,7 +305,7 @@ void TableReader::KeepRow(const NoteSink& note, ItemObject* entry) const {
 std::string TableReader::RowJson() const {
   std::string json;
   json.reserve(2 * row().text.size());
-  for (size_t i = 0; i < keys_.size(); ++i) {
+  for (size_t i = 0; i < std::min(keys_.size(), row().cells.size()); ++i) {
     const std::string_view cell = is_exact_[i] ? UntrimmedCell(i) : Cell(i);
     if (cell.empty() || !IsValidUtf8(cell)) continue;
     AppendJsonString(&json.append(",").append(keys_[i]), cell);
@@ -283,7 +315,7 @@ std::string TableReader::RowJson() const {
 
 Result<std::string> TableReader::ToRecord() const {
   TRIFECTA_RETURN_IF_ERROR(CheckRow());
-  for (size_t i = 0; i < keys_.size(); ++i) {
+  for (size_t i = 0; i < std::min(keys_.size(), row().cells.size()); ++i) {
     if (IsFailedCell(Cell(i)) || IsValidUtf8(Cell(i))) continue;
     return Status(StatusCode::kInvalidItem, StrCat(plan_.Label(i), " is not valid UTF-8"));
   }

@@ -48,6 +48,7 @@ class TableReader {
   Status ResolveQuotes();
   Status CheckFailedCells() const;
   Status CheckCell(size_t index) const;
+  Status CheckShortItemRow() const;
   Status CheckRow() const;
   Status ReadWeight(Record* record);
   void KeepRow(const NoteSink& note, ItemObject* entry) const;

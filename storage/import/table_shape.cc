@@ -122,7 +122,8 @@ class Reading {
   bool IsTable(DumpLikeness likeness) const {
     if (separator_ == kNoSeparator) return IsOneColumn(likeness);
     if (width_ < 2) return false;
-    if (likeness != DumpLikeness::kNone &&
+    if (hints_.fears_lines && IsDivided()) return true;
+    if (likeness != DumpLikeness::kNone && !(hints_.fears_lines && is_named_) &&
         !std::ranges::all_of(rows_, [this](const auto& row) { return Fits(row); })) {
       return false;
     }
@@ -164,6 +165,11 @@ class Reading {
     const uint64_t top = header_ != nullptr ? header_->line : rows_.empty() ? 1 : rows_[0].line;
     shape.has_comments = first_comment_ < top;
     shape.lines_above = top - 1;
+    const size_t shorter = CountRows(body_, [this](const SampleRow& row) {
+      return row.cells.size() > 1 && row.cells.size() < width_;
+    });
+    const bool has_trimmed_rows = shorter > 2 && shorter * 10 > body_.size();
+    shape.full_width = has_trimmed_rows ? 0 : width_;
     shape.first_line = header_ != nullptr ? header_->last_line + 1 : top;
     const size_t count = header_ != nullptr ? header_->cells.size() : width_;
     for (size_t i = 0; i < count; ++i) {
@@ -284,6 +290,13 @@ class Reading {
       unnamed += IsFigure(first->cells[i]) ? 1 : 0;
     }
     if (named > unnamed) header_ = &*first;
+  }
+
+  // A tab needs no such rule, since no text may have one.
+  bool IsDivided() const {
+    const auto has_cells = [](const SampleRow& row) { return row.cells.size() > 1; };
+    return hints_.evidence != TableHints::kNone && separator_ != '\t' && separator_ != ' ' &&
+           CountRows(rows_, has_cells) * 2 > rows_.size();
   }
 
   bool HasQuotedCell(const SampleRow& row) const {

@@ -38,6 +38,9 @@ struct TableHints {
   char separator = 0;                // 0: find it
   std::vector<std::string> names{};  // that the header is expected to have
   bool items = false;                // the header may begin with a usual name for ids
+  // Whole lines would become items, and show every column. So a usual header counts for more than
+  // the order of the lines, and with any evidence, a separator in most lines makes a table.
+  bool fears_lines = false;
 };
 
 // What the first rows have in a column.
@@ -57,6 +60,7 @@ struct TableShape {
   bool has_header = false;
   bool has_comments = false;  // lines that begin with '#', above the table
   bool is_regular = true;     // no sampled line looks like a title, or like one word
+  size_t full_width = 0;      // of nearly all rows; 0 if many omit their last cells
   uint64_t lines_above = 0;   // titles, comments and blank lines
   uint64_t first_line = 1;    // of the data
   std::vector<ColumnSample> columns;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cassert>
+#include <forward_list>
 #include <map>
 #include <memory>
 #include <utility>
@@ -129,6 +130,38 @@ bool HasTypeOf(std::string_view cell, std::string_view stored) {
          kind(stored) == kind(cell.substr(1, cell.size() - 2));
 }
 
+// In these two, a member without a value counts as removed.
+
+// Changes qty in the object stock for a change of "stock.qty". False if there is no such object.
+bool ReplaceNestedMember(const MemberText& change, bool is_row, std::vector<MemberText>* members,
+                         std::forward_list<std::string>* owner) {
+  if (change.name.find('.') == std::string::npos) return false;
+  const auto outer = std::ranges::find_if(*members, [&change](const MemberText& one) {
+    return one.value.starts_with('{') && one.name.size() < change.name.size() &&
+           change.name[one.name.size()] == '.' && one.name != kEveryPath &&
+           PathCovers(one.name, change.name);
+  });
+  if (outer == members->end()) return false;
+  JsonWriter inner;
+  inner.BeginObject().Key(change.name.substr(outer->name.size() + 1)).Raw(change.value).EndObject();
+  outer->value = owner->emplace_front(WithMembersReplaced(outer->value, {inner.Take(), is_row}));
+  for (MemberText& flat : *members) {
+    if (IsSameName(flat.name, change.name)) flat.value = {};
+  }
+  return true;
+}
+
+// Removes "brand.name" for a change of brand that has a name.
+void DropShadowedMembers(const MemberText& change, std::vector<MemberText>* members) {
+  if (!change.value.starts_with('{')) return;
+  const std::string prefix = change.name + '.';
+  for (MemberText& flat : *members) {
+    if (!flat.name.starts_with(prefix)) continue;
+    const auto inner = FindMember(change.value, std::string_view(flat.name).substr(prefix.size()));
+    if (inner.ok() && !inner->empty()) flat.value = {};
+  }
+}
+
 }  // namespace
 
 Result<ItemObject> Derive(RecordText record, const RecordRules& fields, Leniency leniency,
@@ -251,7 +284,10 @@ std::string WithMembersReplaced(std::string_view object, RecordText changes) {
     members.resize(places.size());
     members[place] = std::move(member);
   }
+  std::forward_list<std::string> nested;  // owns the objects that dotted names have changed
   for (MemberText& member : MembersOf(changes.json)) {
+    if (ReplaceNestedMember(member, changes.is_row, &members, &nested)) continue;
+    DropShadowedMembers(member, &members);
     // Headers vary in their letter case.
     const auto same = [&member](const MemberText& one) {
       return IsSameName(one.name, member.name);
@@ -269,6 +305,7 @@ std::string WithMembersReplaced(std::string_view object, RecordText changes) {
   }
   std::string json = "{";
   for (const MemberText& member : members) {
+    if (member.value.empty()) continue;
     StrAppend(&json, json.size() > 1 ? "," : "", member.quoted_name, ':', member.value);
   }
   return std::move(json) + '}';

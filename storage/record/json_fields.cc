@@ -21,7 +21,7 @@ Status FindExactTag(const std::vector<MemberText>& members, RecordField* field) 
   if (values->empty() && field->content.find_first_not_of("[] \t\r\n") != std::string_view::npos) {
     return {StatusCode::kInvalidItem,
             StrCat('"', field->name, "\": an exact tag needs this very path; spell each name as ",
-                   "the fields do, and nest an object for each dot")};
+                   "the fields do, and nest an object for each dot or for none")};
   }
   field->exact_values = std::move(*values);
   field->is_json = true;
@@ -88,12 +88,15 @@ Result<std::string_view> FindMember(const std::vector<MemberText>& members, std:
     }
     return found == members.end() || found->value == "null" ? "" : found->value;
   };
-  if (const std::string_view member = find(path); !member.empty()) return member;
+  const std::string_view flat = find(path);
   // Names may have dots too.
   for (size_t dot = path.find('.'); dot != std::string_view::npos; dot = path.find('.', dot + 1)) {
-    if (const std::string_view outer = find(path.substr(0, dot)); !outer.empty())
-      return FindMember(outer, path.substr(dot + 1), parent);
+    const std::string_view outer = find(path.substr(0, dot)), rest = path.substr(dot + 1);
+    if (outer.empty()) continue;
+    const Result<std::string_view> nested = flat.empty() ? flat : FindMember(outer, rest);
+    if (flat.empty() || !nested.ok() || !nested->empty()) return FindMember(outer, rest, parent);
   }
+  if (!flat.empty()) return flat;
   if (parent != nullptr && path.find('.') != std::string_view::npos) *parent = {};
   return std::string_view();
 }

@@ -17,7 +17,8 @@ namespace trifecta {
 // The following take valid JSON.
 
 // The member `path` as it is written; empty if it is absent or null. "a.b" is member b of object a,
-// unless a member has that very name; `parent` then becomes a. Fails if the member is repeated.
+// which `parent` then becomes, or else the member with that very name. Fails if the member is
+// repeated.
 Result<std::string_view> FindMember(std::string_view value, std::string_view path,
                                     std::string_view* parent = nullptr);
 // The same, but `parent` is set only for a nested member.

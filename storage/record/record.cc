@@ -14,6 +14,7 @@
 #include "storage/record/cell_list.h"
 #include "storage/record/detail_fit.h"
 #include "storage/record/location_cell.h"
+#include "storage/record/markup.h"
 #include "storage/record/record_tags.h"
 #include "storage/record/time_cell.h"
 
@@ -285,6 +286,8 @@ class RecordConverter {
         return Invalid(field, "not valid UTF-8");
       for (std::string& text : *list) {
         if (record_.leniency != Leniency::kNone) std::ranges::replace_if(text, IsControl, ' ');
+        if (fields_.items && fields_.names_details && HasMarkup(text)) text = WithoutMarkup(text);
+        if (text.empty()) continue;
         details.push_back(
             {std::string(IsValidUtf8(field.name) ? field.name : ""), std::move(text)});
       }

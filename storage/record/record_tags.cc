@@ -13,9 +13,25 @@
 namespace trifecta {
 namespace {
 
+// Whether a dotted name could lead into the value.
+bool MayNest(std::string_view json) {
+  if (json.starts_with('[')) json = WithoutJsonSpace(json.substr(1));
+  return json.find_first_of("{[]n") == 0;
+}
+
 Status AppendExactValues(const std::vector<MemberText>& members, std::string_view path,
                          std::string* values) {
-  const std::string_view name = path.substr(0, path.find('.'));
+  std::string_view name = path.substr(0, path.find('.'));
+  if (name != path && std::ranges::count(members, path, &MemberText::name) > 0) {
+    const auto is_outer = [name](const MemberText& one) {
+      return IsSameName(one.name, name) && MayNest(one.value);
+    };
+    if (std::ranges::any_of(members, is_outer)) {
+      return {StatusCode::kInvalidItem, StrCat("the record has both \"", name, "\" and \"", path,
+                                               "\", which gives an exact tag; remove one of them")};
+    }
+    name = path;
+  }
   if (std::ranges::count(members, name, &MemberText::name) > 1)
     return InvalidArgument(StrCat("the member \"", name, "\" is given twice"));
   const auto found = std::ranges::find(members, name, &MemberText::name);

@@ -15,7 +15,8 @@
 namespace trifecta {
 
 // The values at `path` as one JSON array; empty if there are none. Names must match byte for byte,
-// and every dot leads into an object, or into each object of an array. Fails for a repeated name.
+// and a dot leads into an object, or into each object of an array, unless a member has the dotted
+// name. Fails for a repeated name, and for a record that has both forms.
 Result<std::string> FindExactValues(const std::vector<MemberText>& members, std::string_view path);
 
 // The strings, numbers and booleans of such an array, as they are. Fails for anything else.

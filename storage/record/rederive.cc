@@ -9,6 +9,7 @@
 #include "storage/base/entry.h"
 #include "storage/base/tags.h"
 #include "storage/base/text.h"
+#include "storage/record/json_fields.h"
 #include "storage/record/named_details.h"
 #include "storage/record/record_tags.h"
 
@@ -62,16 +63,26 @@ std::string WithoutColumnsOf(std::string_view object, std::string_view row) {
   return replaced.empty() ? std::string(row) : WithoutPaths(row, replaced);
 }
 
-// A JSON record gives such a tag only from nested objects, which a column cannot replace.
-Status CheckHasNoNestedExactTag(std::string_view row, const RecordRules& fields) {
-  for (const std::string& field : fields.tags()) {
-    const std::string_view path = FieldPath(kTagsMember, field);
-    if (!fields.IsExact(field) || path.find('.') == std::string_view::npos) continue;
-    for (const MemberText& column : MembersOf(row)) {
-      if (!IsSameName(column.name, path)) continue;
+// A dotted name cannot say which element of an array it means, and a cell is no exact tag of JSON.
+Status CheckDottedChanges(RecordText changes, std::string_view record, const Fields& fields) {
+  for (const MemberText& change : MembersOf(changes.json)) {
+    const size_t dot = change.name.find('.');
+    if (dot == std::string::npos) continue;
+    const Result<std::string_view> outer = FindMember(record, change.name.substr(0, dot));
+    if (!outer.ok() || outer->empty()) continue;
+    if (outer->starts_with('[') && WithoutJsonSpace(outer->substr(1)).starts_with('{')) {
       return {StatusCode::kInvalidItem,
-              StrCat('"', path, "\": a column cannot change this exact tag of a JSON record; ",
-                     "merge JSON with an object for each dot")};
+              StrCat('"', change.name,
+                     "\" leads through an array of the record; merge JSON with the whole array")};
+    }
+    const auto is_exact = [&](const std::string& field) {
+      return fields.IsExact(field) && IsSameName(FieldPath(kTagsMember, field), change.name);
+    };
+    if (changes.is_row && outer->starts_with('{') && std::ranges::any_of(fields.tags(), is_exact)) {
+      return {
+          StatusCode::kInvalidItem,
+          StrCat('"', change.name, "\": a column cannot change this exact tag of a JSON record; ",
+                 "merge JSON with an object for each dot")};
     }
   }
   return Status::Ok();
@@ -141,8 +152,7 @@ class Rederivation {
   Status ChangeRecord(RecordText changes) {
     assert(has_record());
     const bool is_row = origin_.Has(Origin::kRow);
-    if (changes.is_row && !is_row && record_ != "{}")
-      TRIFECTA_RETURN_IF_ERROR(CheckHasNoNestedExactTag(changes.json, fields_));
+    TRIFECTA_RETURN_IF_ERROR(CheckDottedChanges(changes, record_, fields_));
     std::string changed = WithMembersReplaced(
         is_row && !changes.is_row ? WithoutColumnsOf(changes.json, record_) : record_, changes);
     if (!fields_.discarded_paths().empty())

@@ -9,6 +9,7 @@
 #include "storage/base/origin.h"
 #include "storage/base/text.h"
 #include "storage/record/cell_list.h"
+#include "storage/record/markup.h"
 
 namespace trifecta {
 namespace {
@@ -33,6 +34,8 @@ void CollectStrings(std::string_view json, const std::string& path, const Record
   } else if (auto texts = TextsOfJson(json);
              json.find_first_of("tf") != 0 && texts.ok() && !texts->empty()) {
     std::ranges::replace_if(texts->front(), IsControl, ' ');
+    if (fields.names_details && HasMarkup(texts->front()))
+      texts->front() = WithoutMarkup(texts->front());
     if (const std::string_view text = Trim(texts->front()); !text.empty())
       strings->push_back({path, std::string(text), json[0] != '"'});
   }

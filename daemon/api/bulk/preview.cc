@@ -27,7 +27,7 @@
 namespace trifecta::daemon {
 namespace {
 
-constexpr size_t kPreviewedItems = 10;
+constexpr size_t kPreviewedItems = 10, kPlainColumnsMax = 256;
 // Of the stored items that a preview holds.
 constexpr size_t kPreviewBytesMax = size_t{16} << 20;
 
@@ -66,7 +66,7 @@ class Preview {
     if (!scope_.exists) return InvalidArgument("the body is empty; send a CSV, JSON or xlsx file");
     std::vector<StoredItem> items;
     TRIFECTA_RETURN_IF_ERROR(ReadItems(&items));
-    sample_.emplace(Given().Names());
+    sample_.emplace(SampledPathsOf(Given(), History()));
     for (const StoredItem& one : items)
       sample_->AddObject(RecordOf(one.item).empty() ? one.item.value : RecordOf(one.item));
     setting_ = CheckFieldsSetting(given_).ok() ? given_ : stored_.fields;
@@ -164,9 +164,8 @@ class Preview {
     for (const auto* list : {&fields_->search, &fields_->hidden})
       paths.insert(paths.end(), list->begin(), list->end());
     for (const std::string& path : paths) {
-      if (sample_->size() > 0 && path != kEveryPath && sample_->Find(path) == nullptr &&
-          sample_->Find(path.substr(0, path.find('.'))) == nullptr)
-        Note(StrCat("the first records lack '", path, "'; check its spelling"));
+      if (sample_->size() > 0 && !sample_->HasAnyAt(path))
+        Note(StrCat("the first records lack '", path, "'; ", SpellingAdviceOn(path)));
     }
   }
 
@@ -235,14 +234,11 @@ class Preview {
   }
 
   void WriteColumn(const SampledColumn& column, JsonWriter* json) const {
+    // A stray cell gives a sheet thousands of these.
+    if (column.name.empty() && column.filled == 0 && sample_->columns().size() > kPlainColumnsMax)
+      return;
     json->BeginObject().Key("name").String(column.field).Key("filled").Number(column.filled);
-    json->Key("examples").BeginArray();
-    for (const std::string& example : column.examples) {
-      // A sample has the strings of JSON with their escapes.
-      const auto decoded = ParseJson(sample_->is_json() ? StrCat('"', example, '"') : "");
-      if (IsValidUtf8(example)) json->String(decoded.ok() ? decoded->string() : example);
-    }
-    json->EndArray().EndObject();
+    json->Key("examples").Strings(sample_->ExamplesOf(column)).EndObject();
   }
 
   const ApiContext& context_;

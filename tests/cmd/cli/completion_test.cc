@@ -92,7 +92,7 @@ TEST_CASE("bash completes words and nodes, as the cluster that the line names ha
 }
 
 TEST_CASE("completion offers collections, and the words of the collection on the line") {
-  CHECK(Offered({"trifecta", "collection", ""}) == "list\ncreate\nset\nshow\ndrop\n");
+  CHECK(Offered({"trifecta", "collection", ""}) == "list\ncreate\nset\nfields\nshow\ndrop\n");
   CHECK(Offered({"trifecta", "-C", "a", "unb"}) == "unblock\n");
   CHECK(Offered({"trifecta", "collection", "create", "a", "--type", "i"}) == "items\n");
   CHECK(Offered({"trifecta", "collection", "set", "a", "r"}) == "ranking\nrecords\n");

@@ -62,8 +62,10 @@ TEST_CASE("--items takes the same usual fields from a table and from JSON, and s
   for (const std::string& text : {table, item}) {
     const auto loaded = loader.Items(text);
     CHECK(loaded.dump == item);
-    CHECK(
-        loaded.Says("; id: 'id', text: 'text', weight: 'weight', alias: 'aliases', tag: 'tags'\n"));
+    for (const std::string role : {"id", "text", "weight", "aliases", "tags"})
+      CHECK(loaded.RolesOf(role) == (text == table ? role + ": yes" : ""));
+    CHECK(loader.Again("", text, {"--items"})
+              .Says("; id: 'id', text: 'text', weight: 'weight', alias: 'aliases', tag: 'tags'\n"));
     CHECK(loader.Items(text, {"--tag-field", "none", "--alias-field", "none"}).dump ==
           DumpedItem("1", "New York", "", 5));
   }
@@ -215,7 +217,9 @@ TEST_CASE("--items finds the id and weight of a GeoJSON feature, and names its o
       {"properties":{"id":1,"name":"Paris","population":5,"state":"TX"},"geometry":null},
       {"properties":{"id":2,"name":"Paris","population":9},"geometry":null}]})");
   CHECK(loaded.dump == DumpedItem("1", "Paris", "", 5) + DumpedItem("2", "Paris", "", 9));
-  CHECK(loaded.Says(R"(kept privately: "geometry", "properties.state")"));
+  for (const char* member : {"geometry", "properties.state"})
+    CHECK(loaded.RolesOf(member) == "-: no");
+  CHECK(loaded.RolesOf("properties") == "-: partly");
 }
 
 TEST_CASE("--items needs no flags for GeoJSON, Algolia's tags and Shopify's newer headers") {
@@ -230,7 +234,7 @@ TEST_CASE("--items needs no flags for GeoJSON, Algolia's tags and Shopify's newe
   CHECK(loader.Items("Title,URL handle,SKU\nRing,ring,R-1\n,ring,R-2\n").dump ==
         DumpedItem("ring", "Ring", DumpedDetails({{"SKU", "R-1"}})));
   CHECK(loader.Items("zip_code,city,state\n00501,Holtsville,NY\n00601,Adjuntas,PR\n")
-            .Says("text: 'city'"));
+            .RolesOf("city") == "text: yes");
 }
 
 TEST_CASE("--items takes an item from a JSON record of up to 16 MiB") {
@@ -265,7 +269,10 @@ TEST_CASE("advice on JSON names nested members, and counts the members that it o
   CHECK(loader.Items(places, {"--field", "properties.place"}).dump == DumpedItem("a", "Anza"));
   std::string wide = R"({"name":"Lamp")";
   for (char name = 'a'; name <= 'm'; ++name) StrAppend(&wide, ",\"", name, "\":1");
-  CHECK(loader.Items(wide + "}").Says("\"j\" and 3 more"));
+  loader.Items(wide + "}");
+  CHECK(loader.Again("", wide + "}", {"--items"}).Says("\"j\" and 3 more"));
+  for (int name = 0; name < 30; ++name) StrAppend(&wide, ",\"n", name, "\":1");
+  CHECK(loader.Items(wide + "}").Says("\nand 3 more without a role"));
 }
 
 TEST_CASE("--items reads a workbook's leading zeros, dates and times") {

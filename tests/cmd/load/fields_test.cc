@@ -171,7 +171,8 @@ TEST_CASE("fenced JSON is refused, and entities, a repeated --field and overwrit
 TEST_CASE("--whole-record keeps a record as it came, and a path finds tags in arrays of objects") {
   const std::string record = R"({"id":7,"objectID":"1","query":"drill","a":[{"v":"x"},{"v":2.0}]})";
   CatalogLoader loader;
-  CHECK(loader.Items('[' + record + ']').Says(R"(kept privately: "a", "objectID")"));
+  const auto plain = loader.Items('[' + record + ']');
+  for (const char* member : {"a", "objectID"}) CHECK(plain.RolesOf(member) == "-: no");
   CHECK(loader.Items(record, {"--whole-record", "--tag-field", "t=a.v"}).dump ==
         DumpedItem("1", "drill", R"("tags":["t=x","t=2.0"],"value":)" + record));
   CHECK(Mentions(loader.node.Ok({"collection", "show", "c2"}),

@@ -322,7 +322,8 @@ TEST_CASE("a collection from the backup of an earlier release keeps records only
 TEST_CASE("the command that a first load prints makes a column searchable, and shows it nowhere") {
   CatalogLoader loader;
   const auto loaded = loader.Items("name,Owner's cuisine\nNoma,Nordic\nLa Pergola,Italian\n");
-  CHECK(loaded.Says("visitors can see only 'name'"));
+  CHECK(
+      (loaded.RolesOf("name") == "id, text: yes" && loaded.RolesOf("Owner's cuisine") == "-: no"));
   std::smatch command;
   REQUIRE(std::regex_search(loaded.said, command, std::regex("\n  trifecta (.*)")));
   loader.node.Ok(ParseShellLine(command[1].str()).words);
@@ -335,7 +336,11 @@ TEST_CASE("a first load of a table without a header lists the visible columns by
   CatalogLoader loader;
   const auto loaded =
       loader.Items("AAL,Aalborg,x\nAAR,Aarhus,y\n", {"--id-field", "1", "--field", "2"});
-  CHECK(loaded.Says("visitors can see only column 2, column 1\n"));
+  CHECK((loaded.RolesOf("1") == "id: yes" && loaded.RolesOf("3") == "-: no"));
+  CHECK(Mentions(
+      loader.node.Ok({"--json", "-C", "json", "load", "--items", "--id-field", "1", "--field", "2"},
+                     "AAL,Aalborg,x\nAAR,Aarhus,y\n"),
+      R"("visitors can see only column 2, column 1")"));
 }
 
 TEST_CASE("a first row that names several codes is a header") {

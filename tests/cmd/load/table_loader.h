@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "storage/base/text.h"
+#include "storage/record/cell_list.h"
 #include "tests/cmd/bulk_node.h"
 #include "tests/cmd/live_node.h"
 #include "tests/cmd/load/three_ways.h"
@@ -21,6 +22,14 @@ class TableLoader {
     std::string said, dump;
 
     bool Says(std::string_view text) const { return said.find(text) != std::string::npos; }
+    // The roles and the visibility in the column's row of the table, such as "id, text: yes".
+    std::string RolesOf(const std::string& column) const {
+      const size_t begin = said.find('\n' + column + "  ");
+      if (begin == std::string::npos) return "";
+      const std::vector<std::string> cells =
+          SplitCell(said.substr(begin + 1, said.find('\n', begin + 1) - begin - 1), "  ");
+      return cells[cells.size() - 2] + ": " + cells.back();
+    }
   };
 
   // An empty name stands for standard input.

@@ -3,20 +3,22 @@
 #include "storage/base/text.h"
 #include "storage/json/json.h"
 #include "storage/json/json_source.h"
-#include "tests/support/raw_client.h"
 
 namespace trifecta::cmd {
+
+test::RawAnswer PostFile(LiveNode* node, std::string_view path, std::string_view file) {
+  return test::RawClient(node->port())
+      .Ask(
+          "POST", StrCat("/api/v1/collections/", path),
+          StrCat("Content-Type: application/octet-stream\r\nContent-Length: ", file.size(), "\r\n"),
+          file);
+}
 
 void CheckPreviewAndUpload(LiveNode* node, const std::string& loaded, const std::string& file) {
   INFO("the file begins: " << file.substr(0, 300));
   const std::string uploaded = loaded + "-uploaded";
   const auto post = [&](std::string_view route) {
-    const test::RawAnswer answer =
-        test::RawClient(node->port())
-            .Ask("POST", StrCat("/api/v1/collections/", uploaded, '/', route),
-                 StrCat("Content-Type: application/octet-stream\r\nContent-Length: ", file.size(),
-                        "\r\n"),
-                 file);
+    const test::RawAnswer answer = PostFile(node, StrCat(uploaded, '/', route), file);
     INFO(answer.body);
     CHECK(answer.status == 200);
     return answer.body;

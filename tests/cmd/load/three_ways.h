@@ -2,10 +2,15 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "tests/cmd/live_node.h"
+#include "tests/support/raw_client.h"
 
 namespace trifecta::cmd {
+
+// `path` begins with the name of a collection.
+test::RawAnswer PostFile(LiveNode* node, std::string_view path, std::string_view file);
 
 // The collection `loaded` was created by a load of `file`. A preview must choose the same fields
 // and show only items that the load has stored, and an upload by those fields must store the same

@@ -601,5 +601,23 @@ TEST_CASE_METHOD(BlockedRecord,
   CHECK(Unblock() == R"(["team=red"]7)");
 }
 
+TEST_CASE_METHOD(IndexApi, "a member with a dotted name is a facet, before or after the setting") {
+  Save({R"({"objectID":"1","name":"Chips","categories":["Food"],"categories.lvl0":"Food"})"});
+  Set(R"("attributesForFaceting":["categories.lvl0"])");
+  Save({R"({"objectID":"2","name":"Nuts","categories.lvl0":"Food"})"});
+  Must("POST", "Team-A/1/partial", R"({"name":"Crisps"})");
+  CHECK(Ids(R"("filters":"categories.lvl0:Food")") == "2 1");
+}
+
+TEST_CASE_METHOD(IndexApi, "HTML tags in a record are neither searched nor highlighted") {
+  Save({R"({"objectID":"1","name":"Post","content":"<p>Any <strong>kind</strong></p>"})",
+        R"({"objectID":"2","name":"Strong tea","content":"<strong>A strong one</strong>"})"});
+  CHECK(Ids(R"("query":"kind")") == "1");
+  const JsonValue found = Query(R"("query":"strong","highlightPreTag":"[","highlightPostTag":"]")");
+  REQUIRE(IdsOf(found) == "2");
+  CHECK(found["hits"].array()[0]["_highlightResult"]["content"]["value"].string() ==
+        "<strong>A [strong] one</strong>");
+}
+
 }  // namespace
 }  // namespace trifecta::test

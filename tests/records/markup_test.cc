@@ -1,0 +1,24 @@
+#include "storage/record/markup.h"
+
+#include "tests/support/catch.h"
+
+namespace trifecta {
+namespace {
+
+TEST_CASE("angle brackets are markup only beside an end tag or a usual empty element") {
+  for (const char* text : {"<b>a</b>", "a<br>b", "<IMG src=a>", "<p>a", "<style>a{}</style>"})
+    CHECK(HasMarkup(text));
+  for (const char* text :
+       {"vector<int>", "a < b > c", "the <dialog> element", "</", "<p", "<a b='>"})
+    CHECK_FALSE(HasMarkup(text));
+}
+
+TEST_CASE("a text without its markup has the words that a page shows") {
+  CHECK(WithoutMarkup("<p>Any <b>k</b>ind&nbsp;of</p><p>R&amp;D</p>") == "Any kind of R&D");
+  CHECK(WithoutMarkup(R"(<a href="x>y" class='z'>link</a> 1 < 2)") == "link 1 < 2");
+  CHECK(WithoutMarkup("a<!-- <b> -->b<script>if (a<b) c()</SCRIPT>d</p><!-- e") == "a b d");
+  CHECK(WithBlankedMarkup("<b>a</b>c") == "   a    c");
+}
+
+}  // namespace
+}  // namespace trifecta
