@@ -54,6 +54,10 @@ class LoadJob final : RecordParser::Sink {
         }) {}
 
   int Run() {
+    const std::optional<net::Problem>& problem = options_.target.problem;
+    // The choice of columns depends on the collection, so advice on them could be wrong.
+    if (problem && (problem->http_status == 401 || problem->http_status == 403))
+      return out_.Fail(ExplainProblem(*problem, context_.settings().nodes_named));
     // A fault in a file is reported even if there is no node. Pipes are read only if there is one,
     // so that words are not typed in vain.
     if (const auto refused = inputs_.Check(Inputs::Which::kFiles, &out_))
@@ -64,7 +68,7 @@ class LoadJob final : RecordParser::Sink {
                                               context_.process().in_fd, Terminator());
       if (!opened.ok()) return FailRejects(opened);
     }
-    if (const auto& problem = options_.target.problem) {
+    if (problem) {
       const bool offline =
           options_.dry_run && !options_.deletes_unlisted() && problem->code == "unreachable";
       if (!offline) return out_.Fail(ExplainProblem(*problem, context_.settings().nodes_named));

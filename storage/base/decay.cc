@@ -12,7 +12,7 @@ namespace {
 // greatest count must fit a weight.
 constexpr double kTicksPerHalfLifeMax = uint64_t{1} << 43;
 
-uint64_t RoundedWeight(double weight) {
+uint64_t NearestWeight(double weight) {
   return static_cast<uint64_t>(std::clamp(std::round(weight), 0.0, double{kWeightMax}));
 }
 
@@ -27,7 +27,7 @@ Decay::Decay(uint32_t half_life_seconds) {
 uint64_t Decay::CountOf(uint64_t weight, uint64_t now) const {
   if (ticks_per_half_life_ == 0 || weight == 0) return weight;
   const double ticks = std::round(static_cast<double>(now) * ticks_per_millisecond_);
-  return RoundedWeight(std::exp2((static_cast<double>(weight) - ticks) / ticks_per_half_life_));
+  return NearestWeight(std::exp2((static_cast<double>(weight) - ticks) / ticks_per_half_life_));
 }
 
 uint64_t Decay::Add(uint64_t weight, uint64_t count, uint64_t now) const {
@@ -38,7 +38,7 @@ uint64_t Decay::Add(uint64_t weight, uint64_t count, uint64_t now) const {
   const double before = weight == 0 ? 0 : std::exp2(std::min(half_lives, 64.0));
   const double sum = std::log2(before + static_cast<double>(count));
   return std::max(std::min(weight + 1, kWeightMax),
-                  RoundedWeight(ticks + std::round(sum * ticks_per_half_life_)));
+                  NearestWeight(ticks + std::round(sum * ticks_per_half_life_)));
 }
 
 }  // namespace trifecta

@@ -251,8 +251,9 @@ RecordSample::KeyFaults RecordSample::CheckKey(const SampledColumns& key, const 
   if (distinct == keys.size()) return faults;
   SampledColumns all = key;
   for (const SampledColumn& column : columns_) {
-    if (&column != ignored && !column.hashes.empty() && !column.CountsRows())
-      all.push_back(&column);
+    // Further right, numbers that count up may be amounts.
+    const bool numbers_rows = &column == columns_.data() && column.CountsRows();
+    if (&column != ignored && !column.hashes.empty() && !numbers_rows) all.push_back(&column);
   }
   faults.merged = std::max(CountDifferent(hashes_of(all)), distinct) - distinct;
   return faults;

@@ -9,7 +9,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using trifecta::net::Setting;
   const auto json = ParseJson({reinterpret_cast<const char*>(data), size});
   if (!json.ok()) return 0;
-  const auto values = ParseSettings(*json, true);
+  const auto values = trifecta::net::ParseSettings(*json, true);
   if (values.ok() && values->size() < trifecta::net::SettingsOfJson(*json).size()) std::abort();
   for (const auto type :
        {Setting::kString, Setting::kBoolean, Setting::kDuration, Setting::kObject}) {

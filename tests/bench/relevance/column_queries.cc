@@ -19,7 +19,7 @@ using RecordsByTerm = std::map<std::string, std::set<size_t>>;
 
 constexpr size_t kMisspelledLettersMin = 5;
 
-bool IsLongWord(const std::string& term) {
+bool IsLongTerm(const std::string& term) {
   return term.size() >= kMisspelledLettersMin &&
          std::ranges::all_of(term, [](char letter) { return letter >= 'a' && letter <= 'z'; });
 }
@@ -65,7 +65,7 @@ class ColumnQueryMaker {
         add(text, &in_details_);
         if (text.size() > kShortDetailBytesMax) add(text, &in_prose_);
       }
-      if (const Terms name = FirstAuthorOf(record); name.size() > 1 && IsLongWord(name.back()))
+      if (const Terms name = FirstAuthorOf(record); name.size() > 1 && IsLongTerm(name.back()))
         by_surname_[name.back()].insert(id);
     }
   }
@@ -83,7 +83,7 @@ class ColumnQueryMaker {
     for (const std::string& term : Draw(in_titles_, is_contested))
       Add("title", term, WithStemInTitle(term));
     const auto is_rare = [&](const std::string& term) {
-      return IsLongWord(term) && term.size() > kMisspelledLettersMin &&
+      return IsLongTerm(term) && term.size() > kMisspelledLettersMin &&
              in_details_[term].size() <= kRareRecordsMax && !in_titles_.contains(term);
     };
     for (const std::string& term : Draw(in_prose_, is_rare))
@@ -181,7 +181,7 @@ std::vector<std::string> ColumnKeystrokes(const ColumnCatalog& catalog, size_t c
       for (std::string& term : FirstOf(TypedTerms(record.title), 2))
         terms.push_back(std::move(term));
     }
-    if (const auto word = std::ranges::find_if(terms, IsLongWord);
+    if (const auto word = std::ranges::find_if(terms, IsLongTerm);
         word != terms.end() && random.Below(5) == 0)
       *word = WithTypo(*word, &random);
     const std::string text = StrJoin(terms, " ");

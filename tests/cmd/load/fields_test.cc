@@ -283,6 +283,18 @@ TEST_CASE("before protocol 4, a load sends no fields, no details and at most 16 
   CHECK(node.requests().back().body == R"({"id":"a","text":"A",)" + NumberedTags(16) + "}\n");
 }
 
+TEST_CASE("a load with a wrong token reports the token, and gives no advice on columns") {
+  test::CannedServer node([](const test::CannedRequest&) {
+    return test::Answer(401, R"({"code":"unauthorized","detail":"the token is wrong"})");
+  });
+  Files files;
+  const std::string path = files.Write("a.csv", "YEAR,ALBUM,ARTIST\n1971,Blue,Joni Mitchell\n");
+  const ToolResult result = RunAt(node, {"-C", "c", "load", "--items", path});
+  CHECK(result.status != 0);
+  CHECK(Mentions(result.error, "token"));
+  CHECK_FALSE(Mentions(result.error, "--field"));
+}
+
 TEST_CASE("the value that a column gives a word has at most 4 KiB") {
   CHECK(TableLoader()
             .Load("", "name,v\na," + std::string(5000, 'v'), {"--value-field", "v", "--dry-run"})

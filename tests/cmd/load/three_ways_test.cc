@@ -26,13 +26,13 @@ TEST_CASE("the CLI, a preview and an upload find the same records in each layout
   for (const std::string& file : {
            R"({"id":"c","name":"Tools","products":[)" + both + "]}",
            R"({"total":2,"errors":[{"name":"none"}],"data":[)" + both + "]}",
-           "{\"data\":[" + drill + "]}\n{\"data\":[" + saw + "]}\n",
+           StrCat("{\"data\":[", drill, "]}\n{\"data\":[", saw, "]}\n"),
            "[" + both + "]",
-           "[" + drill + "]\n[" + saw + "]",
-           "[\r\n" + drill + ",\r\n" + saw + "\r\n]\r\n",
-           "\xef\xbb\xbf" + drill + "\r\n\r\n" + saw,
+           StrCat("[", drill, "]\n[", saw, "]"),
+           StrCat("[\r\n", drill, ",\r\n", saw, "\r\n]\r\n"),
+           StrCat("\xef\xbb\xbf", drill, "\r\n\r\n", saw),
            drill + saw,
-           drill + "\n{\"id\":1}\n" + saw + "\n",
+           StrCat(drill, "\n{\"id\":1}\n", saw, "\n"),
            std::string(
                "{\n \"id\": 1,\n \"name\": \"Drill\"\n}\n{\n \"id\": 2,\n \"name\": \"Saw\"\n}\n"),
            std::string("id,name\n1,Drill\n1,\n2,Saw\n"),

@@ -283,12 +283,14 @@ TEST_CASE_METHOD(TenantApi, "an exact tag is its member byte for byte, or the re
     CHECK(TagsOf(StrCat(R"("team":")", team, '"')) == StrCat("team=", team));
   CHECK(TagsOf(R"("team":["a",7,null,"a"])") == "team=a|team=7");
   CHECK(TagsOf(R"("team":null,"tags":["team=red"])").empty());
-  CHECK(TagsOf(R"("o":{"team":"blue"},"o.team":"red")") == "owner=blue");
+  CHECK(TagsOf(R"("o":{"team":"blue"})") == "owner=blue");
+  CHECK(TagsOf(R"("o.team":"red")") == "owner=red");
   CHECK(TagsOf(R"("o":[{"team":"a"},{"team":["b"]}])") == "owner=a|owner=b");
   const std::string longest = StrCat(R"("team":")", std::string(kTagBytesMax, 'x'), '"');
-  for (const char* bad : {R"("team":"red\n")", R"("team":{"$ne":"red"})", R"("team":[["red"]])",
-                          R"("team":[{"name":"red"}])", R"("Team":"red")", R"("o.team":"red")",
-                          R"("team":"a","team":"b")", longest.c_str()}) {
+  for (const char* bad :
+       {R"("team":"red\n")", R"("team":{"$ne":"red"})", R"("team":[["red"]])",
+        R"("team":[{"name":"red"}])", R"("Team":"red")", R"("o":{"team":"blue"},"o.team":"red")",
+        R"("team":"a","team":"b")", longest.c_str()}) {
     INFO(bad);
     CHECK(TagsOf(bad) == "rejected");
   }
