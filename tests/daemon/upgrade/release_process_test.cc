@@ -150,10 +150,12 @@ void ExpectUpgrade(const std::string& release, const std::string& name, size_t c
   }
 }
 
-TEST_CASE("a stopped or killed node of each release upgrades to this release and to later ones") {
-  for (const char* release : kReleases) {
-    for (const char* name : {"single-clean", "single-killed"}) ExpectUpgrade(release, name, 1);
-  }
+TEST_CASE("a stopped node of each release upgrades to this release and to later ones") {
+  for (const char* release : kReleases) ExpectUpgrade(release, "single-clean", 1);
+}
+
+TEST_CASE("a killed node of each release upgrades to this release and to later ones") {
+  for (const char* release : kReleases) ExpectUpgrade(release, "single-killed", 1);
   ExpectUpgrade("7ed675a", "single-reused-log", 1);
 }
 
