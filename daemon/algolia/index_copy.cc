@@ -96,7 +96,8 @@ class IndexCopy {
 
   // Returns once a generation of the destination has the source's items. If it `trusts` an earlier
   // attempt, it does only what that has left. A published one counts only for a sealed source.
-  Status Run(bool trusts) {
+  // If the source has changed since that attempt, it does nothing unless it `starts_over`.
+  Status Run(bool trusts, bool starts_over = true) {
     TRIFECTA_RETURN_IF_ERROR(Check());
     const Result<CatalogRecord> record = call_.Establish(destination_);
     const Result<net::SettingValues> settings = SettingsFor(record);
@@ -119,6 +120,8 @@ class IndexCopy {
     if (!resumes.ok() || (*resumes && is_published)) return resumes.status();
     if (*resumes) {
       saved_ = progress_ = *last;
+    } else if (is_same && is_pending && !starts_over) {
+      return Status::Ok();
     } else {
       if (call_.collections().protocol() >= net::kPolicyProtocol) {
         if (is_hidden && last->source == source_.name)
@@ -272,14 +275,16 @@ Status MoveSealed(IndexCall call, HeldSeal seal, const Index& destination, bool 
   return status;
 }
 
-// It copies before it seals, so that the source refuses writes only briefly.
+// It copies before it seals, so that the source refuses writes only briefly. A retry that finds the
+// source changed seals it first, or a client that gives up early would never get that far.
 Status Move(const IndexCall& call, const Scope& source, const Index& destination, bool trusts) {
   if (!source.record.is_sealed()) {
     // Deriving items again changes their versions, just as writes do, and would void that copy.
     const Result<bool> is_deriving = call.HasStaleItems(source);
     if (!is_deriving.ok()) return is_deriving.status();
     IndexCopy copy(call, source, destination);
-    TRIFECTA_RETURN_IF_ERROR(*is_deriving ? copy.Check() : copy.Run(std::exchange(trusts, true)));
+    TRIFECTA_RETURN_IF_ERROR(*is_deriving ? copy.Check()
+                                          : copy.Run(std::exchange(trusts, true), false));
   }
   const Result<HeldSeal> seal = call.collections().Seal(source.name, source.record.origin,
                                                         destination.collection, call.Part());

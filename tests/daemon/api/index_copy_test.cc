@@ -325,6 +325,20 @@ TEST_CASE_METHOD(MoveApi, "a repeated move changes nothing, unless its source wa
   CHECK(Hits("later") == 0);
 }
 
+TEST_CASE_METHOD(MoveApi, "an impatient client can move a source that changes between attempts") {
+  for (const int expected : {504, 200}) {
+    FakeClient client;
+    client_link = &client;
+    std::atomic<int> writes = 0;
+    store.BeforeWrite([&] { client.has_gone = ++writes >= 5; });
+    CHECK(Operate("move").status == expected);
+    client_link = nullptr;
+    store.BeforeWrite(nullptr);
+    if (expected != 200) Must("DELETE", "tmp/1039");
+  }
+  CheckMoved(39);
+}
+
 TEST_CASE_METHOD(MoveApi, "a move whose client has left publishes nothing") {
   FakeClient client;
   client_link = &client;
