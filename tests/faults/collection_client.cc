@@ -40,7 +40,7 @@ CollectionResponse CollectionClient::Send(size_t node, const CollectionRequest& 
   call.method = request.method;
   call.target = (request.target.starts_with('/') ? "" : "/api/v1/collections/") + request.target;
   call.body = request.body;
-  call.timeout = cluster_->options().request_timeout + kAfterDeadline;
+  call.timeout = cluster_->options().request_timeout + kAfterDeadline + request.extra_time;
   call.once = request.method != "GET";
   const bool lines = request.target.find("/bulk") != std::string::npos ||
                      request.target.find("/export") != std::string::npos;

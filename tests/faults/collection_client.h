@@ -1,6 +1,7 @@
 // The HTTP client and the common interface of the workloads that use named collections.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <memory>
 #include <mutex>
@@ -33,6 +34,7 @@ struct CollectionRequest {
   std::string target;  // a path, or what follows "/api/v1/collections/"
   std::string body = {};
   bool if_absent = false;
+  std::chrono::seconds extra_time{0};  // for a request that the node's timeout does not limit
 };
 
 struct CollectionResponse {

@@ -132,12 +132,12 @@ TEST_CASE("a move loses no acknowledged write to its source", "[quick]") {
   std::future<std::vector<std::string>> writers[] = {
       std::async(std::launch::async, write_through, 1),
       std::async(std::launch::async, write_through, 2)};
+  CollectionRequest move{"POST", "/1/indexes/tmp/operation",
+                         R"({"operation":"move","destination":"shop"})"};
+  // A retry after an unseen success would move the source that the writers have created again.
+  move.extra_time = std::chrono::minutes(3);
   CollectionResponse moved;
-  Await([&] {
-    moved = shop.client.Send(
-        0, {"POST", "/1/indexes/tmp/operation", R"({"operation":"move","destination":"shop"})"});
-    return !moved.failed();
-  });
+  Await([&] { return !(moved = shop.client.Send(0, move)).failed(); });
   has_moved = true;
   for (const auto& writer : writers) writer.wait();
   INFO(moved.description);

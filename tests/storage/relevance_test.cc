@@ -592,8 +592,9 @@ TEST_CASE("any text is marked by itself in both rankings, whichever terms it lac
   CHECK_FALSE(matcher.marked_all_terms());
   for (const char* text : {"", "Saw", "mandrill"}) CHECK(matcher.Mark(text).size() == 1);
 
+  Value body;
   const auto mark_like = [&](const char* text) {
-    const Value body = EncodeItem({"id", text});
+    body = EncodeItem({"id", text});
     const GradedItem hit(&matcher, "id", body.bytes());
     matcher.MarkLike({"id", body.bytes()}, &hit.grading);
   };
