@@ -160,12 +160,13 @@ test('a dropped file is previewed, and a role that cannot change says why', asyn
   await browser.shows('.obstacle', ['Visitors always see titles, ids and other names.']);
 });
 
-test('hiding a searched column says which others go with it', async () => {
+test('hiding a searched column leaves the other searched ones visible', async () => {
   await open('', ADMIN);
   await offer(saved('hide.csv', CATALOG));
   await click(role('Search: designer'));
   await click(role('Show: designer'));
-  await says('#import .columns', /no longer see brand either/);
+  await browser.shows('#import .privacy',
+    ['Visitors see it', 'Visitors see it', 'Visitors see it', 'Private', 'Not shown, but visitors can guess it']);
 });
 
 test('rows are added to a collection, and the rejected ones are listed by line and cause', async () => {

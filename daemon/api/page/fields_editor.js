@@ -107,7 +107,8 @@ export class FieldsEditor {
       box.addEventListener('click', event => {
         const obstacle = this.#obstacleTo(name, role);
         if (obstacle) event.preventDefault();
-        write(/** @type {Element} */ (box.closest('li')?.querySelector('.obstacle')), obstacle || this.#toggle(name, role));
+        else this.#change(withRoleToggled(this.fields, this.#columns, name, role));
+        write(/** @type {Element} */ (box.closest('li')?.querySelector('.obstacle')), obstacle);
       });
       return make('label', {}, box, label);
     });
@@ -126,18 +127,6 @@ export class FieldsEditor {
     const isObject = this.#columns.some(column => column.name.startsWith(name + '.'));
     return isObject && role !== 'show' && !rolesOf(this.fields, name)[role] ? 'Choose among its parts.'
       : obstacleTo(this.fields, name, role, this.#freedom === 'stored');
-  }
-
-  /**
-   * Returns a sentence on what else that changes.
-   * @param {string} name
-   * @param {Role} role
-   */
-  #toggle(name, role) {
-    const seen = this.#columns.map(column => column.name).filter(other => !other.startsWith(name) && rolesOf(this.fields, other).show);
-    this.#change(withRoleToggled(this.fields, this.#columns, name, role));
-    const lost = seen.filter(other => !rolesOf(this.fields, other).show);
-    return lost.length ? `Visitors no longer see ${lost.join(', ')} either, because searched columns are shown together. Choose Show there to bring one back.` : '';
   }
 
   /** @param {Fields} fields */
