@@ -71,7 +71,8 @@ class ItemMatcher {
   bool marked_all_terms() const { return marked_all_terms_; }
   // From now on Mark allows only the corrections that this result needs: a hit that has "cat" gets
   // no mark on "car". It treats any text but the hit's names as a detail. Call it for each hit,
-  // since Mark is also far faster without typos. A word has no grading.
+  // since Mark is also far faster without typos. A word has no grading. The hit's bytes must
+  // outlive those calls of Mark.
   void MarkLike(const ItemView& hit, const Grading* grading);
 
  private:
