@@ -15,8 +15,13 @@
 namespace trifecta::storage {
 
 struct [[gnu::packed, gnu::aligned(4)]] RowBlock {
-  uint32_t index;
+  RowBlock() = default;
+  constexpr RowBlock(uint32_t its_index, uint64_t its_bits) : bits(its_bits), index(its_index) {}
+
+  // A copy moves eight bytes and then four. In the other order, a read of `bits` would span both
+  // stores, and stall the CPU.
   uint64_t bits;
+  uint32_t index;
 };
 
 constexpr uint32_t BlocksOf(uint32_t rows) { return (rows + 63) / 64; }
