@@ -62,7 +62,8 @@ class WordRecord {
     const size_t first = to->size();
     uint32_t bits = 0;
     for (size_t at = 0; at + record.slot_bytes_ <= record.slots_.size(); at += record.slot_bytes_) {
-      const uint32_t slot = record.SlotAt(at), number = renumber(slot >> kSlotFlagBits);
+      const uint32_t slot = record.SlotAt(at, record.slot_bytes_),
+                     number = renumber(slot >> kSlotFlagBits);
       if (number > UINT32_MAX >> kSlotFlagBits) return to->resize(begin);
       bits |= number << kSlotFlagBits;
       PutFixed(to, number << kSlotFlagBits | slot % (1U << kSlotFlagBits));
@@ -85,19 +86,7 @@ class WordRecord {
 
   // `words` ascend, and are not empty.
   Found Find(std::span<const WordSpan> words) const {
-    const uint32_t least = words.front().begin, width = words.back().end - least;
-    Found found;
-    unsigned place = 0;
-    for (size_t at = 0; at + slot_bytes_ <= slots_.size(); at += slot_bytes_) {
-      const uint32_t slot = SlotAt(at), number = slot >> kSlotFlagBits;
-      place += slot & kAtNextPlace;
-      if (number - least >= width || (words.size() > 1 && !IsAmong(words, number))) continue;
-      const Places bit = Places{1} << place % 64;
-      found.all |= bit;
-      found.to_chunk_end |= (slot & kEndsChunk) != 0 ? bit : 0;
-      found.accented |= (slot & kAccented) != 0 ? bit : 0;
-    }
-    return found;
+    return slot_bytes_ == kSlotBytes ? FindIn<kSlotBytes>(words) : FindIn<kSlotBytes - 1>(words);
   }
   // Where a phrase may go on. A match may run to the end of its chunk, as the sum's carry does.
   Places Following(Places parts) const {
@@ -114,9 +103,26 @@ class WordRecord {
   static constexpr Places kHasProse = 1, kLacksShortDetails = 2;  // in `details_`
 
   // A narrow slot is read with the byte before it, which the head provides for the first.
-  uint32_t SlotAt(size_t at) const {
-    const size_t lacking = kSlotBytes - slot_bytes_;
+  uint32_t SlotAt(size_t at, size_t bytes) const {
+    const size_t lacking = kSlotBytes - bytes;
     return LoadFixed<uint32_t>(slots_.data() + at - lacking) >> 8 * lacking;
+  }
+  // Each graded row passes this loop for each term, so the size of a slot is a constant in it.
+  template <size_t kBytes>
+  Found FindIn(std::span<const WordSpan> words) const {
+    const uint32_t least = words.front().begin, width = words.back().end - least;
+    Found found;
+    unsigned place = 0;
+    for (size_t at = 0; at + kBytes <= slots_.size(); at += kBytes) {
+      const uint32_t slot = SlotAt(at, kBytes), number = slot >> kSlotFlagBits;
+      place += slot & kAtNextPlace;
+      if (number - least >= width || (words.size() > 1 && !IsAmong(words, number))) continue;
+      const Places bit = Places{1} << place % 64;
+      found.all |= bit;
+      found.to_chunk_end |= (slot & kEndsChunk) != 0 ? bit : 0;
+      found.accented |= (slot & kAccented) != 0 ? bit : 0;
+    }
+    return found;
   }
   // Of the record from `begin` to the end of `bytes`, whose slots begin at `first`.
   static void Narrow(size_t begin, size_t first, std::string* bytes);
