@@ -11,6 +11,19 @@
 #include "storage/relevance/strength.h"
 
 namespace trifecta::storage {
+namespace {
+
+// A character beyond ASCII may fold to any letter.
+const std::array<LetterSet, 256> kLettersOfBytes = [] {
+  std::array<LetterSet, 256> sets;
+  for (unsigned byte = 0; byte < 0x80; ++byte) {
+    sets[byte].AddByte(static_cast<char>(FoldTable::FoldAscii(byte)));
+    for (LetterSet& other : std::span(sets).subspan(0x80)) other.AddByte(static_cast<char>(byte));
+  }
+  return sets;
+}();
+
+}  // namespace
 
 Grade TextMatch::GradeNames(const ItemView& item, unsigned typos) {
   ReadNames(item.texts());
@@ -132,15 +145,12 @@ void TextMatch::ReadProse(std::string_view text, size_t offset) {
   work_ += text.size() * (4 + prose_letters_.size()) / 32;
   for (size_t begin = 0, end = 0; begin < text.size(); begin = ++end) {
     LetterSet letters;
-    unsigned bits = 0;
-    for (; end < text.size() && text[end] != ' '; ++end) {
-      bits |= static_cast<uint8_t>(text[end]);
-      letters.AddByte(static_cast<char>(FoldTable::FoldAscii(text[end] & 0x7f)));
-    }
+    for (; end < text.size() && text[end] != ' '; ++end)
+      letters.Add(kLettersOfBytes[static_cast<uint8_t>(text[end])]);
     const auto may_match = [letters](const auto& set) {
       return letters.MayHave(set.first, set.second);
     };
-    if (bits >= 0x80 || std::ranges::any_of(prose_letters_, may_match))
+    if (std::ranges::any_of(prose_letters_, may_match))
       ReadDetail(text.substr(begin, end - begin), offset + begin, TextPart::kProse);
   }
 }
