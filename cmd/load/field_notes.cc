@@ -38,10 +38,6 @@ std::string AdviceOnFinding(const Finding& finding) {
     case Finding::kNoUniqueId:
       return StrCat("name a unique column with --id-field, which visitors then see, or name ",
                     finding.value, " to keep the last of each");
-    case Finding::kMergingId:
-      return StrCat(
-          "with the --id-field below, ", finding.value,
-          " are lost, unless you add columns to it after commas, which visitors then see");
     case Finding::kRenamedExactTag:
       return "name its column with --exact-tag-field";
     case Finding::kAbsentExactTag:

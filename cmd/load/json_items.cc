@@ -187,7 +187,7 @@ std::optional<JudgedJson> JudgeJsonItems(JsonValues values, const JsonInput& inp
 
   RecordRules shown = kind.fields = choice.fields;
   const bool is_native = !native.empty() && IsSameName(shown.word, native) && !shown.whole_record &&
-                         !(flags.patches && flags.empty());
+                         !shown.numbers_repeats && !(flags.patches && flags.empty());
   for (const ItemMember& member : kTaggedMembers) {
     if (is_native && shown.members[member].empty() && !shown.only_named[member] &&
         sample.Find(member.name) != nullptr && std::ranges::any_of(values, HasDumpedMembers))

@@ -18,6 +18,7 @@
 #include "cmd/load/rejects.h"
 #include "cmd/load/replacement.h"
 #include "cmd/load/sync.h"
+#include "net/http/http.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {
@@ -324,7 +325,10 @@ class LoadJob final : RecordParser::Sink {
     while (reader->Next()) {
       line = reader->line();
       line.number += lines_before_;
-      if (line.number < first) continue;
+      if (line.number < first) {
+        reader->Skip();
+        continue;
+      }
       if (!HasRoom(line) && !Submit()) return false;
       const Status parsed = parser_.Parse(reader, line);
       if (!parsed.ok()) Reject(line, parsed);
@@ -431,12 +435,8 @@ class LoadJob final : RecordParser::Sink {
   }
 
   void Reject(const Line& line, const Status& reason) {
-    const char* code = "bad_request";
-    if (reason.code() == StatusCode::kInvalidWord) code = "invalid_word";
-    if (reason.code() == StatusCode::kInvalidWeight) code = "invalid_weight";
-    if (reason.code() == StatusCode::kInvalidValue) code = "invalid_value";
-    if (reason.code() == StatusCode::kInvalidItem) code = "invalid_item";
-    RejectedLine rejected{line.number, "", code, reason.message()};
+    RejectedLine rejected{line.number, "", std::string(net::CodeOfRejection(reason)),
+                          reason.message()};
     if (line.overlong() && parser_.format() == LoadFormat::kJson) {
       rejected.written = true;  // a part of a JSON value is of no use in the file
     } else if (line.overlong() && rejects_.has_file()) {

@@ -101,6 +101,8 @@ std::string_view Setting::In(const SettingValues& values) const {
 
 ProtocolVersion Setting::ProtocolOf(std::string_view text) const {
   if (this == &kIndexSetting && !JsonMember(text, "own").empty()) return kPolicyProtocol;
+  if (this == &kFieldsSetting && !JsonMember(text, kNumberRepeatsName).empty())
+    return kPolicyProtocol;
   return this == &kFieldsSetting && HasMappingMembers(text) ? kMappingProtocol : protocol;
 }
 

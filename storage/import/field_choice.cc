@@ -14,6 +14,7 @@
 #include "storage/import/stored_fit.h"
 #include "storage/record/cell_list.h"
 #include "storage/record/column_names.h"
+#include "storage/record/derive.h"
 
 namespace trifecta {
 namespace {
@@ -185,6 +186,9 @@ class FieldChooser {
     if (fields_.id.empty() && HasStoredId(sample_, *stored_)) {
       fields_.id = stored_->id;
       fields_.id_parts = stored_->id_parts;
+      fields_.numbers_repeats = stored_->numbers_repeats;
+      if (fields_.numbers_repeats && (!adds() || given_.patches))
+        choice_.doubt = {std::string(kNumberedIdsCause), Finding::kNoUpdateId, "id"};
     }
     if (fields_.word.empty() && HasStoredText(sample_, *stored_)) {
       fields_.word = stored_->word;
@@ -209,6 +213,7 @@ class FieldChooser {
       if (fields_.IsExact(tag)) choice.fields.members[kTagsMember].push_back(tag);
     }
     choice.fields.exact = fields_.exact;
+    if (fields_.numbers_repeats) choice.doubt = choice_.doubt;
     if (fields_.id.empty()) choice.doubt = UpdateWithoutIds();
     return choice;
   }
@@ -324,6 +329,7 @@ class FieldChooser {
     if (fields_.id.empty() && HasStoredId(sample_, history_.first)) {
       fields_.id = history_.first.id;
       fields_.id_parts = history_.first.id_parts;
+      fields_.numbers_repeats = history_.first.numbers_repeats;
     }
     const bool guesses_id = fields_.id.empty() && !follows_;
     GuessMembers();
@@ -364,29 +370,30 @@ class FieldChooser {
     if (fields_.weight.empty() && !votes.empty()) fields_.weight = votes[0]->field;
     if (fields_.weight.empty() && choice_.suggested.weight == kNoWeightField)
       fields_.weight = kNoWeightField;
-    if (const size_t merged = id_doubt_.empty() ? 0 : ChooseListedId(sample_, &fields_))
-      return RefuseMerging(merged);
+    const size_t merged = id_doubt_.empty() ? 0 : ChooseListedId(sample_, &fields_);
+    if (merged > 0 && !NumberRepeats(merged)) {
+      choice_.doubt = id_doubt_;
+      choice_.suggested = {};
+      return;
+    }
     if (!choice_.lacks_text || !NamesTitle(fields_.word))
       choice_.notes.emplace_back(choice_.doubt).kind = Finding::kGuess;
     choice_.doubt = {};
     choice_.suggested = {};
   }
 
-  // If few records are at stake, the command that loses them names all that was chosen, since its
-  // flags turn the guesses off.
-  void RefuseMerging(size_t merged) {
-    constexpr size_t kRecordsPerLoss = 10;
-    choice_.doubt = id_doubt_;
-    choice_.suggested = {};
-    if (merged * kRecordsPerLoss > sample_.size()) return;
-    RecordRules& suggested = choice_.suggested = fields_;
-    if (suggested.id.empty()) {
-      suggested.id = fields_.word;
-      suggested.id_parts = fields_.joined;
+  // Returns false if so many records repeat that the text is probably the wrong column.
+  bool NumberRepeats(size_t merged) {
+    constexpr size_t kRecordsPerRepeat = 5;
+    if (merged * kRecordsPerRepeat > sample_.size() || !given_.names_details) return false;
+    if (fields_.id.empty()) {
+      fields_.id = fields_.word;
+      fields_.id_parts = fields_.joined;
     }
-    std::erase_if(suggested.members[kTagsMember], [](auto& tag) { return tag.starts_with('='); });
-    choice_.doubt.kind = Finding::kMergingId;
-    choice_.doubt.value = StrCat(merged);
+    choice_.notes.push_back({StrCat(merged, merged == 1 ? " record has" : " records have",
+                                    " the id of an earlier one, so such ids end in |2, |3 and so "
+                                    "on; always load the whole file, in this order")});
+    return fields_.numbers_repeats = true;
   }
 
   // "title,year" names two columns, unless one has that name.

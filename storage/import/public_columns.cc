@@ -25,6 +25,7 @@ struct PublicKind {
 constexpr PublicKind kPublicKinds[] = {
     {PublicKind::kMaker, false,
      " author artist director actor cast manufacturer producer publisher model series"
+     " writer illustrator composer singer performer album studio developer brewery winery make"
      " autor autoren autorin verfasser kunstler interpret regie regisseur darsteller schauspieler"
      " besetzung hersteller produzent erzeuger verlag modell serie reihe"
      " auteur artiste interprete realisateur acteur fabricant producteur editeur modele"
@@ -40,8 +41,10 @@ constexpr PublicKind kPublicKinds[] = {
      " categorie souscategorie rubrique couleur langue categoria subcategoria rubro genero tipo "
      "idioma lengua cor"
      " lingua "},
+    {PublicKind::kClass, false, " ingredient cuisine topic subject keyword species variety "},
     {PublicKind::kPlace, true,
-     " city town municipality state region province country stadt ort gemeinde bundesland kanton "
+     " city town municipality county district state region province country stadt ort gemeinde "
+     "bundesland kanton "
      "provinz land"
      " ville commune pays ciudad localidad municipio comuna concelho estado provincia pais cidade "
      "regiao uf "},
@@ -74,7 +77,8 @@ constexpr std::string_view kTitleWords =
     " libelle produit titulo nombre producto nome produto ";
 // These only keep a column from being the example in a note.
 constexpr std::string_view kConfidentialWords =
-    " note comment remark internal private password secret token pin phone firstname lastname "
+    " note comment remark internal private password secret token pin phone telephone mobile fax "
+    "firstname lastname "
     "salutation contact"
     " notiz bemerkung intern remarque commentaire interne nota comentario observacion observacao"
     " observacoes obs address street adresse strasse anschrift rue domicilio direccion endereco ";

@@ -95,6 +95,8 @@ Result<bool> RecordReader::Convert(ItemObject* entry) {
   if (OmitsVariant(entry->item)) return false;
   if (rules().items && !rules().id.empty())
     TRIFECTA_RETURN_IF_ERROR(CheckIsNotRounded(entry->item.id, rules()));
+  if (rules().numbers_repeats && !rules().patches && !entry->item.text.empty())
+    TRIFECTA_RETURN_IF_ERROR(repeated_ids_.Number(text(), &entry->item.id));
   if (entry->item.field(kDetailsMember.number).find("E+") != std::string_view::npos) {
     for (const DetailView& one : DetailsOf(entry->item)) {
       if (IsRoundedNumber(one.text))
@@ -103,6 +105,14 @@ Result<bool> RecordReader::Convert(ItemObject* entry) {
     }
   }
   return true;
+}
+
+void RecordReader::Skip() {
+  if (!rules().numbers_repeats || is_blank() || line_.overlong()) return;
+  NoteSink sink = std::exchange(on_finding, IgnoreNote);
+  ItemObject unused;
+  (void)Convert(&unused);  // the earlier load has reported a failure
+  on_finding = std::move(sink);
 }
 
 Status RecordReader::ConvertRow(ItemObject* entry) {

@@ -14,6 +14,7 @@
 #include "storage/format/json_reader.h"
 #include "storage/format/line_reader.h"
 #include "storage/import/json_layout.h"
+#include "storage/import/repeated_ids.h"
 #include "storage/import/shop_rows.h"
 #include "storage/import/table_reader.h"
 #include "storage/record/derive.h"
@@ -72,6 +73,8 @@ class RecordReader {
   // For a record that is neither blank nor overlong. Returns false if it is omitted, which a
   // finding explains. The item of a record without a text has only an id.
   Result<bool> Convert(ItemObject* entry);
+  // For a record that an earlier load has stored, so that later ones get the same ids as in that.
+  void Skip();
   // For a caller that has converted a record itself: whether Convert would have omitted the item.
   bool OmitsVariant(const Item& item) { return shop_.OmitsVariant(item, note_); }
   // The record as compact JSON; that of a row has its filled cells.
@@ -90,6 +93,7 @@ class RecordReader {
   std::optional<TableReader> table_;
   std::shared_ptr<const RecordRules> later_rules_;
   ShopRows shop_;
+  RepeatedIds repeated_ids_;
   Line line_;
   size_t member_count_ = 0;  // of the previous object
   const NoteSink note_ = [this](Finding finding) {

@@ -70,6 +70,11 @@ bool NamesKeys(std::string_view cell) {
          words.find(' ') == std::string::npos;
 }
 
+// "Product name", but not "Brand name".
+bool NamesRecordText(std::string_view cell) {
+  return MatchWordName(cell) == NameMatch::kLastWord && NamesOwnText(cell, "");
+}
+
 // Whether a cell above numbers names them, and is not a missing or malformed one.
 bool NamesNumbers(std::string_view cell) {
   constexpr std::array<std::string_view, 7> kMissing = {"n/a",  "na",  "nan", "null",
@@ -234,7 +239,7 @@ class Reading {
     if (row.has_figure || (row.filled < 2 && width_ > 1)) return kUnnamed;
     const bool has_id =
         hints_.items && row.filled > 1 &&
-        (!FindIdName(std::span(row.cells).first(1)).empty() ||
+        (!FindIdName(std::span(row.cells).first(1)).empty() || HasCell(row, NamesRecordText) ||
          (&row == rows_.data() && (HasCell(row, NamesKeys) || NamesCatalogColumns(row.cells))));
     const bool has_word =
         has_id || HasName(row, MatchWordName) || std::ranges::any_of(hints_.names, has);
@@ -273,10 +278,10 @@ class Reading {
       full += IsFull(row) ? 1 : 0;
     }
     is_named_ = header_ != nullptr;
-    if (!is_named_ && width_ > 1) FindHeaderAboveNumbers();
+    if (!is_named_ && width_ > 1) FindHeaderByCells();
   }
 
-  void FindHeaderAboveNumbers() {
+  void FindHeaderByCells() {
     const auto first = std::ranges::find_if(rows_, [this](const auto& row) { return IsFull(row); });
     if (first == rows_.end()) return;
     const std::span<const SampleRow> below(first + 1, rows_.end());
@@ -289,7 +294,30 @@ class Reading {
       named += NamesNumbers(first->cells[i]) ? 1 : 0;
       unnamed += IsFigure(first->cells[i]) ? 1 : 0;
     }
-    if (named > unnamed) header_ = &*first;
+    if (named > unnamed || (hints_.guesses_header && IsUnlikeRows(*first, below)))
+      header_ = &*first;
+  }
+
+  // Whether a record would rarely have only cells that occur once in their columns, as `first` has.
+  // In a list of songs, "Artist" occurs once, while most artists repeat.
+  bool IsUnlikeRows(const SampleRow& first, std::span<const SampleRow> below) const {
+    constexpr double kChanceMax = 0.2;
+    if (first.has_figure || below.size() < kConvincingRows || hints_.evidence == TableHints::kNone)
+      return false;
+    std::vector<bool> has_repeat(below.size());
+    for (size_t i = 0; i < width_; ++i) {
+      const auto cell = [i](const SampleRow& row) {
+        return i < row.cells.size() ? std::string_view(row.cells[i]) : "";
+      };
+      std::map<std::string_view, size_t> counts;
+      for (const SampleRow& row : below) ++counts[cell(row)];
+      counts[""] = 0;
+      if (counts[cell(first)] > 0) return false;
+      for (size_t row = 0; row < below.size(); ++row)
+        has_repeat[row] = has_repeat[row] || counts[cell(below[row])] > 1;
+    }
+    return static_cast<double>(std::ranges::count(has_repeat, false)) <=
+           kChanceMax * static_cast<double>(below.size());
   }
 
   // A tab needs no such rule, since no text may have one.

@@ -41,6 +41,8 @@ struct TableHints {
   // Whole lines would become items, and show every column. So a usual header counts for more than
   // the order of the lines, and with any evidence, a separator in most lines makes a table.
   bool fears_lines = false;
+  // No flag and no stored field names a column by its number, so the cells may tell a header.
+  bool guesses_header = false;
 };
 
 // What the first rows have in a column.

@@ -212,6 +212,8 @@ void NoteEditsAgainst(const RecordRules& fields, ItemObject* entry) {
 Result<ItemObject> ReadWholeRecord(RecordText record, const RecordRules& fields, bool needs_text,
                                    const NoteSink& note, Leniency leniency) {
   if (!needs_text) {
+    if (fields.numbers_repeats)
+      return Status(StatusCode::kInvalidItem, std::string(kNumberedIdsCause));
     Result<ItemObject> named = ConvertNamed(record, fields, note);
     if (!named.ok() || named->item.text.empty()) return named;
   }
@@ -246,6 +248,8 @@ std::string DescribeFault(const RecordFault& fault) {
 
 Result<ItemObject> ReadPartialRecord(RecordText members, const RecordRules& fields,
                                      const NoteSink& note, std::string_view known_id) {
+  if (fields.numbers_repeats && known_id.empty())
+    return Status(StatusCode::kInvalidItem, std::string(kNumberedIdsCause));
   std::string room, with_id;
   members.json = WithoutDiscarded(members.json, fields, &room);
   Result<ItemObject> record = ItemObject();

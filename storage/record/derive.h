@@ -12,6 +12,11 @@
 
 namespace trifecta {
 
+// Why a record alone cannot name a stored item under Fields::numbers_repeats.
+inline constexpr std::string_view kNumberedIdsCause =
+    "the collection numbers repeated ids, so only a whole file or the items' own ids tell its "
+    "items apart";
+
 // Above this mean size, records slow loads and increments noticeably.
 inline constexpr size_t kCostlyRecordBytes = 2048;
 

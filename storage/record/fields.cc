@@ -117,7 +117,8 @@ Fields FieldsOfSetting(std::string_view json) {
                 .discard = all("discard"),
                 .order = all("order"),
                 .decimal = one("decimal") == "," ? ',' : '.',
-                .rederives = (*setting)["rederive"].boolean()};
+                .rederives = (*setting)["rederive"].boolean(),
+                .numbers_repeats = (*setting)[kNumberRepeatsName].boolean()};
   for (auto [first, rest] :
        {std::pair(&fields.word, &fields.joined), {&fields.id, &fields.id_parts}}) {
     if (rest->empty()) continue;
@@ -169,6 +170,7 @@ std::string SettingOfFields(const Fields& fields) {
     }
   }
   if (fields.decimal != '.') json.Key("decimal").String({&fields.decimal, 1});
+  if (fields.numbers_repeats) json.Key(kNumberRepeatsName).Bool(true);
   if (fields.rederives) json.Key("rederive").Bool(true);
   return json.EndObject().Take();
 }

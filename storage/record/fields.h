@@ -34,6 +34,7 @@ struct Fields {
   std::vector<std::string> order{};  // paths, each after a minus if it descends
   char decimal = '.';                // the mark in the weights of rows
   bool rederives = false;
+  bool numbers_repeats = false;  // see storage/import/repeated_ids.h
 
   bool operator==(const Fields&) const = default;
   bool discards_all() const { return discard.size() == 1 && discard[0] == kEveryPath; }

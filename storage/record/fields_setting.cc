@@ -101,16 +101,16 @@ Status CheckSomeFields(std::string_view json, bool is_whole) {
   std::vector<std::string_view> roles(known.begin(), known.end() - 1);  // that read paths
   roles.insert(roles.end(), {"search", "order"});
   known.insert(known.end(), std::begin(kMappingLists), std::end(kMappingLists));
-  known.insert(known.end(), {kDecimalName, kRederiveName});
+  known.insert(known.end(), {kDecimalName, kRederiveName, kNumberRepeatsName});
   const auto is_name = [](const JsonValue& one) { return !one.string().empty(); };
   for (const auto& [role, names] : fields->object()) {
     if (std::ranges::count(known, role) == 0) {
       return InvalidArgument(
           StrCat("unknown member \"", role, "\": expected ", StrJoin(known, ", ")));
     }
-    if (role == kRederiveName) {
+    if (role == kRederiveName || role == kNumberRepeatsName) {
       if (std::holds_alternative<bool>(names.value_)) continue;
-      return InvalidArgument(R"("rederive" must be true or false)");
+      return InvalidArgument(StrCat('"', role, "\" must be true or false"));
     }
     if (role == kDecimalName && names.string() != "." && names.string() != ",")
       return InvalidArgument(R"("decimal" must be "." or ",")");
@@ -197,7 +197,9 @@ JsonValue ReplacedFields(const JsonValue& stored, JsonValue given) {
   for (const std::string_view name : kMappingLists) {
     if (NamesInSetting(given[name]).empty()) members.erase(std::string(name));
   }
-  if (!given[kRederiveName].boolean()) members.erase(std::string(kRederiveName));
+  for (const std::string_view name : {kRederiveName, kNumberRepeatsName}) {
+    if (!given[name].boolean()) members.erase(std::string(name));
+  }
   return given;
 }
 

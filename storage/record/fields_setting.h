@@ -16,6 +16,7 @@ namespace trifecta {
 
 inline constexpr size_t kSettingBytesMax = 4096;
 inline constexpr size_t kOrderKeysMax = 3;
+inline constexpr std::string_view kNumberRepeatsName = "number_repeats";
 // They stay unless a change names them.
 inline constexpr std::string_view kLastingLists[] = {"exact", "hidden", "discard"};
 

@@ -26,7 +26,6 @@ struct Finding {
     kMass,        // `column` is named like a weight, but seems to be in grams
     kNoUpdateId,  // no column identifies the items to update
     kNoUniqueId,  // the id that `value` describes would merge different records
-    kMergingId,   // the suggested id still merges `value` records
     kRenamedExactTag,
     kAbsentExactTag,  // `value` is the name of the tag
     kOneCoordinate,

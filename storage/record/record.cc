@@ -287,7 +287,10 @@ class RecordConverter {
       for (std::string& text : *list) {
         if (record_.leniency != Leniency::kNone) std::ranges::replace_if(text, IsControl, ' ');
         if (fields_.items && fields_.names_details && HasMarkup(text)) text = WithoutMarkup(text);
-        if (text.empty()) continue;
+        // This is how databases export a missing cell.
+        const bool is_null = fields_.items && fields_.names_details && !IsJson(field) &&
+                             (text == "NULL" || text == "\\N");
+        if (text.empty() || is_null) continue;
         details.push_back(
             {std::string(IsValidUtf8(field.name) ? field.name : ""), std::move(text)});
       }

@@ -4,6 +4,7 @@
 #include <cassert>
 #include <utility>
 
+#include "net/http/http.h"
 #include "net/limits.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
@@ -17,13 +18,6 @@ namespace {
 
 static_assert(kLineBytesMax == net::kBulkLineBytesMax);
 
-std::string_view CodeOfRejection(const Status& reason) {
-  if (reason.code() == StatusCode::kInvalidWeight) return "invalid_weight";
-  if (reason.code() == StatusCode::kInvalidValue) return "invalid_value";
-  if (reason.code() == StatusCode::kInvalidItem) return "invalid_item";
-  return reason.code() == StatusCode::kInvalidWord ? "invalid_word" : "bad_request";
-}
-
 std::optional<Layout::Form> FormOf(BodyType type) {
   if (type == BodyType::kTable) return Layout::kTable;
   if (type == BodyType::kArray) return Layout::kJsonArray;
@@ -36,7 +30,7 @@ void WriteRejectedLines(uint64_t count, std::span<const RejectedLine> first, Jso
   json->Key("rejected").Number(count).Key("errors").BeginArray();
   for (const RejectedLine& error : first) {
     json->BeginObject().Key("line").Number(error.line);
-    json->Key("code").String(CodeOfRejection(error.reason));
+    json->Key("code").String(net::CodeOfRejection(error.reason));
     json->Key("detail").String(error.reason.message()).EndObject();
   }
   json->EndArray();

@@ -1,4 +1,5 @@
 // Files that must not publish a private column or a draft, and whose ids must last.
+#include <algorithm>
 #include <string>
 #include <utility>
 #include <vector>
@@ -13,6 +14,31 @@ namespace {
 
 std::string Found(TableLoader* loader, const std::string& collection, const std::string& query) {
   return loader->node.Run({"-C", collection, "search", query}).output;
+}
+
+TEST_CASE("a header such as Product name needs no column of numbers") {
+  CatalogLoader loader;
+  CHECK(loader.Items("Price list,\nProduct name,Pack size\nRice,1 kg\nOats,5 kg\n").dump ==
+        DumpedItem("Oats", "Oats") + DumpedItem("Rice", "Rice"));
+}
+
+TEST_CASE("a first row without usual names is the header if the other rows repeat cells") {
+  TableLoader loader;
+  std::string rows;
+  for (char c = 'a'; c <= 'l'; ++c) StrAppend(&rows, "Laulu ", c, c < 'g' ? ",Aino\n" : ",Eino\n");
+  const auto loaded = loader.Load("a.csv", "Kappale,Esittäjä\n" + rows, {"--items"});
+  CHECK(loaded.RolesOf("Kappale") == "id, text: yes");
+  CHECK(std::ranges::count(loaded.dump, '\n') == 12);
+  CHECK(loader.Load("b.csv", rows, {"--items"}).status == 2);
+  const auto by_number = loader.Load("c.csv", "Valssi,Oiva\n" + rows, {"--items", "--field", "1"});
+  CHECK(std::ranges::count(by_number.dump, '\n') == 13);
+}
+
+TEST_CASE("a database's NULL is not searched") {
+  CatalogLoader loader;
+  loader.Items("name,brand\nLamp,NULL\nDesk,Oakley\nSofa,\\N\n");
+  CHECK(Found(&loader, "c1", "null").empty());
+  CHECK(Found(&loader, "c1", "oakley") == "Desk\n");
 }
 
 TEST_CASE("a table with an odd row is never stored as whole lines") {

@@ -265,18 +265,6 @@ TEST_CASE_METHOD(KeptShop, "new ids that would merge the items of a dump are ref
   CHECK(Ok({"count"}) == "2\n");
 }
 
-TEST_CASE("if few records would merge, the refusal's command keeps the other choices") {
-  CatalogLoader loader;
-  std::string table = "Bezeichnung,Marke,Preis\nTeil 0,Lux,7\nTeil 0,Acme,8\n";
-  for (int i = 0; i < 20; ++i) StrAppend(&table, "Teil ", i, ",Acme,9\n");
-  const auto refused = loader.Load("", table, {"--items"});
-  CHECK(refused.Says("--id-field Bezeichnung,Marke --field Bezeichnung --detail-field Marke"));
-  const auto loaded = loader.Again(
-      "", table, {"--items", "--id-field", "Bezeichnung,Marke", "--field", "Bezeichnung"});
-  CHECK(loaded.dump.starts_with(DumpedItem("Teil 0|Acme", "Teil 0") +
-                                DumpedItem("Teil 0|Lux", "Teil 0")));
-}
-
 TEST_CASE("--no-records stores only the mapped columns") {
   KeptShop shop({"--no-records"});
   CHECK(shop.Ok({"dump", "--records"}) == shop.Ok({"dump"}));
