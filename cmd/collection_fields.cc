@@ -42,14 +42,6 @@ Result<std::vector<RoleChange>> ReadRoleChanges(const Arguments& arguments) {
   return changes;
 }
 
-// Whether one of a role's `names` reads the column.
-bool NamesColumn(std::string_view name, const RoleChange& change) {
-  if (IsSameName(name, change.column)) return true;
-  if (change.role == "order" && name.starts_with('-')) name.remove_prefix(1);
-  if (change.role == kTagsMember.name) name = FieldPath(kTagsMember, name);
-  return IsSameName(name, change.column);
-}
-
 // `setting` is that of the collection, or empty. `notes` receives what has no effect.
 Result<std::string> WithRoleChange(const std::string& setting, const RoleChange& change,
                                    std::vector<std::string>* notes) {
@@ -62,7 +54,10 @@ Result<std::string> WithRoleChange(const std::string& setting, const RoleChange&
     return InvalidArgument(StrCat("the role ", role, " has every column; remove '", role, "=*'",
                                   role == "value" ? ", or hide one with --add hidden=COLUMN" : ""));
   }
-  const auto is_named = [&change](const std::string& name) { return NamesColumn(name, change); };
+  const auto is_named = [&change](const std::string& name) {
+    return IsSameName(name, change.column) ||
+           IsSameName(ColumnOfEntry(change.role, name), change.column);
+  };
   if (adds == (std::ranges::any_of(names, is_named) || (is_whole && role == "value"))) {
     notes->push_back(
         StrCat(Quoted(column), adds ? " already has" : " does not have", " the role ", role));
@@ -112,9 +107,7 @@ std::optional<Error> RefuseAbsentColumn(const std::vector<RoleChange>& changes,
   std::vector<std::string> names;
   for (ColumnExample& column : ColumnsOf(preview)) names.push_back(std::move(column.name));
   for (const RoleChange& change : changes) {
-    std::string_view path = change.role == kTagsMember.name ? FieldPath(kTagsMember, change.column)
-                                                            : std::string_view(change.column);
-    if (change.role == "order" && path.starts_with('-')) path.remove_prefix(1);
+    const std::string_view path = ColumnOfEntry(change.role, change.column);
     const auto is_covered = [path](const std::string& name) { return PathCovers(path, name); };
     if (!change.adds || change.role == "exact" || names.empty() ||
         std::ranges::any_of(names, is_covered))

@@ -30,10 +30,7 @@ std::vector<RolePaths> PathsByRole(const Fields& fields) {
       paths = fields.tags();
       std::erase_if(paths, [&fields](const std::string& tag) { return !fields.IsExact(tag); });
     }
-    for (std::string& path : paths) {
-      if (role == "tags" || role == "exact") path = std::string(FieldPath(kTagsMember, path));
-      if (role == "order" && path.starts_with('-')) path.erase(0, 1);
-    }
+    for (std::string& path : paths) path = std::string(ColumnOfEntry(role, path));
     if (role == "weight" && !fields.has_weight()) paths.clear();
     if (role == "discard" && fields.discards_all()) paths.clear();
     all.push_back({role, std::move(paths)});
@@ -68,11 +65,17 @@ std::string_view VisibilityOf(std::string_view column, const std::vector<RolePat
 }
 
 std::string Shortened(std::string_view text, size_t bytes) {
-  const std::string_view first = FirstBytesOf(text, bytes);
-  return Escaped(first) + (first.size() < text.size() ? "..." : "");
+  const std::string line = StrJoin(SplitCell(text, "\n"), " ");
+  const std::string_view first = FirstBytesOf(line, bytes);
+  return Escaped(first) + (first.size() < line.size() ? "..." : "");
 }
 
 }  // namespace
+
+std::string_view ColumnOfEntry(std::string_view role, std::string_view entry) {
+  if (role == kTagsMember.name || role == "exact") return FieldPath(kTagsMember, entry);
+  return entry.substr(role == "order" && entry.starts_with('-') ? 1 : 0);
+}
 
 RoleTable::RoleTable(std::vector<ColumnExample> columns, const Fields& fields) {
   const std::vector<RolePaths> by_role = PathsByRole(fields);

@@ -15,6 +15,9 @@ inline constexpr std::string_view kRoles[] = {
     "id",      "text",   "weight",   "order",   "aliases", "tags",   "exact",  "split",
     "details", "search", "location", "expires", "value",   "hidden", "discard"};
 
+// The column that an entry of a role reads: "cc" for the tag "country=cc", or for the order "-cc".
+std::string_view ColumnOfEntry(std::string_view role, std::string_view entry);
+
 struct ColumnExample {
   std::string name, example;
 };

@@ -37,8 +37,8 @@ class Highlighter {
  private:
   using Pieces = std::span<const std::string_view>;  // of a text; every second one matched
 
-  // Up to `words` words of `text`, which include the beginning of the first match.
   Pieces MarkOutsideTags(std::string_view text);
+  // Up to `words` words of `text`, which include the beginning of the first match.
   std::string_view SnippetOf(std::string_view text, Pieces pieces, size_t words);
   // Appends to `marked_` what `shown` has of the pieces.
   void AppendMarked(Pieces pieces, std::string_view shown);
