@@ -376,7 +376,8 @@ class FieldChooser {
       choice_.suggested = {};
       return;
     }
-    if (!choice_.lacks_text || !NamesTitle(fields_.word))
+    const bool is_told = merged > 0 && choice_.doubt.kind == Finding::kNoUniqueId;
+    if (!is_told && (!choice_.lacks_text || !NamesTitle(fields_.word)))
       choice_.notes.emplace_back(choice_.doubt).kind = Finding::kGuess;
     choice_.doubt = {};
     choice_.suggested = {};

@@ -67,6 +67,8 @@ constexpr std::string_view kPersonalWords =
 constexpr std::string_view kStatusWords = " state estado ";
 // These also mean a person's gender.
 constexpr std::string_view kGenreWords = " genre genero ";
+// Their cells are lists, which may be long.
+constexpr std::string_view kListWords = " author actor cast ingredient keyword subject ";
 // Years and editions.
 constexpr std::string_view kYearWords =
     " year release released published publication jahr erscheinungsjahr annee sortie ano anio"
@@ -79,7 +81,7 @@ constexpr std::string_view kTitleWords =
 constexpr std::string_view kConfidentialWords =
     " note comment remark internal private password secret token pin phone telephone mobile fax "
     "firstname lastname "
-    "salutation contact"
+    "salutation contact customer client"
     " notiz bemerkung intern remarque commentaire interne nota comentario observacion observacao"
     " observacoes obs address street adresse strasse anschrift rue domicilio direccion endereco ";
 // A header such as PERS_NR or "Item no." names an id. A phone's or a passport's number is none.
@@ -159,9 +161,10 @@ bool NamesRecordNumber(std::string_view header) {
          });
 }
 
-// "Part no." or "artnr", but not "No." or "Ref" alone.
+// "Part no.", "OEM P/N" or "artnr", but not "No." or "Ref" alone.
 bool NamesItemNumber(std::string_view header) {
   const HeaderWords words = WordsOfHeader(header);
+  if (WordsOfName(header).ends_with("p/n")) return true;
   return NamesRecordNumber(header) && !HasListedWord(header, " id ") &&
          (words.size() > 1 || !IsListed(kNumberWords, words[0]));
 }
@@ -209,7 +212,7 @@ bool HasUniqueCodes(const RecordSample& sample, const SampledColumn& column) {
   if (column.part_codes == 0 || column.part_codes * 10 < column.judged * 9 ||
       column.bytes < column.judged * kMeanBytesMin || column.filled * 2 <= sample.size() ||
       column.CountDistinct() * 10 < column.filled * 9 || column.CountsRows() ||
-      HasListedWord(column.name, kConfidentialWords))
+      (HasListedWord(column.name, kConfidentialWords) && !NamesItemNumber(column.name)))
     return false;
   // Plain numbers are mostly amounts, or the keys of a database, which nobody types.
   const bool have_one_width =
@@ -293,7 +296,7 @@ bool NamesVotes(std::string_view header) {
 }
 
 void AddPublicColumns(const RecordSample& sample, const KnownExport* source, Fields* fields) {
-  constexpr size_t kMeanBytesMax = 120, kStatusesMax = 5;
+  constexpr size_t kMeanBytesMax = 120, kMeanListBytesMax = 2'000, kStatusesMax = 5;
   const bool of_people = DescribesPeople(sample, *fields);
   for (const SampledColumn& column : sample.columns()) {
     const bool is_brand =
@@ -308,7 +311,9 @@ void AddPublicColumns(const RecordSample& sample, const KnownExport* source, Fie
         kind->group == PublicKind::kCode && column.Mostly(column.figures + column.codes);
     const bool may_be_status = HasListedWord(column.name, kStatusWords) &&
                                distinct <= kStatusesMax && distinct < column.filled;
-    if (distinct < 2 || may_be_status || column.bytes > column.judged * kMeanBytesMax ||
+    const size_t bytes_max =
+        HasListedWord(column.name, kListWords) ? kMeanListBytesMax : kMeanBytesMax;
+    if (distinct < 2 || may_be_status || column.bytes > column.judged * bytes_max ||
         !(HasPlainTexts(column) || (are_codes && !column.Mostly(column.links + column.emails))))
       continue;
     fields->members[kDetailsMember].push_back(column.field);
@@ -370,7 +375,11 @@ std::string UnsearchedColumn(const RecordSample& sample, const Fields& fields) {
   constexpr size_t kShortBytes = 120, kVariedCells = 10;
   const SampledColumn* best = nullptr;
   const auto promise = [](const SampledColumn* one) {
-    return std::tuple(!one->Mostly(one->codes), one->bytes <= one->judged * kShortBytes,
+    const auto is_in_header = [one](const PublicKind& kind) {
+      return HasListedWord(one->name, kind.words);
+    };
+    return std::tuple(std::ranges::any_of(kPublicKinds, is_in_header), !one->Mostly(one->codes),
+                      one->bytes <= one->judged * kShortBytes,
                       std::min(one->CountDistinct(), size_t{kVariedCells}));
   };
   for (const SampledColumn& column : sample.columns()) {
@@ -379,7 +388,8 @@ std::string UnsearchedColumn(const RecordSample& sample, const Fields& fields) {
     };
     if (column.name.empty() || std::ranges::none_of(column.examples, has_word) ||
         HasListedWord(column.name, kConfidentialWords) ||
-        HasListedWord(column.name, kPersonalWords) || !HasPlainTexts(column) ||
+        HasListedWord(column.name, kPersonalWords) || column.Mostly(column.links + column.emails) ||
+        !column.Mostly(column.texts + column.lists + column.objects) ||
         IsSearched(column, fields) || IsPrivate(column, fields) ||
         IsSameName(column.field, fields.id))
       continue;

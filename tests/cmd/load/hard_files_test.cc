@@ -34,6 +34,24 @@ TEST_CASE("a first row without usual names is the header if the other rows repea
   CHECK(std::ranges::count(by_number.dump, '\n') == 13);
 }
 
+TEST_CASE("a first load searches long lists of ingredients, and part numbers under P/N") {
+  CatalogLoader loader;
+  const std::string rest(200, 'x');
+  loader.Items(StrCat("name,ingredients\nGyros,yogurt ", rest, "\nSoup,leek ", rest, '\n'));
+  CHECK(Found(&loader, "c1", "yogurt") == "Gyros\n");
+  loader.Items("name,shelf,OEM P/N\nShaft,a,7431-0420\nBelt,b,5120-0031\n");
+  CHECK(Found(&loader, "c2", "7431-0420") == "Shaft\n");
+}
+
+TEST_CASE("the printed command searches a column that is named like a public one, never a fax") {
+  CatalogLoader loader;
+  const auto loaded = loader.Items(
+      "name,fax,customer,glass,type_of_food\nAda,ask Bo,Ann Lee,tall,Thai\nBea,ask Cy,Bo "
+      "Wu,flat,Greek\n");
+  CHECK(loaded.Says("--add search=type_of_food"));
+  CHECK(loaded.RolesOf("type_of_food") == "-: no");
+}
+
 TEST_CASE("a database's NULL is not searched") {
   CatalogLoader loader;
   loader.Items("name,brand\nLamp,NULL\nDesk,Oakley\nSofa,\\N\n");
