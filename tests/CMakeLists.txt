@@ -42,6 +42,10 @@ function(trifecta_add_tests layer folders library timeout)
     target_compile_options(${layer}_tests PRIVATE -O0)
   endif()
   target_link_libraries(${layer}_tests PRIVATE ${library} trifecta_support Catch2::Catch2WithMain)
+  # Each case starts the program anew, which would relocate its tables each time.
+  if(NOT TRIFECTA_SANITIZE)
+    target_link_options(${layer}_tests PRIVATE -no-pie)
+  endif()
   set(list ${CMAKE_CURRENT_BINARY_DIR}/${layer}_tests.cmake)
   set(tsan_options suppressions=${CMAKE_CURRENT_SOURCE_DIR}/tsan.supp)
   add_custom_command(TARGET ${layer}_tests POST_BUILD BYPRODUCTS ${list}
@@ -65,23 +69,10 @@ if(TRIFECTA_TESTS)
                      ${storage_tag})
   trifecta_add_tests(records records trifecta_records ${test_timeout_seconds})
   trifecta_add_tests(net "net;net/*" trifecta_client ${test_timeout_seconds})
+  # These two also run parts of daemon/coordinator and daemon/cluster.
   trifecta_add_tests(replication "daemon/topology;daemon/replication;daemon/repair;daemon/update"
-                     trifecta_replication ${test_timeout_seconds})
-  trifecta_add_tests(sim "sim;sim/collections" trifecta_replication ${test_timeout_seconds})
-  # What simulated nodes run of the daemon, besides replication.
-  foreach(part coordinator/block_list coordinator/catalog_client coordinator/collections
-               coordinator/collection_scopes coordinator/collection_seals coordinator/copy_progress
-               coordinator/catalog_commit coordinator/collection_generations
-               coordinator/publish_intent
-               coordinator/rule_store coordinator/hybrid_clock cluster/generation_sweeper)
-    target_sources(sim_tests PRIVATE ${CMAKE_SOURCE_DIR}/daemon/${part}.cc)
-  endforeach()
-  foreach(layer replication sim)
-    foreach(part search_groups search_router task_pool write_pace)
-      target_sources(${layer}_tests PRIVATE ${CMAKE_SOURCE_DIR}/daemon/coordinator/${part}.cc)
-    endforeach()
-    trifecta_compile_by_folder(${layer}_tests)
-  endforeach()
+                     trifecta_daemon ${test_timeout_seconds})
+  trifecta_add_tests(sim "sim;sim/collections" trifecta_daemon ${test_timeout_seconds})
   set(daemon_folders daemon daemon/config daemon/coordinator daemon/admin daemon/cluster
       daemon/api daemon/upgrade)
   trifecta_add_tests(daemon "${daemon_folders}" "trifecta_daemon;trifecta_client"

@@ -1,6 +1,8 @@
 // The one place that names the test framework's header: Catch2 2 and 3 differ only here.
 #pragma once
 
+#include "tests/support/compiled_once.h"
+
 #define CATCH_CONFIG_EXTERNAL_INTERFACES  // for the listener that prints the table of faults
 
 #if __has_include(<catch2/catch_all.hpp>)
