@@ -84,7 +84,7 @@ say "a node is killed during a load"
 sed 's/^/~copy of /' "$scratch/expected" >"$scratch/second_list"
 at 1 load --progress none "$scratch/second_list" &
 load=$!
-while (($(at 1 count '~') == 0)) && kill -0 "$load" 2>/dev/null; do :; done
+while (($(at 1 count '~') == 0)) && kill -0 "$load" 2>/dev/null; do sleep 0.02; done
 kill_node 3
 succeeds "the load completes" wait "$load"
 check "both lists are stored" "$(at 2 count)" $((2 * words))

@@ -22,7 +22,7 @@ wait_until() {
   local deadline=$((SECONDS + 240))
   until "$@" >/dev/null 2>&1; do
     ((SECONDS < deadline)) || return 1
-    sleep 0.05
+    sleep 0.2
   done
 }
 

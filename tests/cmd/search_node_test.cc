@@ -4,6 +4,7 @@
 #include "cmd/cluster_document.h"
 #include "tests/cmd/tool.h"
 #include "tests/daemon/cluster/node_process.h"
+#include "tests/support/await.h"
 #include "tests/support/catch.h"
 #include "tests/support/raw_client.h"
 
@@ -95,14 +96,13 @@ TEST_CASE_METHOD(ReplicaAndSearchNode,
   constexpr uint64_t kPauseMillis = 2'000;
   // Waits until the time since the last message of the node at `index` is as wanted.
   const auto await_age = [](test::DaemonProcess& asked, size_t index, const auto& is_wanted) {
-    const auto deadline = std::chrono::steady_clock::now() + test::kPatience;
-    while (std::chrono::steady_clock::now() < deadline) {
+    const auto has_age = [&] {
       const auto cluster = ParseCluster(test::Get(asked, "/api/v1/cluster"));
-      if (!cluster.ok()) continue;
+      if (!cluster.ok()) return false;
       const std::optional<uint64_t> age = cluster->nodes.at(index).heartbeat_age_ms;
-      if (age && is_wanted(*age)) return true;
-    }
-    return false;
+      return age && is_wanted(*age);
+    };
+    return test::Await(has_age, test::kPatience);
   };
   const auto is_recent = [](uint64_t age) { return age < kPauseMillis / 4; };
   REQUIRE(await_age(*replica, 1, is_recent));

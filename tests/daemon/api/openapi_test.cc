@@ -16,21 +16,20 @@ std::string NameOf(std::string_view method, std::string_view path) {
 }
 
 // What "$ref" leads to.
-JsonValue Referred(const JsonValue& document, const JsonValue& value) {
+const JsonValue& Referred(const JsonValue& document, const JsonValue& value) {
   std::string_view path = value["$ref"].string();
   if (path.empty()) return value;
   REQUIRE(path.starts_with("#/"));
   path.remove_prefix(2);
-  JsonValue found = document;
+  const JsonValue* found = &document;
   while (!path.empty()) {
     const std::string_view name = path.substr(0, path.find('/'));
-    const JsonValue next = found[name];
+    found = &(*found)[name];
     INFO(value["$ref"].string());
-    REQUIRE_FALSE(next.is_null());
-    found = next;
+    REQUIRE_FALSE(found->is_null());
     path.remove_prefix(std::min(path.size(), name.size() + 1));
   }
-  return found;
+  return *found;
 }
 
 void CheckReferences(const JsonValue& document, const JsonValue& value) {
@@ -59,7 +58,7 @@ TEST_CASE("The document has the operations and parameters that the routes have")
     for (const auto& [method, operation] : operations.object()) {
       auto& names = described[NameOf(method, path)];
       for (const JsonValue& reference : operation["parameters"].array()) {
-        const JsonValue parameter = Referred(document, reference);
+        const JsonValue& parameter = Referred(document, reference);
         if (parameter["in"].string() == "query") names.emplace(parameter["name"].string());
       }
       CHECK(ids.emplace(operation["operationId"].string()).second);

@@ -241,6 +241,10 @@ TEST_CASE("a node that is gone for good is removed, and stays away when it is ba
   const auto third = StartNode("c", first->address());
   const auto fourth = StartNode("d", first->address());
   REQUIRE(fourth->running());
+  for (DaemonProcess* node : {first.get(), second.get(), third.get(), fourth.get()}) {
+    REQUIRE(GetUntil(*node, "/api/v1/cluster", R"("operation":null)"));
+    REQUIRE(GetUntil(*node, "/api/v1/cluster", R"("health":"healthy")"));
+  }
   for (int i = 0; i < 50; ++i) CHECK(Add(*fourth, StrCat("word", i)) == 200);
   CHECK(Ask(*first, "remove", *fourth).status == 409);
   fourth->Kill();

@@ -10,6 +10,7 @@
 
 #include "storage/base/text.h"
 #include "tests/daemon/cluster/node_process.h"
+#include "tests/support/await.h"
 #include "tests/support/canned_server.h"
 #include "tests/support/catch.h"
 #include "tests/support/mock_names.h"
@@ -46,11 +47,7 @@ class NamedNode {
 
   // Repeats the request until the response contains `part`.
   bool Responds(const std::string& target, std::string_view part) const {
-    const auto deadline = std::chrono::steady_clock::now() + kPatience;
-    while (!Has(Fetch(target), part)) {
-      if (std::chrono::steady_clock::now() > deadline) return false;
-    }
-    return true;
+    return Await([&] { return Has(Fetch(target), part); }, kPatience);
   }
 
   uint16_t port() const { return port_; }

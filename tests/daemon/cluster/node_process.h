@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "tests/support/await.h"
 #include "tests/support/daemon_process.h"
 #include "tests/support/process.h"
 #include "tests/support/raw_client.h"
@@ -38,11 +39,7 @@ inline std::string UsesProtocol(unsigned version) {
 
 // Asks until the answer has `part` in it.
 inline bool GetUntil(DaemonProcess& node, const std::string& target, std::string_view part) {
-  const auto deadline = std::chrono::steady_clock::now() + kPatience;
-  while (!Has(Get(node, target), part)) {
-    if (std::chrono::steady_clock::now() > deadline) return false;
-  }
-  return true;
+  return Await([&] { return Has(Get(node, target), part); }, kPatience);
 }
 
 }  // namespace trifecta::test

@@ -5,6 +5,7 @@
 
 #include "net/client/http_client.h"
 #include "tests/daemon/cluster/node_process.h"
+#include "tests/support/await.h"
 #include "tests/support/catch.h"
 #include "tests/support/certificates.h"
 #include "tests/support/notify_socket.h"
@@ -51,11 +52,7 @@ struct TlsCluster {
     return reply.ok() ? reply->body : reply.status().message();
   }
   bool GetUntil(const DaemonProcess& node, const std::string& target, std::string_view part) {
-    const auto deadline = std::chrono::steady_clock::now() + test::kPatience;
-    while (!Has(Get(node, target), part)) {
-      if (std::chrono::steady_clock::now() > deadline) return false;
-    }
-    return true;
+    return test::Await([&] { return Has(Get(node, target), part); }, test::kPatience);
   }
   ProcessResult Tool(const DaemonProcess& node, std::vector<std::string> words) {
     std::vector<std::string> command = {std::string(TRIFECTA_BIN) + "/trifecta", "--ca", ca.file(),

@@ -16,6 +16,7 @@
 #include "storage/log/log_format.h"
 #include "tests/daemon/cluster/node_process.h"
 #include "tests/daemon/upgrade/release_fixture.h"
+#include "tests/support/await.h"
 #include "tests/support/catch.h"
 #include "tests/support/folder_image.h"
 
@@ -96,9 +97,8 @@ void StartUpTo(size_t count, UpgradedCopies* copies) {
 std::string FirstDump(DaemonProcess& node, bool weights = false) {
   std::vector<std::string> arguments = {"--node", node.address(), "dump"};
   if (weights) arguments.emplace_back("--weights");
-  const auto deadline = std::chrono::steady_clock::now() + kPatience;
-  ProcessResult dump = RunCli(arguments);
-  while (dump.status != 0 && std::chrono::steady_clock::now() < deadline) dump = RunCli(arguments);
+  ProcessResult dump;
+  Await([&] { return (dump = RunCli(arguments)).status == 0; }, kPatience);
   INFO(dump.error);
   REQUIRE(dump.status == 0);
   return dump.output;
