@@ -18,7 +18,7 @@
 #include "cmd/load/rejects.h"
 #include "cmd/load/replacement.h"
 #include "cmd/load/sync.h"
-#include "net/http/http.h"
+#include "net/api/rejection_code.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {

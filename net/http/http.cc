@@ -102,13 +102,6 @@ Response ProblemResponse(int status, std::string_view code, std::string_view det
   return response;
 }
 
-std::string_view CodeOfRejection(const Status& reason) {
-  if (reason.code() == StatusCode::kInvalidWeight) return "invalid_weight";
-  if (reason.code() == StatusCode::kInvalidValue) return "invalid_value";
-  if (reason.code() == StatusCode::kInvalidItem) return "invalid_item";
-  return reason.code() == StatusCode::kInvalidWord ? "invalid_word" : "bad_request";
-}
-
 Response ResponseFor(const Status& status, std::string_view extra) {
   struct Mapping {
     StatusCode from;

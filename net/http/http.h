@@ -168,8 +168,4 @@ Response ProblemResponse(int status, std::string_view code, std::string_view det
 // io_error).
 Response ResponseFor(const Status& status, std::string_view extra = {});
 
-// The code of a line that a bulk request rejects: invalid_word, invalid_weight, invalid_value,
-// invalid_item, or else bad_request.
-std::string_view CodeOfRejection(const Status& reason);
-
 }  // namespace trifecta::net

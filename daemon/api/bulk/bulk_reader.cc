@@ -4,7 +4,7 @@
 #include <cassert>
 #include <utility>
 
-#include "net/http/http.h"
+#include "net/api/rejection_code.h"
 #include "net/limits.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
