@@ -186,10 +186,10 @@ class FieldChooser {
     if (fields_.id.empty() && HasStoredId(sample_, *stored_)) {
       fields_.id = stored_->id;
       fields_.id_parts = stored_->id_parts;
-      fields_.numbers_repeats = stored_->numbers_repeats;
-      if (fields_.numbers_repeats && (!adds() || given_.patches))
-        choice_.doubt = {std::string(kNumberedIdsCause), Finding::kNoUpdateId, "id"};
     }
+    if (stored_->numbers_repeats && IsSameName(fields_.id, stored_->id) &&
+        std::ranges::equal(fields_.id_parts, stored_->id_parts, IsSameName))
+      RecallNumbering();
     if (fields_.word.empty() && HasStoredText(sample_, *stored_)) {
       fields_.word = stored_->word;
       if (fields_.joined.empty()) fields_.joined = stored_->joined;
@@ -201,6 +201,17 @@ class FieldChooser {
       RecallMember(kExpiresMember);  // or what has expired would come back
     }
     if (!given_.clears_exact) RecallExactTags();
+  }
+
+  void RecallNumbering() {
+    fields_.numbers_repeats = true;
+    if (adds() && !given_.patches) {
+      choice_.notes.push_back(
+          {"this collection numbers repeated ids by their order, so a part of the file, or another "
+           "order, overwrites other items"});
+    } else {
+      choice_.doubt = {std::string(kNumberedIdsCause), Finding::kNumberedIds, "id"};
+    }
   }
 
   // The node derives the rest from the merged record.
@@ -383,10 +394,9 @@ class FieldChooser {
     choice_.suggested = {};
   }
 
-  // Returns false if so many records repeat that the text is probably the wrong column.
+  // Returns false while the cluster has nodes that lack the setting.
   bool NumberRepeats(size_t merged) {
-    constexpr size_t kRecordsPerRepeat = 5;
-    if (merged * kRecordsPerRepeat > sample_.size() || !given_.names_details) return false;
+    if (!given_.names_details) return false;
     if (fields_.id.empty()) {
       fields_.id = fields_.word;
       fields_.id_parts = fields_.joined;

@@ -26,6 +26,7 @@ constexpr PublicKind kPublicKinds[] = {
     {PublicKind::kMaker, false,
      " author artist director actor cast manufacturer producer publisher model series"
      " writer illustrator composer singer performer album studio developer brewery winery make"
+     " company organization institution university instructor speaker creator designer"
      " autor autoren autorin verfasser kunstler interpret regie regisseur darsteller schauspieler"
      " besetzung hersteller produzent erzeuger verlag modell serie reihe"
      " auteur artiste interprete realisateur acteur fabricant producteur editeur modele"
@@ -81,7 +82,7 @@ constexpr std::string_view kTitleWords =
 constexpr std::string_view kConfidentialWords =
     " note comment remark internal private password secret token pin phone telephone mobile fax "
     "firstname lastname "
-    "salutation contact customer client"
+    "salutation contact customer client supplier buyer owner"
     " notiz bemerkung intern remarque commentaire interne nota comentario observacion observacao"
     " observacoes obs address street adresse strasse anschrift rue domicilio direccion endereco ";
 // A header such as PERS_NR or "Item no." names an id. A phone's or a passport's number is none.
@@ -167,15 +168,6 @@ bool NamesItemNumber(std::string_view header) {
   if (WordsOfName(header).ends_with("p/n")) return true;
   return NamesRecordNumber(header) && !HasListedWord(header, " id ") &&
          (words.size() > 1 || !IsListed(kNumberWords, words[0]));
-}
-
-// Whole numbers that all differ, although they have no more digits than the number of records, tell
-// nothing about a record.
-bool IsSerialNumber(const SampledColumn& column, size_t records) {
-  constexpr size_t kRecordsMin = 30;
-  return records >= kRecordsMin && column.figures == column.judged && column.fractions == 0 &&
-         column.bytes <= column.judged * std::to_string(records).size() &&
-         column.CountDistinct() == records && !column.CountsRows();
 }
 
 bool HasPlainTexts(const SampledColumn& column) {
@@ -349,9 +341,6 @@ size_t ChooseListedId(const RecordSample& sample, Fields* fields) {
     further.push_back(sample.Find(field));
   for (size_t i = 0; location.size() == 2 && i < 2; ++i)
     further.push_back(sample.Find(location[i]));
-  for (const SampledColumn& column : sample.columns()) {
-    if (IsSerialNumber(column, sample.size())) further.push_back(&column);
-  }
   const auto count_merged = [&] {
     return sample.CheckKey(key, text, sample.Find(fields->weight)).merged;
   };

@@ -23,9 +23,10 @@ struct Finding {
     kGuess,
     kInvalidWeights,
     kRivalWeights,
-    kMass,        // `column` is named like a weight, but seems to be in grams
-    kNoUpdateId,  // no column identifies the items to update
-    kNoUniqueId,  // the id that `value` describes would merge different records
+    kMass,         // `column` is named like a weight, but seems to be in grams
+    kNoUpdateId,   // no column identifies the items to update
+    kNoUniqueId,   // the id that `value` describes would merge different records
+    kNumberedIds,  // the records cannot tell which of the items with one id they mean
     kRenamedExactTag,
     kAbsentExactTag,  // `value` is the name of the tag
     kOneCoordinate,

@@ -66,11 +66,16 @@ TEST_CASE("a partial record cannot change or delete an item with a numbered id")
   CHECK(loader.node.Ok({"-C", "c1", "dump", "--records"}) == records);
 }
 
-TEST_CASE("a file in which most texts repeat is refused") {
-  TableLoader loader;
-  const auto refused = loader.Load("", "name,shelf\nOak,a\nOak,b\nElm,a\nElm,b\n", {"--items"});
-  CHECK(refused.status == 2);
-  CHECK(refused.dump.empty());
+TEST_CASE("no private number becomes a part of an id, however many texts repeat") {
+  CatalogLoader loader;
+  std::string table = "name,stock\n";
+  for (int i = 0; i < 40; ++i) StrAppend(&table, i % 2 == 0 ? "Bolt," : "Nut,", 99 - i, '\n');
+  const auto loaded = loader.Items(table);
+  CHECK(loaded.RolesOf("stock") == "-: no");
+  CHECK(std::ranges::count(loaded.dump, '\n') == 40);
+  CHECK(loader.Again("", table, {"--items", "--id-field", "name"}).dump == loaded.dump);
+  CHECK(loader.Again("", table, {"--update", "--records", "--id-field", "name"}).status == 2);
+  CHECK(loader.Again("", table, {}).Says("a part of the file, or another order, overwrites"));
 }
 
 TEST_CASE("a numbered id never equals that of another record") {
