@@ -264,7 +264,8 @@ bool NamesTitle(std::string_view header) { return HasListedWord(header, kTitleWo
 
 bool NamesMakerOrClass(std::string_view header) {
   const PublicKind* const kind = KindOfHeader(header);
-  return kind != nullptr && kind->group <= PublicKind::kClass;
+  // An album is a class of songs, but also an item.
+  return kind != nullptr && kind->group <= PublicKind::kClass && !HasListedWord(header, " album ");
 }
 
 bool NamesCatalogColumns(std::span<const std::string> cells) {
@@ -337,8 +338,12 @@ size_t ChooseListedId(const RecordSample& sample, Fields* fields) {
       further.push_back(&column);
   }
   const std::vector<std::string>& location = fields->members[kLocationMember];
-  for (const std::string& field : fields->members[kDetailsMember])
-    further.push_back(sample.Find(field));
+  for (const std::string& field : fields->members[kDetailsMember]) {
+    constexpr size_t kPartBytesMean = 120;  // longer cells would exceed the limit of an id
+    const SampledColumn* const column = sample.Find(field);
+    if (column != nullptr && column->bytes <= column->judged * kPartBytesMean)
+      further.push_back(column);
+  }
   for (size_t i = 0; location.size() == 2 && i < 2; ++i)
     further.push_back(sample.Find(location[i]));
   const auto count_merged = [&] {

@@ -337,5 +337,12 @@ TEST_CASE("an upload is charged for the memory of a workbook's empty strings") {
   CHECK(PostFile(&node, "c/preview", workbook).status == 413);
 }
 
+TEST_CASE("the album is the text of a list of albums") {
+  const auto loaded = CatalogLoader().Items(
+      "Year,Album,Artist,Subgenre\n1971,Blue,Joni Mitchell,Folk\n1969,Abbey Road,The Beatles,Pop\n"
+      "1977,Low,David Bowie,Ambient\n");
+  CHECK(loaded.RolesOf("Album").ends_with("text: yes"));
+}
+
 }  // namespace
 }  // namespace trifecta::cmd

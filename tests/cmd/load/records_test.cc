@@ -309,9 +309,8 @@ TEST_CASE("a collection from the backup of an earlier release keeps records only
 
 TEST_CASE("the command that a first load prints makes a column searchable, and shows it nowhere") {
   CatalogLoader loader;
-  const auto loaded = loader.Items("name,Owner's cuisine\nNoma,Nordic\nLa Pergola,Italian\n");
-  CHECK(
-      (loaded.RolesOf("name") == "id, text: yes" && loaded.RolesOf("Owner's cuisine") == "-: no"));
+  const auto loaded = loader.Items("name,Critic's pick\nNoma,Nordic\nLa Pergola,Italian\n");
+  CHECK((loaded.RolesOf("name") == "id, text: yes" && loaded.RolesOf("Critic's pick") == "-: no"));
   std::smatch command;
   REQUIRE(std::regex_search(loaded.said, command, std::regex("\n  trifecta (.*)")));
   loader.node.Ok(ParseShellLine(command[1].str()).words);
@@ -398,11 +397,15 @@ TEST_CASE("namesakes are told apart by a record's number, but not by a private n
     CHECK(loader.Items(header + rows).dump ==
           DumpedItem("7", "Ada King") + DumpedItem("9", "Ada King"));
   }
-  for (const char* header : {"Telefonnummer", "Passport no."})
-    CHECK(loader.Load("", header + rows, {"--items"}).status == 2);
+  for (const char* header : {"Telefonnummer", "Passport no."}) {
+    const auto loaded = loader.Items(header + rows);
+    CHECK(std::ranges::count(loaded.dump, '\n') == 2);
+    CHECK(loaded.dump.find_first_of("79") == std::string::npos);
+  }
 }
 
-TEST_CASE("an article number that some records share, or a serial number, completes a listed id") {
+TEST_CASE(
+    "an article number that some records share completes a listed id, but no unknown number") {
   CatalogLoader loader;
   std::string numbered = "ArtikelNr,Bezeichnung,Kategorie\n", serial = "tombo,titulo\n";
   for (int i = 0; i < 40; ++i) {
@@ -411,7 +414,8 @@ TEST_CASE("an article number that some records share, or a serial number, comple
   }
   CHECK(loader.Load("", numbered, {"--items"}).Says("40 added"));
   const auto loaded = loader.Items(serial);
-  CHECK(loaded.dump.starts_with(DumpedItem("Iracema|10", "Iracema")));
+  CHECK(loaded.RolesOf("tombo") == "-: no");
+  CHECK(std::ranges::count(loaded.dump, '\n') == 40);
   CHECK_FALSE(loaded.Says("no column has a usual name"));
 }
 
@@ -428,7 +432,8 @@ TEST_CASE("no advice publishes a private column to tell records apart") {
                                   GENERATE("name,cost\nBolt,1.20\nBolt,1.35\nNut,0.40\n",
                                            "email,name\na1@x.org,Ada\na2@x.org,Ada\nb3@x.org,Bo\n"),
                                   {"--items"});
-  CHECK(loaded.status == 2);
+  CHECK(std::ranges::count(loaded.dump, '\n') == 3);
+  CHECK_FALSE((Mentions(loaded.dump, "1.35") || Mentions(loaded.dump, "x.org")));
   CHECK_FALSE((loaded.Says("field cost") || loaded.Says("field email")));
 }
 

@@ -78,6 +78,16 @@ TEST_CASE("no private number becomes a part of an id, however many texts repeat"
   CHECK(loader.Again("", table, {}).Says("a part of the file, or another order, overwrites"));
 }
 
+TEST_CASE("a long list does not become a part of an id") {
+  std::string table = "name,ingredients\n";
+  for (int i = 0; i < 20; ++i) {
+    StrAppend(&table, "Soup ", i / 2, ",\"salt ", i);
+    for (int part = 0; part < 150; ++part) table += ", pepper";
+    table += "\"\n";
+  }
+  CHECK(std::ranges::count(CatalogLoader().Items(table).dump, '\n') == 20);
+}
+
 TEST_CASE("a numbered id never equals that of another record") {
   RepeatedIds ids;
   int record = 0;
