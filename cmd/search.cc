@@ -20,6 +20,7 @@ constexpr std::string_view kContextOptions[] = {"near",    "within", "boost", "a
 
 void AddContextOptions(Context& context, net::SearchRequest* request) {
   if (context.arguments().Has("distinct")) request->context.emplace_back("distinct", "true");
+  if (context.arguments().Has("total")) request->context.emplace_back("total", "true");
   for (const std::string_view option : kContextOptions) {
     std::string name(option);
     std::ranges::replace(name, '-', '_');
@@ -153,8 +154,10 @@ class Search {
       if (!page.ok()) return context_.FailCall();
       if (!Print(*page)) return kExitPipeClosed;
       // The counts cover all pages.
-      if (std::erase_if(request_.context, [](const auto& one) { return one.first == "facet"; }) > 0)
-        counted_ = std::move(*page);
+      const auto counts = [](const auto& one) {
+        return one.first == "facet" || one.first == "total";
+      };
+      if (std::erase_if(request_.context, counts) > 0) counted_ = std::move(*page);
     }
     Finish();
     if (!complete_) {
@@ -230,29 +233,31 @@ class Search {
     return out_.Data(Explanation((*page.items)[index].explain) + terminator_);
   }
 
-  // After an empty line, each tag with its count.
-  void PrintFacets() {
-    if (any_) out_.Data({&terminator_, 1});
+  // After an empty line, each tag with its count. Then the total.
+  void PrintCounts() {
+    if (any_ && !counted_.facets.empty()) out_.Data({&terminator_, 1});
     for (const MemberText& facet : MembersOf(counted_.facets)) {
       for (const MemberText& value : MembersOf(facet.value))
         out_.Word(StrCat(facet.name, '=', value.name), terminator_,
                   ParseDecimal<uint64_t>(value.value).value_or(0));
     }
     out_.Flush();
-    out_.Note(StrCat(counted_.exhaustive ? "" : "at least ", Thousands(counted_.total),
-                     counted_.total == 1 ? " match" : " matches",
-                     counted_.exhaustive ? "" : "; the counts are lower bounds"));
+    out_.Note(StrCat(
+        counted_.exhaustive ? "" : "at least ", Thousands(*counted_.total),
+        counted_.total == 1U ? " match" : " matches",
+        counted_.exhaustive || counted_.facets.empty() ? "" : "; the counts are lower bounds"));
   }
 
   void Finish() {
-    if (!out_.json() && !counted_.facets.empty()) PrintFacets();
+    if (!out_.json() && counted_.total) PrintCounts();
     if (out_.json()) {
       std::string end = "]";
       if (of_items_) end += StrCat(",\"items\":[", items_, "]");
       if (request_.weights) end += StrCat(",\"weights\":[", weights_, "]");
       if (request_.values) end += StrCat(",\"values\":[", values_, "]");
-      if (!counted_.facets.empty())
-        StrAppend(&end, ",\"facets\":", counted_.facets, ",\"total\":", counted_.total,
+      if (!counted_.facets.empty()) StrAppend(&end, ",\"facets\":", counted_.facets);
+      if (counted_.total)
+        StrAppend(&end, ",\"total\":", *counted_.total,
                   ",\"exhaustive\":", counted_.exhaustive ? "true" : "false");
       end += ",\"next\":";
       if (more_) {
@@ -272,7 +277,7 @@ class Search {
   Context& context_;
   Output& out_;
   net::SearchRequest request_;
-  net::SearchPage counted_;  // the first page, if it has facets
+  net::SearchPage counted_;  // the first page, if it has counts
   uint64_t left_;
   char terminator_ = '\n';
   bool order_implied_ = false;  // by --after

@@ -127,6 +127,7 @@ constexpr OptionSpec kSearchOptions[] = {
     {"--within", "METERS", "only items this close to --near", ""},
     {"--boost", "TAG:FACTOR", "multiply the score of items with this tag; may be repeated", ""},
     {"--facet", "NAME", "count the matches by the values of this tag; may be repeated", ""},
+    {"--total", "", "count the matches", ""},
     {"--distinct", "", "only the best item of each text", ""},
     {"--distinct-tag", "NAME", "only the best item of each value of this tag", ""},
     {"--ranking", "RANKING",

@@ -287,12 +287,13 @@ Status ParseSignedFilter(std::string_view name, const std::string& text, Clauses
 
 Status CheckTagsAreMapped(std::span<const storage::Clause> clauses, const Mapping& mapping) {
   if (clauses.empty()) return Status::Ok();
-  const std::vector<std::string> mapped = mapping.Parse()->tags();
+  const auto fields = mapping.Parse();
   for (const storage::Clause& clause : clauses) {
     for (const std::string& tag : clause.strings) {
       const std::string_view name = tag.find('=') == std::string::npos ? "" : NameOfTag(tag);
       if (clause.kind == storage::Clause::kNoId || tag == kFalseComparison ||
-          std::ranges::count(mapped, name, NameOfTag) > 0)
+          std::ranges::count(fields->tags(), name, NameOfTag) > 0 ||
+          (!name.empty() && fields->IsExact(tag)))
         continue;
       return InvalidArgument(
           StrCat("cannot filter by ", Shown(name.empty() ? kTagsAttribute : name),

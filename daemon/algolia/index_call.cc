@@ -19,12 +19,16 @@
 namespace trifecta::daemon::algolia {
 namespace {
 
-net::SettingValues SettingsOfNewIndex(const Index& index) {
-  return {{"ranking", "relevance"},
-          {"fields", std::string(net::kIndexFields)},
-          {"tag_strings", "whole"},
-          {"records", "true"},
-          {"algolia", *net::kIndexSetting.Parse(net::IndexSetting{index.name}.Json())}};
+net::SettingValues SettingsOfNewIndex(const Index& index, net::ProtocolVersion protocol) {
+  net::SettingValues values = {
+      {"ranking", "relevance"},
+      {"fields", std::string(net::kIndexFields)},
+      {"tag_strings", "whole"},
+      {"records", "true"},
+      {"algolia", *net::kIndexSetting.Parse(net::IndexSetting{index.name}.Json())}};
+  if (protocol >= net::kKeyReachSetting.protocol)
+    values.emplace(net::kKeyReachSetting.name, StrCat(net::kKeyReachMax));
+  return values;
 }
 
 Status CheckSpellingIn(const CatalogRecord& record, const Index& index) {
@@ -159,7 +163,8 @@ Result<CatalogRecord> IndexCall::Establish(const Index& which) const {
   if (!found.ok()) return found.status();
   Result<CatalogRecord> record =
       *found ? collections().ReadRecord(which.collection, Part())
-             : collections().Establish(which.collection, SettingsOfNewIndex(which), Part());
+             : collections().Establish(which.collection,
+                                       SettingsOfNewIndex(which, collections().protocol()), Part());
   if (record.ok()) TRIFECTA_RETURN_IF_ERROR(CheckTakesRecords(which, *record));
   return record;
 }
@@ -168,7 +173,8 @@ Result<CatalogRecord> IndexCall::Preview(const Index& which) const {
   const Result<std::optional<Scope>> found = FindWritable(which);
   if (!found.ok()) return found.status();
   Result<CatalogRecord> record = collections().ReadRecord(which.collection, Part());
-  if (record.ok() && !*found) record->Establish(SettingsOfNewIndex(which), 0);
+  if (record.ok() && !*found)
+    record->Establish(SettingsOfNewIndex(which, collections().protocol()), 0);
   return record;
 }
 

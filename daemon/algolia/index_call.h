@@ -23,6 +23,13 @@ struct Index {
   std::string collection;
 };
 
+// For a search key that reads a record or its rights, but not those of an index.
+inline Status NotAnIndexForKeys() {
+  return {
+      StatusCode::kPermissionDenied,
+      "a search key allows this only for an index that Algolia's routes have created; use a token"};
+}
+
 // All methods may block.
 class IndexCall {
  public:

@@ -116,6 +116,26 @@ Result<std::string> RefuseSynonym(IndexCall& /*call*/) {
       "replaceExistingSynonyms to delete");
 }
 
+// WordPress checks its key before it has an index, so an absent one counts too.
+Result<std::string> ShowOwnSearchKey(const IndexCall& call, const std::string& key) {
+  bool has_index = false;
+  for (const net::Grant::Rule& rule : call.request.grant->rules) {
+    if (has_index || rule.name.empty()) continue;
+    const Result<Scope> scope =
+        call.collections().ResolveAndWait({rule.name}, Access::kInspect, call.Part());
+    if (!scope.ok() && scope.status().code() != StatusCode::kCollectionNotFound)
+      return scope.status();
+    has_index = !scope.ok() || !scope->record.Get(net::kIndexSetting).empty();
+  }
+  const auto keys = call.context.token->search_keys();
+  if (!has_index || keys == nullptr) return NotAnIndexForKeys();
+  JsonWriter json;
+  json.BeginObject().Key("value").String(key).Key("acl").Raw(R"(["search"])");
+  json.Key("validity")
+      .Number(keys->SecondsLeft(key, call.context.clock->WallMilliseconds() / 1000));
+  return json.Key("createdAt").Number(uint64_t{0}).EndObject().Take();
+}
+
 Result<std::string> ShowOwnKey(IndexCall& call) {
   const net::Request& request = call.request;
   const std::string& key = request.segments[0];
@@ -127,6 +147,7 @@ Result<std::string> ShowOwnKey(IndexCall& call) {
       BearerOf(request.Header("authorization")) != key)
     return Status(StatusCode::kPermissionDenied, "a token can read only its own rights");
   const net::Grant& grant = *request.grant;
+  if (grant.is_search_key) return ShowOwnSearchKey(call, key);
   const bool writes =
       grant.everywhere == net::Permission::kWrite ||
       std::ranges::count(grant.rules, net::Permission::kWrite, &net::Grant::Rule::permission) > 0;
@@ -152,12 +173,13 @@ struct IndexRoute {
   Size size;
   ApiHandler handler;
   Operation operation;
+  bool takes_keys = false;
 };
 
 using enum IndexRoute::Right;
 using enum IndexRoute::Size;
 
-// Routes with the same path are adjacent. A search key has no right to any.
+// Routes with the same path are adjacent.
 // clang-format off
 constexpr IndexRoute kIndexRoutes[] = {
     {kEach, kLong, Serve<ListIndexes>,
@@ -167,7 +189,7 @@ constexpr IndexRoute kIndexRoutes[] = {
     {kWrite, kSmall, Serve<DeleteIndex>,
      {"DELETE", "/1/indexes/{name}", "algoliaDrop", "Delete an index", "", "Object"}},
     {kRead, kSmall, Serve<GetRecord>,
-     {"GET", "/1/indexes/{name}/{id}", "algoliaGet", "Get a record", "", "Object"}},
+     {"GET", "/1/indexes/{name}/{id}", "algoliaGet", "Get a record", "", "Object"}, true},
     {kWrite, kSmall, Serve<ReplaceRecord>,
      {"PUT", "/1/indexes/{name}/{id}", "algoliaPut", "Replace a record", "Object", "Object"}},
     {kWrite, kSmall, Serve<DeleteRecord>,
@@ -223,7 +245,7 @@ constexpr IndexRoute kIndexRoutes[] = {
      {"GET", "/1/indexes/{name}/task/{id}", "algoliaTask", "Tell whether a write is searchable", "",
       "AlgoliaTask"}},
     {kEach, kSmall, Serve<ShowOwnKey>,
-     {"GET", "/1/keys/{key}", "algoliaKey", "Get the rights of the request's own token", "", "Object"}},
+     {"GET", "/1/keys/{key}", "algoliaKey", "Get the rights of the request's own key", "", "Object"}, true},
 };
 // clang-format on
 
@@ -234,12 +256,12 @@ std::optional<net::Response> OversizedBatchProblem(const net::HttpHead& head) {
       StrCat("a batch has at most ", kBatchWriteBytesMax, " bytes, so send smaller ones"));
 }
 
-// It does not list the parameter of the API key, which would open it to search keys.
 ApiRoute RouteOf(const IndexRoute& row, std::string_view pattern) {
   ApiRoute route{row.operation.method, pattern, row.handler, {}};
   route.resource = row.right == kEach ? Resource::kCollections : Resource::kCollection;
   route.right = row.right == kWrite ? net::Permission::kWrite : net::Permission::kRead;
   route.any_parameters = true;
+  if (row.takes_keys) route.parameters = {kAlgoliaKeyName};
   route.needs_no_body = row.size != kBatch;
   if (row.size == kList) route.body_bytes_max = kListBytesMax;
   if (row.size >= kLong) route.lane = net::Lane::kStream;

@@ -22,7 +22,8 @@ bool ValuesAreRecords(const Scope& scope) {
 
 storage::CountRequest CountOf(const Query& query, bool has_items) {
   constexpr size_t kFacetValuesMax = 1'000;
-  if (query.facets.empty() || !has_items) return {.matches_max = query.reach};
+  if (!has_items) return {.matches_max = query.reach};
+  if (query.facets.empty()) return {};
   storage::CountRequest count{.values_max = std::min(query.facet_values_max, kFacetValuesMax)};
   for (const std::string& facet : query.facets) {
     if (facet == "*" || facet == kTagsAttribute ||
@@ -62,12 +63,12 @@ Status ObeySettings(const Scope& scope, Query* query) {
   if (NarrowsHighlights(*query) && !scope.record.mapping().fields.empty())
     search.fields = scope.record.mapping().Parse();
   query->shows_only_records = IsNativeIndex(scope.record);
-  query->reach = search.has_key ? kKeyResultsMax : kHitsMax;
+  query->reach = search.has_key ? KeyReachOf(scope) : kHitsMax;
   query->hits_per_page = std::min(query->hits_per_page, query->reach);
   if (search.has_key && (query->is_facet_search || !query->facets.empty()))
     query->uncounted = index->FilterOnly();
   if (query->is_facet_search) {
-    if (std::ranges::count(query->uncounted, query->facet) == 0) return Status::Ok();
+    if (!AnyCovers(query->uncounted, query->facet)) return Status::Ok();
     return InvalidArgument(StrCat("facet: ", Shown(query->facet), " is filterOnly"));
   }
   search.format.limit = std::min(query->first_hit() + query->hit_count(), query->reach);

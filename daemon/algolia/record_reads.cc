@@ -7,10 +7,16 @@
 #include "daemon/algolia/browse_cursor.h"
 #include "daemon/algolia/filters.h"
 #include "daemon/algolia/handlers.h"
+#include "daemon/algolia/hit_writer.h"
+#include "daemon/algolia/plan.h"
 #include "daemon/algolia/projection.h"
+#include "daemon/api/current_weight.h"
 #include "daemon/api/entry_pages.h"
+#include "daemon/api/search_budget.h"
+#include "daemon/api/search_response.h"
 #include "storage/base/origin.h"
 #include "storage/base/text.h"
+#include "storage/query/item_matcher.h"
 
 namespace trifecta::daemon::algolia {
 namespace {
@@ -65,6 +71,48 @@ Status ReadRecords(const IndexCall& call, const Index& index,
       .status();
 }
 
+// The record as a search with the request's key would show it; "null" if that would not.
+Result<std::string> ReadAsHit(const IndexCall& call, const WantedRecord& wanted) {
+  Result<std::vector<Query>> queries = ParseSingle(call.index.name, "{}");
+  if (!queries.ok()) return queries.status();
+  Query& query = queries->front();
+  query.highlighted = Attributes(Attributes::kNone);
+  query.given = {"attributesToHighlight", "attributesToSnippet", "distinct"};
+  if (call.request.Query("attributesToRetrieve")) {
+    query.retrieved = wanted.retrieved;
+    query.given.emplace_back("attributesToRetrieve");
+  }
+  TRIFECTA_RETURN_IF_ERROR(AddKeyFilters(*call.request.grant, &query));
+  query.search.budget = NewSearchBudget(call.context, call.request, 1);
+  const auto read = [&](const Scope& scope) -> Result<std::string> {
+    if (scope.record.Get(net::kIndexSetting).empty()) return NotAnIndexForKeys();
+    query.search.SetScope(scope);
+    Result<storage::SearchPlan> plan = CompileQuery(&query, scope);
+    if (!plan.ok()) return plan.status();
+    const storage::TermQuery terms = std::get<storage::TermQuery>(plan->query);
+    SearchResult result{{}, std::move(*plan), {}};
+    const std::string key = scope.KeyOf(wanted.id);
+    const auto take = [&](size_t /*i*/, const Lookup& state) {
+      storage::ItemMatcher matcher(terms.parsed.get(), 0);
+      if (state.live() && matcher.KeyOf(key, state.weight, state.value.bytes()).matches())
+        result.page.Add({key, state});
+      return Status::Ok();
+    };
+    TRIFECTA_RETURN_IF_ERROR(call.VisitStates(std::vector<std::string_view>{key}, take));
+    if (result.page.empty()) return std::string("null");
+    TRIFECTA_RETURN_IF_ERROR(VeilSentHits(query.search, 0, 1, &result));
+    std::string json;
+    ResponseMeter meter(result);
+    const WordState& state = result.page.state(0);
+    HitWriter(query, terms, &meter, &json)
+        .Append({wanted.id, state.value.bytes()},
+                CurrentWeight(state, call.context.clock->WallMilliseconds()), nullptr, false);
+    return json;
+  };
+  return call.collections().Read({call.index.collection, {}, CollectionType::kItems},
+                                 Access::kReadWords, call.Part(), read);
+}
+
 Result<BrowseCursor> CursorOf(IndexCall& call) {
   const Result<std::string_view> body = call.Body(kListBytesMax);
   if (!body.ok()) return body.status();
@@ -98,7 +146,13 @@ Result<std::string> GetRecord(IndexCall& call) {
   if (!retrieved.ok()) return retrieved.status();
   WantedRecord wanted{call.request.segments[1], std::move(*retrieved)};
   TRIFECTA_RETURN_IF_ERROR(ValidateItemId(wanted.id));
-  TRIFECTA_RETURN_IF_ERROR(ReadRecords(call, call.index, std::vector{&wanted}));
+  if (call.request.grant->is_search_key) {
+    Result<std::string> hit = ReadAsHit(call, wanted);
+    if (!hit.ok()) return hit;
+    wanted.json = std::move(*hit);
+  } else {
+    TRIFECTA_RETURN_IF_ERROR(ReadRecords(call, call.index, std::vector{&wanted}));
+  }
   if (wanted.json == "null") return Status(StatusCode::kNotFound, "ObjectID does not exist");
   return std::move(wanted.json);
 }

@@ -286,6 +286,8 @@ Status ApplyDefaults(const JsonValue& settings, Query* query) {
 }
 
 Status AddKeyFilters(const net::Grant& grant, Query* query) {
+  query->search.has_key = grant.is_search_key;
+  query->search.key_tags = grant.tags;
   query->search.key_doubt = grant.doubt;
   for (size_t i = 0; i < grant.indexes.size(); ++i) {
     if (grant.rules[i].name == query->collection && query->signed_index != query->index)

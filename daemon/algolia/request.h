@@ -1,7 +1,9 @@
 // From the body of a request of Algolia's clients to searches. Errors are kInvalidArgument.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -16,6 +18,11 @@ namespace trifecta::daemon::algolia {
 inline constexpr size_t kBatchQueriesMax = 16;
 // That a token's pages cover, and that a page of a browse has.
 inline constexpr size_t kHitsMax = 1'000;
+
+struct HitTotal {
+  uint64_t hits = 0;
+  bool is_exact = true;  // otherwise a lower bound, or with `distinct` an estimate
+};
 
 struct Query {
   std::string index, text;  // as they were sent
@@ -53,6 +60,9 @@ struct Query {
   std::vector<std::string> uncounted;     // facets that it must not show
   std::vector<std::string> hidden_words;  // which the search finds, but the result omits
 
+  HitTotal total;  // once the search has its result
+
+  size_t end_hit() const { return std::min<uint64_t>(search.format.limit, total.hits); }
   bool is_range() const { return offset || length; }
   size_t first_hit() const { return is_range() ? offset.value_or(0) : page * hits_per_page; }
   size_t hit_count() const { return length.value_or(hits_per_page); }

@@ -11,12 +11,14 @@
 #include "daemon/api/current_weight.h"
 #include "daemon/api/routes.h"
 #include "daemon/api/search_response.h"
+#include "net/api/algolia_name.h"
 #include "net/url.h"
 #include "storage/base/key.h"
 #include "storage/base/tags.h"
 #include "storage/base/text.h"
 #include "storage/json/json.h"
 #include "storage/match/deadline.h"
+#include "storage/record/field_path.h"
 
 namespace trifecta::daemon::algolia {
 namespace {
@@ -53,7 +55,7 @@ void AppendFacetCounts(const Query& query, const storage::TagCounts& counts, std
     while (next < counts.tags.size() && counts.tags[next].prefix() == prefix) ++next;
     const std::string_view facet = prefix.empty() ? kTagsAttribute : NameOfTag(prefix);
     if (PrefixOfFacet(facet) != prefix || !(names(facet) || (names("*") && !prefix.empty())) ||
-        std::ranges::count(query.uncounted, facet) > 0)
+        AnyCovers(query.uncounted, facet))
       continue;
     if (body->back() != '{') body->push_back(',');
     AppendJsonString(body, facet);
@@ -64,25 +66,13 @@ void AppendFacetCounts(const Query& query, const storage::TagCounts& counts, std
 
 void AppendTotals(const Query& query, const storage::SearchPlan& plan, const storage::Page& page,
                   std::string* body) {
-  // The search has looked one result ahead, which makes room for a next page.
-  uint64_t total = std::min<size_t>(page.size(), query.reach);
-  bool is_exact =
-      page.size() <= (query.hidden_words.empty() ? query.search.format.limit : query.reach);
-  const storage::TagCounts* const counts = plan.count == nullptr ? nullptr : page.counts();
-  const bool has_facets = counts != nullptr && !plan.count->prefixes.empty();
-  // The page may have more: matches with corrections follow those that are counted.
-  if (const Distinct& distinct = query.search.distinct) {
-    total = std::min(distinct.kept, query.reach);
-    is_exact = distinct.is_complete && total == distinct.kept;
-  } else if (counts != nullptr && counts->total >= page.size()) {
-    total = has_facets ? counts->total : std::min<uint64_t>(counts->total, query.reach);
-    is_exact = counts->exhaustive && total == counts->total;
-  }
+  const auto [total, is_exact] = query.total;
   const size_t per_page = query.hits_per_page, reachable = std::min<size_t>(total, query.reach);
   StrAppend(body, R"(,"nbHits":)", total, R"(,"nbPages":)",
             per_page == 0 ? 0 : (reachable + per_page - 1) / per_page, R"(,"page":)", query.page,
             R"(,"hitsPerPage":)", per_page, R"(,"exhaustiveNbHits":)", is_exact ? "true" : "false");
-  if (has_facets) AppendFacetCounts(query, *counts, body);
+  if (plan.count != nullptr && !plan.count->prefixes.empty() && page.counts() != nullptr)
+    AppendFacetCounts(query, *page.counts(), body);
 }
 
 Status AppendFacetHits(const Query& query, const storage::TagCounts& counts,
@@ -115,7 +105,7 @@ Status AppendResult(const Query& query, const SearchResult& result, uint64_t now
   storage::Page shown;
   if (!query.hidden_words.empty()) shown = WithoutHiddenWords(query, result.page);
   const storage::Page& page = query.hidden_words.empty() ? result.page : shown;
-  const size_t begin = query.first_hit(), end = std::min(query.search.format.limit, page.size());
+  const size_t begin = query.first_hit(), end = std::min(query.end_hit(), page.size());
   constexpr size_t kFramingBytes = 256;  // usually enough for a hit, and for the rest of the result
   constexpr size_t kCopies = 3;          // a value, and its highlights with their framing
   size_t bytes = body->size() + kFramingBytes;
@@ -165,8 +155,7 @@ net::Response ProblemOf(const Status& status, bool is_write) {
 }
 
 std::string_view WithoutHostSuffix(std::string_view path) {
-  for (const std::string_view suffix : {"/.algolia.net", "/-dsn.algolia.net", "/-1.algolianet.com",
-                                        "/-2.algolianet.com", "/-3.algolianet.com"}) {
+  for (const std::string_view suffix : net::kIndexHostSuffixes) {
     if (path.starts_with(suffix) && path.substr(suffix.size()).starts_with(kAlgoliaPath))
       return path.substr(suffix.size());
   }

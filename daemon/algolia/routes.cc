@@ -16,6 +16,7 @@
 #include "daemon/algolia/plan.h"
 #include "daemon/algolia/request.h"
 #include "daemon/algolia/response.h"
+#include "daemon/algolia/total.h"
 #include "daemon/api/authorization.h"
 #include "daemon/api/credential.h"
 #include "daemon/api/parameters.h"
@@ -23,6 +24,7 @@
 #include "daemon/api/search_response.h"
 #include "daemon/api/visitors/query_log.h"
 #include "daemon/api/visitors/visitor_limits.h"
+#include "daemon/coordinator/counted_results.h"
 #include "storage/base/clock.h"
 #include "storage/base/key.h"
 #include "storage/base/text.h"
@@ -102,14 +104,15 @@ class Batch : public std::enable_shared_from_this<Batch> {
 
   void Finish(size_t i, Status status, SearchResult&& result) {
     SearchRequest& search = queries_[i].search;
+    const size_t counted = status.ok() ? CountedResultsOf(result) : 0;
     if (status.ok()) status = search.distinct.Collect(search.format.limit, &result);
     if (status.ok() && search.distinct.needs_more) return Run(i);
     const auto took = std::chrono::ceil<std::chrono::milliseconds>(context_.clock->Monotonic() -
                                                                    options_.read_at);
     if (status.ok()) {
       context_.query_log->Observe(std::move(notes_[i]), result);
-      const size_t end = queries_[i].is_facet_search ? 0 : search.format.limit;
-      status = VeilSentHits(search, queries_[i].first_hit(), end, &result);
+      if (!queries_[i].is_facet_search) queries_[i].total = TotalOf(queries_[i], result, counted);
+      status = VeilSentHits(search, queries_[i].first_hit(), queries_[i].end_hit(), &result);
     }
     outcomes_[i].status =
         status.ok() ? AppendResult(queries_[i], result, context_.clock->WallMilliseconds(), took,
@@ -176,8 +179,6 @@ void Search(const ApiContext& context, const net::Request& sent, net::Response& 
                              &response) ||
         Refuses(&response, AddKeyFilters(*request.grant, &query)))
       return;
-    query.search.key_tags = request.grant->tags;
-    query.search.has_key = request.grant->is_search_key;
     query.search.budget = budget;
     if (request.Query("log") == "false") query.search.may_be_logged = false;
     if (const auto visitor = request.Query("visitor")) query.search.visitor = *visitor;

@@ -1,10 +1,13 @@
 // The settings of an index, as the settings `algolia` and `fields` of its collection.
+#include <algorithm>
+#include <cstdint>
 #include <string>
 #include <utility>
 
 #include "daemon/algolia/handlers.h"
 #include "daemon/algolia/request.h"
 #include "net/api/lasting_lists.h"
+#include "storage/base/text.h"
 #include "storage/json/json_source.h"
 
 namespace trifecta::daemon::algolia {
@@ -52,6 +55,21 @@ Result<net::SettingValues> ChangesOf(const IndexCall& call, const CatalogRecord&
   return net::WithImpliedSettings(changes, record.Shown(), net::kMappingProtocol);
 }
 
+// `given` are the settings that a request names. The reach stays unless they have one.
+Result<net::SettingValues> WithKeyReach(const IndexCall& call, const JsonValue& given,
+                                        Result<net::SettingValues> changes) {
+  const JsonValue& limit = given[net::kPaginationLimitName];
+  const auto* const number = std::get_if<int64_t>(&limit.value_);
+  if (!changes.ok() || !given.object().contains(net::kPaginationLimitName) ||
+      (number == nullptr && !limit.is_null()) ||
+      call.collections().protocol() < net::kKeyReachSetting.protocol)
+    return changes;
+  const int64_t most = net::kKeyReachMax;
+  changes->emplace(net::kKeyReachSetting.name,
+                   StrCat(number == nullptr ? most : std::clamp<int64_t>(*number, 1, most)));
+  return changes;
+}
+
 Result<net::SettingValues> MergeSettings(const IndexCall& call, const Result<CatalogRecord>& record,
                                          const JsonValue& given) {
   if (!record.ok()) return record.status();
@@ -60,7 +78,8 @@ Result<net::SettingValues> MergeSettings(const IndexCall& call, const Result<Cat
   TRIFECTA_RETURN_IF_ERROR(after.Merge(given));
   Query query;
   TRIFECTA_RETURN_IF_ERROR(ApplyDefaults(after.settings, &query));
-  return ChangesOf(call, *record, call.index, before, after.settings, FieldsOf(*record));
+  return WithKeyReach(
+      call, given, ChangesOf(call, *record, call.index, before, after.settings, FieldsOf(*record)));
 }
 
 }  // namespace
@@ -114,7 +133,9 @@ Result<net::SettingValues> SettingsFrom(const IndexCall& call, const CatalogReco
   const net::Setting& strings = net::kTagStringsSetting;
   if (changes.ok() && has_own_fields && source.Get(strings) != record.Get(strings))
     changes->insert_or_assign(std::string(strings.name), source.Get(strings));
-  return changes;
+  // A source of an earlier release has the limit among its settings, but not in effect.
+  if (source.Get(net::kKeyReachSetting).empty()) return changes;
+  return WithKeyReach(call, IndexSettingOf(source).settings, std::move(changes));
 }
 
 }  // namespace trifecta::daemon::algolia

@@ -55,7 +55,7 @@ const net::Grant& GrantBeforeBody() {
 // Such a client still sends its application ID.
 bool MayHaveKeyInBody(const ApiContext& context, const ApiRoute& route, const net::HttpHead& head) {
   constexpr std::string_view kIdName = "x-algolia-application-id";
-  return head.path.starts_with(kAlgoliaPath) && TakesKeys(route) &&
+  return head.path.starts_with(kAlgoliaPath) && TakesKeys(route) && head.method == "POST" &&
          context.token->search_keys() != nullptr && CredentialOf(head).key_or_bearer().empty() &&
          (head.query.find(kIdName) != std::string_view::npos || !head.Header(kIdName).empty());
 }
@@ -303,13 +303,16 @@ Status CheckKeyIsCertain(std::string_view doubt, const Scope& scope) {
 bool AdmitKeyRequest(const ApiContext& context, const net::Request& request,
                      net::Response* refusal) {
   if (request.grant == nullptr || !request.grant->is_search_key) return true;
+  const auto [collection, rest] = SplitCollectionPath(request.path);
+  const bool has_own_reach = !collection.empty() && rest == "/search";  // see LimitToKeyReach
   for (const auto& parameter : request.query) {
     const std::string_view name = parameter.first;
     if (name == "after" || name == "order" || name == "generation") {
       return Admits(KeyForbidden(StrCat("a search key does not allow the parameter ", name)),
                     refusal);
     }
-    if (name == "limit" && ParseDecimal<uint64_t>(parameter.second).value_or(0) > kKeyResultsMax) {
+    if (name == "limit" && !has_own_reach &&
+        ParseDecimal<uint64_t>(parameter.second).value_or(0) > kKeyResultsMax) {
       return Admits(KeyForbidden(StrCat("a search key allows a limit of at most ", kKeyResultsMax)),
                     refusal);
     }

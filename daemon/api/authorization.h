@@ -42,7 +42,8 @@ bool AuthorizeCollection(const net::Grant& grant, std::string_view collection,
 bool AdmitKeyRequest(const ApiContext& context, const net::Request& request,
                      net::Response* refusal);
 
-// With paging ruled out, this bounds what one search with a key reveals and costs.
+// With paging ruled out, this bounds what one search with a key reveals and costs. The setting
+// `key_reach` replaces it for a collection.
 inline constexpr unsigned kKeyResultsMax = 100;
 
 // A search must apply Grant::tags, or refuse with this.

@@ -84,6 +84,13 @@ Status AddFacet(const std::string& value, SearchRequest* to) {
   return CheckTagName(value);
 }
 
+Status AddTotal(const std::string& value, SearchRequest* to) {
+  if (value != "true")
+    return value == "false" ? Status::Ok() : InvalidArgument("expected true or false");
+  if (to->count == nullptr) to->count = std::make_shared<storage::CountRequest>();
+  return Status::Ok();
+}
+
 Status SetDistinct(Distinct distinct, SearchRequest* to) {
   if (to->distinct) return InvalidArgument("give only one of distinct and distinct_tag, once");
   to->distinct = std::move(distinct);
@@ -121,6 +128,7 @@ constexpr SearchParameter kContextParameters[] = {
     {{"facet", R"({"type":"array","maxItems":16,"items":{"type":"string"}})",
       "Count the matches by the values of the tags with this name."},
      ParseEachValue<AddFacet, kFacetParametersMax>},
+    {{"total", kFlag, "Count the matches."}, ParseEachValue<AddTotal>},
     {{"distinct", kFlag, "Keep only the best item of each text, ignoring case."},
      ParseEachValue<AddDistinctText>},
     {{"distinct_tag", kString, "Keep only the best item of each value of the tag with this name."},

@@ -6,6 +6,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include "daemon/coordinator/counted_results.h"
 #include "storage/base/tags.h"
 #include "storage/match/deadline.h"
 #include "storage/record/json_fields.h"
@@ -58,16 +59,19 @@ Status Distinct::Collect(size_t limit, SearchResult* result) {
   const size_t read = MatchesFor(limit), wanted = passed + limit + 1;
   std::unordered_map<std::string, size_t> counts;
   storage::Page page;
-  kept = 0;
+  kept = counted_kept = 0;
+  counted_read = CountedResultsOf(*result);
   for (size_t i = 0; i < matches.size(); ++i) {
     size_t steps = kMatchSteps;
     auto value =
         DistinctValueOf({TextOf(matches.word(i)), matches.state(i).value.bytes()}, *this, &steps);
     if (!deadline.Spend(steps)) return storage::Deadline::Exceeded();
     if (value && ++counts[std::move(*value)] > per_value && i >= result->pinned()) continue;
+    counted_kept += i < counted_read ? 1 : 0;
     if (++kept > passed && kept <= wanted) page.AddFrom(matches, i);
   }
   is_complete = matches.size() < read;
+  has_read_counted = is_complete || counted_read < matches.size();
   needs_more = !is_complete && kept < wanted && read < kDistinctMatchesMax;
   if (needs_more) {
     matches_min = 2 * read * wanted / kept;

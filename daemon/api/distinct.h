@@ -23,9 +23,11 @@ struct Distinct {
   size_t matches_min = 0;  // that the search reads
 
   // Collect sets these.
-  size_t kept = 0;           // the results that it has seen
-  bool is_complete = false;  // there are no others
-  bool needs_more = false;   // it has raised `matches_min`, and the search must be repeated
+  size_t kept = 0;                            // the results that it has seen
+  bool is_complete = false;                   // there are no others
+  size_t counted_read = 0, counted_kept = 0;  // see CountedResults
+  bool has_read_counted = false;              // all of them
+  bool needs_more = false;  // it has raised `matches_min`, and the search must be repeated
 
   explicit operator bool() const { return source != kNone; }
   // The limit of the search for a page of `limit` results.

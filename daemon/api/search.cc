@@ -49,7 +49,8 @@ struct RunningSearch : std::enable_shared_from_this<RunningSearch> {
     // The second function keeps the search alive.
     context.coordinator->collections().Search(
         collection,
-        [this](const Scope& scope) {
+        [this](const Scope& scope) -> Result<storage::SearchPlan> {
+          TRIFECTA_RETURN_IF_ERROR(LimitToKeyReach(scope, &request));
           note.SetScope(request, scope);
           request.SetScope(scope);
           return CompileSearch(request, scope);

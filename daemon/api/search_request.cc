@@ -136,6 +136,8 @@ Status CompileForWords(const SearchRequest& request, storage::SearchPlan* plan) 
     return InvalidArgument(
         "near, within, boost, and_tag, not_tag, not_id and facet apply to items, and this "
         "collection has words");
+  if (request.count != nullptr && (!request.is_ranked() || request.after_is_word))
+    return InvalidArgument("total: it needs ranked order; omit order, or use the route count");
   TRIFECTA_RETURN_IF_ERROR(request.as_prefix);
   plan->prefix += request.text;
   plan->values = request.format.values;
@@ -232,6 +234,14 @@ Status CompileForItems(const SearchRequest& request, const Scope& scope,
   if (!passed) TRIFECTA_RETURN_IF_ERROR(ParseItemCursor(after, &terms, &plan->after));
   if (has_relevance && request.uses_pins && scope.pins() != nullptr)
     AddPins(scope.pins()->For(request.text), passed.value_or(0), is_pin_declined, plan);
+  // Nodes of an earlier protocol would also count the tags of all matches.
+  if (const auto& count = request.count;
+      count != nullptr && !count->value_text &&
+      (count->prefixes.empty() || scope.protocol >= net::kDetailsProtocol)) {
+    const auto all = std::make_shared<storage::CountRequest>(*count);
+    all->matches_max = storage::CountRequest::kMatchesMax;
+    plan->count = all;
+  }
   plan->query = std::move(terms);
   plan->values = true;
   return Status::Ok();
@@ -289,6 +299,19 @@ Result<SearchRequest> ParseTagCompletion(const net::Request& request) {
     CompleteTags(StrCat(name, '='), std::exchange(search->text, {}), search->format.limit,
                  &*search);
   return search;
+}
+
+size_t KeyReachOf(const Scope& scope) {
+  return ParseDecimal<size_t>(scope.record.Get(net::kKeyReachSetting)).value_or(kKeyResultsMax);
+}
+
+Status LimitToKeyReach(const Scope& scope, SearchRequest* request) {
+  const size_t reach = request->has_key ? KeyReachOf(scope) : SIZE_MAX;
+  if (request->format.limit > reach && request->format.paged)
+    return {StatusCode::kPermissionDenied,
+            StrCat("a search key allows a limit of at most ", reach)};
+  request->format.limit = std::min(request->format.limit, reach);
+  return Status::Ok();
 }
 
 Result<storage::SearchPlan> CompileSearch(const SearchRequest& request, const Scope& scope) {

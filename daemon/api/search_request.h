@@ -81,6 +81,11 @@ void CompleteTags(std::string prefix, std::string text, size_t limit, SearchRequ
 // The same for the parameters of the route that does so.
 Result<SearchRequest> ParseTagCompletion(const net::Request& request);
 
+// How many results of a search a key can get.
+size_t KeyReachOf(const Scope& scope);
+// Lowers the default limit to that, and refuses a greater one with kPermissionDenied.
+Status LimitToKeyReach(const Scope& scope, SearchRequest* request);
+
 // kPermissionDenied: the request's search key does not allow it.
 Result<storage::SearchPlan> CompileSearch(const SearchRequest& request, const Scope& scope);
 

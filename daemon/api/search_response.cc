@@ -169,16 +169,15 @@ void AppendTiers(const SearchResult& result, size_t count, std::string* body) {
   body->push_back(']');
 }
 
-void AppendFacets(const storage::CountRequest& request, const storage::TagCounts& counts,
+void AppendCounts(const storage::CountRequest& request, const storage::TagCounts& counts,
                   std::string* body) {
-  body->append(R"(,"facets":{)");
   for (const std::string& prefix : request.prefixes) {
-    if (body->back() != '{') body->push_back(',');
+    body->append(&prefix == request.prefixes.data() ? R"(,"facets":{)" : ",");
     AppendJsonString(body, NameOfTag(prefix));
     AppendValueCounts(counts.WithPrefix(prefix), &body->append(":"));
   }
-  StrAppend(body, R"(},"total":)", counts.total, R"(,"exhaustive":)",
-            counts.exhaustive ? "true" : "false");
+  StrAppend(body, request.prefixes.empty() ? "" : "}", R"(,"total":)", counts.total,
+            R"(,"exhaustive":)", counts.exhaustive ? "true" : "false");
 }
 
 std::string CompletedTagsJson(const storage::TagCounts& counts) {
@@ -302,7 +301,7 @@ Status WriteSearchResult(const SearchRequest& request, const SearchResult& resul
   } else if (format.paged) {
     body->append(R"(,"next":null)");
   }
-  if (count != nullptr) AppendFacets(*count, *page.counts(), body);
+  if (count != nullptr) AppendCounts(*count, *page.counts(), body);
   if (!result.missing.empty()) {
     body->append(R"(,"complete":false,"missing":)");
     // The boundaries of partitions are the beginnings of ids, whatever their tags.

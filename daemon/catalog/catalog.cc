@@ -24,6 +24,10 @@ constexpr char kOriginMark = '+';  // sorts before the digits of a half-life
 // Of the options from Option::kIsLog on. DO NOT CHANGE: they are stored.
 constexpr std::string_view kOwnOptionLetters = "gzyu";
 static_assert(static_cast<size_t>(Option::kIsLog) + kOwnOptionLetters.size() == kOptionCount);
+// The decision and the progress of a copy have keys like those of options.
+static_assert(std::ranges::none_of(kOptionSettings, [](const net::Setting& setting) {
+  return setting.letter == 'h' || setting.letter == 'm';
+}));
 constexpr size_t kOwnOptionBytesMax = 3 * kSettingBytesMax;
 constexpr size_t kOptionHeadBytes = 2 * kGenerationBytes + 2;  // what precedes the text
 static_assert(kOptionHeadBytes + kOwnOptionBytesMax <= kEntryValueBytesMax);

@@ -86,7 +86,7 @@ void PutTagCounts(std::string* to, const storage::TagCounts* counts) {
   if (counts == nullptr) return;
   PutFixed(to, static_cast<uint8_t>(counts->cost));
   PutVarint(to, counts->total);
-  PutFixed(to, static_cast<uint8_t>(counts->exhaustive));
+  PutFixed(to, static_cast<uint8_t>(counts->exhaustive ? 1 : counts->has_exact_total ? 2 : 0));
   PutVarint(to, counts->tags.size());
   for (const auto& [tag, count] : counts->tags) {
     PutBytes(to, tag);
@@ -100,7 +100,10 @@ std::shared_ptr<const storage::TagCounts> ReadTagCounts(FieldReader* from) {
   auto counts = std::make_shared<storage::TagCounts>();
   counts->cost = from->Byte();
   counts->total = from->Number(CountRequest::kMatchesMax, "a total is too high");
-  counts->exhaustive = from->Bool();
+  const uint8_t exactness = from->Byte();
+  if (exactness > 2) from->Fail("invalid exactness of counts");
+  counts->exhaustive = exactness == 1;
+  counts->has_exact_total = exactness == 2;
   counts->tags.resize(from->Count(CountRequest::kValuesMax, 3, "too many tags"));
   for (auto& [tag, count] : counts->tags) {
     tag = from->Bytes(kTagBytesMax, "a tag is too long");

@@ -9,6 +9,11 @@
 
 namespace trifecta::net {
 
+// What Algolia's clients append to an application ID such as "db.example:8000/" to get its host.
+inline constexpr std::string_view kIndexHostSuffixes[] = {
+    "/.algolia.net", "/-dsn.algolia.net", "/-1.algolianet.com", "/-2.algolianet.com",
+    "/-3.algolianet.com"};
+
 inline constexpr size_t kIndexNameBytesMax = 256;
 
 // The name in lower case, if a collection can have that. Otherwise its beginning and its hash.

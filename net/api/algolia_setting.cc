@@ -14,6 +14,8 @@ namespace {
 
 using Paths = std::vector<std::string>;
 
+constexpr std::string_view kSearchedName = "searchableAttributes";
+
 // "a" for "afterDistinct(searchable(a))".
 std::string WithoutModifiers(std::string_view attribute) {
   for (const std::string_view modifier : {"afterDistinct(", "searchable(", "filterOnly(",
@@ -56,7 +58,7 @@ struct FieldsPart {
 };
 
 constexpr FieldsPart kFieldsParts[] = {
-    {"searchableAttributes", "search", SearchedPathsOf, false},
+    {kSearchedName, "search", SearchedPathsOf, false},
     {"customRanking", "order", OrderKeysOf, false},
     {"attributesForFaceting", "tags", FacetPathsOf, true},
     {"attributesForFaceting", "exact", FacetPathsOf, true},
@@ -113,7 +115,12 @@ Status IndexSetting::Merge(const JsonValue& changes) {
   if (!std::holds_alternative<JsonValue::Object>(changes.value_))
     return InvalidArgument("expected an object of settings");
   JsonValue::Object merged = settings.object();
-  for (const auto& [setting, value] : changes.object()) {
+  for (const auto& [given, value] : changes.object()) {
+    merged.erase(given);
+    const bool is_former_name = given == "attributesToIndex" &&
+                                !changes.object().contains(kSearchedName) &&
+                                (value.is_null() || CheckSetting(kSearchedName, value).ok());
+    const std::string setting(is_former_name ? kSearchedName : given);
     merged.erase(setting);
     if (value.is_null()) continue;
     TRIFECTA_RETURN_IF_ERROR(CheckSetting(setting, value).WithContext(setting));
@@ -139,7 +146,8 @@ void IndexSetting::NoteOwnFields(const JsonValue& fields) {
 std::vector<std::string> IndexSetting::Ignored() const {
   std::vector<std::string> names;
   for (const auto& [setting, value] : settings.object()) {
-    if (setting != "attributeForDistinct" && std::ranges::count(kSearchDefaults, setting) == 0 &&
+    if (setting != "attributeForDistinct" && setting != kPaginationLimitName &&
+        std::ranges::count(kSearchDefaults, setting) == 0 &&
         std::ranges::count(kFieldsParts, setting, &FieldsPart::setting) == 0)
       names.push_back(setting);
   }

@@ -26,6 +26,9 @@ inline constexpr std::string_view kSearchDefaults[] = {
     "highlightPostTag",      "highlightPreTag",      "hitsPerPage",         "maxValuesPerFacet",
     "snippetEllipsisText"};
 
+// It sets `key_reach`.
+inline constexpr std::string_view kPaginationLimitName = "paginationLimitedTo";
+
 struct IndexSetting {
   std::string name{};    // as the client that created the index wrote it
   JsonValue settings{};  // null until it is given some

@@ -54,6 +54,9 @@ std::optional<std::string> SettingText(Setting::Type type, const JsonValue& json
   if (type == Setting::kBoolean && std::holds_alternative<bool>(json.value_)) {
     return json.boolean() ? "true" : "false";
   }
+  if (const auto* const number = std::get_if<int64_t>(&json.value_);
+      type == Setting::kInteger && number != nullptr && *number >= 0)
+    return StrCat(*number);
   if (type == Setting::kDuration) {
     if (const auto seconds = ParseHalfLife(json.string())) return HalfLifeText(*seconds);
   }
@@ -79,6 +82,12 @@ Status CheckOrderStandsAlone(const SettingValues& given, const SettingValues& st
 }
 
 }  // namespace
+
+Status CheckKeyReach(std::string_view text) {
+  const size_t reach = ParseDecimal<size_t>(text).value_or(0);
+  if (reach >= 1 && reach <= kKeyReachMax) return Status::Ok();
+  return InvalidArgument(StrCat("expected 1 to ", kKeyReachMax));
+}
 
 std::string_view Setting::Choice(size_t index) const {
   std::string_view rest = choices;
@@ -119,16 +128,20 @@ Result<std::string> Setting::Parse(const JsonValue& json) const {
 
 bool Setting::IsWellFormed(std::string_view text) const {
   if (!choices.empty()) return std::ranges::count(Choices(), text) > 0;
+  if (type == kInteger)
+    return text.empty() || text == StrCat(ParseDecimal<uint32_t>(text).value_or(1));
   return type == kObject && !text.empty() ? CheckJson(text).ok() : IsValidUtf8(text);
 }
 
 std::string Setting::Json(std::string_view text) const {
   if (text.empty()) return "null";
-  return type == kBoolean || type == kObject ? std::string(text) : JsonWriter().String(text).Take();
+  return type == kString || type == kDuration ? JsonWriter().String(text).Take()
+                                              : std::string(text);
 }
 
 std::string Setting::Expected() const {
   if (type == kBoolean) return "true or false";
+  if (type == kInteger) return StrCat("a whole number such as ", example);
   if (type == kDuration) return R"(a duration from 1s to 3650d, such as "12h" or "7d")";
   if (!choices.empty()) return StrCat('"', StrJoin(Choices(), R"(" or ")"), '"');
   if (type == kString && check != nullptr) return StrCat("a string such as ", Json(example));
@@ -139,6 +152,7 @@ std::string Setting::Expected() const {
 
 std::string Setting::Schema() const {
   if (type == kBoolean) return R"({"type":"boolean"})";
+  if (type == kInteger) return R"({"type":"integer"})";
   if (type == kObject) return R"({"type":"object","additionalProperties":true})";
   std::string schema = R"({"type":"string")";
   if (!choices.empty()) AppendJsonStrings(&schema.append(R"(,"enum":)"), Choices());

@@ -29,7 +29,7 @@ using SettingValues = std::map<std::string, std::string, std::less<>>;
 inline constexpr int kSettingDepthMax = 8;  // of the objects and arrays in a value
 
 struct Setting {
-  enum Type { kString, kBoolean, kDuration, kObject };
+  enum Type { kString, kBoolean, kDuration, kObject, kInteger };
   enum Collections { kItems, kAll };
   static constexpr char kFixed = 0;
 
@@ -74,6 +74,9 @@ struct Setting {
   std::string Schema() const;
 };
 
+inline constexpr size_t kKeyReachMax = 1'000;
+Status CheckKeyReach(std::string_view text);
+
 // DO NOT CHANGE letters or the order of choices, which are stored. Backups store the order of rows.
 inline constexpr Setting kSettings[] = {
     {"type", Setting::kFixed, Setting::kString, "words|items", Setting::kAll, kCollectionsProtocol,
@@ -107,6 +110,8 @@ inline constexpr Setting kSettings[] = {
      CheckWithheldSetting},
     {"private_details", 'd', Setting::kBoolean, "false|true", Setting::kItems, kDetailsProtocol,
      "--private-details BOOL", "with --type items: true if searches show no details", "true"},
+    {"key_reach", 'e', Setting::kInteger, "", Setting::kAll, kDetailsProtocol, "--key-reach N",
+     "the results of a search that a search key can get (default: 100)", "500", CheckKeyReach},
 };
 
 // An unknown name does not compile.
@@ -129,6 +134,7 @@ inline constexpr const Setting& kIndexSetting = SettingNamed("algolia");
 // The node maintains this one, see storage/record/fields_history.h.
 inline constexpr const Setting& kWithheldSetting = SettingNamed("withheld");
 inline constexpr const Setting& kPrivateDetailsSetting = SettingNamed("private_details");
+inline constexpr const Setting& kKeyReachSetting = SettingNamed("key_reach");
 
 inline bool HasItems(const SettingValues& values) { return kTypeSetting.In(values) == "items"; }
 // 0: weights do not decay.

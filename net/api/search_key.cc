@@ -1,6 +1,7 @@
 #include "net/api/search_key.h"
 
 #include <algorithm>
+#include <cmath>
 #include <functional>
 #include <limits>
 #include <utility>
@@ -158,6 +159,13 @@ Result<GrantPtr> SearchKeys::Verify(std::string_view key, uint64_t now) const {
     return InvalidArgument("it is not valid yet (claim nbf)");
   }
   return GrantPtr(verified, &verified->grant);
+}
+
+uint64_t SearchKeys::SecondsLeft(std::string_view key, uint64_t now) const {
+  const auto decoded = Decode(key);
+  if (!decoded.ok() || std::isinf((*decoded)->expires)) return 0;
+  return static_cast<uint64_t>(
+      std::clamp((*decoded)->expires - static_cast<double>(now), 1.0, double{INT32_MAX}));
 }
 
 Status SearchKeys::CheckSignature(std::string_view message, const std::string& code) const {

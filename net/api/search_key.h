@@ -51,6 +51,8 @@ class SearchKeys {
   // Also takes Algolia's secured keys (net/api/algolia_key.h).
   // `now` is in seconds since 1970. An error says why the key is invalid, and never quotes it.
   Result<GrantPtr> Verify(std::string_view key, uint64_t now) const;
+  // Of a key that Verify has accepted; 0 if it never expires.
+  uint64_t SecondsLeft(std::string_view key, uint64_t now) const;
 
   size_t revoked_count() const { return revoked_.size(); }
 

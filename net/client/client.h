@@ -169,9 +169,10 @@ struct SearchPage {
   std::vector<std::string> values;              // likewise; JSON, "null" for a word without one
   std::string next;                             // where the next page begins; empty: there is none
   bool complete = true;                         // false: parts of the cluster did not answer
-  // If facets were requested: their JSON, the number of matches, and whether the counts are exact.
+  // If they were requested: the JSON of the facets, the number of matches, and whether the counts
+  // are exact.
   std::string facets{};
-  uint64_t total = 0;
+  std::optional<uint64_t> total{};
   bool exhaustive = true;
   std::optional<uint64_t> staleness_ms{};  // if a search node has answered while it is cut off
 };

@@ -342,8 +342,11 @@ Result<SearchPage> Client::Search(const SearchRequest& request) {
   page.next = (*json)["next"].string();
   page.complete = (*json)["complete"].is_null() || (*json)["complete"].boolean();
   page.facets = JsonMember(rest, "facets");
-  page.total = (*json)["total"].number();
-  page.exhaustive = page.facets.empty() || (*json)["exhaustive"].boolean();
+  if (!(*json)["total"].is_null()) page.total = (*json)["total"].number();
+  page.exhaustive = !page.total || (*json)["exhaustive"].boolean();
+  const auto asks_total = [](const auto& one) { return one.first == "total"; };
+  if (!page.total && std::ranges::any_of(request.context, asks_total))
+    return Unsupported("which counts no total");
   return page;
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "net/api/algolia_name.h"
 #include "net/limits.h"
 #include "net/tls/tls_session.h"
 #include "storage/base/ascii.h"
@@ -164,6 +165,10 @@ std::optional<HeadRefusal> ApplyHeader(std::string_view name, std::string_view v
     head->chunked = true;
   } else if (EqualsIgnoringCase(name, "host")) {
     ++connection->hosts;
+    // Version 3 of Algolia's client for PHP sends all that it takes for the host.
+    if (const size_t slash = value.find('/');
+        slash < value.size() && std::ranges::count(kIndexHostSuffixes, value.substr(slash)) > 0)
+      value = value.substr(0, slash);
     if (!MayStand(kInHost, value)) return kBadHost;
     if (head->host.empty()) head->host = value;
   } else if (EqualsIgnoringCase(name, "connection")) {

@@ -6,6 +6,7 @@
 #include "storage/base/hash.h"
 #include "storage/base/key.h"
 #include "storage/collect/item_results.h"
+#include "storage/index/inversion.h"
 #include "storage/scan/index_scan.h"
 #include "storage/scan/path_search.h"
 
@@ -54,9 +55,10 @@ ItemCount::ItemCount(const View& view, const SearchPlan& plan, unsigned cost, Ro
       cache_(cache),
       layers_(view, lead_),
       has_records_(layers_.HasRecords()),
-      needs_ids_(has_records_ || !request_.ranges.empty() ||
-                 std::ranges::count(query_.parsed->clauses().list(), Clause::kNoId, &Clause::kind) >
-                     0),
+      filters_ids_(
+          !request_.ranges.empty() ||
+          std::ranges::count(query_.parsed->clauses().list(), Clause::kNoId, &Clause::kind) > 0),
+      budget_(plan.deadline.budget.get()),
       deadline_(plan.deadline),
       matcher_(query_.parsed.get(), std::min(query_.typos.allowed, cost)),
       tally_(&request_, &deadline_),
@@ -75,14 +77,41 @@ Result<TagCounts> ItemCount::Run() {
   TRIFECTA_RETURN_IF_ERROR(layers_.Check());
   counts.cost = cost_;
   counts.total = total_;
-  counts.exhaustive &= is_exhaustive_;
+  const bool lacks_tags = !request_.prefixes.empty() && total_ > 0 && !request_.Tallies(total_ - 1);
+  counts.has_exact_total = is_exhaustive_ && lacks_tags;
+  counts.exhaustive &= is_exhaustive_ && !lacks_tags;
   return counts;
 }
 
+bool ItemCount::GoesOn(size_t steps) {
+  if (budget_ != nullptr && !request_.Tallies(total_) && budget_->is_half_spent())
+    is_exhaustive_ = false;
+  return deadline_.Spend(steps) && is_exhaustive_;
+}
+
 bool ItemCount::Admit() {
-  is_exhaustive_ = total_ < request_.matches_max;
-  total_ += is_exhaustive_ ? 1 : 0;
-  return is_exhaustive_;
+  is_exhaustive_ &= total_ < request_.matches_max;
+  return is_exhaustive_ && request_.Tallies(total_++);
+}
+
+void ItemCount::LookUpRecords() {
+  constexpr size_t kMatchesPerLookup = 16, kLookupSteps = 200;
+  if (!has_records_ || filters_ids_ || total_ < next_lookup_ || request_.Tallies(total_)) return;
+  next_lookup_ = 4 * total_;
+  Page keys;
+  const bool are_few = layers_.ListRecords(total_ / kMatchesPerLookup, &keys);
+  if (!deadline_.Spend(keys.size() * (are_few ? kLookupSteps : 1)) || !are_few) return;
+  next_lookup_ = UINT64_MAX;
+  const Result<std::vector<Lookup>> states = ReadRowStates(view_, keys);
+  if (!states.ok()) return;  // the ids of the matches tell the same
+  const SegmentSet& index = *view_.index;
+  for (const LiveSegment& segment : index.segments) superseded_.emplace_back(segment->rows());
+  for (size_t i = 0; i < keys.size(); ++i) {
+    const Lookup& state = (*states)[i];
+    if (!state.live() || !IsItemBody(state.value.bytes())) continue;
+    const SortKey row = RowOf(TextOf(keys.word(i)), state.weight, state.value.bytes());
+    if (const auto place = index.Find(lead_, row)) superseded_[place->segment][place->row] = true;
+  }
 }
 
 std::string_view ItemCount::KeyOf(const IndexSource& source, uint32_t rank) {
@@ -205,7 +234,8 @@ Status ItemCount::ScanWithRelevance(const QueryEdges& graph, const IndexSource& 
     others = arena.AndNot(arena.AndNot(others, certain), part.clauses.excluded());
     while (!others.empty() && GoesOn(0)) {
       append(&others, &doubtful);
-      if (doubtful.size() > kDoubtfulPerMatch * request_.matches_max)
+      if (doubtful.size() >
+          kDoubtfulPerMatch * std::min(request_.matches_max, CountRequest::kUsualMatches))
         TRIFECTA_RETURN_IF_ERROR(MatchRows(source, std::exchange(doubtful, {})));
     }
   }
@@ -216,7 +246,10 @@ Status ItemCount::MatchRows(const IndexSource& source, std::span<const uint32_t>
   const auto match = [this](std::string_view key, std::string_view body) { Match(key, body); };
   std::vector<uint32_t> unread;
   for (size_t i = 0; i < ranks.size() && GoesOn(0); unread.clear()) {
-    for (; i < ranks.size() && total_ + unread.size() <= request_.matches_max; ++i) {
+    constexpr size_t kUnreadMax = 256;
+    for (; i < ranks.size() && unread.size() < kUnreadMax &&
+           total_ + unread.size() <= request_.matches_max;
+         ++i) {
       if (IsCurrent(source, ranks[i])) unread.push_back(ranks[i]);
     }
     TRIFECTA_RETURN_IF_ERROR(ReadRows(source, unread, match));
@@ -226,17 +259,21 @@ Status ItemCount::MatchRows(const IndexSource& source, std::span<const uint32_t>
 
 void ItemCount::AddRows(const IndexSource& source, std::span<const uint32_t> ranks) {
   constexpr size_t kRowsAhead = 8;
-  const bool reads_rows = needs_ids_ && source.segment != nullptr;
+  LookUpRecords();
+  const bool reads_rows =
+      (filters_ids_ || (has_records_ && superseded_.empty())) && source.segment != nullptr;
   for (size_t i = 0; i < ranks.size() && is_exhaustive_; ++i) {
     if (reads_rows && i + kRowsAhead < ranks.size()) source.part.Prefetch(ranks[i + kRowsAhead]);
-    if (IsCurrent(source, ranks[i]) && Admit() && !request_.prefixes.empty())
-      ranks_.push_back(ranks[i]);
+    if (IsCurrent(source, ranks[i]) && Admit()) ranks_.push_back(ranks[i]);
   }
 }
 
 bool ItemCount::IsCurrent(const IndexSource& source, uint32_t rank) {
   if (source.IsDead(rank)) return false;
-  if (!needs_ids_) return true;
+  if (!filters_ids_ && !has_records_) return true;
+  if (!superseded_.empty() && source.segment != nullptr)
+    return !superseded_[source.segment - view_.index->segments.data()]
+                       [source.part.first_row + rank];
   const std::string_view key = KeyOf(source, rank);
   if (!deadline_.Spend(Deadline::kEntrySteps) || !request_.Covers(key) ||
       query_.parsed->clauses().Excludes(key.substr(lead_.size())))

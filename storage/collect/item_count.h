@@ -3,6 +3,9 @@
 // The page tells the cost of the best match, and often holds all matches of that cost. Otherwise
 // the indexes are scanned for them, without regard to their order. An item is read only if the
 // index cannot prove its match, or if that is the cheaper way to learn its tags.
+//
+// A memtable may supersede a row. A count first checks the id of each match for that, and looks up
+// the rows of the memtables' keys instead once the matches far outnumber those.
 #pragma once
 
 #include <cstddef>
@@ -40,9 +43,12 @@ class ItemCount {
   Result<TagCounts> Run();
 
  private:
-  bool GoesOn(size_t steps) { return deadline_.Spend(steps) && is_exhaustive_; }
-  // Counts one more match, unless the limit has been reached.
+  // A mere total also ends at half of the budget, so that it never gets a search refused.
+  bool GoesOn(size_t steps);
+  // Counts one more match, unless the limit has been reached. Returns whether its tags count too.
   bool Admit();
+  // Fills `superseded_` if that has become the cheaper way.
+  void LookUpRecords();
   Status ScanByWeight();
   Status ScanWithRelevance();
   // Of those that `rows` leaves, or of all if that is null.
@@ -70,14 +76,16 @@ class ItemCount {
   const unsigned cost_;
   RowCache* const cache_;
   const ItemLayers layers_;
-  const bool has_records_, needs_ids_;
+  const bool has_records_, filters_ids_;
+  const WorkBudget* const budget_;  // may be null
   Deadline deadline_;
   ItemMatcher matcher_;
   TagTally tally_;
   SeenHashes seen_;  // of keys
   std::string key_;
   std::vector<uint32_t> ranks_;
-  uint64_t total_ = 0;
+  std::vector<std::vector<bool>> superseded_;  // by segment and row; empty until it is looked up
+  uint64_t total_ = 0, next_lookup_ = 1'024;
   bool is_exhaustive_ = true;
 };
 

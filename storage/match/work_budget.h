@@ -49,6 +49,8 @@ class WorkBudget {
   uint64_t spent() const { return spent_; }
   bool is_limited() const { return steps_ != kUnlimited; }
   bool is_exhausted() const { return is_limited() && spent_ > steps_; }
+  // Work that a response can do without ends here, and leaves the rest for the response.
+  bool is_half_spent() const { return is_limited() && spent_ > steps_ / 2; }
   bool is_abandoned() const { return is_abandoned_; }
   bool is_out_of_memory() const { return memory_ != nullptr && memory_->is_refused(); }
 

@@ -56,6 +56,8 @@ void TagCounts::Add(const TagCounts& other) {
     *this = other;
   } else if (other.cost == cost) {
     total += other.total;
+    has_exact_total =
+        (has_exact_total || other.has_exact_total) && is_total_exact() && other.is_total_exact();
     exhaustive &= other.exhaustive;
     tags.insert(tags.end(), other.tags.begin(), other.tags.end());
   }

@@ -33,6 +33,10 @@ struct CountRequest {
   // A list of ranges to which the count keeps; empty for all keys. Not encoded.
   std::vector<WordRange> ranges{};
 
+  // Whether the tags of one more match are counted after so many. A completion counts all.
+  bool Tallies(uint64_t matches) const {
+    return !prefixes.empty() && (value_text || matches < kUsualMatches);
+  }
   bool Covers(std::string_view key) const { return ranges.empty() || AnyContains(ranges, key); }
   void Encode(std::string* to) const;
 };
@@ -57,7 +61,9 @@ struct TagCounts {
   uint64_t total = 0;
   bool exhaustive = true;  // otherwise all numbers are lower bounds
   std::vector<TagCount> tags{};
+  bool has_exact_total = false;  // although it is not exhaustive; see CountRequest::Tallies
 
+  bool is_total_exact() const { return exhaustive || has_exact_total; }
   // Adds the counts of other items. Only those of the lower cost remain.
   void Add(const TagCounts& other);
   // Sums up equal tags, and keeps the commonest values of each name. Orders the tags by prefix,

@@ -30,8 +30,14 @@ bool Fields::has_optional_flags() const {
   return rest.has_column_flags();
 }
 
+bool IsLeafTag(std::string_view tag, std::string_view name) {
+  return NameOfTag(tag).size() > name.size() && tag.starts_with(name) && tag[name.size()] == '.';
+}
+
 bool Fields::IsExact(std::string_view tag) const {
-  return std::ranges::count(exact, NameOfTag(tag)) > 0;
+  if (std::ranges::count(exact, NameOfTag(tag)) > 0) return true;
+  return std::ranges::any_of(exact, [tag](const auto& name) { return IsLeafTag(tag, name); }) &&
+         std::ranges::count(tags(), NameOfTag(tag), NameOfTag) == 0;
 }
 
 bool Fields::OnlySearches(std::string_view path) const {

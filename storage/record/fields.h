@@ -42,7 +42,7 @@ struct Fields {
     return std::span(discard).first(discards_all() ? 0 : discard.size());
   }
   const std::vector<std::string>& tags() const { return members[kTagsMember]; }
-  // Takes a tag, or one of tags().
+  // Takes a tag, or one of tags(). The leaves below an exact tag, such as terms.topic, are exact.
   bool IsExact(std::string_view tag) const;
   const std::vector<std::string>& values() const { return members[kValueMember]; }
   // Whether the value has all of this path, unless it is hidden.
@@ -78,6 +78,9 @@ struct Fields {
 // empty list record that the user left the usual column out.
 Fields FieldsOfSetting(std::string_view json);
 std::string SettingOfFields(const Fields& fields);
+
+// Whether the tag's name is `name`, a dot and more.
+bool IsLeafTag(std::string_view tag, std::string_view name);
 
 // One of `Fields::members` without the NAME= of a tag.
 inline std::string_view FieldPath(const ItemMember& member, std::string_view field) {

@@ -357,12 +357,17 @@ class RecordConverter {
     const auto invalid = [&field](const Status& cause) {
       return Invalid(field, StrCat(cause.message(), "; an exact tag is never repaired"));
     };
-    auto tags =
-        IsJson(field) ? ExactTextsOf(field.exact_values) : std::vector{std::string(field.content)};
-    if (!tags.ok()) return invalid(tags.status());
-    std::erase(*tags, "");
-    for (std::string& tag : *tags) {
-      tag = StrCat(*field.tag_name, '=', tag);
+    constexpr unsigned kLeafDepthMax = 8;
+    const std::string name(*field.tag_name);
+    std::vector<std::string> tags;
+    if (!IsJson(field) && !field.content.empty()) tags = {StrCat(name, '=', field.content)};
+    if (IsJson(field) && !field.exact_values.empty()) {
+      // Replicas of an earlier protocol derive no leaves.
+      const Status read = AppendExactTags(name, field.exact_values,
+                                          fields_.names_details ? kLeafDepthMax : 1, &tags);
+      if (!read.ok()) return invalid(read);
+    }
+    for (const std::string& tag : tags) {
       if (const Status valid = ValidateTag(tag); !valid.ok()) return invalid(valid);
     }
     return tags;

@@ -67,16 +67,27 @@ std::optional<std::string> TagOfNumber(std::string_view text) {
   return std::string(room, std::to_chars(room, std::end(room), *number).ptr);
 }
 
-Result<std::vector<std::string>> ExactTextsOf(std::string_view array) {
-  std::vector<std::string> texts;
-  for (const std::string_view part : JsonParts(array)) {
-    if (part.find_first_of("{[") == 0)
-      return Status(StatusCode::kInvalidItem, "not a string or a number");
-    auto own = TextsOfJson(part);
-    if (!own.ok()) return own;
-    for (std::string& text : *own) texts.push_back(TagOfNumber(part).value_or(std::move(text)));
+Status AppendExactTags(const std::string& name, std::string_view json, unsigned depth_max,
+                       std::vector<std::string>* tags) {
+  if (json.find_first_of("{[") != 0) {
+    const auto own = TextsOfJson(json);
+    if (!own.ok()) return own.status();
+    for (const std::string& text : *own) {
+      if (!text.empty()) tags->push_back(StrCat(name, '=', TagOfNumber(json).value_or(text)));
+    }
+    return Status::Ok();
   }
-  return texts;
+  if (depth_max == 0) return {StatusCode::kInvalidItem, "not a string or a number"};
+  for (const std::string_view part :
+       json[0] == '[' ? JsonParts(json) : std::vector<std::string_view>())
+    TRIFECTA_RETURN_IF_ERROR(AppendExactTags(name, WithoutJsonSpace(part), depth_max - 1, tags));
+  for (const MemberText& member : MembersOf(json)) {
+    if (member.name.find('=') != std::string::npos)
+      return {StatusCode::kInvalidItem, "the name of a member has '='"};
+    TRIFECTA_RETURN_IF_ERROR(
+        AppendExactTags(StrCat(name, '.', member.name), member.value, depth_max - 1, tags));
+  }
+  return Status::Ok();
 }
 
 Result<std::vector<std::string>> MergeTags(std::vector<TagsOfField> parts, const Fields& fields,

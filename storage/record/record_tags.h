@@ -19,8 +19,11 @@ namespace trifecta {
 // name. Fails for a repeated name, and for a record that has both forms.
 Result<std::string> FindExactValues(const std::vector<MemberText>& members, std::string_view path);
 
-// The strings, numbers and booleans of such an array, as they are. Fails for anything else.
-Result<std::vector<std::string>> ExactTextsOf(std::string_view array);
+// Appends NAME=VALUE for the strings, numbers and booleans of such an array, as they are. An object
+// gives NAME.MEMBER=VALUE for its leaves. Fails beyond `depth_max` levels, of which the array is
+// one.
+Status AppendExactTags(const std::string& name, std::string_view json, unsigned depth_max,
+                       std::vector<std::string>* tags);
 
 struct TagsOfField {
   std::string_view name;  // of the field

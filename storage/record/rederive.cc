@@ -22,7 +22,7 @@ std::string_view TagOfEdit(std::string_view edit) {
 }
 
 bool MapsTagName(const Fields& fields, std::string_view tag) {
-  return std::ranges::count(fields.tags(), NameOfTag(tag), NameOfTag) > 0;
+  return std::ranges::count(fields.tags(), NameOfTag(tag), NameOfTag) > 0 || fields.IsExact(tag);
 }
 
 bool MapsMember(const Fields& fields, const ItemMember& member) {
@@ -432,7 +432,9 @@ Status CheckExactTagsStay(const Item& stored, const Item& patched, const RecordR
     const auto contents_in = [&](const Item& item) {
       std::set<std::string> contents;
       for (const std::string& tag : item.tags) {
-        if (NameOfTag(tag) == NameOfTag(field)) contents.insert(tag);
+        if (NameOfTag(tag) == NameOfTag(field) ||
+            (IsLeafTag(tag, NameOfTag(field)) && fields.IsExact(tag)))
+          contents.insert(tag);
       }
       const auto values = FindExactValues(MembersOf(fields.whole_record ? item.value : ""),
                                           FieldPath(kTagsMember, field));

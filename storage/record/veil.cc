@@ -95,8 +95,13 @@ bool Veil::HidesTag(std::string_view tag) const {
   bool is_mapped = false, hides_unmapped = AnyCovers(fields_->hidden, name);
   for (const std::string& field : fields_->tags()) {
     const std::string_view given = NameOfTag(field);
+    const auto reads_hidden = [&] {
+      return AnyOverlaps(fields_->hidden, FieldPath(kTagsMember, field));
+    };
+    if (!given.empty() && IsLeafTag(tag, given) && fields_->IsExact(field) && reads_hidden())
+      return true;
     if (!given.empty() && !IsSameName(given, name) && InNfc(std::string(given)) != name) continue;
-    const bool is_hidden = AnyOverlaps(fields_->hidden, FieldPath(kTagsMember, field));
+    const bool is_hidden = reads_hidden();
     // A field of whole tags may give any name that no other field gives.
     hides_unmapped |= given.empty() && is_hidden;
     if (given.empty()) continue;
@@ -119,7 +124,7 @@ bool Veil::WasTagRead(std::string_view tag) const {
   const std::string_view name = NameOfTag(tag);
   return std::ranges::any_of(former_->reads.find(kTagsMember.name)->second, [&](const auto& field) {
     const std::string_view given = NameOfTag(field);
-    return tag.empty() || given.empty() || IsSameName(given, name) ||
+    return tag.empty() || given.empty() || IsSameName(given, name) || IsLeafTag(tag, given) ||
            InNfc(std::string(given)) == name;
   });
 }

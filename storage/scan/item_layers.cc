@@ -69,6 +69,16 @@ std::vector<const RecentItems*> ItemLayers::Memtables() const {
   return all;
 }
 
+bool ItemLayers::ListRecords(size_t most, Page* keys) const {
+  VisitMemtables([&](const Memtable* memtable) {
+    MemtableCursor cursor(memtable);
+    for (cursor.Seek(lead_);
+         cursor.valid() && cursor.word().starts_with(lead_) && keys->size() <= most; cursor.Next())
+      keys->Add({cursor.word(), WordState()});
+  });
+  return keys->size() <= most;
+}
+
 bool ItemLayers::HasRecords() const {
   bool has_any = false;
   VisitMemtables([&](const Memtable* memtable) {

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "storage/base/page.h"
 #include "storage/match/deadline.h"
 #include "storage/view/view.h"
 
@@ -80,6 +81,8 @@ class ItemLayers {
 
   // Whether a memtable has any entry of the collection, and so may supersede a row.
   bool HasRecords() const;
+  // Appends the keys of those entries. False if there are more than `most`.
+  bool ListRecords(size_t most, Page* keys) const;
   // kUnavailable: the index of the collection is incomplete, or has been found to be corrupt.
   Status Check() const;
   // The work on large runs and overlays that a checkpoint would save, in the steps of Deadline.

@@ -63,7 +63,10 @@ Status Searcher::Search(const View& view, bool counts_hold, const SearchPlan& pl
     if (status.code() == StatusCode::kUnavailable) upkeep_.repair_index();
   }
   if (status.ok() && plan.count != nullptr) status = Count(view, counts_hold, plan, page);
-  if (changes && status.ok()) cache.Keep(std::move(key), *changes, *page);
+  // A count that one budget has cut short is no result for another request.
+  const bool may_be_cut = plan.count != nullptr && plan.deadline.budget != nullptr &&
+                          plan.deadline.budget->is_half_spent();
+  if (changes && status.ok() && !may_be_cut) cache.Keep(std::move(key), *changes, *page);
   return status;
 }
 

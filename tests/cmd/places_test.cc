@@ -133,6 +133,11 @@ TEST_CASE("search --facet and tags print counts, commonest first") {
   CHECK(Mentions(counted.error, "3 matches"));
   CHECK(Mentions(node.In({"search", "tv", "--facet=size", "--json"}).output,
                  R"(,"facets":{"size":{"m":2,"s":1}},"total":3,"exhaustive":true,)"));
+  const ToolResult total = node.In({"search", "tv", "-n1", "--total"});
+  CHECK(total.output == "tv a\n");
+  CHECK(Mentions(total.error, "3 matches"));
+  CHECK(Mentions(node.In({"search", "tv", "--total", "--json"}).output,
+                 R"(],"total":3,"exhaustive":true,)"));
   CHECK(node.In({"tags", "brand", "-n1"}).output == "Sony\t2\n");
   CHECK(node.In({"tags", "brand", "--tag=size=s"}).output == "Sony\t1\n");
   CHECK(node.In({"tags", "brand", "acm", "--json"}).output ==

@@ -136,6 +136,25 @@ TEST_CASE("counts equal those of a scan, through edits, clicks, deletions and ch
   }
 }
 
+TEST_CASE("a large total equals that of a scan, through edits, clicks and deletions") {
+  ItemModel model(1, 4'000, 8 << 20);
+  model.Write(12'000);
+  REQUIRE(model.store().Checkpoint().ok());
+  // The first rounds leave few enough keys in the memtable to look up their rows.
+  for (const size_t changes : {0, 5, 15, 300}) {
+    model.Write(changes);
+    model.Click(changes);
+    const Page all = EntriesToCount(model.store());
+    REQUIRE(all.size() > 2'048);
+    for (const auto& relevance : {std::optional<RelevanceOptions>(), {RelevanceOptions()}}) {
+      CAPTURE(changes, relevance.has_value());
+      const SearchPlan plan =
+          CountingPlan("", {.matches_max = CountRequest::kMatchesMax}, relevance);
+      CHECK(CountsIn(model.store(), plan) == StrCat(all.size()));
+    }
+  }
+}
+
 TEST_CASE("a count leaves out what has the tokens of the query, but does not match it") {
   const std::vector<std::array<std::string, 2>> rows = {
       {"coret", "Core™"},
@@ -215,6 +234,16 @@ TEST_CASE_METHOD(CountedBrands,
   for (const char* text : {"p", "phones mob", "1 phone", "phnoe", "mobile phone case"})
     CHECK(count(text) == "1000 brand=Samsung:500");
   CHECK(count("mobileph") == StatusCodeName(StatusCode::kTimeout));
+}
+
+TEST_CASE_METHOD(CountedBrands, "a mere total ends within its budget, and is not cached then") {
+  SearchPlan plan = CountingPlan("mobileph", {});
+  for (int i = 0; i < 3; ++i) {
+    plan.deadline.budget = std::make_shared<WorkBudget>(150'000);
+    CHECK(CountsIn(store, plan).ends_with('+'));
+  }
+  plan.deadline.budget = nullptr;
+  CHECK(CountsIn(store, plan) == "1000");
 }
 
 // 2,000 items with 4 tags each, which have this many values for each name.

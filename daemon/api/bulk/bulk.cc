@@ -284,7 +284,7 @@ class Bulk {
     if (call_.records) {
       TRIFECTA_RETURN_IF_ERROR(upload_.Open(std::move(bytes), type_ != BodyType::kNdjson));
       if (type_ == BodyType::kFile)
-        reader_.reserve = [this](size_t bytes) { return request_.Reserve(bytes); };
+        reader_.reserve = [this](size_t more) { return request_.Reserve(more); };
       if (!upload_.note().empty()) reader_.Note(upload_.note());
     } else if (type_ == BodyType::kTable) {
       table_.emplace(Guarded(std::move(bytes)),

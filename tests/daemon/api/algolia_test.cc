@@ -285,7 +285,7 @@ TEST_CASE("A page of any origin can read that its pasted text is too long") {
   }
 }
 
-TEST_CASE("Algolia pages join up within 100 results, and nbHits counts up to there") {
+TEST_CASE("Algolia pages join up within 100 results, and nbHits counts all") {
   AlgoliaApi api;
   const auto page = [&](int number, int size) {
     const auto result = Json(api.Query(StrCat(R"("page":)", number, R"(,"hitsPerPage":)", size)));
@@ -299,11 +299,11 @@ TEST_CASE("Algolia pages join up within 100 results, and nbHits counts up to the
   CHECK(page(9, 2) == "0 of 3 in 2");
   CHECK(page(0, 0) == "0 of 3 in 0");
   for (int i = 0; i < 100; ++i) api.AddProduct(StrCat(R"({"text":"Nail )", i, R"("})"));
-  CHECK(page(0, 1000) == "100 of 100+ in 1");
-  CHECK(page(0, 4) == "4 of 100+ in 25");
+  CHECK(page(0, 1000) == "100 of 103 in 1");
+  CHECK(page(0, 4) == "4 of 103 in 25");
   CHECK(Json(api.Query(R"("facets":"vendor")"))["nbHits"].number() == 103);
-  CHECK(page(3, 30) == "10 of 100+ in 4");
-  CHECK(page(2'147'483'647, 30) == "0 of 100+ in 4");
+  CHECK(page(3, 30) == "10 of 103 in 4");
+  CHECK(page(2'147'483'647, 30) == "0 of 103 in 4");
 }
 
 TEST_CASE("Algolia filters of every form select or exclude tags and ids") {

@@ -12,7 +12,8 @@
 namespace trifecta::test {
 namespace {
 
-TEST_CASE_METHOD(IndexApi, "every route of an index needs its right, and no key has any") {
+TEST_CASE_METHOD(IndexApi,
+                 "every route of an index needs its right, and a key reads only records") {
   const std::string body =
       R"({"operation":"copy","destination":"team-b","requests":[{"indexName":"team-a",)"
       R"("objectID":"1","action":"addObject","body":{"objectID":"1"}}]})";
@@ -27,7 +28,8 @@ TEST_CASE_METHOD(IndexApi, "every route of an index needs its right, and no key 
     for (const std::string& sent :
          {SignedKey(R"({"collection":"team-a"})"), SecuredKeyOf("restrictIndices=Team-A")}) {
       credential = sent;
-      CHECK(Send(route.method, path, body).status == 403);
+      const bool gets_record = route.method == "GET" && route.pattern == "/1/indexes/*/*";
+      CHECK(Send(route.method, path, body).status == (gets_record ? 404 : 403));
     }
     if (!path.starts_with("/1/indexes/")) continue;
     credential = "rival";
@@ -270,15 +272,15 @@ TEST_CASE_METHOD(IndexApi, "numeric equality selects the tags of a mapped attrib
 }
 
 TEST_CASE_METHOD(IndexApi,
-                 "a token pages to 1000 hits, and a key to 100 without filterOnly facets") {
-  Set(R"x("attributesForFaceting":["filterOnly(group)","name"])x");
+                 "a token pages to 1000 hits, and a key to its reach without filterOnly facets") {
+  Set(R"x("attributesForFaceting":["filterOnly(group)","name"],"paginationLimitedTo":100)x");
   SaveNumbered(250, "a");
   CHECK(Query(R"("page":12)")["hits"].array().size() == 10);
   CHECK(Query("")["nbHits"].number() == 250);
   CHECK(Query(R"("facets":["*"])")["facets"].object().size() == 2);
   credential = SignedKey(R"({"collection":"team-a"})");
   CHECK(Ids(R"("page":5)").empty());
-  CHECK(Query("")["nbHits"].number() == 100);
+  CHECK(Query("")["nbHits"].number() == 250);
   CHECK(Query(R"("facets":["*"])")["facets"].object().size() == 1);
   CHECK(Send("POST", "Team-A/facets/group/query").status == 400);
 }
@@ -593,7 +595,7 @@ TEST_CASE_METHOD(BlockedRecord,
 
 TEST_CASE_METHOD(BlockedRecord,
                  "a block keeps its item after writes that fail, and before protocol 6") {
-  CHECK(Send("POST", "Team-A/a/partial", R"({"team":{}})").status == 400);
+  CHECK(Send("POST", "Team-A/a/partial", R"({"team":"a\n"})").status == 400);
   CHECK(Call("PATCH", "/api/v1/collections/team-a/items/a", R"({"weight":1})", AsBearer("full"))
             .status == 404);
   UseProtocol(net::kMappingProtocol);

@@ -90,7 +90,7 @@ TEST_CASE_METHOD(KeptApi, "a preview chooses fields, shows what visitors see, an
             .starts_with(R"([{"id":"1","text":"Drill","weight":0,)"
                          R"("value":{"sku":"1","name":"Drill","brand":"Acme"},)"
                          R"("named_details":{"sku":"1"}})"));
-  CHECK(Part(Post("team-new/preview", "name,cost\nBolt,1\nBolt,2\n"), "doubt") != "null");
+  CHECK(Part(Post("team-new/preview", "1,2\n3,4\n"), "doubt") != "null");
   CHECK(Post("team-new/preview?fields=%7B%22txt%22:%22a%22%7D", table).status == 400);
   CHECK(Get("team-new").find("collection_not_found") != std::string::npos);
 }
@@ -256,7 +256,7 @@ TEST_CASE_METHOD(MergedRow, "JSON that is merged into a row is read as JSON, bes
 
 TEST_CASE_METHOD(MergedRow, "JSON that no record may have is not merged into a row") {
   const std::string before = Get("team-a/items/A?records=true");
-  for (const char* bad : {R"("team":{"a":1})", R"("team":[["a"]])", R"("name":["a","b"])"})
+  for (const char* bad : {R"("team":{"a=b":1})", R"("team":["a\n"])", R"("name":["a","b"])"})
     CHECK(Part(Merge(bad), "rejected") == "1");
   CHECK(Get("team-a/items/A?records=true") == before);
 }

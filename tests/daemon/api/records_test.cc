@@ -286,11 +286,12 @@ TEST_CASE_METHOD(TenantApi, "an exact tag is its member byte for byte, or the re
   CHECK(TagsOf(R"("o":{"team":"blue"})") == "owner=blue");
   CHECK(TagsOf(R"("o.team":"red")") == "owner=red");
   CHECK(TagsOf(R"("o":[{"team":"a"},{"team":["b"]}])") == "owner=a|owner=b");
+  CHECK(TagsOf(R"("team":{"$ne":"red"})") == "team.$ne=red");
+  CHECK(TagsOf(R"("team":[["red"],{"name":"red"}])") == "team=red|team.name=red");
   const std::string longest = StrCat(R"("team":")", std::string(kTagBytesMax, 'x'), '"');
   for (const char* bad :
-       {R"("team":"red\n")", R"("team":{"$ne":"red"})", R"("team":[["red"]])",
-        R"("team":[{"name":"red"}])", R"("Team":"red")", R"("o":{"team":"blue"},"o.team":"red")",
-        R"("team":"a","team":"b")", longest.c_str()}) {
+       {R"("team":"red\n")", R"("team":{"a=b":"red"})", R"("Team":"red")",
+        R"("o":{"team":"blue"},"o.team":"red")", R"("team":"a","team":"b")", longest.c_str()}) {
     INFO(bad);
     CHECK(TagsOf(bad) == "rejected");
   }

@@ -23,6 +23,15 @@ int StatusWith(const std::string& headers) {
   return StatusOf("POST / HTTP/1.1\r\nHost: a\r\n" + headers + "\r\n");
 }
 
+TEST_CASE("a host may end with one of the suffixes that Algolia's clients append") {
+  HttpHead head;
+  const std::string bytes = "GET / HTTP/1.1\r\nHost: db.example:8000/-dsn.algolia.net\r\n\r\n";
+  CHECK(Parse(bytes, &head) == 0);
+  CHECK(head.host == "db.example:8000");
+  for (const char* host : {"a/", "a/.algolia.net/x", "a/b/.algolia.net", "a/-4.algolianet.com"})
+    CHECK(StatusOf(std::string("GET / HTTP/1.1\r\nHost: ") + host + "\r\n\r\n") == 400);
+}
+
 TEST_CASE("a head is taken apart") {
   const std::string bytes =
       "POST /api/v1/bulk?op=add&q=? HTTP/1.1\r\nHost: node:8000\r\nContent-Length: 12\r\n"
