@@ -64,6 +64,7 @@ std::string CountsByScan(const Page& all, const SearchPlan& plan) {
                                                Grade::LevelIn(key, query.relevance()->decay()))];
     if (!request.Covers(all.word(i))) continue;
     ++counts.total;
+    if (request.prefixes.empty()) continue;
     const ItemView item({}, body);
     for (const std::string_view tag : std::set(item.tags().begin(), item.tags().end())) {
       if (tag.starts_with(request.prefixes[0]) && tag.ends_with(request.value_text.value_or("")))
@@ -150,7 +151,7 @@ TEST_CASE("a large total equals that of a scan, through edits, clicks and deleti
       CAPTURE(changes, relevance.has_value());
       const SearchPlan plan =
           CountingPlan("", {.matches_max = CountRequest::kMatchesMax}, relevance);
-      CHECK(CountsIn(model.store(), plan) == StrCat(all.size()));
+      CHECK(CountsIn(model.store(), plan) == CountsByScan(all, plan));
     }
   }
 }
