@@ -1,13 +1,12 @@
 #include "storage/import/field_choice.h"
 
 #include <algorithm>
-#include <initializer_list>
-#include <tuple>
 #include <utility>
 
 #include "storage/base/ascii.h"
 #include "storage/base/tags.h"
 #include "storage/base/text.h"
+#include "storage/import/field_draft.h"
 #include "storage/import/location_choice.h"
 #include "storage/import/public_columns.h"
 #include "storage/import/shop_rows.h"
@@ -23,18 +22,9 @@ Finding UpdateWithoutIds() {
   return {"an update needs the items' ids", Finding::kNoUpdateId, "id"};
 }
 
-class FieldChooser {
+class FieldChooser : FieldDraft {
  public:
-  FieldChooser(const RecordSample& sample, const RecordRules& given, const LoadHistory& history,
-               TableUse use)
-      : sample_(sample),
-        given_(given),
-        history_(history),
-        use_(use),
-        stored_(history.stored ? &*history.stored : nullptr),
-        follows_((adds() || given.patches) && FollowsStoredFields(sample, given, history, use)),
-        picks_public_(history.creates && adds() && sample.has_names() && !given.has_column_flags()),
-        choice_{given} {}
+  using FieldDraft::FieldDraft;
 
   FieldChoice Choose() {
     fields_.items = fields_.is_chosen = true;
@@ -43,7 +33,7 @@ class FieldChooser {
     SplitListedId();
     NameNumberedColumns();
     CheckLocationFields(&choice_);
-    FindSource();
+    choice_.source = FindKnownExport([this](auto name) { return sample_.Find(name) != nullptr; });
     if (stored_ != nullptr) Recall();
     CheckPrivatePaths();
     if (given_.merges) return ChooseMergedId();
@@ -64,64 +54,13 @@ class FieldChooser {
   }
 
  private:
-  using Column = SampledColumn;
-
-  bool adds() const { return use_ == TableUse::kAdd; }
-
-  SampledColumns Select(const auto& predicate) const {
-    SampledColumns found;
-    for (const Column& column : sample_.columns()) {
-      if (predicate(column)) found.push_back(&column);
-    }
-    return found;
-  }
-
-  const Column* FindUsual(std::initializer_list<std::string_view> names) const {
-    for (const std::string_view name : names) {
-      const auto found =
-          Select([name](const Column& one) { return WordsOfName(one.name) == name; });
-      if (!found.empty()) return found[0];
-    }
-    return nullptr;
-  }
-
   const Column* ColumnOf(const ItemMember& member, std::string_view field) const {
     const Column* const whole = sample_.Find(field);
     return whole != nullptr ? whole : sample_.Find(FieldPath(member, field));
   }
 
-  // As anything but the value.
-  bool IsRead(const Column& column) const {
-    const auto is_it = [&](std::string_view field) { return IsSameName(field, column.field); };
-    for (const ItemMember& member : kItemMembers) {
-      for (const std::string& field : fields_.members[member]) {
-        if (member != kValueMember && is_it(FieldPath(member, field))) return true;
-      }
-    }
-    return is_it(fields_.id) || is_it(fields_.word) || is_it(fields_.weight) ||
-           std::ranges::any_of(fields_.joined, is_it) ||
-           std::ranges::any_of(fields_.id_parts, is_it);
-  }
-
   bool IsPrivatePath(std::string_view path) const {
     return AnyCovers(fields_.hidden, path) || AnyCovers(fields_.discarded_paths(), path);
-  }
-
-  bool IsFreeText(const Column& column) const {
-    return column.has_text() && !IsRead(column) && FindName(fields_.values(), column.field).empty();
-  }
-
-  static std::string Label(const Column* column) {
-    const bool is_number = column->field != column->name && ParseDecimal<size_t>(column->field);
-    return is_number ? "column " + column->field : StrCat('\'', column->field, '\'');
-  }
-
-  // Suggests `column`, which may be null, for the role.
-  void Doubt(Finding reason, std::string Fields::*role, const Column* column) {
-    reason.role = role == &Fields::id ? "id" : role == &Fields::word ? "text" : "weight";
-    if (column != nullptr) reason.column = column->field;
-    if (choice_.doubt.empty()) choice_.doubt = std::move(reason);
-    if (column != nullptr) choice_.suggested.*role = fields_.*role = column->field;
   }
 
   // Names outlast a change in the order of the columns.
@@ -169,17 +108,6 @@ class FieldChooser {
     }
   }
 
-  void FindSource() {
-    choice_.source = FindKnownExport([this](auto name) { return sample_.Find(name) != nullptr; });
-    own_key_ = sample_.Find(kOwnKeyName);
-  }
-
-  const Column* OfSource(std::string_view KnownExport::*role) const {
-    const Column* const column =
-        choice_.source == nullptr ? nullptr : sample_.Find(choice_.source->*role);
-    return column != nullptr && !column->is_concealed ? column : nullptr;
-  }
-
   // Even beside flags, the same records must get the same ids and texts as before.
   void Recall() {
     fields_.AdoptPolicyOf(*stored_);
@@ -205,18 +133,13 @@ class FieldChooser {
 
   void RecallNumbering() {
     fields_.numbers_repeats = true;
-    if (adds() && !given_.patches) {
-      choice_.notes.push_back(
-          {"this collection numbers repeated ids by their order, so a part of the file, or another "
-           "order, overwrites other items"});
-    } else {
+    if (!adds() || given_.patches || history_.may_be_part)
       choice_.doubt = {std::string(kNumberedIdsCause), Finding::kNumberedIds, "id"};
-    }
   }
 
   // The node derives the rest from the merged record.
   FieldChoice ChooseMergedId() {
-    if (fields_.id.empty()) GuessId();
+    if (fields_.id.empty()) GuessId(*this);
     FieldChoice choice{RecordRules::Of({.id = fields_.id, .id_parts = fields_.id_parts})};
     choice.fields.patches = choice.fields.merges = true;
     choice.fields.keeps_records = choice.is_recalled = true;
@@ -344,18 +267,18 @@ class FieldChooser {
     }
     const bool guesses_id = fields_.id.empty() && !follows_;
     GuessMembers();
-    if (guesses_id) GuessId();
-    if (fields_.weight.empty() && use_ != TableUse::kDelete) GuessWeight();
+    if (guesses_id) GuessId(*this);
+    if (fields_.weight.empty() && use_ != TableUse::kDelete) GuessWeight(*this);
     if (fields_.word.empty() && !follows_ && (adds() || given_.patches || fields_.id.empty()))
-      GuessText();
+      GuessText(*this);
     if (follows_ && IsGiven(kDetailsMember)) GuessDetails();
     if (!adds() || follows_) return;
     const Column* const text = sample_.Find(fields_.word);
     const bool has_stored_ids =
         stored_ != nullptr && stored_->id.empty() && fields_.word == stored_->word;
     if (guesses_id && text != nullptr && !has_stored_ids) {
-      if (fields_.id.empty() && !choice_.doubt.empty()) SuggestId(*text);
-      if (!history_.keeps_ids) CheckId(*text);
+      if (fields_.id.empty() && !choice_.doubt.empty()) SuggestId(*this, *text);
+      if (!history_.keeps_ids) id_doubt_ = CheckId(*this, *text);
     }
     GuessDetails();
     if (location_.empty() && !fields_.only_named[kLocationMember])
@@ -403,7 +326,7 @@ class FieldChooser {
     }
     choice_.notes.push_back({StrCat(merged, merged == 1 ? " record has" : " records have",
                                     " the id of an earlier one, so such ids end in |2, |3 and so "
-                                    "on; always load the whole file, in this order")});
+                                    "on; later loads must sync or replace the whole file")});
     return fields_.numbers_repeats = true;
   }
 
@@ -451,297 +374,6 @@ class FieldChooser {
       details.insert(details.begin(), sku->field);
   }
 
-  void GuessId() {
-    // DO NOT CHANGE what this finds with `keeps_ids`: the next sync would lose the clicks.
-    constexpr size_t kNamingRecords = 100;
-    if (own_key_ != nullptr && fields_.whole_record && !history_.keeps_ids)
-      fields_.id = own_key_->field;
-    for (const bool is_nested : {false, true}) {
-      const SampledColumns columns = Select([&](const Column& one) {
-        if (!sample_.is_json()) return true;
-        return one.first_record < kNamingRecords && !one.name.empty() &&
-               is_nested == (one.name != one.field);
-      });
-      std::vector<std::string> names(columns.size());
-      std::ranges::transform(columns, names.begin(), &Column::name);
-      const std::string_view name = FindIdName(names);
-      if (fields_.id.empty() && !name.empty())
-        fields_.id = (*std::ranges::find(columns, name, &Column::name))->field;
-    }
-  }
-
-  // The column that tells all records apart and has the most usual name, which is at least `least`.
-  // A suggestion must not publish a private column.
-  const Column* FindUniqueId(const Column& text, NameMatch least, bool suggests = false) const {
-    constexpr size_t kIdBytesMax = 200;
-    for (const NameMatch wanted : {NameMatch::kWhole, NameMatch::kLastWord, NameMatch::kNone}) {
-      for (const Column& one : sample_.columns()) {
-        if (wanted < least || &one == &text || MatchIdName(one.name) != wanted || one.filled == 0 ||
-            one.texts + one.figures < one.judged || one.bytes > one.judged * kIdBytesMax ||
-            (sample_.is_json() && one.fractions > 0) || IsSameName(one.field, fields_.weight) ||
-            one.CountsRows())
-          continue;
-        const bool is_public =
-            IsPublicId(one) || (picks_public_ && MayPublishCodes(sample_, one, fields_));
-        // Numbers further right are measures, which change.
-        const bool looks_like_id = one.Mostly(one.codes + one.links) &&
-                                   !one.Mostly(one.fractions) &&
-                                   (one.has_text() || &one == sample_.columns().data());
-        if (wanted == NameMatch::kNone && !looks_like_id && !(suggests && is_public)) continue;
-        const bool is_first =
-            &one == sample_.columns().data() && !one.Mostly(one.links + one.emails);
-        if (suggests && !is_public && (picks_public_ || !is_first)) continue;
-        const auto faults = CheckKey({&one}, text);
-        if (faults.missing + faults.merged == 0) return &one;
-      }
-    }
-    return nullptr;
-  }
-
-  RecordSample::KeyFaults CheckKey(const SampledColumns& key, const Column& text) const {
-    return sample_.CheckKey(key, text, sample_.Find(fields_.weight));
-  }
-
-  void SuggestId(const Column& text) {
-    Doubt({}, &Fields::id, FindUniqueId(text, NameMatch::kNone, true));
-  }
-
-  void CheckId(const Column& text) {
-    const Column* const id = sample_.Find(fields_.id);
-    SampledColumns texts = {&text};
-    for (const std::string& field : fields_.joined) texts.push_back(sample_.Find(field));
-    std::erase(texts, nullptr);
-    const auto faults = CheckKey(id != nullptr ? SampledColumns{id} : texts, text);
-    // Texts that have not repeated yet still may.
-    if (faults.merged + faults.missing == 0 && (id != nullptr || !sample_.is_partial)) return;
-    const bool is_usual =
-        id != nullptr && id->filled > 0 && MatchIdName(id->name) == NameMatch::kWhole;
-    const std::string fault = StrCat(Label(id != nullptr ? id : &text),
-                                     faults.merged > 0    ? " is the same in different records"
-                                     : faults.missing > 0 ? " is empty in some records"
-                                                          : " may repeat");
-    const Column* better = FindUniqueId(text, is_usual ? NameMatch::kWhole : NameMatch::kLastWord);
-    if (better != nullptr) {
-      fields_.id = better->field;
-      choice_.notes.push_back({StrCat(fault, ", so the id is ", Label(better))});
-      return;
-    }
-    if (faults.merged == 0) return;
-    const std::string reason = StrCat(fault, ", and as the id it would lose ", faults.merged,
-                                      " of ", sample_.is_partial ? "the first " : "", text.filled);
-    // Without a rival, records with the same usual id are later versions of one item.
-    const NameMatch least =
-        is_usual && !id->RepeatsPlaceholder() ? NameMatch::kLastWord : NameMatch::kNone;
-    const bool text_serves =
-        least == NameMatch::kNone && id != nullptr && CheckKey({&text}, text).merged == 0;
-    if (id != nullptr && !text_serves && FindUniqueId(text, least) == nullptr)
-      return choice_.notes.push_back({reason + "; the last of each counts"});
-    better = FindUniqueId(text, least, true);
-    if (better == nullptr && text_serves) better = &text;
-    if (better == nullptr)
-      id_doubt_ = {reason, Finding::kNoUniqueId, "id", "", Label(id != nullptr ? id : &text)};
-    Doubt(better == nullptr ? id_doubt_ : Finding{reason}, &Fields::id, better);
-    if (better != nullptr || picks_public_) return;
-    Fields listed = fields_;
-    AddPublicColumns(sample_, choice_.source, &listed);
-    if (ChooseListedId(sample_, &listed) > 0) return;
-    choice_.suggested.id = listed.id;
-    choice_.suggested.id_parts = listed.id_parts;
-  }
-
-  // The columns with the best name for a role. One that only ends with a usual name must `fit`,
-  // and so must any member of JSON.
-  SampledColumns Named(NameMatch (*match)(std::string_view), const auto& fit) const {
-    for (const NameMatch wanted : {NameMatch::kWhole, NameMatch::kLastWord}) {
-      SampledColumns found = Select([&](const Column& one) {
-        return match(one.name) == wanted && !IsSameName(one.field, fields_.word) &&
-               !IsSameName(one.field, fields_.weight) &&
-               !AnyCovers(fields_.discarded_paths(), one.field) &&
-               (fit(one) || (wanted == NameMatch::kWhole && !sample_.is_json()));
-      });
-      if (!found.empty()) return found;
-    }
-    return {};
-  }
-
-  bool IsCommon(const Column& column) const { return column.filled * 2 > sample_.size(); }
-
-  // Whether the column is in grams or pounds.
-  bool IsMass(const Column& column) const {
-    if (!IsSameName(column.name, "weight")) return false;
-    return (choice_.source != nullptr && !choice_.source->has_weights) ||
-           FindUsual({"height", "width", "depth", "dimensions", "weight unit"}) != nullptr;
-  }
-
-  void GuessWeight() {
-    SampledColumns found;
-    if (sample_.is_json()) {
-      const std::string beside = fields_.word.substr(0, fields_.word.rfind('.') + 1) + "weight";
-      found = Select([&](const Column& one) {
-        return one.field == beside && !IsMass(one) && (one.figures > 0 || one.filled == 0);
-      });
-    }
-    if (found.empty())
-      found = Named(MatchPopularityName,
-                    [&](const Column& one) { return one.has_figures() && IsCommon(one); });
-    if (found.empty())
-      found = Named(MatchPopularityName, [](const Column& one) {
-        return one.figures > 0 && one.figures * 2 >= one.judged;
-      });
-    if (std::erase_if(found, [this](const Column* one) { return IsMass(*one); }) > 0 && !follows_)
-      choice_.notes.push_back(
-          {"'weight' seems to be a mass, so it does not rank", Finding::kMass, "weight", "weight"});
-    if (found.empty()) return;
-    const bool refuses = !follows_ && !sample_.is_json();
-    if (found.size() > 1) {
-      const std::string both =
-          StrCat("both ", Label(found[0]), " and ", Label(found[1]), " could be the weight");
-      if (refuses) return Doubt({both}, &Fields::weight, found[0]);
-      choice_.notes.push_back({both + ", so neither is", Finding::kRivalWeights, "weight"});
-    } else if (IsSameName(found[0]->name, "weight") && found[0]->fractions > 1 &&
-               found[0]->fractions * 10 > found[0]->judged) {
-      if (follows_) return;
-      Doubt({Label(found[0]) + " has fractions, as a mass does", Finding::kMass, "weight",
-             found[0]->field},
-            &Fields::weight, nullptr);
-      choice_.suggested.weight = kNoWeightField;
-    } else {
-      fields_.weight = found[0]->field;
-    }
-  }
-
-  // The first that is most like a name; null if there are none.
-  const Column* LikeliestText(const SampledColumns& columns) const {
-    constexpr size_t kNameBytesMax = 120;
-    size_t most = 0;
-    for (const Column* one : columns) most = std::max(most, one->CountDistinct());
-    const auto likeness = [&](const Column* one) {
-      const std::string name = LowerCase(one->field);
-      const auto has = [&name](const char* part) { return name.find(part) != std::string::npos; };
-      const bool is_named =
-          (has("name") || has("title") || has("label")) && !NamesOtherThing(one->name, fields_.id);
-      return std::tuple(!one->Mostly(one->links + one->emails), one->CountDistinct() * 4 > most,
-                        !one->Mostly(one->codes) && MatchIdName(one->name) == NameMatch::kNone,
-                        one->bytes <= one->judged * kNameBytesMax,
-                        one->filled * 10 >= sample_.size() * 9, one->CountDistinct() * 2 > most,
-                        !NamesMakerOrClass(one->name), is_named || NamesTitle(one->name),
-                        one->filled == sample_.size());
-    };
-    const Column* best = nullptr;
-    decltype(likeness(best)) greatest;
-    for (const Column* one : columns) {
-      const auto own = likeness(one);
-      if (best == nullptr || own > greatest) std::tie(best, greatest) = std::tie(one, own);
-    }
-    return best;
-  }
-
-  void GuessText() {
-    // A film may be called 300.
-    SampledColumns found = Named(MatchWordName, [this](const Column& one) {
-      if (!sample_.is_json()) return one.has_text();
-      const bool may_be_figures = MatchWordName(one.name) == NameMatch::kWhole;
-      return (one.texts > 0 || (may_be_figures && one.figures > 0)) &&
-             (one.filled * 2 >= sample_.size() || given_.patches);
-    });
-    if (const Column* known = OfSource(&KnownExport::text)) found = {known};
-    if (given_.patches) {
-      std::erase_if(found,
-                    [this](const Column* one) { return !NamesOwnText(one->name, fields_.id); });
-      if (found.empty()) return;
-    } else if (SuggestFullName(found)) {
-      return;
-    }
-    if (found.empty()) return GuessUnnamedText();
-    if (found.size() > 1) return DoubtText(found[0], found[1], found);
-    if (MatchWordName(found[0]->name) == NameMatch::kLastWord) CheckPartlyNamedText(*found[0]);
-    if (fields_.word.empty()) fields_.word = found[0]->field;
-  }
-
-  void DoubtText(const Column* one, const Column* other, SampledColumns candidates) {
-    std::erase_if(candidates, [this](const Column* column) {
-      return NamesOtherThing(column->name, fields_.id);
-    });
-    if (candidates.empty())
-      candidates = Select([this](const Column& column) { return IsFreeText(column); });
-    Doubt({StrCat("both ", Label(one), " and ", Label(other), " could be the text")}, &Fields::word,
-          LikeliestText(candidates));
-  }
-
-  // Beside a person's names, a title is that of a job.
-  bool SuggestFullName(const SampledColumns& found) {
-    const Column* first = FindUsual({"first name", "firstname", "given name", "forename", "first"});
-    const Column* last = FindUsual({"last name", "lastname", "family name", "surname", "last"});
-    if (first == nullptr && found.empty()) {
-      first = FindUsual({"vorname", "prénom", "prenom", "nombre", "nome"});
-      last = FindUsual({"nachname", "nom", "apellido", "apellidos", "sobrenome"});
-    }
-    if (first == nullptr || last == nullptr || !first->has_text() ||
-        (history_.keeps_ids && found.size() == 1) ||
-        FindUsual({"name", "full name", "display name"}) != nullptr)
-      return false;
-    Doubt({StrCat("the text could be ", Label(first), " and ", Label(last), " together")},
-          &Fields::word, first);
-    if (fields_.joined.empty()) choice_.suggested.joined = fields_.joined = {last->field};
-    return true;
-  }
-
-  // "Brand name" is not the text if "Product" stands before it, or if it names the brands of
-  // others.
-  void CheckPartlyNamedText(const Column& text) {
-    if (NamesOwnText(text.name, fields_.id) ||
-        (history_.keeps_ids && fields_.id.empty() && sample_.is_json()))
-      return;
-    const bool is_foreign = NamesOtherThing(text.name, fields_.id);
-    const size_t distinct = text.CountDistinct();
-    const bool repeats = is_foreign ? distinct < text.filled : distinct * 2 <= text.filled;
-    const SampledColumns rivals = Select([&](const Column& one) {
-      if (&one == &text || one.name.empty() || !IsFreeText(one) ||
-          one.Mostly(one.codes + one.links))
-        return false;
-      return (&one < &text && (is_foreign || !sample_.is_json())) ||
-             (repeats && one.CountDistinct() > distinct);
-    });
-    if (const Column* rival = LikeliestText(rivals)) DoubtText(rival, &text, {rival, &text});
-  }
-
-  void GuessUnnamedText() {
-    const std::vector<Column>& all = sample_.columns();
-    SampledColumns texts = Select([this](const Column& one) { return IsFreeText(one); });
-    if (texts.empty()) texts = Select([](const Column& one) { return one.has_text(); });
-    const Column* const text =
-        texts.empty() && !sample_.is_json() ? all.data() : LikeliestText(texts);
-    if (!sample_.is_json()) {
-      const Column* const weight = sample_.Find(fields_.weight);
-      if (all.size() == 1 || (all.size() == 2 && weight != nullptr)) {
-        fields_.word = (weight == all.data() ? all.back() : all.front()).field;
-        return;
-      }
-      const SampledColumns counts = Select([&](const Column& one) {
-        return fields_.weight.empty() && one.has_counts && &one != text &&
-               !IsSameName(one.field, fields_.id) && !IsMass(one);
-      });
-      // A number before the text, with no header above it, is as likely an id or a rank.
-      const bool is_pair = all.size() == 2 && counts.size() == 1 &&
-                           !NamesOtherNumbers(counts[0]->name) &&
-                           (sample_.has_names() || text == all.data());
-      const bool is_labeled = counts.empty() && (sample_.has_names() || !fields_.weight.empty());
-      if (texts.size() == 1 && (is_labeled || (is_pair && sample_.is_regular))) {
-        if (is_pair) fields_.weight = counts[0]->field;
-        fields_.word = text->field;
-        return;
-      }
-      if (is_pair) choice_.suggested.weight = fields_.weight = counts[0]->field;
-    }
-    const Column* const id = sample_.Find(fields_.id);
-    const bool id_may_be_text = text != nullptr && id != nullptr && id->has_text();
-    choice_.lacks_text = true;
-    Doubt({sample_.is_json()     ? "no member has a usual name for the text"
-           : sample_.has_names() ? "no column has a usual name for the text"
-                                 : "the table has no header with a usual name for the text"},
-          &Fields::word, id_may_be_text ? LikeliestText({text, id}) : text);
-  }
-
   void CompletePatch() {
     // Without an id, the text would name the item and also replace its text.
     if (fields_.id.empty()) {
@@ -765,18 +397,9 @@ class FieldChooser {
     }
   }
 
-  const RecordSample& sample_;
-  const RecordRules& given_;
-  const LoadHistory& history_;
-  const TableUse use_;
-  const Fields* const stored_;
-  const bool follows_;               // the stored fields apply as a whole
-  const bool picks_public_;          // see public_columns.h
-  Finding id_doubt_;                 // why no column can be the id
-  bool is_misspelled_ = false;       // see CheckPrivatePaths
-  const Column* own_key_ = nullptr;  // see kOwnKeyName
-  FieldChoice choice_;
-  RecordRules& fields_ = choice_.fields;
+  const Fields* const stored_ = history_.stored ? &*history_.stored : nullptr;
+  Finding id_doubt_;            // why no column can be the id
+  bool is_misspelled_ = false;  // see CheckPrivatePaths
   std::vector<std::string>& location_ = fields_.members[kLocationMember];
 };
 
@@ -792,7 +415,8 @@ FieldChoice ChooseFields(const RecordSample& sample, const RecordRules& given,
                          const LoadHistory& history, TableUse use) {
   if (history.stored && history.must_fit && !FitsStoredFields(sample, given, *history.stored))
     return RefuseUnfit(sample, given, history);
-  return FieldChooser(sample, given, history, use).Choose();
+  FieldChoice choice{given};
+  return FieldChooser(sample, given, history, use, &choice).Choose();
 }
 
 }  // namespace trifecta

@@ -24,9 +24,15 @@ struct LoadHistory {
   bool starts_over = false;  // its flags replace all stored fields but the id, text and exact tags
   bool must_fit = false;     // an input without the stored id or text is refused
   bool creates = false;      // the collection, so the rule of public_columns.h may apply
+  bool may_be_part = false;  // it has items, and nothing says that the input has them all
   Fields first{};            // as chosen for this load's first input
   // Whether the collection has an item with that id. May be null.
   std::function<bool(std::string_view id)> is_stored{};
+
+  // Whether neither a flag nor an earlier load says anything about the columns.
+  bool LeavesAllOpen(const RecordRules& given) const {
+    return creates && !given.has_column_flags();
+  }
 };
 
 struct FieldChoice {

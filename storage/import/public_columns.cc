@@ -16,7 +16,7 @@ namespace {
 // Each list has words between spaces: in lower case, without accents, and in English, German,
 // French, Spanish and Portuguese.
 struct PublicKind {
-  enum Group { kMaker, kClass, kPlace, kCode };
+  enum Group { kMaker, kClass, kPlace, kCode, kWording };
   Group group;
   bool may_be_tag;
   std::string_view words;
@@ -25,8 +25,9 @@ struct PublicKind {
 constexpr PublicKind kPublicKinds[] = {
     {PublicKind::kMaker, false,
      " author artist director actor cast manufacturer producer publisher model series"
-     " writer illustrator composer singer performer album studio developer brewery winery make"
+     " writer illustrator composer singer performer studio developer brewery winery make"
      " company organization institution university instructor speaker creator designer"
+     " lecturer professor narrator translator network franchise league club"
      " autor autoren autorin verfasser kunstler interpret regie regisseur darsteller schauspieler"
      " besetzung hersteller produzent erzeuger verlag modell serie reihe"
      " auteur artiste interprete realisateur acteur fabricant producteur editeur modele"
@@ -42,9 +43,12 @@ constexpr PublicKind kPublicKinds[] = {
      " categorie souscategorie rubrique couleur langue categoria subcategoria rubro genero tipo "
      "idioma lengua cor"
      " lingua "},
-    {PublicKind::kClass, false, " ingredient cuisine topic subject keyword species variety "},
+    {PublicKind::kClass, false,
+     " ingredient cuisine topic subject keyword species variety material flavor flavour allergen "
+     "breed "},
     {PublicKind::kPlace, true,
-     " city town municipality county district state region province country stadt ort gemeinde "
+     " city town municipality county district state region province country continent subregion "
+     "capital borough neighborhood neighbourhood stadt ort gemeinde "
      "bundesland kanton "
      "provinz land"
      " ville commune pays ciudad localidad municipio comuna concelho estado provincia pais cidade "
@@ -52,6 +56,9 @@ constexpr PublicKind kPublicKinds[] = {
     {PublicKind::kCode, false,
      " sku isbn ean upc gtin barcode mpn iata icao artikelnummer artikelnr strichcode reference"
      " barres referencia barras "},
+    // These may also be an item's text.
+    {PublicKind::kWording, false,
+     " album subtitle tagline synonym description untertitel beschreibung descripcion descricao "},
 };
 constexpr std::string_view kFillerWords =
     " name list code product item variant main major liste produkt artikel haupt nom produit "
@@ -264,8 +271,7 @@ bool NamesTitle(std::string_view header) { return HasListedWord(header, kTitleWo
 
 bool NamesMakerOrClass(std::string_view header) {
   const PublicKind* const kind = KindOfHeader(header);
-  // An album is a class of songs, but also an item.
-  return kind != nullptr && kind->group <= PublicKind::kClass && !HasListedWord(header, " album ");
+  return kind != nullptr && kind->group <= PublicKind::kClass;
 }
 
 bool NamesCatalogColumns(std::span<const std::string> cells) {
@@ -289,7 +295,7 @@ bool NamesVotes(std::string_view header) {
 }
 
 void AddPublicColumns(const RecordSample& sample, const KnownExport* source, Fields* fields) {
-  constexpr size_t kMeanBytesMax = 120, kMeanListBytesMax = 2'000, kStatusesMax = 5;
+  constexpr size_t kMeanListBytesMax = 2'000, kStatusesMax = 5;
   const bool of_people = DescribesPeople(sample, *fields);
   for (const SampledColumn& column : sample.columns()) {
     const bool is_brand =
@@ -305,7 +311,7 @@ void AddPublicColumns(const RecordSample& sample, const KnownExport* source, Fie
     const bool may_be_status = HasListedWord(column.name, kStatusWords) &&
                                distinct <= kStatusesMax && distinct < column.filled;
     const size_t bytes_max =
-        HasListedWord(column.name, kListWords) ? kMeanListBytesMax : kMeanBytesMax;
+        HasListedWord(column.name, kListWords) ? kMeanListBytesMax : kShortCellBytes;
     if (distinct < 2 || may_be_status || column.bytes > column.judged * bytes_max ||
         !(HasPlainTexts(column) || (are_codes && !column.Mostly(column.links + column.emails))))
       continue;
@@ -339,10 +345,9 @@ size_t ChooseListedId(const RecordSample& sample, Fields* fields) {
   }
   const std::vector<std::string>& location = fields->members[kLocationMember];
   for (const std::string& field : fields->members[kDetailsMember]) {
-    constexpr size_t kPartBytesMean = 120;  // longer cells would exceed the limit of an id
     const SampledColumn* const column = sample.Find(field);
-    if (column != nullptr && column->bytes <= column->judged * kPartBytesMean)
-      further.push_back(column);
+    // Longer cells would exceed the limit of an id.
+    if (column != nullptr && column->is_short()) further.push_back(column);
   }
   for (size_t i = 0; location.size() == 2 && i < 2; ++i)
     further.push_back(sample.Find(location[i]));
@@ -366,15 +371,14 @@ size_t ChooseListedId(const RecordSample& sample, Fields* fields) {
 }
 
 std::string UnsearchedColumn(const RecordSample& sample, const Fields& fields) {
-  constexpr size_t kShortBytes = 120, kVariedCells = 10;
+  constexpr size_t kVariedCells = 10;
   const SampledColumn* best = nullptr;
   const auto promise = [](const SampledColumn* one) {
     const auto is_in_header = [one](const PublicKind& kind) {
       return HasListedWord(one->name, kind.words);
     };
     return std::tuple(std::ranges::any_of(kPublicKinds, is_in_header), !one->Mostly(one->codes),
-                      one->bytes <= one->judged * kShortBytes,
-                      std::min(one->CountDistinct(), size_t{kVariedCells}));
+                      one->is_short(), std::min(one->CountDistinct(), size_t{kVariedCells}));
   };
   for (const SampledColumn& column : sample.columns()) {
     const auto has_word = [](std::string_view cell) {

@@ -15,6 +15,8 @@
 namespace trifecta {
 
 inline constexpr size_t kSampledRecords = 10'000;
+// Cells of a greater mean size are prose or lists, and not names.
+inline constexpr size_t kShortCellBytes = 120;
 
 struct SampledColumn {
   std::string field;  // how Fields names it: a header, a path, or else its number
@@ -42,6 +44,7 @@ struct SampledColumn {
   bool Mostly(size_t count) const { return count * 2 > judged; }
   bool has_text() const { return Mostly(texts); }
   bool has_figures() const { return Mostly(figures); }
+  bool is_short() const { return bytes <= judged * kShortCellBytes; }
   // Whether it numbers the rows, in any order, under a header that is no usual name for ids. The
   // next export may shift it.
   bool CountsRows() const;
