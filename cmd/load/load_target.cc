@@ -109,6 +109,8 @@ LoadTarget FindLoadTarget(net::Client& client, const std::string& name,
   history.keeps_ids = !history.stored && !(is_empty && history.is_first);
   history.starts_over =
       history.is_first && (is_empty ? flags.has_column_flags() : flags.has_optional_flags());
+  history.may_be_part = !is_empty && options.start_line == 1 &&
+                        !(options.deletes_unlisted() && options.sync.tag.empty());
   history.must_fit = history.stored && adds && !is_empty;
   return target;
 }

@@ -11,6 +11,7 @@
 #include "daemon/api/bulk/trial_fields.h"
 #include "daemon/api/bulk/upload_reader.h"
 #include "daemon/api/collection_request.h"
+#include "daemon/api/entry_pages.h"
 #include "daemon/api/metrics.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/routes.h"
@@ -226,12 +227,25 @@ class Bulk {
           R"(op=update of records requires fields with "id", and kept records or "value":"*"; )"
           "send whole records, or patches of items without records=true");
     }
+    TRIFECTA_RETURN_IF_ERROR(CheckNumberedIdsStay());
     reader_.ReadRecords();
     reader_.is_stored = [this](std::string_view id) {
       const Result<Lookup> stored = FindStored(id);
       return !stored.ok() || stored->live();
     };
     return Status::Ok();
+  }
+
+  // A part of a file would be numbered differently, and overwrite other items.
+  Status CheckNumberedIdsStay() const {
+    if (!fields_->numbers_repeats || call_.operation != WriteCall::kAdd) return Status::Ok();
+    const Result<storage::Page> first =
+        ReadEntryPage(context_.coordinator, writer_.scope(), {}, "", 1, false,
+                      call_.options.ForPart(context_.request_timeout));
+    if (!first.ok() || first->empty()) return first.status();
+    return InvalidArgument(
+        StrCat(kNumberedIdsCause,
+               "; replace all items through a new generation, or use 'trifecta load --sync'"));
   }
 
   // Each line follows the fields that were in force when it arrived, however long the body lasts.

@@ -27,7 +27,7 @@ TEST_CASE("a few different records with one id are numbered, and later loads agr
   for (const char* id : {"Teil 0|Acme", "Teil 0|Acme|2", "Teil 0|Lux"})
     CHECK(loaded.dump.find(StrCat(R"({"id":")", id, '"')) != std::string::npos);
   const std::string records = loader.node.Ok({"-C", "c1", "dump", "--records"});
-  for (const char* flag : {"--items", "--sync", "--replace", "--start-line=23"}) {
+  for (const char* flag : {"--sync", "--replace", "--start-line=23"}) {
     INFO(flag);
     CHECK(loader.Again("parts.csv", PartsWithRepeat(), {flag}).status == 0);
     CHECK(loader.node.Ok({"-C", "c1", "dump", "--records"}) == records);
@@ -48,14 +48,15 @@ TEST_CASE("the records of JSON are numbered too, but not one that is there twice
                            DumpedItem("Oak", "Oak") + DumpedItem("Oak|2", "Oak"));
 }
 
-TEST_CASE("a partial record cannot change or delete an item with a numbered id") {
+TEST_CASE("a partial record or file cannot change or delete an item with a numbered id") {
   CatalogLoader loader;
   loader.Items(PartsWithRepeat());
   const std::string records = loader.node.Ok({"-C", "c1", "dump", "--records"});
   const std::string row = "Bezeichnung,Marke,Preis\nTeil 0,Acme,1\n";
   CHECK(loader.Again("", row, {"--update", "--records"}).Says("numbers repeated ids"));
   CHECK(loader.Again("", row, {"--update"}).Says("numbers repeated ids"));
-  for (const char* op : {"update", "delete", "increment"}) {
+  CHECK(loader.Again("", row, {}).Says("load the whole file with --sync or --replace"));
+  for (const char* op : {"add", "update", "delete", "increment"}) {
     for (const std::string& body :
          {row, std::string(R"({"Bezeichnung":"Teil 0","Marke":"Acme"})")}) {
       INFO(op << body);
@@ -73,9 +74,8 @@ TEST_CASE("no private number becomes a part of an id, however many texts repeat"
   const auto loaded = loader.Items(table);
   CHECK(loaded.RolesOf("stock") == "-: no");
   CHECK(std::ranges::count(loaded.dump, '\n') == 40);
-  CHECK(loader.Again("", table, {"--items", "--id-field", "name"}).dump == loaded.dump);
+  CHECK(loader.Again("", table, {"--sync", "--id-field", "name"}).dump == loaded.dump);
   CHECK(loader.Again("", table, {"--update", "--records", "--id-field", "name"}).status == 2);
-  CHECK(loader.Again("", table, {}).Says("a part of the file, or another order, overwrites"));
 }
 
 TEST_CASE("a long list does not become a part of an id") {
