@@ -39,7 +39,8 @@ std::string AdviceOnFinding(const Finding& finding) {
       return StrCat("name a unique column with --id-field, which visitors then see, or name ",
                     finding.value, " to keep the last of each");
     case Finding::kNumberedIds:
-      return "load the whole file with --sync or --replace, or add a column with the ids that "
+      return "if this is the whole file, add --sync or --replace; otherwise add a column with the "
+             "ids that "
              "'dump' prints, such as "
              "Bolt|2, and name it with --id-field";
     case Finding::kRenamedExactTag:

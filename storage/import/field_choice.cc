@@ -324,7 +324,8 @@ class FieldChooser : FieldDraft {
       fields_.id = fields_.word;
       fields_.id_parts = fields_.joined;
     }
-    choice_.notes.push_back({StrCat(merged, merged == 1 ? " record has" : " records have",
+    choice_.notes.push_back({StrCat(sample_.is_partial ? "at least " : "", merged,
+                                    merged == 1 ? " record has" : " records have",
                                     " the id of an earlier one, so such ids end in |2, |3 and so "
                                     "on; later loads must sync or replace the whole file")});
     return fields_.numbers_repeats = true;

@@ -54,7 +54,8 @@ constexpr PublicKind kPublicKinds[] = {
      " ville commune pays ciudad localidad municipio comuna concelho estado provincia pais cidade "
      "regiao uf "},
     {PublicKind::kCode, false,
-     " sku isbn ean upc gtin barcode mpn iata icao artikelnummer artikelnr strichcode reference"
+     " sku isbn ean upc gtin barcode mpn iata icao symbol artikelnummer artikelnr strichcode "
+     "reference"
      " barres referencia barras "},
     // These may also be an item's text.
     {PublicKind::kWording, false,
@@ -96,7 +97,7 @@ constexpr std::string_view kConfidentialWords =
 constexpr std::string_view kNumberWords =
     " no nr num number nummer numero cod codigo ref id legajo matricule ";
 constexpr std::string_view kNumberedWords =
-    " art part catalog catalogue stock inventory employee emp staff personnel serial"
+    " art part oem catalog catalogue stock inventory employee emp staff personnel serial"
     " katalog inventar lfd pers personal mitarbeiter employe inventaire empleado inventario"
     " funcionario ";
 constexpr std::string_view kVoteWords = " votes reviews stimmen bewertungen avis votos ";
@@ -114,6 +115,7 @@ HeaderWords WordsOfHeader(std::string_view header) {
       plain += kBaseLetters[byte % kBaseLetters.size()];
     } else if (byte < 0x80) {
       plain += c >= 'a' && c <= 'z' ? c : ' ';
+      if (c == '#') plain += "no ";
     } else if (byte != 0xc3 && byte != 0xcc && lead != 0xcc) {  // 0xcc begins a loose accent
       plain += c;
     }

@@ -287,6 +287,10 @@ class RecordConverter {
       for (std::string& text : *list) {
         if (record_.leniency != Leniency::kNone) std::ranges::replace_if(text, IsControl, ' ');
         if (fields_.items && fields_.names_details && HasMarkup(text)) text = WithoutMarkup(text);
+        // Exports keep a spreadsheet from reading a code as a number by writing ="0061054887".
+        if (fields_.items && fields_.names_details && !IsJson(field) && text.size() > 2 &&
+            text.starts_with("=\"") && text.find('"', 2) == text.size() - 1)
+          text = text.substr(2, text.size() - 3);
         // This is how databases export a missing cell.
         const bool is_null = fields_.items && fields_.names_details && !IsJson(field) &&
                              (text == "NULL" || text == "\\N");

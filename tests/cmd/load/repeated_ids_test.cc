@@ -55,7 +55,7 @@ TEST_CASE("a partial record or file cannot change or delete an item with a numbe
   const std::string row = "Bezeichnung,Marke,Preis\nTeil 0,Acme,1\n";
   CHECK(loader.Again("", row, {"--update", "--records"}).Says("numbers repeated ids"));
   CHECK(loader.Again("", row, {"--update"}).Says("numbers repeated ids"));
-  CHECK(loader.Again("", row, {}).Says("load the whole file with --sync or --replace"));
+  CHECK(loader.Again("", row, {}).Says("whole file, add --sync or --replace"));
   for (const char* op : {"add", "update", "delete", "increment"}) {
     for (const std::string& body :
          {row, std::string(R"({"Bezeichnung":"Teil 0","Marke":"Acme"})")}) {
@@ -76,6 +76,14 @@ TEST_CASE("no private number becomes a part of an id, however many texts repeat"
   CHECK(std::ranges::count(loaded.dump, '\n') == 40);
   CHECK(loader.Again("", table, {"--sync", "--id-field", "name"}).dump == loaded.dump);
   CHECK(loader.Again("", table, {"--update", "--records", "--id-field", "name"}).status == 2);
+}
+
+TEST_CASE("part numbers are searched under a header with #, and without a spreadsheet's escape") {
+  std::string table = "name,Part # OEM,isbn\n";
+  for (int i = 0; i < 20; ++i) StrAppend(&table, "Fuse ", i, ",M5100", i, ",=\"00610", i, "\"\n");
+  const auto loaded = CatalogLoader().Items(table);
+  CHECK(loaded.RolesOf("Part # OEM").find("details") != std::string::npos);
+  CHECK(loaded.dump.find(R"("isbn":"006107")") != std::string::npos);
 }
 
 TEST_CASE("a long list does not become a part of an id") {
