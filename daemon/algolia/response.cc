@@ -39,12 +39,12 @@ storage::Page WithoutHiddenWords(const Query& query, const storage::Page& found)
   return page;
 }
 
-void AppendFacetsExhaustive(const storage::TagCounts& counts, std::string* body) {
+void AppendFacetsExhaustive(const storage::MatchCounts& counts, std::string* body) {
   StrAppend(body, R"(,"exhaustiveFacetsCount":)", counts.exhaustive ? "true" : "false");
 }
 
 // As with Algolia, a facet without values is absent.
-void AppendFacetCounts(const Query& query, const storage::TagCounts& counts, std::string* body) {
+void AppendFacetCounts(const Query& query, const storage::MatchCounts& counts, std::string* body) {
   const auto names = [&](std::string_view facet) {
     return std::ranges::binary_search(query.facets, facet);
   };
@@ -75,7 +75,7 @@ void AppendTotals(const Query& query, const storage::SearchPlan& plan, const sto
     AppendFacetCounts(query, *page.counts(), body);
 }
 
-Status AppendFacetHits(const Query& query, const storage::TagCounts& counts,
+Status AppendFacetHits(const Query& query, const storage::MatchCounts& counts,
                        std::chrono::milliseconds took, ResponseMeter* meter, std::string* body) {
   const auto parsed = storage::ItemQuery::Parse(query.facet_query);
   if (!parsed.ok()) return parsed.status();

@@ -10,7 +10,7 @@ namespace {
 
 // Words are counted by finding them, as far as pages reach.
 HitTotal TotalOfWords(const Query& query, const storage::Page& page,
-                      const storage::TagCounts* counts) {
+                      const storage::MatchCounts* counts) {
   size_t found = 0;
   for (size_t i = 0; i < page.size(); ++i)
     found += std::ranges::count(query.hidden_words, TextOf(page.word(i))) == 0 ? 1 : 0;
@@ -25,7 +25,7 @@ HitTotal TotalOfWords(const Query& query, const storage::Page& page,
 }  // namespace
 
 HitTotal TotalOf(const Query& query, const SearchResult& result, size_t counted) {
-  const storage::TagCounts* const counts =
+  const storage::MatchCounts* const counts =
       result.plan.count == nullptr ? nullptr : result.page.counts();
   if (!std::holds_alternative<storage::TermQuery>(result.plan.query) || counts == nullptr)
     return TotalOfWords(query, result.page, counts);

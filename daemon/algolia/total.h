@@ -1,6 +1,6 @@
 // How many hits a search has on all its pages.
 //
-// They are the matches that facets count (storage/query/tag_counts.h), and the pinned items.
+// They are the matches that facets count (storage/query/match_counts.h), and the pinned items.
 // Costlier matches only fill the first page.
 #pragma once
 

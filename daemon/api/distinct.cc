@@ -78,7 +78,7 @@ Status Distinct::Collect(size_t limit, SearchResult* result) {
     return Status::Ok();
   }
   if (matches.counts() != nullptr)
-    page.set_counts(std::make_shared<storage::TagCounts>(*matches.counts()));
+    page.set_counts(std::make_shared<storage::MatchCounts>(*matches.counts()));
   if (result->pinning)
     result->pinning->places.resize(result->pinned() - std::min(result->pinned(), passed));
   result->page = std::move(page);

@@ -169,7 +169,7 @@ void AppendTiers(const SearchResult& result, size_t count, std::string* body) {
   body->push_back(']');
 }
 
-void AppendCounts(const storage::CountRequest& request, const storage::TagCounts& counts,
+void AppendCounts(const storage::CountRequest& request, const storage::MatchCounts& counts,
                   std::string* body) {
   for (const std::string& prefix : request.prefixes) {
     body->append(&prefix == request.prefixes.data() ? R"(,"facets":{)" : ",");
@@ -180,7 +180,7 @@ void AppendCounts(const storage::CountRequest& request, const storage::TagCounts
             R"(,"exhaustive":)", counts.exhaustive ? "true" : "false");
 }
 
-std::string CompletedTagsJson(const storage::TagCounts& counts) {
+std::string CompletedTagsJson(const storage::MatchCounts& counts) {
   JsonWriter json;
   json.BeginObject().Key("tags").BeginArray();
   for (const storage::TagCount& tag : counts.tags)

@@ -85,7 +85,7 @@ void DrawVeil(const Veil& veil, SearchResult* result) {
     result->unveiled[i] = std::exchange(page.state(i).value, EncodeItem(*shown, HalfLifeOf(body)));
   }
   if (!veil.hides_any() || page.counts() == nullptr) return;
-  const auto counts = std::make_shared<storage::TagCounts>(*page.counts());
+  const auto counts = std::make_shared<storage::MatchCounts>(*page.counts());
   std::erase_if(counts->tags,
                 [&veil](const storage::TagCount& one) { return veil.HidesTag(one.tag); });
   page.set_counts(counts);

@@ -15,7 +15,7 @@ size_t CountedResultsOf(const SearchResult& result) {
   for (; i < page.size() && page.is_graded(i); ++i) {
     const unsigned cost =
         storage::CountedCostOf(*terms, {page.grading(i).tier, page.grading(i).score});
-    if (cost == storage::TagCounts::kNoMatch || cost > page.counts()->cost) break;
+    if (cost == storage::MatchCounts::kNoMatch || cost > page.counts()->cost) break;
   }
   return i;
 }

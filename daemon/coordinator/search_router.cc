@@ -274,15 +274,15 @@ void SearchRouter::Count(const PendingPtr& search) {
   SearchResult& result = search->result;
   // What the page shows remains as a lower bound if the replicas tell no more.
   const bool is_first = result.plan.after.empty();
-  const auto known = std::make_shared<storage::TagCounts>(
-      is_first ? storage::CountPage(result.plan, result.page) : storage::TagCounts());
+  const auto known = std::make_shared<storage::MatchCounts>(
+      is_first ? storage::CountPage(result.plan, result.page) : storage::MatchCounts());
   known->exhaustive &= is_first && result.missing.empty();
   result.page.set_counts(known);
   if (known->exhaustive || !result.missing.empty()) return Finish(search);
 
   storage::SearchPlan plan = result.plan.After({}, result.plan.limit);
   auto count = std::make_shared<storage::CountRequest>(*plan.count);
-  if (known->cost != storage::TagCounts::kNoMatch) count->cost = known->cost;
+  if (known->cost != storage::MatchCounts::kNoMatch) count->cost = known->cost;
   plan.count = std::move(count);
   search->view = parts_.view();
   search->sets = nullptr;

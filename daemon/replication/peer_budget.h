@@ -6,8 +6,8 @@
 #include <cstdint>
 #include <memory>
 
+#include "storage/query/match_counts.h"
 #include "storage/query/search_plan.h"
-#include "storage/query/tag_counts.h"
 
 namespace trifecta::replication {
 

@@ -81,7 +81,7 @@ EntryOutcome ReadOutcome(FieldReader* from, OutcomeContext* context) {
   return outcome;
 }
 
-void PutTagCounts(std::string* to, const storage::TagCounts* counts) {
+void PutMatchCounts(std::string* to, const storage::MatchCounts* counts) {
   PutFixed(to, static_cast<uint8_t>(counts != nullptr));
   if (counts == nullptr) return;
   PutFixed(to, static_cast<uint8_t>(counts->cost));
@@ -94,10 +94,10 @@ void PutTagCounts(std::string* to, const storage::TagCounts* counts) {
   }
 }
 
-std::shared_ptr<const storage::TagCounts> ReadTagCounts(FieldReader* from) {
+std::shared_ptr<const storage::MatchCounts> ReadMatchCounts(FieldReader* from) {
   using storage::CountRequest;
   if (!from->Bool()) return nullptr;
-  auto counts = std::make_shared<storage::TagCounts>();
+  auto counts = std::make_shared<storage::MatchCounts>();
   counts->cost = from->Byte();
   counts->total = from->Number(CountRequest::kMatchesMax, "a total is too high");
   const uint8_t exactness = from->Byte();
@@ -194,7 +194,7 @@ std::string Encode(const ReplyHead& head, const ScanReply& reply) {
 
 std::string Encode(const ReplyHead& head, const SearchReply& reply) {
   std::string bytes = BeginReply(head);
-  PutTagCounts(&bytes, reply.page.counts());
+  PutMatchCounts(&bytes, reply.page.counts());
   PutBound(&bytes, reply.bound);
   PutVarint(&bytes, reply.ranks.size());
   for (const storage::SortKey& rank : reply.ranks) PutRank(&bytes, rank);
@@ -286,7 +286,7 @@ Status Decode(std::string_view bytes, ReplyHead* head, ScanReply* reply) {
 
 Status Decode(std::string_view bytes, ReplyHead* head, SearchReply* reply) {
   return DecodeReply(bytes, head, [reply](FieldReader* from) {
-    auto counts = ReadTagCounts(from);
+    auto counts = ReadMatchCounts(from);
     reply->bound = from->Bound();
     reply->ranks.resize(from->Count(kPageEntriesMax, 3, "too many ranks"));
     for (storage::SortKey& rank : reply->ranks) rank = from->Rank();

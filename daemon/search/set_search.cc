@@ -154,7 +154,7 @@ bool SetSearch::Take(std::span<const uint32_t> partitions, SearchReply reply) {
   for (const uint32_t partition : partitions) known += covered_[partition];
   open_ -= partitions.size() - known;
   // Counts cannot be divided, so those of a late searcher and its stand-ins may leave a gap.
-  if (const storage::TagCounts* counts = reply.page.counts(); counts != nullptr && is_whole_) {
+  if (const storage::MatchCounts* counts = reply.page.counts(); counts != nullptr && is_whole_) {
     counts_ = *counts;
     counted_ = partitions_;
   } else if (counts != nullptr && known == 0) {
@@ -178,10 +178,10 @@ bool SetSearch::Take(std::span<const uint32_t> partitions, SearchReply reply) {
   return true;
 }
 
-std::shared_ptr<const storage::TagCounts> SetSearch::TakeCounts() {
+std::shared_ptr<const storage::MatchCounts> SetSearch::TakeCounts() {
   if (request_.plan.count == nullptr || counted_ < partitions_) return nullptr;
   counts_.Trim(request_.plan.count->values_max);
-  return std::make_shared<storage::TagCounts>(std::move(counts_));
+  return std::make_shared<storage::MatchCounts>(std::move(counts_));
 }
 
 bool SetSearch::TakePage(storage::Page* page) {

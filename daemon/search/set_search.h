@@ -59,7 +59,7 @@ class SetSearch : public Operation {
   // Merges the results by sort key. False if the search must take another route.
   bool TakePage(storage::Page* page);
   // Null unless each partition has been counted exactly once. TakePage takes them too.
-  std::shared_ptr<const storage::TagCounts> TakeCounts();
+  std::shared_ptr<const storage::MatchCounts> TakeCounts();
 
  private:
   struct Asked {
@@ -89,7 +89,7 @@ class SetSearch : public Operation {
   std::vector<storage::Page> pages_;
   std::vector<Candidate> candidates_;  // in order
   bool is_whole_ = false;              // the last page is of all partitions
-  storage::TagCounts counts_;
+  storage::MatchCounts counts_;
   size_t counted_ = 0;  // partitions
   Status failure_;
   NodeNumber lagging_ = net::kNoNodeNumber;

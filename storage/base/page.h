@@ -16,7 +16,7 @@
 
 namespace trifecta::storage {
 
-struct TagCounts;
+struct MatchCounts;
 
 // Words are valid until the page is changed. A page that was moved from is empty. Less than 4 GiB.
 class Page {
@@ -53,8 +53,8 @@ class Page {
   }
 
   // Of all matches, if the search was asked for them; otherwise null.
-  const TagCounts* counts() const { return counts_.get(); }
-  void set_counts(std::shared_ptr<const TagCounts> counts) { counts_ = std::move(counts); }
+  const MatchCounts* counts() const { return counts_.get(); }
+  void set_counts(std::shared_ptr<const MatchCounts> counts) { counts_ = std::move(counts); }
 
   void Clear() {
     counts_.reset();
@@ -136,7 +136,7 @@ class Page {
   size_t size_ = 0;             // of items_
   std::vector<Graded> graded_;  // by entry, up to the last graded one
   std::vector<MatchMark> marks_;
-  std::shared_ptr<const TagCounts> counts_;
+  std::shared_ptr<const MatchCounts> counts_;
 };
 
 }  // namespace trifecta::storage

@@ -13,21 +13,21 @@
 namespace trifecta::storage {
 
 unsigned CountedCostOf(const TermQuery& query, const SortKey& key) {
-  if (!key.matches()) return TagCounts::kNoMatch;
+  if (!key.matches()) return MatchCounts::kNoMatch;
   const RelevanceQuery* const relevance = query.parsed->relevance();
   if (relevance == nullptr) return key.tier;
   const unsigned cost = CostMaxOf(Grade::LevelIn(key, relevance->decay()));
   return cost < kCostUnit ? 0 : cost;
 }
 
-TagCounts CountPage(const SearchPlan& plan, const Page& page) {
+MatchCounts CountPage(const SearchPlan& plan, const Page& page) {
   const auto* const terms = std::get_if<TermQuery>(&plan.query);
   const CountRequest& request = *plan.count;
   // A page is counted in full. Its work stops what the request does next.
   WorkBudget work(WorkBudget::kUnlimited);
   Deadline unlimited(&work);
   TagTally tally(&request, &unlimited);
-  unsigned cost = request.cost.value_or(TagCounts::kNoMatch);
+  unsigned cost = request.cost.value_or(MatchCounts::kNoMatch);
   size_t total = 0, i = 0;
   for (; i < page.size(); ++i) {
     const unsigned own =
@@ -38,10 +38,10 @@ TagCounts CountPage(const SearchPlan& plan, const Page& page) {
     ++total;
     tally.AddItem(TextOf(page.word(i)), page.state(i).value.bytes());
   }
-  TagCounts counts = tally.Take();
+  MatchCounts counts = tally.Take();
   if (plan.deadline.budget != nullptr) plan.deadline.budget->Charge(work.spent());
   counts.exhaustive &= i < plan.limit;
-  counts.cost = total == 0 && counts.exhaustive ? TagCounts::kNoMatch : cost;
+  counts.cost = total == 0 && counts.exhaustive ? MatchCounts::kNoMatch : cost;
   counts.total = total;
   return counts;
 }
@@ -64,7 +64,7 @@ ItemCount::ItemCount(const View& view, const SearchPlan& plan, unsigned cost, Ro
       tally_(&request_, &deadline_),
       key_(lead_) {}
 
-Result<TagCounts> ItemCount::Run() {
+Result<MatchCounts> ItemCount::Run() {
   TRIFECTA_RETURN_IF_ERROR(query_.parsed->relevance() == nullptr ? ScanByWeight()
                                                                  : ScanWithRelevance());
   if (has_records_ && is_exhaustive_) {
@@ -72,7 +72,7 @@ Result<TagCounts> ItemCount::Run() {
         layers_.VisitTails(query_.parsed->text(), &deadline_,
                            [this](const MemtableRecord* record) { Judge(record); }));
   }
-  TagCounts counts = tally_.Take();
+  MatchCounts counts = tally_.Take();
   if (!deadline_.Spend(0)) return Deadline::Exceeded();
   TRIFECTA_RETURN_IF_ERROR(layers_.Check());
   counts.cost = cost_;

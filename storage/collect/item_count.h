@@ -26,21 +26,21 @@ namespace trifecta::storage {
 
 class QueryEdges;
 
-// As TagCounts::cost.
+// As MatchCounts::cost.
 unsigned CountedCostOf(const TermQuery& query, const SortKey& key);
 
 // What a page of a plan with a `count` shows by itself. Its items are graded; words have no cost.
-TagCounts CountPage(const SearchPlan& plan, const Page& page);
+MatchCounts CountPage(const SearchPlan& plan, const Page& page);
 
 // One count, inside a guard of the epoch.
 class ItemCount {
  public:
-  // Of the matches up to this TagCounts::cost. The plan has a TermQuery and a `count`. All outlive
-  // it.
+  // Of the matches up to this MatchCounts::cost. The plan has a TermQuery and a `count`. All
+  // outlive it.
   ItemCount(const View& view, const SearchPlan& plan, unsigned cost, RowCache* cache);
 
   // kUnavailable: the index of the collection is incomplete or corrupt.
-  Result<TagCounts> Run();
+  Result<MatchCounts> Run();
 
  private:
   // A mere total also ends at half of the budget, so that it never gets a search refused.

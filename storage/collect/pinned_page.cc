@@ -35,7 +35,7 @@ Page PinnedItems(const SearchPlan& plan, std::span<const Lookup> states, const P
   return pinned;
 }
 
-TagCounts CountsWithPinned(const SearchPlan& plan, const Page& pinned, TagCounts counts) {
+MatchCounts CountsWithPinned(const SearchPlan& plan, const Page& pinned, MatchCounts counts) {
   Deadline unlimited;
   TagTally tally(plan.count.get(), &unlimited);
   uint64_t uncounted = 0;
@@ -85,7 +85,8 @@ Pinning ApplyPins(const SearchPlan& plan, std::span<const Lookup> states, Page* 
     if (PlaceInPage(pinned, page->word(i)) == pinned.size()) joined.AddFrom(*page, i);
   }
   if (plan.count != nullptr)
-    joined.set_counts(std::make_shared<TagCounts>(CountsWithPinned(plan, pinned, *page->counts())));
+    joined.set_counts(
+        std::make_shared<MatchCounts>(CountsWithPinned(plan, pinned, *page->counts())));
   *page = std::move(joined);
   return pinning;
 }

@@ -118,7 +118,7 @@ bool TagTally::AddRows(const SegmentPart& part, std::span<const uint32_t> ranks,
   if (steps_max < request_.prefixes.size() * ranks.back() / (2 * kTalliedRanksPerStep))
     return false;
   const TalliedRows rows(ranks, part.rows);
-  TagCounts found;
+  MatchCounts found;
   const bool is_done = VisitLists(part, steps_max, [&](std::string_view tag, PostingCursor list) {
     constexpr uint32_t kLongList = 32;  // it takes longer to read than its tag
     size_t steps = 0;
@@ -145,7 +145,7 @@ void TagTally::ChargeNewValue(std::string_view tag, size_t pending) {
   deadline_.Hold((of_items_.size() + counts_.tags.size() + pending) * (kValueBytes + longest_));
 }
 
-void TagTally::Trim(TagCounts* counts, size_t values_max) {
+void TagTally::Trim(MatchCounts* counts, size_t values_max) {
   if (deadline_.Spend(counts->TrimSteps())) {
     counts->Trim(values_max);
   } else {
@@ -153,7 +153,7 @@ void TagTally::Trim(TagCounts* counts, size_t values_max) {
   }
 }
 
-void TagTally::BoundMemory(TagCounts* counts) {
+void TagTally::BoundMemory(MatchCounts* counts) {
   if (counts->tags.size() > 2 * CountRequest::kValuesMax) Trim(counts, CountRequest::kValuesMax);
 }
 
@@ -163,7 +163,7 @@ void TagTally::FlushItems() {
   BoundMemory(&counts_);
 }
 
-TagCounts TagTally::Take() {
+MatchCounts TagTally::Take() {
   FlushItems();
   if (!counts_.tags.empty()) Trim(&counts_, request_.values_max);
   return std::move(counts_);

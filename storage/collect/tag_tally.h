@@ -14,7 +14,7 @@
 #include "storage/index/segment.h"
 #include "storage/match/deadline.h"
 #include "storage/match/terms.h"
-#include "storage/query/tag_counts.h"
+#include "storage/query/match_counts.h"
 
 namespace trifecta::storage {
 
@@ -36,7 +36,7 @@ class TagTally {
   // steps.
   bool AddRows(const SegmentPart& part, std::span<const uint32_t> ranks, size_t steps_max);
   // Trimmed, with no cost and no total. Check the deadline afterwards.
-  TagCounts Take();
+  MatchCounts Take();
 
  private:
   bool Completes(std::string_view tag);
@@ -44,8 +44,8 @@ class TagTally {
   bool VisitLists(const SegmentPart& part, size_t steps_max, const auto& visit);
   // Charges a value that is kept for the first time. `pending` others are not in the members yet.
   void ChargeNewValue(std::string_view tag, size_t pending);
-  void Trim(TagCounts* counts, size_t values_max);
-  void BoundMemory(TagCounts* counts);
+  void Trim(MatchCounts* counts, size_t values_max);
+  void BoundMemory(MatchCounts* counts);
   void FlushItems();
 
   const CountRequest& request_;
@@ -54,7 +54,7 @@ class TagTally {
   ItemTerms terms_;
   std::string tag_;
   std::unordered_map<std::string, uint64_t> of_items_;
-  TagCounts counts_;
+  MatchCounts counts_;
   size_t longest_ = 0;  // of the tags
 };
 

@@ -16,7 +16,7 @@
 #include "storage/match/deadline.h"
 #include "storage/match/sort_key.h"
 #include "storage/query/item_query.h"
-#include "storage/query/tag_counts.h"
+#include "storage/query/match_counts.h"
 
 namespace trifecta::storage {
 

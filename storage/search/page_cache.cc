@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "storage/base/hash.h"
-#include "storage/query/tag_counts.h"
+#include "storage/query/match_counts.h"
 
 namespace trifecta::storage {
 

@@ -72,7 +72,7 @@ Status Searcher::Search(const View& view, bool counts_hold, const SearchPlan& pl
 
 Status Searcher::Count(const View& view, bool counts_hold, const SearchPlan& plan, Page* page) {
   const bool has_items = std::holds_alternative<TermQuery>(plan.query);
-  Result<TagCounts> counts = CountPage(plan, *page);
+  Result<MatchCounts> counts = CountPage(plan, *page);
   // Only the first page tells the lowest cost. Words are counted by finding them.
   if (!plan.after.empty() || (!has_items && !counts->exhaustive)) {
     SearchPlan first = plan.After(
@@ -85,7 +85,7 @@ Status Searcher::Count(const View& view, bool counts_hold, const SearchPlan& pla
     counts = CountPage(first, best);
   }
   if (has_items && !counts->exhaustive) counts = ItemCount(view, plan, counts->cost, &rows_).Run();
-  if (counts.ok()) page->set_counts(std::make_shared<TagCounts>(std::move(*counts)));
+  if (counts.ok()) page->set_counts(std::make_shared<MatchCounts>(std::move(*counts)));
   if (counts.status().code() == StatusCode::kUnavailable) upkeep_.repair_index();
   return counts.status();
 }

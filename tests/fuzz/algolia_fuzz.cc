@@ -38,7 +38,7 @@ void CheckHit(daemon::algolia::Query query, std::string_view value, storage::Ran
   result.page.Add({item.id, WordState::Added({}, 1, EncodeItem(item))});
   storage::Page graded = result.page;
   if (!storage::GradePage(*plan, 1, &graded).ok()) std::abort();
-  result.page.set_counts(std::make_shared<storage::TagCounts>(storage::CountPage(*plan, graded)));
+  result.page.set_counts(std::make_shared<storage::MatchCounts>(storage::CountPage(*plan, graded)));
   std::string json;
   std::atomic<size_t> bytes = 0;
   if (!daemon::algolia::AppendResult(query, result, 0, {}, &bytes, &json).ok()) std::abort();

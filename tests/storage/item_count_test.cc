@@ -17,7 +17,7 @@
 namespace trifecta::storage {
 namespace {
 
-std::string ShownCounts(const TagCounts& counts, bool with_total = true) {
+std::string ShownCounts(const MatchCounts& counts, bool with_total = true) {
   std::string shown = StrCat(with_total ? counts.total : 0, counts.exhaustive ? "" : "+");
   for (const auto& [tag, count] : counts.tags) StrAppend(&shown, " ", tag, ":", count);
   return shown;
@@ -53,15 +53,15 @@ std::string CountsByScan(const Page& all, const SearchPlan& plan) {
   const ItemQuery& query = *std::get<TermQuery>(plan.query).parsed;
   const CountRequest& request = *plan.count;
   ItemMatcher matcher(&query, 2);
-  std::map<unsigned, TagCounts> by_cost;
+  std::map<unsigned, MatchCounts> by_cost;
   for (size_t i = 0; i < all.size(); ++i) {
     const std::string_view body = all.state(i).value.bytes();
     const SortKey key = matcher.KeyOf(all.word(i), 0, body);
     if (!key.matches()) continue;
-    TagCounts& counts = by_cost[query.relevance() == nullptr
-                                    ? key.tier
-                                    : std::max(LevelOf(kCostUnit - 1),
-                                               Grade::LevelIn(key, query.relevance()->decay()))];
+    MatchCounts& counts = by_cost[query.relevance() == nullptr
+                                      ? key.tier
+                                      : std::max(LevelOf(kCostUnit - 1),
+                                                 Grade::LevelIn(key, query.relevance()->decay()))];
     if (!request.Covers(all.word(i))) continue;
     ++counts.total;
     if (request.prefixes.empty()) continue;
@@ -71,7 +71,7 @@ std::string CountsByScan(const Page& all, const SearchPlan& plan) {
         counts.tags.push_back({std::string(tag), 1});
     }
   }
-  TagCounts best = by_cost.empty() ? TagCounts() : by_cost.begin()->second;
+  MatchCounts best = by_cost.empty() ? MatchCounts() : by_cost.begin()->second;
   best.Trim(request.values_max);
   return ShownCounts(best, !request.value_text);
 }
@@ -248,7 +248,7 @@ TEST_CASE_METHOD(CountedBrands, "a mere total ends within its budget, and is not
 }
 
 // 2,000 items with 4 tags each, which have this many values for each name.
-TagCounts TallyOfValues(size_t values, WorkBudget* budget) {
+MatchCounts TallyOfValues(size_t values, WorkBudget* budget) {
   const CountRequest request{{""}};
   Deadline deadline(budget);
   TagTally tally(&request, &deadline);
@@ -297,7 +297,7 @@ TEST_CASE_METHOD(CountedBrands,
 }
 
 TEST_CASE("counts of the lowest cost add up, and keep the commonest values that fit a message") {
-  TagCounts sum{8, 9, false, {{"a=1", 9}}};
+  MatchCounts sum{8, 9, false, {{"a=1", 9}}};
   sum.Add({0, 5, true, {{"a=1", 3}, {"a=2", 2}, {"z", 1}}});
   sum.Add({});
   sum.Add({0, 5, true, {{"a=3", 3}, {"a=2", 2}, {"a.b=x=y", 1}}});
@@ -305,7 +305,7 @@ TEST_CASE("counts of the lowest cost add up, and keep the commonest values that 
   CHECK(ShownCounts(sum) == "10 z:1 a.b=x=y:1 a=2:4 a=1:3");
   for (int i = 0; i < 9'000; ++i) sum.tags.push_back({StrCat("0=", i, std::string(250, 'x')), 1});
   sum.Trim(CountRequest::kValuesMax);
-  CHECK(sum.tags.size() < TagCounts::kBytesMax / 250);
+  CHECK(sum.tags.size() < MatchCounts::kBytesMax / 250);
   CHECK(sum.WithPrefix("a=").size() == 2);
   CHECK(!sum.exhaustive);
 }

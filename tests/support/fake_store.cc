@@ -151,7 +151,7 @@ Status FakeStore::Search(const SearchPlan& plan, Page* page) const {
     }
     if (plan.count == nullptr) return Status::Ok();
     TRIFECTA_RETURN_IF_ERROR(storage::GradePage(plan, all.size(), &all));
-    page->set_counts(std::make_shared<storage::TagCounts>(
+    page->set_counts(std::make_shared<storage::MatchCounts>(
         storage::CountPage(plan.After({}, all.size() + 1), all)));
     return Status::Ok();
   }

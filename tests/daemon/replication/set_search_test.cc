@@ -64,7 +64,7 @@ struct ReplicaSets {
     plan.count = std::make_shared<storage::CountRequest>(storage::CountRequest{{"a="}, 100, 1});
     const RoutedCluster::Outcome found = routed.Search(coordinator, plan, {consistency});
     REQUIRE(found.status.ok());
-    const storage::TagCounts& counts = *found.page.counts();
+    const storage::MatchCounts& counts = *found.page.counts();
     REQUIRE(counts.tags.size() == 1);
     return StrCat(counts.total, counts.exhaustive ? " " : "+ ", counts.tags[0].tag, ":",
                   counts.tags[0].count);
@@ -360,7 +360,7 @@ TEST_CASE("Clauses and counts have the bytes that the wire protocol describes") 
 
   SearchReply reply;
   reply.page.set_counts(
-      std::make_shared<storage::TagCounts>(storage::TagCounts{8, 3, true, {{"n=x", 2}}}));
+      std::make_shared<storage::MatchCounts>(storage::MatchCounts{8, 3, true, {{"n=x", 2}}}));
   CHECK(Encode(ReplyHead(), reply).ends_with("\x01\x08\x03\x01\x01\x03n=x\x02\0\0\0"s));
 }
 

@@ -1,4 +1,4 @@
-#include "storage/query/tag_counts.h"
+#include "storage/query/match_counts.h"
 
 #include <algorithm>
 #include <bit>
@@ -29,12 +29,12 @@ bool FitTags(std::vector<TagCount*> tags) {
     return sum + one->tag.size() + kNumberBytes;
   };
   if (tags.size() <= CountRequest::kValuesMax &&
-      std::accumulate(tags.begin(), tags.end(), size_t{0}, add) <= TagCounts::kBytesMax)
+      std::accumulate(tags.begin(), tags.end(), size_t{0}, add) <= MatchCounts::kBytesMax)
     return true;
   std::ranges::stable_sort(tags, std::greater(), &TagCount::count);
   for (size_t i = 0, bytes = 0; i < tags.size(); ++i) {
     bytes = add(bytes, tags[i]);
-    if (i >= CountRequest::kValuesMax || bytes > TagCounts::kBytesMax) tags[i]->count = 0;
+    if (i >= CountRequest::kValuesMax || bytes > MatchCounts::kBytesMax) tags[i]->count = 0;
   }
   return false;
 }
@@ -51,7 +51,7 @@ void CountRequest::Encode(std::string* to) const {
   if (value_text) PutBytes(to, *value_text);
 }
 
-void TagCounts::Add(const TagCounts& other) {
+void MatchCounts::Add(const MatchCounts& other) {
   if (other.cost < cost) {
     *this = other;
   } else if (other.cost == cost) {
@@ -63,7 +63,7 @@ void TagCounts::Add(const TagCounts& other) {
   }
 }
 
-void TagCounts::Trim(size_t values_max) {
+void MatchCounts::Trim(size_t values_max) {
   SumUpEqualTags(&tags);
   std::vector<TagCount*> all, kept;
   all.reserve(tags.size());
@@ -93,20 +93,20 @@ void TagCounts::Trim(size_t values_max) {
   tags = std::move(trimmed);
 }
 
-size_t TagCounts::TrimSteps() const {
+size_t MatchCounts::TrimSteps() const {
   constexpr size_t kTrimmedTagSteps = 15, kComparisonSteps = 6;
   const bool is_sorted = std::ranges::is_sorted(tags, {}, &TagCount::tag);
   const size_t comparisons = is_sorted ? 1 : std::bit_width(tags.size());
   return tags.size() * (kTrimmedTagSteps + kComparisonSteps * comparisons);
 }
 
-std::span<const TagCount> TagCounts::WithPrefix(std::string_view prefix) const {
+std::span<const TagCount> MatchCounts::WithPrefix(std::string_view prefix) const {
   return {std::ranges::lower_bound(tags, prefix, {}, &TagCount::prefix),
           std::ranges::upper_bound(tags, prefix, {}, &TagCount::prefix)};
 }
 
-size_t TagCounts::bytes() const {
-  size_t sum = sizeof(TagCounts);
+size_t MatchCounts::bytes() const {
+  size_t sum = sizeof(MatchCounts);
   for (const TagCount& one : tags) sum += sizeof(TagCount) + one.tag.size();
   return sum;
 }

@@ -28,7 +28,7 @@ struct CountRequest {
   size_t values_max = 100;             // for each name
   // Only the values that this text completes. Matches without one may be missing from the total.
   std::optional<std::string> value_text{};
-  // See TagCounts::cost. By default, that of the best match.
+  // See MatchCounts::cost. By default, that of the best match.
   std::optional<unsigned> cost{};
   // A list of ranges to which the count keeps; empty for all keys. Not encoded.
   std::vector<WordRange> ranges{};
@@ -50,7 +50,7 @@ struct TagCount {
   bool operator==(const TagCount&) const = default;
 };
 
-struct TagCounts {
+struct MatchCounts {
   static constexpr unsigned kNoMatch = 255;
   // Of the tags after Trim, so that they fit a message beside a page.
   static constexpr size_t kBytesMax = size_t{2} << 20;
@@ -65,7 +65,7 @@ struct TagCounts {
 
   bool is_total_exact() const { return exhaustive || has_exact_total; }
   // Adds the counts of other items. Only those of the lower cost remain.
-  void Add(const TagCounts& other);
+  void Add(const MatchCounts& other);
   // Sums up equal tags, and keeps the commonest values of each name. Orders the tags by prefix,
   // falling count and value.
   void Trim(size_t values_max);
