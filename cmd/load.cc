@@ -36,6 +36,7 @@ RecordRules FieldsOf(const Arguments& arguments, bool of_items = false) {
   fields.items = of_items || arguments.Has("items") || fields.patches || fields.whole_record ||
                  !fields.joined.empty() || arguments.Has(kDetailsMember.load_option.key()) ||
                  arguments.Has(kLocationMember.load_option.key()) ||
+                 arguments.Has(kNumbersMember.load_option.key()) ||
                  arguments.Has("exact-tag-field") || fields.has_policy();
   fields.list_separator = arguments.Value("list-separator");
   for (const ItemMember& member : kItemMembers) {

@@ -16,7 +16,8 @@ namespace {
 
 // Each is passed on as the parameter of its name.
 constexpr std::string_view kContextOptions[] = {"near",    "within", "boost", "and-tag",
-                                                "not-tag", "not-id", "facet", "distinct-tag"};
+                                                "not-tag", "not-id", "facet", "distinct-tag",
+                                                "range",   "sort",   "stats"};
 
 void AddContextOptions(Context& context, net::SearchRequest* request) {
   if (context.arguments().Has("distinct")) request->context.emplace_back("distinct", "true");
@@ -25,7 +26,8 @@ void AddContextOptions(Context& context, net::SearchRequest* request) {
     std::string name(option);
     std::ranges::replace(name, '-', '_');
     std::vector<std::string> values = context.arguments().Values(option);
-    if (values.size() > 1 && (name == "near" || name == "within" || name == "distinct_tag"))
+    if (values.size() > 1 &&
+        (name == "near" || name == "within" || name == "distinct_tag" || name == "sort"))
       values = {values.back()};
     for (std::string& value : values) {
       if (name == "boost" || name == "and_tag" || name == "not_tag") {
@@ -155,9 +157,10 @@ class Search {
       if (!Print(*page)) return kExitPipeClosed;
       // The counts cover all pages.
       const auto counts = [](const auto& one) {
-        return one.first == "facet" || one.first == "total";
+        return one.first == "facet" || one.first == "total" || one.first == "stats";
       };
-      if (std::erase_if(request_.context, counts) > 0) counted_ = std::move(*page);
+      if (std::erase_if(request_.context, counts) > 0 || !counted_.total)
+        counted_ = std::move(*page);
     }
     Finish();
     if (!complete_) {
@@ -233,13 +236,21 @@ class Search {
     return out_.Data(Explanation((*page.items)[index].explain) + terminator_);
   }
 
-  // After an empty line, each tag with its count. Then the total.
+  // After an empty line, each tag with its count, and each number with its statistics. Then the
+  // total.
   void PrintCounts() {
-    if (any_ && !counted_.facets.empty()) out_.Data({&terminator_, 1});
+    if (any_ && !(counted_.facets.empty() && counted_.stats.empty())) out_.Data({&terminator_, 1});
     for (const MemberText& facet : MembersOf(counted_.facets)) {
       for (const MemberText& value : MembersOf(facet.value))
         out_.Word(StrCat(facet.name, '=', value.name), terminator_,
                   ParseDecimal<uint64_t>(value.value).value_or(0));
+    }
+    for (const MemberText& number : MembersOf(counted_.stats)) {
+      std::string line;
+      for (const MemberText& part : MembersOf(number.value))
+        StrAppend(&line, line.empty() ? "" : " ", part.name, '=', part.value);
+      out_.Word(number.name, '\t');
+      out_.Word(line, terminator_);
     }
     out_.Flush();
     out_.Note(StrCat(
@@ -256,6 +267,7 @@ class Search {
       if (request_.weights) end += StrCat(",\"weights\":[", weights_, "]");
       if (request_.values) end += StrCat(",\"values\":[", values_, "]");
       if (!counted_.facets.empty()) StrAppend(&end, ",\"facets\":", counted_.facets);
+      if (!counted_.stats.empty()) StrAppend(&end, ",\"stats\":", counted_.stats);
       if (counted_.total)
         StrAppend(&end, ",\"total\":", *counted_.total,
                   ",\"exhaustive\":", counted_.exhaustive ? "true" : "false");

@@ -9,6 +9,7 @@
 #include "storage/base/weight.h"
 #include "storage/base/word.h"
 #include "storage/record/entry_json.h"
+#include "storage/record/number_cell.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -258,7 +259,17 @@ int FailToSend(Context& context, WordChange change, const Tally& tally) {
 
 Status ReadMemberOption(const Arguments& arguments, const ItemMember& member, Item* item) {
   std::vector<std::string> strings = arguments.Values(member.option.key());
-  if (member.type != ItemMember::kStrings) strings = {strings.back()};
+  if (member.count_max == 1) strings = {strings.back()};
+  for (std::string& given :
+       std::span(strings).first(member == kNumbersMember ? strings.size() : 0)) {
+    const size_t sign = given.rfind('=');
+    const std::optional<double> number = NumberOfText(given.substr(sign + 1));
+    if (sign == std::string::npos || !number || !ValidateNumberName(given.substr(0, sign)).ok()) {
+      return InvalidArgument(StrCat("option ", member.option.flag, ": ", Quoted(given),
+                                    " is not NAME=VALUE, such as price=9.5 or added=2027-01-31"));
+    }
+    given.replace(sign + 1, given.size(), FormatNumber(*number));
+  }
   if (member.type == ItemMember::kJson) {
     const Result<std::string> json = ParseValue(strings[0], member);
     if (!json.ok()) return json.status().WithContext(StrCat("option ", member.option.flag));

@@ -53,6 +53,8 @@ inline constexpr ProtocolVersion kMappingProtocol = 5;
 inline constexpr ProtocolVersion kPolicyProtocol = 6;
 // The first version whose details have names and up to 8 KiB, and match as an item's names do.
 inline constexpr ProtocolVersion kDetailsProtocol = 6;
+// The first version with the numbers of items, ranges, sorting, statistics and totals of any size.
+inline constexpr ProtocolVersion kNumbersProtocol = 6;
 
 // Whether a node whose version is `node` can read a ring of version `ring` and serve under it.
 constexpr bool Speaks(ProtocolVersion node, ProtocolVersion ring) { return ring <= node; }

@@ -128,6 +128,10 @@ constexpr OptionSpec kSearchOptions[] = {
     {"--boost", "TAG:FACTOR", "multiply the score of items with this tag; may be repeated", ""},
     {"--facet", "NAME", "count the matches by the values of this tag; may be repeated", ""},
     {"--total", "", "count the matches", ""},
+    {"--range", "NAME=LOW..HIGH", "only items whose number lies in this range; may be repeated",
+     ""},
+    {"--sort", "NAMES", "order by up to three numbers, such as --sort=-released,price", ""},
+    {"--stats", "NAME", "print the least, greatest and sum of this number; may be repeated", ""},
     {"--distinct", "", "only the best item of each text", ""},
     {"--distinct-tag", "NAME", "only the best item of each value of this tag", ""},
     {"--ranking", "RANKING",
@@ -469,8 +473,8 @@ constexpr CommandSpec kCommands[] = {
      3, 3, ArgumentKind::kCollection, kSetOptions, RunCollectionSet},
     {"collection fields", "NAME", "show or change the roles of a collection's columns",
      "The roles are the members of the setting fields: id, text, weight, order, aliases, tags, "
-     "exact, split, details, search, location, expires, value, hidden and discard. After a change, "
-     "the nodes derive the stored items again from their records.",
+     "exact, split, details, search, location, numbers, expires, value, hidden and discard. After "
+     "a change, the nodes derive the stored items again from their records.",
      "trifecta collection fields shop --add details=brand --add hidden=cost", 1, 1,
      ArgumentKind::kCollection, kFieldsOptions, RunCollectionFields},
     {"collection show",

@@ -141,7 +141,8 @@ std::string FlagsOf(const Fields& fields) {
   add("--field", fields.word);
   for (const std::string& field : fields.joined) add("--join-field", field);
   add("--weight-field", fields.weight);
-  for (const ItemMember* member : {&kDetailsMember, &kTagsMember, &kLocationMember}) {
+  for (const ItemMember* member :
+       {&kDetailsMember, &kTagsMember, &kLocationMember, &kNumbersMember}) {
     for (const std::string& field : fields.members[*member]) add(member->load_option.flag, field);
   }
   return flags;

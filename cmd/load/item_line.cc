@@ -86,6 +86,10 @@ class ItemMembers {
     if (has_own_details_ && !entry->item.text.empty()) {
       if (const auto own = ParseApiItem(object_)) entry->item.Copy(kDetailsMember, own->item);
     }
+    if (is_dumped_ && !entry->item.text.empty() && !Exact(kNumbersMember.name).empty() &&
+        entry->item.field(kNumbersMember.number).empty()) {
+      if (const auto own = ParseApiItem(object_)) entry->item.Copy(kNumbersMember, own->item);
+    }
     if (is_native) TRIFECTA_RETURN_IF_ERROR(ReadOperation(entry));
     return repeated_;
   }
@@ -119,7 +123,7 @@ class ItemMembers {
       if (!IsOwn(member) || fields_.only_named[member]) continue;
       if (member == kDetailsMember) {
         has_own_details_ = FindName(named_, member.name).empty();
-      } else {
+      } else if (member != kNumbersMember) {
         record_.members[member].push_back(Unnamed(member.name));
       }
     }

@@ -12,8 +12,8 @@ namespace trifecta::cmd {
 
 // The members of the setting `fields` that name columns.
 inline constexpr std::string_view kRoles[] = {
-    "id",      "text",   "weight",   "order",   "aliases", "tags",   "exact",  "split",
-    "details", "search", "location", "expires", "value",   "hidden", "discard"};
+    "id",      "text",   "weight",   "order",   "aliases", "tags",  "exact",  "split",
+    "details", "search", "location", "numbers", "expires", "value", "hidden", "discard"};
 
 // The column that an entry of a role reads: "cc" for the tag "country=cc", or for the order "-cc".
 std::string_view ColumnOfEntry(std::string_view role, std::string_view entry);

@@ -6,6 +6,7 @@
 
 #include "daemon/admin/cluster_snapshot.h"
 #include "daemon/algolia/plan.h"
+#include "daemon/algolia/replicas.h"
 #include "daemon/api/bulk/bulk_writer.h"
 #include "daemon/api/parameters.h"
 #include "net/api/algolia_name.h"
@@ -34,6 +35,7 @@ Result<WriteTarget> BatchWriter::Open(std::string_view name) {
   TRIFECTA_RETURN_IF_ERROR(call_.context.coordinator->CheckProtocol(kNeedOfRecords));
   Result<std::optional<Scope>> scope = call_.FindWritable(*index);
   if (!scope.ok()) return scope.status();
+  if (*scope) TRIFECTA_RETURN_IF_ERROR(CheckIsNoReplica(**scope));
   for (const Target& earlier : targets_) {
     if (!*scope) TRIFECTA_RETURN_IF_ERROR(net::CheckIndexSpelling(name, earlier.index.name));
   }

@@ -10,6 +10,7 @@
 #include <utility>
 #include <variant>
 
+#include "daemon/api/number_parameters.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/search_request.h"
 #include "storage/base/item.h"
@@ -39,9 +40,34 @@ Status AddFilter(std::string_view attribute, std::string_view value, bool is_neg
 // Laravel Scout writes this for an empty list of values.
 constexpr std::string_view kFalseComparison = "0=1";
 
+Result<double> ComparedNumber(std::string_view text) {
+  const std::optional<double> number = ParseDecimal<double>(text);
+  if (number && std::isfinite(*number)) return *number;
+  return InvalidArgument(StrCat("expected a number at ", Shown(text)));
+}
+
+// `sign` is <, <=, >= or >.
+storage::NumberRange RangeOfComparison(std::string_view attribute, std::string_view sign,
+                                       double number) {
+  storage::NumberRange range{std::string(attribute)};
+  const bool is_below = sign.starts_with('<');
+  if (sign.size() == 1) number = std::nextafter(number, is_below ? -kInfinity : kInfinity);
+  if (!std::isfinite(number)) return {range.name, 1, 0};  // nothing lies beyond
+  (is_below ? range.high : range.low) = number;
+  return range;
+}
+
+Status AddRange(storage::NumberRange range, bool is_negated, Clauses* clauses) {
+  if (is_negated) return InvalidArgument("a range cannot be negated; use the opposite comparison");
+  TRIFECTA_RETURN_IF_ERROR(ValidateNumberName(range.name));
+  clauses->push_back({storage::Clause::kAnyRange, {}, true, {std::move(range)}});
+  return Status::Ok();
+}
+
 // As with Algolia, booleans equal 0 and 1.
-Status AddEquality(std::string_view attribute, std::string_view text, bool is_negated,
+Status AddEquality(std::string_view attribute, std::string_view text, bool differs, bool has_not,
                    Clauses* clauses) {
+  const bool is_negated = differs != has_not;
   const std::optional<std::string> number = TagOfNumber(text);
   if (!number)
     return InvalidArgument(StrCat("expected a number at ", Shown(text), "; use name:value"));
@@ -51,6 +77,12 @@ Status AddEquality(std::string_view attribute, std::string_view text, bool is_ne
       clause.strings.contains(std::string(kFalseComparison)))
     return Status::Ok();
   clause.is_numeric = true;
+  if (const Result<double> value = ComparedNumber(text); value.ok() && !has_not) {
+    clause.ranges = {{std::string(attribute), *value, *value}};
+    if (differs)
+      clause.ranges = {RangeOfComparison(attribute, "<", *value),
+                       RangeOfComparison(attribute, ">", *value)};
+  }
   if (*number == "0" || *number == "1")
     clause.strings.insert(StrCat(attribute, *number == "1" ? "=true" : "=false"));
   return Status::Ok();
@@ -59,14 +91,24 @@ Status AddEquality(std::string_view attribute, std::string_view text, bool is_ne
 Status AddAlternatives(Clauses alternatives, Clauses* clauses) {
   if (alternatives.empty()) return Status::Ok();
   Clause& any = clauses->emplace_back(Clause{alternatives[0].kind});
+  bool are_tags = true, are_ranges = true, has_range = false;
   for (Clause& one : alternatives) {
     const bool differs = !any.strings.empty() && any.strings != one.strings;
-    if (one.kind != any.kind || (any.kind != storage::Clause::kAnyTag && differs))
-      return InvalidArgument("a negation cannot be joined by OR; join it by AND");
+    has_range |= one.kind == storage::Clause::kAnyRange;
+    are_tags &=
+        !has_range && one.kind == any.kind && (any.kind == storage::Clause::kAnyTag || !differs);
+    are_ranges &= !one.ranges.empty();
     any.strings.merge(one.strings);
+    std::ranges::move(one.ranges, std::back_inserter(any.ranges));
     any.is_numeric |= one.is_numeric;
   }
-  return Status::Ok();
+  if (!are_ranges) any.ranges.clear();
+  if (are_tags) return Status::Ok();
+  any.kind = storage::Clause::kAnyRange;
+  any.strings.clear();
+  if (are_ranges) return Status::Ok();
+  return InvalidArgument(has_range ? "OR cannot join a range with a tag; join them by AND"
+                                   : "a negation cannot be joined by OR; join it by AND");
 }
 
 class ExpressionParser {
@@ -133,19 +175,39 @@ class ExpressionParser {
     std::string attribute(kTagsAttribute), value;
     TRIFECTA_RETURN_IF_ERROR(Text(&value));
     if (Take(':')) {
-      if (rest_.starts_with('-')) return Expected("quotes, or NOT for a negation,");
+      const Status unquoted =
+          rest_.starts_with('-') ? Expected("quotes, or NOT for a negation,") : Status::Ok();
       attribute = std::exchange(value, {});
       TRIFECTA_RETURN_IF_ERROR(Text(&value));
+      if (Take("TO")) return Between(attribute, value, is_negated, clauses);
+      TRIFECTA_RETURN_IF_ERROR(unquoted);
+    } else if (rest_.starts_with('<') || rest_.starts_with('>')) {
+      const std::string_view sign = rest_.substr(0, rest_.substr(1).starts_with('=') ? 2 : 1);
+      Skip(sign.size());
+      const Result<double> number = Number();
+      if (!number.ok()) return number.status();
+      return AddRange(RangeOfComparison(value, sign, *number), is_negated, clauses);
     } else if (const bool differs = rest_.starts_with("!="); differs || rest_.starts_with('=')) {
       Skip(differs ? 2 : 1);
       attribute = std::exchange(value, {});
       TRIFECTA_RETURN_IF_ERROR(Text(&value));
-      return AddEquality(attribute, value, is_negated != differs, clauses);
+      return AddEquality(attribute, value, differs, is_negated, clauses);
     }
-    if (Take("TO") || Take('<') || Take('>') || Take('=') || Take('!')) {
-      return InvalidArgument("numeric ranges and scores are not supported; use name:value");
-    }
+    if (rest_.starts_with('<'))
+      return InvalidArgument("scores of filters are not supported; use optionalFilters");
     return AddFilter(attribute, value, is_negated, clauses);
+  }
+
+  Status Between(const std::string& attribute, std::string_view first, bool is_negated,
+                 Clauses* clauses) {
+    const Result<double> low = ComparedNumber(first), high = low.ok() ? Number() : low;
+    return high.ok() ? AddRange({attribute, *low, *high}, is_negated, clauses) : high.status();
+  }
+
+  Result<double> Number() {
+    std::string text;
+    TRIFECTA_RETURN_IF_ERROR(Text(&text));
+    return ComparedNumber(text);
   }
 
   Status Text(std::string* text) {
@@ -175,7 +237,9 @@ Status AddListed(std::string_view filter, FilterList kind, Clauses* clauses) {
   if (kind == FilterList::kNumbers) {
     const size_t before = clauses->size();
     TRIFECTA_RETURN_IF_ERROR(ExpressionParser(filter).Parse(clauses));
-    return clauses->size() == before + 1 ? Status::Ok() : InvalidArgument("expected name=number");
+    return clauses->size() == before + 1
+               ? Status::Ok()
+               : InvalidArgument("expected one comparison, such as price>=10");
   }
   if (kind == FilterList::kFacets) {
     attribute = value.substr(0, value.find(':'));
@@ -221,9 +285,9 @@ void AddScoredTag(std::string_view filter, ScoredTags* tags) {
   }
   Clauses parsed;
   if (score <= 0 || !AddListed(filter, FilterList::kFacets, &parsed).ok()) return;
-  const auto& [kind, strings, is_numeric] = parsed[0];
-  if (kind != storage::Clause::kNoId)
-    tags->emplace(kind == storage::Clause::kNoTag ? -1 : score, *strings.begin());
+  const Clause& clause = parsed[0];
+  if (clause.kind != storage::Clause::kNoId)
+    tags->emplace(clause.kind == storage::Clause::kNoTag ? -1 : score, *clause.strings.begin());
 }
 
 }  // namespace
@@ -301,6 +365,38 @@ Status CheckTagsAreMapped(std::span<const storage::Clause> clauses, const Mappin
     }
   }
   return Status::Ok();
+}
+
+Clauses TakeComparisons(Clauses* clauses) {
+  Clauses comparisons;
+  std::ranges::copy_if(*clauses, std::back_inserter(comparisons), &Clause::is_numeric);
+  std::erase_if(*clauses, std::mem_fn(&Clause::is_numeric));
+  return comparisons;
+}
+
+Result<std::vector<storage::Clause>> ResolveComparisons(Clauses comparisons, const Scope& scope) {
+  std::vector<storage::Clause> of_numbers;
+  Clauses of_tags;
+  for (Clause& one : comparisons) {
+    const storage::Clause tags{one.kind, {one.strings.begin(), one.strings.end()}};
+    Status listed;
+    for (const storage::NumberRange& range : one.ranges) {
+      if (listed.ok()) listed = CheckNumberIsListed(range.name, scope);
+    }
+    const Status mapped =
+        tags.strings.empty() ? listed : CheckTagsAreMapped({&tags, 1}, scope.record.mapping());
+    if (mapped.ok() && !tags.strings.empty()) {
+      of_tags.push_back(std::move(one));
+    } else if (one.ranges.empty() || !listed.ok() ||
+               (!tags.strings.empty() && scope.protocol < net::kNumbersProtocol)) {
+      return mapped;
+    } else {
+      of_numbers.push_back(storage::Clause::AnyRange(std::move(one.ranges)));
+    }
+  }
+  Result<std::vector<storage::Clause>> clauses = SimplifyClauses(std::move(of_tags));
+  if (clauses.ok()) std::ranges::move(of_numbers, std::back_inserter(*clauses));
+  return clauses;
 }
 
 Result<std::vector<storage::Clause>> SimplifyClauses(Clauses clauses) {

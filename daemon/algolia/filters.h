@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "daemon/coordinator/collections.h"
 #include "storage/base/status.h"
 #include "storage/json/json.h"
 #include "storage/query/clause.h"
@@ -18,11 +19,13 @@ namespace trifecta::daemon::algolia {
 // The attribute that stands for the tags without a name.
 inline constexpr std::string_view kTagsAttribute = "_tags";
 
-// An item must have one of the tags, or else must lack all tags or ids.
+// An item must have one of the tags, or else must lack all tags or ids. A comparison may also, or
+// only, be read as ranges, of which an item must be in one.
 struct Clause {
-  storage::Clause::Kind kind = storage::Clause::kAnyTag;
+  storage::Clause::Kind kind = storage::Clause::kAnyTag;  // kAnyRange: it has no `strings`
   std::set<std::string> strings{};
   bool is_numeric = false;  // it comes from a comparison
+  std::vector<storage::NumberRange> ranges{};
 };
 using Clauses = std::vector<Clause>;
 
@@ -38,6 +41,12 @@ Status ParseFilterList(const JsonValue& list, FilterList kind, Clauses* clauses)
 Status ParseFilter(std::string_view name, const JsonValue& value, Clauses* clauses);
 // The same in a secured key, where whatever might widen the key by mistake is an error.
 Status ParseSignedFilter(std::string_view name, const std::string& text, Clauses* clauses);
+
+// Removes the comparisons from `clauses`, and returns them.
+Clauses TakeComparisons(Clauses* clauses);
+// Equality on a facet is a tag, and any other comparison is a range. Fails if the collection has
+// neither under that name.
+Result<std::vector<storage::Clause>> ResolveComparisons(Clauses comparisons, const Scope& scope);
 
 // Omits the clauses that others imply, and checks the limits.
 Result<std::vector<storage::Clause>> SimplifyClauses(Clauses clauses);

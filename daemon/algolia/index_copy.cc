@@ -8,6 +8,7 @@
 
 #include "daemon/algolia/attributes.h"
 #include "daemon/algolia/handlers.h"
+#include "daemon/algolia/replicas.h"
 #include "daemon/api/bulk/bulk_writer.h"
 #include "daemon/api/current_weight.h"
 #include "daemon/api/entry_pages.h"
@@ -338,6 +339,17 @@ Status CopyScope(const IndexCall& call, const Index& destination,
                                                    : Status::Ok();
 }
 
+Status CheckReplicasStay(const IndexCall& call, const Index& destination, bool is_move) {
+  for (const Index* const index : {&call.index, &destination}) {
+    const Result<std::optional<Scope>> scope = call.Find(*index);
+    if (!scope.ok() || !*scope) continue;  // the copy reports that
+    TRIFECTA_RETURN_IF_ERROR(CheckIsNoReplica(**scope));
+    if (is_move && index == &call.index && !IndexSettingOf((*scope)->record).Replicas().empty())
+      return InvalidArgument("the source has replicas; remove them from its settings first");
+  }
+  return Status::Ok();
+}
+
 }  // namespace
 
 Result<std::string> CopyOrMove(IndexCall& call) {
@@ -359,6 +371,7 @@ Result<std::string> CopyOrMove(IndexCall& call) {
   if (is_move && !scope->empty()) return InvalidArgument("scope: it applies only to a copy");
   TRIFECTA_RETURN_IF_ERROR(
       call.collections().CheckProtocol(net::kMappingProtocol, "copies of indexes"));
+  TRIFECTA_RETURN_IF_ERROR(CheckReplicasStay(call, *destination, is_move));
   TRIFECTA_RETURN_IF_ERROR(
       scope->empty()
           ? AbandonUnlessResumable(call, *destination, CopyAll(call, *destination, is_move))

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "daemon/algolia/handlers.h"
+#include "daemon/algolia/replicas.h"
 #include "daemon/algolia/write_request.h"
 #include "daemon/api/collection_request.h"
 #include "daemon/api/credential.h"
@@ -23,7 +24,8 @@ namespace {
 Result<std::string> ClearIndex(IndexCall& call) {
   const Result<std::optional<Scope>> found = call.FindForChange(call.index);
   if (!found.ok()) return found.status();
-  if (!*found) TRIFECTA_RETURN_IF_ERROR(call.Establish(call.index).status());
+  TRIFECTA_RETURN_IF_ERROR(*found ? CheckIsNoReplica(**found)
+                                  : call.Establish(call.index).status());
   const auto generation = call.collections().NewGeneration(call.index.collection, call.Part());
   if (!generation.ok()) return generation.status();
   TRIFECTA_RETURN_IF_ERROR(
@@ -35,8 +37,11 @@ Result<std::string> ClearIndex(IndexCall& call) {
 Result<std::string> DeleteIndex(IndexCall& call) {
   const Result<std::optional<Scope>> found = call.FindForChange(call.index);
   if (!found.ok()) return found.status();
-  if (*found)
+  if (*found) {
+    // They go first, since a retry could not find them without the index.
+    TRIFECTA_RETURN_IF_ERROR(DropReplicas(call, IndexSettingOf((*found)->record), {}));
     TRIFECTA_RETURN_IF_ERROR(call.collections().Drop(call.index.collection, call.Part()).status());
+  }
   call.awaits_leases = true;  // even if an earlier attempt has dropped it
   return call.Task();
 }
@@ -53,7 +58,8 @@ Status AppendIndex(const IndexCall& call, const replication::NamedRecord& one, J
   const auto time_of = [](Generation of) {
     return FormatUtcTime(replication::MillisecondsOf(of) / 1000);
   };
-  const std::string name = net::IndexSetting::Of(record.Get(net::kIndexSetting))->name;
+  const net::IndexSetting index = IndexSettingOf(record);
+  const std::string& name = index.name;
   // A backup may have been restored under another name.
   const Result<std::string> named = net::CollectionOfIndex(name);
   json->BeginObject().Key("name").String(named.ok() && *named == one.name ? name : one.name);
@@ -61,6 +67,8 @@ Status AppendIndex(const IndexCall& call, const replication::NamedRecord& one, J
   json->Key("createdAt").String(time_of(first)).Key("updatedAt").String(time_of(last));
   for (const char* unknown : {"dataSize", "fileSize", "lastBuildTimeS", "numberOfPendingTasks"})
     json->Key(unknown).Number(uint64_t{0});
+  if (!index.primary.empty()) json->Key("primary").String(index.primary);
+  if (!index.Replicas().empty()) json->Key("replicas").Strings(index.Replicas());
   json->Key("pendingTask").Bool(false).EndObject();
   return Status::Ok();
 }
@@ -83,7 +91,10 @@ Result<std::string> ListIndexes(IndexCall& call) {
 
 Result<std::string> ShowTask(IndexCall& call) {
   const bool may_be_pending = call.request.segments[1] == StrCat(uint64_t{kSettingsTask});
-  const auto scope = may_be_pending ? call.Find(call.index) : std::optional<Scope>();
+  auto scope = may_be_pending ? call.Find(call.index) : std::optional<Scope>();
+  if (const auto primary =
+          scope.ok() && *scope ? PrimaryOf(IndexSettingOf((*scope)->record)) : std::nullopt)
+    scope = call.Find(*primary);
   if (!scope.ok()) return scope.status();
   const Result<bool> is_pending = *scope ? call.HasStaleItems(**scope) : false;
   if (!is_pending.ok()) return is_pending.status();

@@ -1,8 +1,11 @@
 #include "daemon/algolia/plan.h"
 
 #include <algorithm>
+#include <functional>
+#include <iterator>
 #include <memory>
 #include <string>
+#include <utility>
 
 #include "daemon/algolia/filters.h"
 #include "daemon/algolia/hit_writer.h"
@@ -36,6 +39,60 @@ storage::CountRequest CountOf(const Query& query, bool has_items) {
   return count;
 }
 
+// Those of the facets that are numbers, and that the client may see.
+std::vector<std::string> StatsOf(const Query& query, const Scope& scope) {
+  if (query.facets.empty() || scope.protocol < net::kNumbersProtocol) return {};
+  const Mapping mapping = scope.record.mapping();
+  const auto fields = mapping.Parse();
+  std::vector<std::string> names =
+      mapping.fields.empty() ? query.facets : fields->members[kNumbersMember];
+  const bool wants_all = std::ranges::binary_search(query.facets, "*");
+  std::erase_if(names, [&](const std::string& name) {
+    const bool is_wanted = std::ranges::binary_search(query.facets, name) ||
+                           (wants_all && std::ranges::count(fields->tags(), name) > 0);
+    return !is_wanted || name == "*" || !ValidateNumberName(name).ok() ||
+           AnyCovers(query.uncounted, name) ||
+           (query.search.has_key && query.search.veil.HidesNumber(name));
+  });
+  std::ranges::sort(names);
+  names.erase(std::unique(names.begin(), names.end()), names.end());
+  names.resize(std::min(names.size(), storage::CountRequest::kStatsMax));
+  return names;
+}
+
+Status AddComparisons(const Query& query, const Scope& scope, SearchRequest* search) {
+  const Mapping mapping = scope.record.mapping();
+  TRIFECTA_RETURN_IF_ERROR(CheckTagsAreMapped(query.signed_tags, mapping));
+  Result<std::vector<storage::Clause>> own = ResolveComparisons(query.comparisons, scope);
+  auto of_key = own.ok() ? ResolveComparisons(query.signed_comparisons, scope) : own;
+  if (!of_key.ok()) return of_key.status();
+  std::ranges::move(*own, std::back_inserter(search->clauses));
+  for (const storage::Clause& clause : *of_key)
+    (clause.ranges.empty() ? search->clauses : search->signed_ranges).push_back(clause);
+  std::vector<std::string> negations;
+  for (const auto* const clauses : {&query.signed_tags, &std::as_const(*of_key)}) {
+    for (const storage::Clause& clause : *clauses) {
+      if (clause.kind == storage::Clause::kNoTag)
+        std::ranges::copy(clause.strings, std::back_inserter(negations));
+    }
+  }
+  if (negations.empty()) return Status::Ok();
+  RequireDerivedItems(mapping, &search->clauses);
+  // Algolia ignores the case of values, so a key that it would obey must not fail open here.
+  if (scope.protocol >= net::kPolicyProtocol)
+    search->clauses.push_back({storage::Clause::kNoTagInAnyCase, std::move(negations)});
+  return Status::Ok();
+}
+
+// A sort precedes nearness and optional filters, which Algolia would use only for ties.
+void AddSort(std::vector<std::string> keys, SearchRequest* search) {
+  keys.resize(std::min(keys.size(), storage::kSortNamesMax));
+  std::ranges::transform(keys, std::back_inserter(search->count->sort.names),
+                         storage::SortName::Of);
+  search->has_owners_sort = true;
+  std::erase_if(search->clauses, std::mem_fn(&storage::Clause::lifts));
+}
+
 // Words have no clauses. The search finds enough of them for all pages, whichever are excluded.
 Result<storage::SearchPlan> CompileWithHiddenWords(Query* query, const Scope& scope) {
   SearchRequest search = query->search;
@@ -58,6 +115,9 @@ Status ObeySettings(const Scope& scope, Query* query) {
             "the key's restrictIndices differs in case from the name that created this index; sign "
             "it with that name"};
   }
+  if (!query->replica.empty() && !index->ListsReplica(query->replica))
+    return {StatusCode::kCollectionNotFound, "the primary of this replica does not list it"};
+  query->sort = query->replica_sort.empty() ? index->Sort() : query->replica_sort;
   TRIFECTA_RETURN_IF_ERROR(ApplyDefaults(index->settings, query));
   SearchRequest& search = query->search;
   if (NarrowsHighlights(*query) && !scope.record.mapping().fields.empty())
@@ -99,28 +159,44 @@ Result<storage::SearchPlan> CompileQuery(Query* query, const Scope& scope) {
   query->hidden_words.clear();
   TRIFECTA_RETURN_IF_ERROR(ObeySettings(scope, query));
   const bool has_items = scope.settings.type == CollectionType::kItems;
+  if (!has_items && !(query->comparisons.empty() && query->signed_comparisons.empty()))
+    return Status(StatusCode::kWrongCollectionType, "words have no numbers");
   if (!has_items && !query->search.clauses.empty()) return CompileWithHiddenWords(query, scope);
   SearchRequest search = query->search;
-  if (!query->mapped.empty()) {
-    TRIFECTA_RETURN_IF_ERROR(CheckTagsAreMapped(query->mapped, scope.record.mapping()));
-    if (!query->signed_negations.empty()) {
-      RequireDerivedItems(scope.record.mapping(), &search.clauses);
-      // Algolia ignores the case of values, so a key that it would obey must not fail open here.
-      if (scope.protocol >= net::kPolicyProtocol)
-        search.clauses.push_back({storage::Clause::kNoTagInAnyCase, query->signed_negations});
-    }
-  }
+  TRIFECTA_RETURN_IF_ERROR(AddComparisons(*query, scope, &search));
   if (query->is_facet_search || scope.protocol < net::kContextProtocol)
     return CompileSearch(search, scope);
   if (has_items && scope.ranking == storage::Ranking::kRelevance) {
     search.clauses.insert(search.clauses.end(), query->boosts.begin(), query->boosts.end());
-  } else if (query->center && !query->radius) {
+  } else if (query->center && !query->radius && query->sort.empty()) {
     return InvalidArgument(
         "aroundLatLng: nearness needs relevance; set the collection's ranking, or add "
         "aroundRadius");
   }
   search.count = std::make_shared<storage::CountRequest>(CountOf(*query, has_items));
+  if (has_items) search.count->stats = StatsOf(*query, scope);
+  if (!query->sort.empty() && query->hit_count() > 0) AddSort(query->sort, &search);
   return CompileSearch(search, scope);
+}
+
+Result<std::vector<storage::Clause>> FiltersOf(const Query& query, const Scope& scope) {
+  Result<std::vector<storage::Clause>> clauses = ResolveComparisons(query.comparisons, scope);
+  if (clauses.ok()) std::ranges::copy(query.search.clauses, std::back_inserter(*clauses));
+  return clauses;
+}
+
+Status CheckIsSorted(const SearchResult& result) {
+  const storage::CountRequest* const count = result.plan.count.get();
+  if (count == nullptr || count->sort.empty() || result.page.empty()) return Status::Ok();
+  const storage::ItemQuery& query = *std::get<storage::TermQuery>(result.plan.query).parsed;
+  const std::string& name = count->sort.names[0].name;
+  // Items without the number come last.
+  if (!query.text().empty() || !query.clauses().list().empty() ||
+      !FindNumber(ItemView({}, result.page.state(0).value.bytes()).numbers(), name).empty())
+    return Status::Ok();
+  return InvalidArgument(StrCat("no record has ", Shown(name),
+                                " as a number or a date, and sorting by text is not supported; "
+                                "if the settings are new, wait for their task"));
 }
 
 }  // namespace trifecta::daemon::algolia

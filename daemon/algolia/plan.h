@@ -7,6 +7,11 @@ namespace trifecta::daemon::algolia {
 
 // May be repeated with another scope. kWrongCollectionType: it needs items.
 Result<storage::SearchPlan> CompileQuery(Query* query, const Scope& scope);
+// The clauses of a token's query, for the routes that list records.
+Result<std::vector<storage::Clause>> FiltersOf(const Query& query, const Scope& scope);
+// Fails if an empty, unfiltered search shows that no record has the first number of its sort. The
+// result is not veiled yet.
+Status CheckIsSorted(const SearchResult& result);
 
 // Whether Algolia's routes have made the collection, and its records alone are its items. Its hits
 // then have no other members, and a record is refused if its item would lack a part.

@@ -1,5 +1,6 @@
 // Reads of records as they were written: by their ids, and all in the order of those.
 #include <algorithm>
+#include <cassert>
 #include <map>
 #include <utility>
 #include <vector>
@@ -10,6 +11,7 @@
 #include "daemon/algolia/hit_writer.h"
 #include "daemon/algolia/plan.h"
 #include "daemon/algolia/projection.h"
+#include "daemon/algolia/replicas.h"
 #include "daemon/api/current_weight.h"
 #include "daemon/api/entry_pages.h"
 #include "daemon/api/search_budget.h"
@@ -53,6 +55,7 @@ struct WantedRecord {
 Status ReadRecords(const IndexCall& call, const Index& index,
                    std::span<WantedRecord* const> wanted) {
   const auto read = [&](const Scope& scope) -> Result<bool> {
+    TRIFECTA_RETURN_IF_ERROR(CheckIsNoReplica(scope));
     std::vector<std::string> keys;
     for (const WantedRecord* const one : wanted) keys.push_back(scope.KeyOf(one->id));
     TRIFECTA_RETURN_IF_ERROR(call.VisitStates(
@@ -86,9 +89,11 @@ Result<std::string> ReadAsHit(const IndexCall& call, const WantedRecord& wanted)
   query.search.budget = NewSearchBudget(call.context, call.request, 1);
   const auto read = [&](const Scope& scope) -> Result<std::string> {
     if (scope.record.Get(net::kIndexSetting).empty()) return NotAnIndexForKeys();
+    TRIFECTA_RETURN_IF_ERROR(CheckIsNoReplica(scope));
     query.search.SetScope(scope);
     Result<storage::SearchPlan> plan = CompileQuery(&query, scope);
     if (!plan.ok()) return plan.status();
+    assert(std::holds_alternative<storage::TermQuery>(plan->query));  // the collection has items
     const storage::TermQuery terms = std::get<storage::TermQuery>(plan->query);
     SearchResult result{{}, std::move(*plan), {}};
     const std::string key = scope.KeyOf(wanted.id);
@@ -198,11 +203,13 @@ Result<std::string> Browse(IndexCall& call) {
   if (!scope.ok()) return scope.status();
   if (cursor->generation.value_or(scope->generation) != scope->generation)
     return InvalidArgument("cursor: the index has been replaced since; start again");
-  TRIFECTA_RETURN_IF_ERROR(CheckTagsAreMapped(query.mapped, scope->record.mapping()));
+  TRIFECTA_RETURN_IF_ERROR(CheckIsNoReplica(*scope));
+  const Result<std::vector<storage::Clause>> clauses = FiltersOf(query, *scope);
+  if (!clauses.ok()) return clauses.status();
   const size_t size = query.length || std::ranges::count(query.given, "hitsPerPage") > 0
                           ? std::clamp<size_t>(query.hit_count(), 1, kHitsMax)
                           : kHitsMax;
-  const EntryFilter filter{{}, {}, query.search.clauses};
+  const EntryFilter filter{{}, {}, *clauses};
   const Result<std::string> after =
       cursor->generation
           ? cursor->after

@@ -9,6 +9,7 @@
 #include "daemon/algolia/filters.h"
 #include "daemon/algolia/handlers.h"
 #include "daemon/algolia/plan.h"
+#include "daemon/algolia/replicas.h"
 #include "daemon/api/bulk/bulk_writer.h"
 #include "daemon/api/entry_pages.h"
 #include "net/api/algolia_key.h"
@@ -121,13 +122,16 @@ Result<std::string> DeleteByFilter(IndexCall& call) {
     if (std::ranges::count(net::kFilterParameters, name) == 0)
       return InvalidArgument(StrCat(Shown(name), " is not supported here; delete only by filters"));
   }
-  EntryFilter filter{.prefix = {}, .tags = {}, .clauses = query.search.clauses};
-  if (filter.clauses.empty())
+  if (query.search.clauses.empty() && query.comparisons.empty())
     return InvalidArgument("the filter is empty; to delete all, clear the index");
   const Result<std::optional<Scope>> found = call.FindWritable(call.index);
   if (!found.ok() || !*found) return found.ok() ? Result<std::string>(call.Task()) : found.status();
   const Result<Scope> scope = AwaitDerivation(call);
   if (!scope.ok()) return scope.status();
+  TRIFECTA_RETURN_IF_ERROR(CheckIsNoReplica(*scope));
+  Result<std::vector<storage::Clause>> clauses = FiltersOf(query, *scope);
+  if (!clauses.ok()) return clauses.status();
+  EntryFilter filter{.prefix = {}, .tags = {}, .clauses = std::move(*clauses)};
   TRIFECTA_RETURN_IF_ERROR(CheckTagsAreMapped(filter.clauses, scope->record.mapping()));
   if (std::ranges::any_of(filter.clauses, &storage::Clause::excludes_all))
     RequireDerivedItems(scope->record.mapping(), &filter.clauses);

@@ -217,10 +217,7 @@ Status ReadQuery(std::string_view index, std::string_view facet, const JsonValue
   if (index.empty()) return InvalidArgument("indexName: expected the name of a collection");
   Result<std::string> collection = net::CollectionOfIndex(index);
   if (!collection.ok()) return collection.status();
-  for (const Clause& clause : clauses) {
-    if (clause.is_numeric)
-      query->mapped.push_back({clause.kind, {clause.strings.begin(), clause.strings.end()}});
-  }
+  query->comparisons = TakeComparisons(&clauses);
   Result<std::vector<storage::Clause>> filters = SimplifyClauses(std::move(clauses));
   if (!filters.ok()) return filters.status();
   if (query->radius && !query->center)
@@ -289,24 +286,28 @@ Status AddKeyFilters(const net::Grant& grant, Query* query) {
   query->search.has_key = grant.is_search_key;
   query->search.key_tags = grant.tags;
   query->search.key_doubt = grant.doubt;
-  for (size_t i = 0; i < grant.indexes.size(); ++i) {
-    if (grant.rules[i].name == query->collection && query->signed_index != query->index)
-      query->signed_index = grant.indexes[i];
-  }
+  query->signed_index = SignedIndexOf(grant, query->collection, query->index);
   if (grant.filters.empty()) return Status::Ok();
   Clauses parsed;
   for (const auto& [name, text] : grant.filters)
     TRIFECTA_RETURN_IF_ERROR(
         ParseSignedFilter(name, text, &parsed).WithContext("the key's " + name));
-  const Result<std::vector<storage::Clause>> clauses = SimplifyClauses(std::move(parsed));
+  query->signed_comparisons = TakeComparisons(&parsed);
+  Result<std::vector<storage::Clause>> clauses = SimplifyClauses(std::move(parsed));
   if (!clauses.ok()) return clauses.status().WithContext("the key");
-  for (const storage::Clause& clause : *clauses) {
-    query->search.clauses.push_back(clause);
-    query->mapped.push_back(clause);
-    if (clause.kind == storage::Clause::kNoTag)
-      std::ranges::copy(clause.strings, std::back_inserter(query->signed_negations));
-  }
+  query->signed_tags = std::move(*clauses);
+  query->search.clauses.insert(query->search.clauses.end(), query->signed_tags.begin(),
+                               query->signed_tags.end());
   return Status::Ok();
+}
+
+std::string SignedIndexOf(const net::Grant& grant, std::string_view collection,
+                          std::string_view index) {
+  std::string spelled;
+  for (size_t i = 0; i < grant.indexes.size(); ++i) {
+    if (grant.rules[i].name == collection && spelled != index) spelled = grant.indexes[i];
+  }
+  return spelled;
 }
 
 std::string PrefixOfFacet(std::string_view facet) {

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "daemon/algolia/attributes.h"
+#include "daemon/algolia/filters.h"
 #include "daemon/api/search_request.h"
 #include "storage/base/status.h"
 
@@ -37,10 +38,10 @@ struct Query {
   Attributes snippeted{Attributes::kNone};
   std::string pre_tag = "<em>", post_tag = "</em>", ellipsis = "…";
   bool advanced_syntax = false, exact_phrases = true, excluded_words = true;
-  size_t hits_per_value = 0;            // `distinct`
-  std::vector<storage::Clause> mapped;  // those of its clauses whose tags the fields must give
-  std::vector<std::string> signed_negations;  // the tags that a secured key excludes
-  std::string signed_index;                   // as a secured key spells it
+  size_t hits_per_value = 0;                 // `distinct`
+  Clauses comparisons, signed_comparisons;   // which only the collection's fields can resolve
+  std::vector<storage::Clause> signed_tags;  // the other filters of a secured key
+  std::string signed_index;                  // as a secured key spells it
   std::optional<Location> center;
   std::optional<uint32_t> radius;
   bool has_ranking_info = false;
@@ -53,7 +54,12 @@ struct Query {
   std::string facet, facet_query;
   size_t facet_hits_max = 10;
 
+  // If the request names a replica: its collection, and its sort. `collection` is the primary then.
+  std::string replica;
+  std::vector<std::string> replica_sort;
+
   // CompileQuery sets these.
+  std::vector<std::string> sort;  // see net::IndexSetting::Sort
   bool has_whole_records = false;
   bool shows_only_records = false;        // see IsNativeIndex
   size_t reach = 0;                       // the number of hits that its pages cover
@@ -63,6 +69,7 @@ struct Query {
   HitTotal total;  // once the search has its result
 
   size_t end_hit() const { return std::min<uint64_t>(search.format.limit, total.hits); }
+  bool Shows(std::string_view word) const { return std::ranges::count(hidden_words, word) == 0; }
   bool is_range() const { return offset || length; }
   size_t first_hit() const { return is_range() ? offset.value_or(0) : page * hits_per_page; }
   size_t hit_count() const { return length.value_or(hits_per_page); }
@@ -78,6 +85,9 @@ Result<std::vector<Query>> ParseSingle(std::string_view index, std::string_view 
 Status ApplyDefaults(const JsonValue& settings, Query* query);
 // Adds those of a secured key, and what CompileQuery has to check of any key.
 Status AddKeyFilters(const net::Grant& grant, Query* query);
+// Query::signed_index, if the request has spelled the name of the collection as `index`.
+std::string SignedIndexOf(const net::Grant& grant, std::string_view collection,
+                          std::string_view index);
 
 // The storage::PrefixOfTag of a facet's tags.
 std::string PrefixOfFacet(std::string_view facet);

@@ -34,13 +34,13 @@ Result<storage::TermQuery> TermsToHighlight(const storage::SearchPlan& plan) {
 storage::Page WithoutHiddenWords(const Query& query, const storage::Page& found) {
   storage::Page page;
   for (size_t i = 0; i < found.size(); ++i) {
-    if (std::ranges::count(query.hidden_words, TextOf(found.word(i))) == 0) page.AddFrom(found, i);
+    if (query.Shows(TextOf(found.word(i)))) page.AddFrom(found, i);
   }
   return page;
 }
 
 void AppendFacetsExhaustive(const storage::MatchCounts& counts, std::string* body) {
-  StrAppend(body, R"(,"exhaustiveFacetsCount":)", counts.exhaustive ? "true" : "false");
+  StrAppend(body, R"(,"exhaustiveFacetsCount":)", counts.is_exhaustive() ? "true" : "false");
 }
 
 // As with Algolia, a facet without values is absent.
@@ -73,6 +73,9 @@ void AppendTotals(const Query& query, const storage::SearchPlan& plan, const sto
             R"(,"hitsPerPage":)", per_page, R"(,"exhaustiveNbHits":)", is_exact ? "true" : "false");
   if (plan.count != nullptr && !plan.count->prefixes.empty() && page.counts() != nullptr)
     AppendFacetCounts(query, *page.counts(), body);
+  if (plan.count != nullptr && page.counts() != nullptr &&
+      std::ranges::any_of(page.counts()->stats, [](const auto& one) { return one.count > 0; }))
+    AppendNumberStats(*plan.count, *page.counts(), true, &body->append(R"(,"facets_stats":)"));
 }
 
 Status AppendFacetHits(const Query& query, const storage::MatchCounts& counts,

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "daemon/algolia/plan.h"
+#include "daemon/algolia/replicas.h"
 #include "daemon/algolia/request.h"
 #include "daemon/algolia/response.h"
 #include "daemon/algolia/total.h"
@@ -24,7 +25,6 @@
 #include "daemon/api/search_response.h"
 #include "daemon/api/visitors/query_log.h"
 #include "daemon/api/visitors/visitor_limits.h"
-#include "daemon/coordinator/counted_results.h"
 #include "storage/base/clock.h"
 #include "storage/base/key.h"
 #include "storage/base/text.h"
@@ -68,6 +68,7 @@ class Batch : public std::enable_shared_from_this<Batch> {
         const CallOptions& options, const ApiContext& context)
       : queries_(std::move(queries)),
         notes_(NotesOf(context, request, queries_)),
+        grant_(*request.grant),
         is_list_(is_list),
         options_(options),
         context_(context),
@@ -84,34 +85,54 @@ class Batch : public std::enable_shared_from_this<Batch> {
   struct Outcome {
     Status status;
     std::string json;
+    bool has_found_replica = false;  // so the search starts again, in the primary
   };
 
   void Run(size_t i) {
     CallOptions options = options_;
     if (i + 1 < queries_.size()) options.trace = nullptr;  // a trace has one writer
     context_.coordinator->collections().Search(
-        {queries_[i].collection},
-        [this, i](const Scope& scope) {
-          notes_[i].SetScope(queries_[i].search, scope);
-          queries_[i].search.SetScope(scope);
-          return CompileQuery(&queries_[i], scope);
-        },
+        {queries_[i].collection}, [this, i](const Scope& scope) { return Compile(i, scope); },
         options,
         [self = shared_from_this(), i](const Status& status, SearchResult&& result) {
           self->Finish(i, status, std::move(result));
         });
   }
 
+  bool MaySearch(std::string_view collection) const {
+    return grant_.For(collection) >= net::Permission::kSearch;
+  }
+
+  // The right to search a replica is that to search its primary, so only the scope tells it. Join
+  // explains a refusal.
+  Result<storage::SearchPlan> Compile(size_t i, const Scope& scope) {
+    Query& query = queries_[i];
+    const auto index = net::IndexSetting::Of(scope.record.Get(net::kIndexSetting));
+    const std::optional<Index> primary = query.replica.empty() ? PrimaryOf(*index) : std::nullopt;
+    if (primary && (MaySearch(primary->collection) || MaySearch(query.collection))) {
+      query.replica = std::exchange(query.collection, primary->collection);
+      query.replica_sort = index->Sort();
+      query.signed_index = SignedIndexOf(grant_, primary->collection, primary->name);
+      outcomes_[i].has_found_replica = true;
+      return Status(StatusCode::kConflict, "it is a replica");
+    }
+    if (!MaySearch(query.collection)) return Status(StatusCode::kPermissionDenied, "refused");
+    notes_[i].SetScope(query.search, scope);
+    query.search.SetScope(scope);
+    return CompileQuery(&query, scope);
+  }
+
   void Finish(size_t i, Status status, SearchResult&& result) {
+    if (std::exchange(outcomes_[i].has_found_replica, false)) return Run(i);
+    if (status.ok()) status = CheckIsSorted(result);
     SearchRequest& search = queries_[i].search;
-    const size_t counted = status.ok() ? CountedResultsOf(result) : 0;
     if (status.ok()) status = search.distinct.Collect(search.format.limit, &result);
     if (status.ok() && search.distinct.needs_more) return Run(i);
     const auto took = std::chrono::ceil<std::chrono::milliseconds>(context_.clock->Monotonic() -
                                                                    options_.read_at);
     if (status.ok()) {
       context_.query_log->Observe(std::move(notes_[i]), result);
-      if (!queries_[i].is_facet_search) queries_[i].total = TotalOf(queries_[i], result, counted);
+      if (!queries_[i].is_facet_search) queries_[i].total = TotalOf(queries_[i], result);
       status = VeilSentHits(search, queries_[i].first_hit(), queries_[i].end_hit(), &result);
     }
     outcomes_[i].status =
@@ -123,12 +144,16 @@ class Batch : public std::enable_shared_from_this<Batch> {
 
   net::Response Join() {
     std::vector<Outcome> outcomes = std::move(outcomes_);  // freed before the response is copied
+    net::Response response;
+    for (const Query& query : queries_) {
+      if (!AuthorizeCollection(grant_, query.collection, net::Permission::kSearch, &response))
+        return response;
+    }
     size_t bytes = 1;
     for (size_t i = 0; i < outcomes.size(); ++i) {
       if (!outcomes[i].status.ok()) return SearchProblem(context_, queries_[i], outcomes[i].status);
       bytes += outcomes[i].json.size() + 1;
     }
-    net::Response response;
     response.body = std::move(outcomes.front().json);
     if (is_list_) response.body.reserve(bytes);
     for (size_t i = 1; i < outcomes.size(); ++i) response.body.append(",").append(outcomes[i].json);
@@ -138,6 +163,7 @@ class Batch : public std::enable_shared_from_this<Batch> {
 
   std::vector<Query> queries_;
   std::vector<QueryNote> notes_;
+  const net::Grant grant_;
   const bool is_list_;
   const CallOptions options_;
   const ApiContext& context_;
@@ -175,10 +201,7 @@ void Search(const ApiContext& context, const net::Request& sent, net::Response& 
   }
   const auto budget = NewSearchBudget(context, request, queries->size());
   for (Query& query : *queries) {
-    if (!AuthorizeCollection(*request.grant, query.collection, net::Permission::kSearch,
-                             &response) ||
-        Refuses(&response, AddKeyFilters(*request.grant, &query)))
-      return;
+    if (Refuses(&response, AddKeyFilters(*request.grant, &query))) return;
     query.search.budget = budget;
     if (request.Query("log") == "false") query.search.may_be_logged = false;
     if (const auto visitor = request.Query("visitor")) query.search.visitor = *visitor;

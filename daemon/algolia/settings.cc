@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "daemon/algolia/handlers.h"
+#include "daemon/algolia/replicas.h"
 #include "daemon/algolia/request.h"
 #include "net/api/lasting_lists.h"
 #include "storage/base/text.h"
@@ -12,10 +13,6 @@
 
 namespace trifecta::daemon::algolia {
 namespace {
-
-net::IndexSetting IndexSettingOf(const CatalogRecord& record) {
-  return *net::IndexSetting::Of(record.Get(net::kIndexSetting));
-}
 
 // The record has fields.
 JsonValue FieldsOf(const CatalogRecord& record) {
@@ -37,18 +34,31 @@ Result<net::SettingValues> ChangesOf(const IndexCall& call, const CatalogRecord&
                                      const Index& index, const net::IndexSetting& before,
                                      JsonValue settings, JsonValue fields) {
   net::SettingValues changes;
-  const std::string name = IndexSettingOf(record).name;
-  net::IndexSetting after{name.empty() ? index.name : name, std::move(settings)};
-  fields = net::WithIndexSettings(std::move(fields), before, &after);
+  const net::IndexSetting stored = IndexSettingOf(record);
+  net::IndexSetting after{
+      stored.name.empty() ? index.name : stored.name, std::move(settings), {}, stored.primary};
+  if (after.HasSorts()) {
+    TRIFECTA_RETURN_IF_ERROR(
+        call.collections().CheckProtocol(net::kNumbersProtocol, "replicas and sorted indexes"));
+  }
+  Result<std::vector<std::string>> sorted = SortedPathsOf(call, after);
+  if (!sorted.ok()) return sorted.status();
+  after.sorted = std::move(*sorted);
+  std::get<JsonValue::Object>(fields.value_)["rederive"].value_ = true;
+  const auto parse = [&](bool gives_numbers) {
+    return net::kFieldsSetting.Parse(
+        Tidied(net::WithIndexSettings(fields, before, &after, gives_numbers)));
+  };
+  Result<std::string> text = parse(call.collections().protocol() >= net::kNumbersProtocol);
+  // Settings that an earlier release took may leave no room for numbers, or name a discarded path.
+  if (!text.ok() && !after.HasSorts()) text = parse(false);
+  if (!text.ok()) return text.status();
   if (call.collections().protocol() < net::kPolicyProtocol) after.own.clear();
   if (!after.settings.is_null()) {
-    const Result<std::string> text = net::kIndexSetting.Parse(after.Json());
-    if (!text.ok()) return text.status();
-    if (*text != record.Get(net::kIndexSetting)) changes.emplace(net::kIndexSetting.name, *text);
+    const Result<std::string> own = net::kIndexSetting.Parse(after.Json());
+    if (!own.ok()) return own.status();
+    if (*own != record.Get(net::kIndexSetting)) changes.emplace(net::kIndexSetting.name, *own);
   }
-  std::get<JsonValue::Object>(fields.value_)["rederive"].value_ = true;
-  const Result<std::string> text = net::kFieldsSetting.Parse(Tidied(std::move(fields)));
-  if (!text.ok()) return text.status();
   const std::string_view former = record.Get(net::kFieldsSetting);
   if (WithMember(*text, "rederive", "") != WithMember(former, "rederive", ""))
     changes.emplace(net::kFieldsSetting.name, NamingLastingLists(*text, former));
@@ -70,16 +80,26 @@ Result<net::SettingValues> WithKeyReach(const IndexCall& call, const JsonValue& 
   return changes;
 }
 
-Result<net::SettingValues> MergeSettings(const IndexCall& call, const Result<CatalogRecord>& record,
-                                         const JsonValue& given) {
-  if (!record.ok()) return record.status();
-  const net::IndexSetting before = IndexSettingOf(*record);
+Result<net::SettingValues> MergeSettings(const IndexCall& call, const Index& index,
+                                         const CatalogRecord& record, const JsonValue& given) {
+  const net::IndexSetting before = IndexSettingOf(record);
   net::IndexSetting after = before;
   TRIFECTA_RETURN_IF_ERROR(after.Merge(given));
   Query query;
   TRIFECTA_RETURN_IF_ERROR(ApplyDefaults(after.settings, &query));
-  return WithKeyReach(
-      call, given, ChangesOf(call, *record, call.index, before, after.settings, FieldsOf(*record)));
+  return WithKeyReach(call, given,
+                      ChangesOf(call, record, index, before, after.settings, FieldsOf(record)));
+}
+
+// Gives the primary the numbers that the call's index, its replica, now sorts by.
+Status UpdatePrimary(const IndexCall& call, const Index& primary) {
+  const auto update = [&](const CatalogRecord& record) -> Result<net::SettingValues> {
+    if (!IndexSettingOf(record).ListsReplica(call.index.collection)) return net::SettingValues();
+    return MergeSettings(call, primary, record, {JsonValue::Object()});
+  };
+  const Status changed =
+      call.collections().ChangeBy(primary.collection, update, call.Part()).status();
+  return changed.code() == StatusCode::kCollectionNotFound ? Status::Ok() : changed;
 }
 
 }  // namespace
@@ -87,19 +107,34 @@ Result<net::SettingValues> MergeSettings(const IndexCall& call, const Result<Cat
 Result<std::string> GetSettings(IndexCall& call) {
   const Result<Scope> scope = call.Read(call.index);
   if (!scope.ok()) return scope.status();
-  const std::string_view settings = JsonMember(scope->record.Get(net::kIndexSetting), "settings");
-  return std::string(settings.empty() ? "{}" : settings);
+  const std::string_view setting = scope->record.Get(net::kIndexSetting);
+  const std::string_view settings = JsonMember(setting, "settings"),
+                         primary = JsonMember(setting, "primary");
+  const std::string json(settings.empty() ? "{}" : settings);
+  return primary.empty() ? json : WithMember(json, "primary", primary);
 }
 
 Result<std::string> ChangeSettings(IndexCall& call) {
   const Result<JsonValue> given = call.Json();
-  if (!given.ok()) return given.status();
-  TRIFECTA_RETURN_IF_ERROR(MergeSettings(call, call.Preview(call.index), *given).status());
-  const Result<BulkWindow::Slot> turn = call.AwaitTurn();
+  const Result<CatalogRecord> preview = given.ok() ? call.Preview(call.index) : given.status();
+  if (!preview.ok()) return preview.status();
+  const Result<net::SettingValues> changes = MergeSettings(call, call.index, *preview, *given);
+  const Result<BulkWindow::Slot> turn = changes.ok() ? call.AwaitTurn() : changes.status();
   if (!turn.ok()) return turn.status();
+  net::IndexSetting before = IndexSettingOf(*preview), after = before;
+  // A replica's sort may use a hidden number of the primary.
+  if (const std::optional<Index> primary = PrimaryOf(before))
+    TRIFECTA_RETURN_IF_ERROR(call.Authorize(primary->name, net::Permission::kWrite).status());
+  TRIFECTA_RETURN_IF_ERROR(after.Merge(*given));
+  const bool names_replicas = given->object().contains("replicas");
+  if (names_replicas) TRIFECTA_RETURN_IF_ERROR(AdoptReplicas(call, after).WithContext("replicas"));
   TRIFECTA_RETURN_IF_ERROR(ChangeIndex(call, call.index, [&](const CatalogRecord& record) {
-    return MergeSettings(call, record, *given);
+    before = IndexSettingOf(record);
+    return MergeSettings(call, call.index, record, *given);
   }));
+  if (names_replicas) TRIFECTA_RETURN_IF_ERROR(DropReplicas(call, before, after));
+  if (const std::optional<Index> primary = PrimaryOf(before))
+    TRIFECTA_RETURN_IF_ERROR(UpdatePrimary(call, *primary));
   call.awaits_leases = true;
   return call.Task(kSettingsTask);
 }
@@ -120,7 +155,14 @@ Result<net::SettingValues> SettingsFrom(const IndexCall& call, const CatalogReco
   const Result<std::string> written = net::kFieldsSetting.Parse(OwnFieldsOf(source));
   const bool has_own_fields = !written.ok() || *written != net::kIndexFields;
   if (settings.is_null() && !has_own_fields) return net::SettingValues();
-  if (settings.is_null()) settings = IndexSettingOf(record).settings;
+  const JsonValue kept_settings = IndexSettingOf(record).settings;
+  if (settings.is_null()) settings = kept_settings;
+  // Replicas belong to a name, not to its records.
+  if (auto* const members = std::get_if<JsonValue::Object>(&settings.value_)) {
+    if (!IndexSettingOf(source).Replicas().empty()) members->erase("replicas");
+    if (!IndexSettingOf(record).Replicas().empty())
+      members->insert_or_assign("replicas", kept_settings["replicas"]);
+  }
   if (has_own_fields) {
     const Result<std::string> kept = net::kFieldsSetting.Parse(fields);
     const Result<std::string> both = !written.ok() ? written

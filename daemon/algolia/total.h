@@ -11,7 +11,7 @@
 
 namespace trifecta::daemon::algolia {
 
-// `counted` is CountedResultsOf the page before Distinct::Collect, and `result` is after that.
-HitTotal TotalOf(const Query& query, const SearchResult& result, size_t counted);
+// `result` has passed Distinct::Collect.
+HitTotal TotalOf(const Query& query, const SearchResult& result);
 
 }  // namespace trifecta::daemon::algolia

@@ -4,9 +4,9 @@
 #include <charconv>
 #include <cmath>
 #include <cstdint>
-#include <memory>
 #include <utility>
 
+#include "daemon/api/number_parameters.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon {
@@ -77,18 +77,47 @@ Status CheckTagName(const std::string& value) {
 }
 
 Status AddFacet(const std::string& value, SearchRequest* to) {
-  if (to->count == nullptr) to->count = std::make_shared<storage::CountRequest>();
-  std::vector<std::string>& prefixes = to->count->prefixes;
+  std::vector<std::string>& prefixes = to->Count().prefixes;
   if (std::string prefix = value + '='; std::ranges::count(prefixes, prefix) == 0)
     prefixes.push_back(std::move(prefix));
   return CheckTagName(value);
 }
 
-Status AddTotal(const std::string& value, SearchRequest* to) {
-  if (value != "true")
-    return value == "false" ? Status::Ok() : InvalidArgument("expected true or false");
-  if (to->count == nullptr) to->count = std::make_shared<storage::CountRequest>();
+Status ParseTotal(const net::Request& from, std::string_view name, SearchRequest* to) {
+  const Result<size_t> choice = ChoiceParameter(from, name, {"false", "true"});
+  if (choice.ok() && *choice == 1) to->Count();
+  return choice.status();
+}
+
+// In these three, an empty value is that of a form's unused control.
+
+Status AddRange(const std::string& value, SearchRequest* to) {
+  if (value.empty()) return Status::Ok();
+  Result<storage::NumberRange> range = ParseNumberRange(value);
+  if (!range.ok()) return range.status();
+  const auto same = std::ranges::find_if(to->clauses, [&range](const Clause& one) {
+    return !one.ranges.empty() && one.ranges[0].name == range->name;
+  });
+  (same == to->clauses.end() ? to->clauses.emplace_back(Clause::AnyRange({})) : *same)
+      .ranges.push_back(std::move(*range));
   return Status::Ok();
+}
+
+Status SetSort(const std::string& value, SearchRequest* to) {
+  if (value.empty()) return Status::Ok();
+  if (to->is_sorted()) return InvalidArgument("give it once, as in sort=-released,price");
+  if (std::ranges::any_of(to->clauses, &Clause::lifts))
+    return InvalidArgument("it cannot be combined with near or boost");
+  Result<std::vector<storage::SortName>> names = ParseSortNames(value);
+  if (names.ok()) to->Count().sort.names = std::move(*names);
+  return names.status();
+}
+
+Status AddStats(const std::string& value, SearchRequest* to) {
+  if (value.empty()) return Status::Ok();
+  std::vector<std::string>& names = to->Count().stats;
+  if (std::ranges::count(names, value) == 0) names.push_back(value);
+  return ValidateNumberName(value);
 }
 
 Status SetDistinct(Distinct distinct, SearchRequest* to) {
@@ -128,7 +157,15 @@ constexpr SearchParameter kContextParameters[] = {
     {{"facet", R"({"type":"array","maxItems":16,"items":{"type":"string"}})",
       "Count the matches by the values of the tags with this name."},
      ParseEachValue<AddFacet, kFacetParametersMax>},
-    {{"total", kFlag, "Count the matches."}, ParseEachValue<AddTotal>},
+    {{"total", kFlag, "Count the matches."}, ParseTotal},
+    {{"range", kRepeatedString, "NAME=LOW..HIGH: only items whose number lies in this range."},
+     ParseEachValue<AddRange>},
+    {{"sort", R"({"type":"string","example":"-released,price"})",
+      "Order the counted matches by up to three numbers; a minus descends."},
+     ParseEachValue<SetSort>},
+    {{"stats", R"({"type":"array","maxItems":16,"items":{"type":"string"}})",
+      "The least, the greatest and the sum of this number among the counted matches."},
+     ParseEachValue<AddStats, kStatsParametersMax>},
     {{"distinct", kFlag, "Keep only the best item of each text, ignoring case."},
      ParseEachValue<AddDistinctText>},
     {{"distinct_tag", kString, "Keep only the best item of each value of the tag with this name."},

@@ -1,4 +1,4 @@
-// The parameters of a search that only named collections have: its clauses and facets.
+// The parameters of a search that only named collections have: its clauses, counts and sort.
 #pragma once
 
 #include <span>

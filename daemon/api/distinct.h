@@ -25,7 +25,7 @@ struct Distinct {
   // Collect sets these.
   size_t kept = 0;                            // the results that it has seen
   bool is_complete = false;                   // there are no others
-  size_t counted_read = 0, counted_kept = 0;  // see CountedResults
+  size_t counted_read = 0, counted_kept = 0;  // see CountedResultsOf
   bool has_read_counted = false;              // all of them
   bool needs_more = false;  // it has raised `matches_min`, and the search must be repeated
 

@@ -206,6 +206,9 @@ constexpr Parameter kListParameters[] = {
     {"after", kString, "Continue after this name, the previous page's \"next\"."},
 };
 
+constexpr std::string_view kNumberStats =
+    R"({"type":"object","additionalProperties":)"
+    R"({"type":"object","additionalProperties":{"type":"number"}}})";
 constexpr std::string_view kCollectionName =
     R"({"type":"string","pattern":"^[a-z0-9][a-z0-9_.-]{0,47}$"})";
 constexpr std::string_view kIfNoneMatch =
@@ -241,6 +244,8 @@ std::vector<Property> ItemProperties(std::vector<Property> properties,
         StrCat(member.type == ItemMember::kStrings ? "string[]" : "string", nullable ? "?" : "");
     if (member.type == ItemMember::kJson) type = "Value";
     if (member.type == ItemMember::kLocation) type = "Location";
+    if (member.type == ItemMember::kNumbers)
+      type = R"({"type":"object","nullable":true,"additionalProperties":true})";
     properties.push_back({member.name, type, false});
   }
   properties.insert(properties.end(), after.begin(), after.end());
@@ -312,6 +317,7 @@ std::vector<ObjectSchema> Schemas() {
                  {"values", "Value[]", false}, {"next", "string?", false},
                  {"complete", "boolean", false}, {"missing", "string[]", false},
                  {"facets", kFacetCounts, false}, {"total", "integer", false},
+                 {"stats", kNumberStats, false},
                  {"exhaustive", "boolean", false}}},
     {"Tags", {{"tags", "TagCount[]"}, {"exhaustive", "boolean", false}}},
     {"TagCount", {{"value", "string"}, {"count", "integer"}}},
@@ -392,6 +398,7 @@ std::vector<ObjectSchema> Schemas() {
                        {"page", "integer"}, {"hitsPerPage", "integer"},
                        {"offset", "integer", false}, {"length", "integer", false},
                        {"facets", kFacetCounts, false}, {"exhaustiveFacetsCount", "boolean", false},
+                       {"facets_stats", kNumberStats, false},
                        {"exhaustiveNbHits", "boolean"}, {"processingTimeMS", "integer"},
                        {"index", "string"}, {"query", "string"}, {"params", "string"}}},
     {"AlgoliaFacetHits", {{"facetHits", "AlgoliaFacetHit[]"}, {"exhaustiveFacetsCount", "boolean"},

@@ -56,8 +56,8 @@ Status CheckParameterNames(const net::Request& request, std::span<const std::str
 Status CheckGivenOnce(const net::Request& request, std::span<const std::string_view> known) {
   if (request.query.size() < 2) return Status::Ok();
   for (const std::string_view name : known) {
-    constexpr std::string_view kRepeatable[] = {"tag",    "and_tag", "not_tag",
-                                                "not_id", "boost",   "facet"};
+    constexpr std::string_view kRepeatable[] = {"tag",   "and_tag", "not_tag", "not_id",
+                                                "boost", "facet",   "range",   "stats"};
     if (std::count_if(request.query.begin(), request.query.end(),
                       [name](const auto& one) { return one.first == name; }) > 1 &&
         std::ranges::count(kRepeatable, name) == 0) {

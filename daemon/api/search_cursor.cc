@@ -1,6 +1,7 @@
 #include "daemon/api/search_cursor.h"
 
 #include <array>
+#include <cmath>
 #include <cstddef>
 #include <cstdint>
 
@@ -16,6 +17,50 @@ namespace {
 
 constexpr std::string_view kStrengthLetters = "rnc", kDeclinedPin = "u";
 
+Status InvalidItemCursor(std::string_view text) {
+  return InvalidArgument(
+      StrCat("after=", Shown(text), ": expected the \"next\" value of the previous page"));
+}
+
+// Takes so many numbers off `rest`, each with its colon. Empties it if one exceeds its limit.
+std::array<uint64_t, 4> TakeCursorNumbers(const std::array<uint64_t, 4>& most,
+                                          std::string_view* rest) {
+  std::array<uint64_t, 4> numbers{};
+  for (size_t i = 0; i < numbers.size(); ++i) {
+    const size_t colon = rest->find(':');
+    numbers[i] = ParseDecimal<uint64_t>(rest->substr(0, colon)).value_or(UINT64_MAX);
+    *rest = colon == std::string_view::npos || numbers[i] > most[i] ? "" : rest->substr(colon + 1);
+  }
+  return numbers;
+}
+
+unsigned AttemptMaxOf(const storage::TermQuery& query) {
+  return query.parsed->relevance() == nullptr ? storage::Pattern::kErrorsMax
+                                              : storage::kQueryErrorsMax;
+}
+
+void RepeatAttempt(uint64_t attempt, storage::TermQuery* query) {
+  if (query->typos.automatic) query->typos.allowed = static_cast<unsigned>(attempt);
+  if (query->parsed->relevance() != nullptr) query->tier_max = static_cast<unsigned>(attempt);
+}
+
+// Of the veiled entry `i`, but with all its numbers: a key cannot sort by a hidden one.
+std::string SortedCursor(const SearchResult& result, size_t i) {
+  const auto& terms = std::get<storage::TermQuery>(result.plan.query);
+  const storage::NumberSort& sort = result.plan.count->sort;
+  const storage::Page& page = result.page;
+  const bool is_veiled = i < result.unveiled.size() && !result.unveiled[i].empty();
+  const Value& body = is_veiled ? result.unveiled[i] : page.state(i).value;
+  std::string cursor =
+      StrCat('s', terms.parsed->relevance() == nullptr ? terms.typos.allowed : terms.tier_max, ':',
+             page.counts()->cost, ':', page.state(i).weight, ':', page.grading(i).length);
+  const storage::SortedNumbers numbers = sort.NumbersOf(ItemView({}, body.bytes()).numbers());
+  for (size_t k = 0; k < sort.names.size(); ++k)
+    StrAppend(&cursor, k == 0 ? ':' : ',',
+              numbers[k] == kInfinity ? "inf" : FormatNumber(numbers[k]));
+  return StrCat(cursor, ':', TextOf(page.word(i)));
+}
+
 }  // namespace
 
 std::optional<std::string> FormatCursor(const SearchResult& result, size_t shown) {
@@ -23,6 +68,7 @@ std::optional<std::string> FormatCursor(const SearchResult& result, size_t shown
     return StrCat('p', result.pinning->places[shown - 1] + 1);
   const storage::SearchPlan& plan = result.plan;
   const storage::Page& page = result.page;
+  if (plan.count != nullptr && !plan.count->sort.empty()) return SortedCursor(result, shown - 1);
   const Entry last = page.entry(shown - 1);
   const std::string_view name = TextOf(last.word);
   if (!plan.is_ranked()) return std::string(name);
@@ -63,24 +109,38 @@ Status ParseWordCursor(std::string_view text, bool ranked, storage::Cursor* curs
 Status ParseItemCursor(std::string_view text, storage::TermQuery* query, storage::Cursor* cursor) {
   if (text.empty()) return Status::Ok();
   const bool by_weight = query->parsed->relevance() == nullptr;
-  const std::array<uint64_t, 4> most = {
-      by_weight ? storage::Pattern::kErrorsMax : storage::kQueryErrorsMax, storage::kQueryErrorsMax,
-      by_weight ? kWeightMax : INT64_MAX, kItemTextBytesMax};
-  std::array<uint64_t, 4> numbers{};
   std::string_view rest = by_weight ? text : StrengthOfCursor(text) ? text.substr(1) : "";
-  for (size_t i = 0; i < numbers.size(); ++i) {
-    const size_t colon = rest.find(':');
-    numbers[i] = ParseDecimal<uint64_t>(rest.substr(0, colon)).value_or(UINT64_MAX);
-    rest = colon == std::string_view::npos || numbers[i] > most[i] ? "" : rest.substr(colon + 1);
-  }
-  if (!ValidateItemId(rest).ok()) {
-    return InvalidArgument(
-        StrCat("after=", Shown(text), ": expected the \"next\" value of the previous page"));
-  }
-  if (query->typos.automatic) query->typos.allowed = static_cast<unsigned>(numbers[0]);
-  if (!by_weight) query->tier_max = static_cast<unsigned>(numbers[0]);
+  const std::array<uint64_t, 4> numbers =
+      TakeCursorNumbers({AttemptMaxOf(*query), storage::kQueryErrorsMax,
+                         by_weight ? kWeightMax : INT64_MAX, kItemTextBytesMax},
+                        &rest);
+  if (!ValidateItemId(rest).ok()) return InvalidItemCursor(text);
+  RepeatAttempt(numbers[0], query);
   *cursor = storage::Cursor::At(
       {static_cast<unsigned>(numbers[1]), numbers[2], static_cast<uint32_t>(numbers[3]), rest});
+  return Status::Ok();
+}
+
+Status ParseSortedCursor(std::string_view text, storage::TermQuery* query,
+                         storage::CountRequest* count) {
+  if (text.empty()) return Status::Ok();
+  std::string_view rest = text.starts_with('s') ? text.substr(1) : "";
+  const auto [attempt, cost, weight, length] = TakeCursorNumbers(
+      {AttemptMaxOf(*query), storage::kCostMax, kWeightMax, kItemTextBytesMax}, &rest);
+  storage::SortedPlace place;
+  for (size_t i = 0; i < count->sort.names.size(); ++i) {
+    const size_t end = rest.find(i + 1 < count->sort.names.size() ? ',' : ':');
+    const std::optional<double> number = ParseDecimal<double>(rest.substr(0, end));
+    if (end == std::string_view::npos || !number || std::isnan(*number))
+      return InvalidItemCursor(text);
+    place.numbers[i] = *number;
+    rest.remove_prefix(end + 1);
+  }
+  if (!ValidateItemId(rest).ok()) return InvalidItemCursor(text);
+  RepeatAttempt(attempt, query);
+  place.tie = storage::Cursor::At({0, weight, static_cast<uint32_t>(length), rest});
+  count->cost = static_cast<unsigned>(cost);
+  count->sort.after = std::move(place);
   return Status::Ok();
 }
 

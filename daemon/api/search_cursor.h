@@ -7,6 +7,9 @@
 //                                   With n for r it lists no faint item, and with c only close
 //                                   ones. A u before all that says that the query's pin does not
 //                                   apply.
+//   sATTEMPT:COST:WEIGHT:LENGTH:NUMBERS:ID
+//                                   sorted items. ATTEMPT is TYPOS or MOST, and COST that of the
+//                                   counted matches. NUMBERS are SortedNumbers, between commas.
 //   dCOUNT                          distinct items: the number of earlier results
 #pragma once
 
@@ -25,6 +28,8 @@ std::optional<std::string> FormatCursor(const SearchResult& result, size_t shown
 // Empty text is the start.
 Status ParseWordCursor(std::string_view text, bool ranked, storage::Cursor* cursor);
 Status ParseItemCursor(std::string_view text, storage::TermQuery* query, storage::Cursor* cursor);
+Status ParseSortedCursor(std::string_view text, storage::TermQuery* query,
+                         storage::CountRequest* count);
 
 // RelevanceOptions::strength_min, if the cursor has one.
 std::optional<storage::Strength> StrengthOfCursor(std::string_view text);

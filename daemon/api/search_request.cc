@@ -7,6 +7,7 @@
 
 #include "daemon/api/authorization.h"
 #include "daemon/api/context_parameters.h"
+#include "daemon/api/number_parameters.h"
 #include "daemon/api/search_cursor.h"
 #include "daemon/api/veiled_result.h"
 #include "storage/base/text.h"
@@ -132,10 +133,11 @@ Status CompileForWords(const SearchRequest& request, storage::SearchPlan* plan) 
     return {StatusCode::kWrongCollectionType,
             "tag: this collection has words, and words have no tags"};
   }
-  if (!request.clauses.empty() || (request.count != nullptr && !request.count->prefixes.empty()))
+  if (!request.clauses.empty() || !request.signed_ranges.empty() ||
+      (request.count != nullptr && !request.count->is_mere_total()))
     return InvalidArgument(
-        "near, within, boost, and_tag, not_tag, not_id and facet apply to items, and this "
-        "collection has words");
+        "near, within, boost, and_tag, not_tag, not_id, facet, range, sort and stats apply to "
+        "items, and this collection has words");
   if (request.count != nullptr && (!request.is_ranked() || request.after_is_word))
     return InvalidArgument("total: it needs ranked order; omit order, or use the route count");
   TRIFECTA_RETURN_IF_ERROR(request.as_prefix);
@@ -190,6 +192,20 @@ void AddPins(const storage::Pins::Found& pin, size_t passed, bool is_declined,
   plan->pins = std::move(pins);
 }
 
+// A copy, which counts as many matches as the cluster's protocol allows. `given` may be null.
+std::shared_ptr<storage::CountRequest> WithAllMatches(
+    const std::shared_ptr<storage::CountRequest>& given, const Scope& scope) {
+  using storage::CountRequest;
+  if (given == nullptr || given->value_text) return given;
+  auto count = std::make_shared<CountRequest>(*given);
+  if (scope.protocol >= net::kNumbersProtocol) {
+    count->matches_max = CountRequest::kAllMatches;
+  } else if (count->prefixes.empty()) {  // older nodes would also count the tags of all matches
+    count->matches_max = CountRequest::kManyMatches;
+  }
+  return count;
+}
+
 Status CompileForItems(const SearchRequest& request, const Scope& scope,
                        storage::SearchPlan* plan) {
   TRIFECTA_RETURN_IF_ERROR(CheckKeyIsCertain(request.key_doubt, scope));
@@ -197,6 +213,7 @@ Status CompileForItems(const SearchRequest& request, const Scope& scope,
   if (request.veil.refuses_locations() &&
       std::ranges::any_of(request.clauses, &storage::Clause::has_center))
     return {StatusCode::kPermissionDenied, "this collection hides its locations from search keys"};
+  TRIFECTA_RETURN_IF_ERROR(CheckNumbersOf(request, scope));
   const Distinct& distinct = request.distinct;
   if (distinct.source == Distinct::kTag && request.has_key && request.veil.HidesTag(distinct.name))
     return {StatusCode::kPermissionDenied, "this collection hides that tag from search keys"};
@@ -207,6 +224,7 @@ Status CompileForItems(const SearchRequest& request, const Scope& scope,
   const bool is_pin_declined = TakeDeclinedPin(&after);
   // The key's filters are separate from the request's, which can therefore only narrow them.
   std::vector<storage::Clause> clauses = request.clauses;
+  clauses.insert(clauses.end(), request.signed_ranges.begin(), request.signed_ranges.end());
   storage::AppendTagClauses(request.key_tags, &clauses);
   storage::AppendTagClauses(request.tags, &clauses);
   AddVeilClauses(request, &clauses);
@@ -230,18 +248,17 @@ Status CompileForItems(const SearchRequest& request, const Scope& scope,
     if (terms.parsed->relevance_terms() > (terms.parsed->relevance_options().is_wide() ? 1 : 0))
       terms.tier_max = storage::TierOf(0);
   }
-  const std::optional<size_t> passed = has_relevance ? ParsePinCursor(after) : std::nullopt;
-  if (!passed) TRIFECTA_RETURN_IF_ERROR(ParseItemCursor(after, &terms, &plan->after));
-  if (has_relevance && request.uses_pins && scope.pins() != nullptr)
-    AddPins(scope.pins()->For(request.text), passed.value_or(0), is_pin_declined, plan);
-  // Nodes of an earlier protocol would also count the tags of all matches.
-  if (const auto& count = request.count;
-      count != nullptr && !count->value_text &&
-      (count->prefixes.empty() || scope.protocol >= net::kDetailsProtocol)) {
-    const auto all = std::make_shared<storage::CountRequest>(*count);
-    all->matches_max = storage::CountRequest::kMatchesMax;
-    plan->count = all;
+  std::shared_ptr<storage::CountRequest> count = WithAllMatches(request.count, scope);
+  if (request.is_sorted()) {
+    count->sort.limit = std::exchange(plan->limit, 1);
+    TRIFECTA_RETURN_IF_ERROR(ParseSortedCursor(distinct ? "" : request.after, &terms, count.get()));
+  } else {
+    const std::optional<size_t> passed = has_relevance ? ParsePinCursor(after) : std::nullopt;
+    if (!passed) TRIFECTA_RETURN_IF_ERROR(ParseItemCursor(after, &terms, &plan->after));
+    if (has_relevance && request.uses_pins && scope.pins() != nullptr)
+      AddPins(scope.pins()->For(request.text), passed.value_or(0), is_pin_declined, plan);
   }
+  plan->count = std::move(count);
   plan->query = std::move(terms);
   plan->values = true;
   return Status::Ok();
@@ -283,7 +300,7 @@ void CompleteTags(std::string prefix, std::string text, size_t limit, SearchRequ
   using storage::CountRequest;
   // Without a text to match, the index alone decides, at a few nanoseconds for each item.
   const size_t matches =
-      search->text.empty() ? CountRequest::kMatchesMax : CountRequest::kUsualMatches;
+      search->text.empty() ? CountRequest::kManyMatches : CountRequest::kUsualMatches;
   search->count = std::make_shared<CountRequest>(
       CountRequest{{std::move(prefix)}, matches, limit, std::move(text)});
   search->format = {.limit = 1};

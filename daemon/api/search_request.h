@@ -18,7 +18,7 @@
 
 namespace trifecta::daemon {
 
-inline constexpr size_t kTagParametersMax = 32, kFacetParametersMax = 16;
+inline constexpr size_t kTagParametersMax = 32, kFacetParametersMax = 16, kStatsParametersMax = 16;
 
 // What a response contains.
 struct SearchFormat {
@@ -44,7 +44,10 @@ struct SearchRequest {
   bool may_be_logged = true;
   std::string visitor;
   std::vector<std::string> tags, key_tags;
-  std::vector<storage::Clause> clauses;            // beyond those
+  std::vector<storage::Clause> clauses;  // beyond those
+  // These two are the owner's choice, so they may use a hidden number.
+  std::vector<storage::Clause> signed_ranges{};
+  bool has_owners_sort = false;
   std::shared_ptr<storage::CountRequest> count{};  // may be null
   std::shared_ptr<storage::WorkBudget> budget{};   // may be null
   SearchFormat format;
@@ -59,6 +62,11 @@ struct SearchRequest {
     veil = {scope.record.mapping(), has_key, scope.record.provenance()};
     fields = veil.hides_any() ? scope.record.mapping().Parse() : nullptr;
   }
+  storage::CountRequest& Count() {
+    if (count == nullptr) count = std::make_shared<storage::CountRequest>();
+    return *count;
+  }
+  bool is_sorted() const { return count != nullptr && !count->sort.empty(); }
   bool is_ranked() const {
     return order.value_or(storage::Order::kRanked) == storage::Order::kRanked;
   }

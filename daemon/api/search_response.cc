@@ -176,8 +176,11 @@ void AppendCounts(const storage::CountRequest& request, const storage::MatchCoun
     AppendJsonString(body, NameOfTag(prefix));
     AppendValueCounts(counts.WithPrefix(prefix), &body->append(":"));
   }
-  StrAppend(body, request.prefixes.empty() ? "" : "}", R"(,"total":)", counts.total,
-            R"(,"exhaustive":)", counts.exhaustive ? "true" : "false");
+  if (!request.prefixes.empty()) body->push_back('}');
+  if (!request.stats.empty())
+    AppendNumberStats(request, counts, false, &body->append(R"(,"stats":)"));
+  StrAppend(body, R"(,"total":)", counts.total, R"(,"exhaustive":)",
+            counts.is_exhaustive() ? "true" : "false");
 }
 
 std::string CompletedTagsJson(const storage::MatchCounts& counts) {
@@ -186,7 +189,7 @@ std::string CompletedTagsJson(const storage::MatchCounts& counts) {
   for (const storage::TagCount& tag : counts.tags)
     json.BeginObject().Key("value").String(tag.value()).Key("count").Number(tag.count).EndObject();
   json.EndArray();
-  if (!counts.exhaustive) json.Key("exhaustive").Bool(false);
+  if (!counts.is_exhaustive()) json.Key("exhaustive").Bool(false);
   return json.EndObject().Take();
 }
 
@@ -246,6 +249,23 @@ void AppendValueCounts(std::span<const storage::TagCount> tags, std::string* bod
     if (&tag != tags.data()) body->push_back(',');
     AppendJsonString(body, tag.value());
     StrAppend(body, ':', tag.count);
+  }
+  body->push_back('}');
+}
+
+void AppendNumberStats(const storage::CountRequest& request, const storage::MatchCounts& counts,
+                       bool has_mean, std::string* body) {
+  body->push_back('{');
+  for (size_t i = 0; i < std::min(request.stats.size(), counts.stats.size()); ++i) {
+    const NumberStats& stats = counts.stats[i];
+    if (stats.count == 0) continue;
+    if (body->back() != '{') body->push_back(',');
+    AppendJsonString(body, request.stats[i]);
+    StrAppend(body, R"(:{"min":)", FormatNumber(stats.span.least), R"(,"max":)",
+              FormatNumber(stats.span.greatest), R"(,"sum":)", FormatNumber(stats.finite_sum()));
+    const double mean = stats.finite_sum() / static_cast<double>(stats.count);
+    has_mean ? StrAppend(body, R"(,"avg":)", FormatNumber(mean), '}')
+             : StrAppend(body, R"(,"count":)", stats.count, '}');
   }
   body->push_back('}');
 }

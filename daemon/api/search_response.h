@@ -40,5 +40,8 @@ Status WriteSearchResult(const SearchRequest& request, const SearchResult& resul
 
 // Appends {VALUE:COUNT,...}.
 void AppendValueCounts(std::span<const storage::TagCount> tags, std::string* body);
+// Appends {NAME:{"min":...},...}, with "avg" in place of "count" if it `has_mean`.
+void AppendNumberStats(const storage::CountRequest& request, const storage::MatchCounts& counts,
+                       bool has_mean, std::string* body);
 
 }  // namespace trifecta::daemon

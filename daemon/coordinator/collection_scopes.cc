@@ -39,7 +39,7 @@ Result<Scope> Collections::ScopeOf(const CollectionRef& collection, Access acces
     TRIFECTA_RETURN_IF_ERROR(CheckOnQuorum(record));
   }
   if (access >= Access::kChangeWords)
-    TRIFECTA_RETURN_IF_ERROR(CheckUnsealed(collection.name, record));
+    TRIFECTA_RETURN_IF_ERROR(CheckTakesEntries(collection.name, record));
   constexpr Option kRanking = replication::OptionOf(net::SettingNamed("ranking"));
   Scope scope{collection.name,
               LeadOfWords(collection.name, generation),

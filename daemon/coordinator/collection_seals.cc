@@ -39,6 +39,17 @@ Status Collections::CheckUnsealed(std::string_view name, const CatalogRecord& re
       .WithNothingDone();
 }
 
+Status Collections::CheckTakesEntries(std::string_view name, const CatalogRecord& record) {
+  const std::string_view setting = record.Get(net::kIndexSetting);
+  const std::string primary = setting.empty() ? "" : net::IndexSetting::Of(setting)->primary;
+  if (primary.empty()) return CheckUnsealed(name, record);
+  return InvalidArgument(StrCat("the index '", name,
+                                "' is a replica, and has no records of its own; "
+                                "use its primary '",
+                                primary, '\''))
+      .WithNothingDone();
+}
+
 OnWritten Collections::UnlessSealed(const Scope& scope, const CallOptions& options,
                                     OnWritten done) {
   if (!scope.record.has_items()) return done;

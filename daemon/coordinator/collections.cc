@@ -185,7 +185,10 @@ Result<CatalogRecord> Collections::Establish(const std::string& name,
 Status Collections::CheckCanChange(const std::string& name, const CatalogRecord& record,
                                    bool needs_items) {
   const CollectionType type = needs_items ? CollectionType::kItems : record.settings.type;
-  return ScopeOf({name, {}, type}, Access::kChangeWords, {record}, net::kProtocolVersion).status();
+  TRIFECTA_RETURN_IF_ERROR(
+      ScopeOf({name, {}, type}, Access::kReadWords, {record}, net::kProtocolVersion).status());
+  TRIFECTA_RETURN_IF_ERROR(CheckOnQuorum(record));
+  return CheckUnsealed(name, record);
 }
 
 Result<net::SettingValues> Collections::ValuesOf(const std::string& name,

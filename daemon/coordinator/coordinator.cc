@@ -37,9 +37,13 @@ Status CheckTagLengths(const CoordinatorParts& parts, const auto& tags) {
 }
 
 Status CheckPeersAccept(const CoordinatorParts& parts, const storage::SearchPlan& plan) {
+  const auto* const items = std::get_if<storage::TermQuery>(&plan.query);
+  if ((plan.count != nullptr && plan.count->has_numbers()) ||
+      (items != nullptr && items->parsed->clauses().ranges() > 0))
+    return parts.gate->view()->CheckProtocol(net::kNumbersProtocol,
+                                             "ranges, sorting and statistics");
   if (plan.count != nullptr)
     return parts.gate->view()->CheckProtocol(net::kContextProtocol, "counts of tags");
-  const auto* const items = std::get_if<storage::TermQuery>(&plan.query);
   if (items == nullptr) return Status::Ok();
   const storage::Clauses& clauses = items->parsed->clauses();
   if (!clauses.only_require_tags())

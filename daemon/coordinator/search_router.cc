@@ -1,6 +1,7 @@
 #include "daemon/coordinator/search_router.h"
 
 #include <algorithm>
+#include <cassert>
 #include <exception>
 #include <optional>
 #include <utility>
@@ -33,6 +34,20 @@ bool KeepLeadingReplicas(const replication::ClusterView& view, const storage::Se
   if (foreign == partitions->begin() || foreign == partitions->end()) return false;
   partitions->erase(foreign, partitions->end());
   return true;
+}
+
+// Replaces the page by the sorted one among its counts.
+Status TakeSortedPage(const storage::SearchPlan& plan, storage::Page* page) {
+  assert(plan.pins == nullptr);
+  if (!page->counts()->is_total_exact()) {
+    return {StatusCode::kUnavailable,
+            "cannot sort: a replica is unavailable, or too far behind to count all matches; retry "
+            "later, or search without a sort"};
+  }
+  const auto counts = std::make_shared<storage::MatchCounts>(*page->counts());
+  *page = std::move(counts->sorted);
+  page->set_counts(counts);
+  return storage::GradePage(plan, page->size(), page);
 }
 
 }  // namespace
@@ -239,7 +254,7 @@ void SearchRouter::OnSetsSearched(const PendingPtr& search) {
   if (!status.ok()) return OnSilence(search, status);
   if (!sets.is_covered()) return Resume(search, &SearchRouter::Merge);
   const auto& count = search->plan.count;
-  const bool is_quick = sets.own_share().empty() && (count == nullptr || count->prefixes.empty());
+  const bool is_quick = sets.own_share().empty() && (count == nullptr || count->is_mere_total());
   is_quick ? ConcludeSets(search) : Resume(search, &SearchRouter::ConcludeSets);
 }
 
@@ -276,9 +291,9 @@ void SearchRouter::Count(const PendingPtr& search) {
   const bool is_first = result.plan.after.empty();
   const auto known = std::make_shared<storage::MatchCounts>(
       is_first ? storage::CountPage(result.plan, result.page) : storage::MatchCounts());
-  known->exhaustive &= is_first && result.missing.empty();
+  if (!is_first || !result.missing.empty()) known->Limit(storage::MatchCounts::kNothing);
   result.page.set_counts(known);
-  if (known->exhaustive || !result.missing.empty()) return Finish(search);
+  if (known->is_total_exact() || !result.missing.empty()) return Finish(search);
 
   storage::SearchPlan plan = result.plan.After({}, result.plan.limit);
   auto count = std::make_shared<storage::CountRequest>(*plan.count);
@@ -315,7 +330,7 @@ void SearchRouter::ConcludeCount(const PendingPtr& search) {
     return Count(search);
   }
   // Mostly the ring has just changed. A merge follows such changes, and so prepares another count.
-  if (counts == nullptr && !search->plan.count->prefixes.empty() &&
+  if (counts == nullptr && !search->plan.count->is_mere_total() &&
       (search->sets == nullptr || search->sets->status().ok()) && search->recounts_left-- > 0)
     return Merge(search);
   // A completion has no other result than its counts.
@@ -325,7 +340,8 @@ void SearchRouter::ConcludeCount(const PendingPtr& search) {
                          "cannot count tags: a replica is unavailable or being rebuilt; retry "
                          "later, or on another node"});
   }
-  if (counts != nullptr && (is_completion || counts->total >= page.counts()->total))
+  if (counts != nullptr &&
+      (is_completion || !search->plan.count->sort.empty() || counts->total >= page.counts()->total))
     page.set_counts(std::move(counts));
   Finish(search);
 }
@@ -382,7 +398,8 @@ void SearchRouter::OnSettled(const PendingPtr& search) {
   // Highlighting a page of long items can take seconds.
   constexpr size_t kSmallPageBytes = 16 << 10;
   const storage::Page& page = search->result.page;
-  size_t bytes = 0;
+  size_t bytes =
+      page.counts() == nullptr || page.counts()->sorted.empty() ? 0 : page.counts()->bytes();
   for (size_t i = 0; i < page.size(); ++i) bytes += page.state(i).value.size();
   bytes <= kSmallPageBytes ? Finish(search) : Resume(search, &SearchRouter::Finish);
 }
@@ -400,6 +417,10 @@ void SearchRouter::Finish(const PendingPtr& search) {
     return Fail(search, graded);
   if (search->plan.count != nullptr && page.counts() == nullptr)
     return Resume(search, &SearchRouter::Count);
+  if (search->plan.count != nullptr && !search->plan.count->sort.empty()) {
+    if (const Status sorted = TakeSortedPage(search->result.plan, &page); !sorted.ok())
+      return Fail(search, sorted);
+  }
   if (const auto& pins = search->plan.pins; pins != nullptr && pins->AppliesTo(page)) {
     if (search->pinned.empty()) return FetchPinned(search);
     const uint64_t now = parts_.cluster_time->WallMilliseconds();

@@ -93,6 +93,7 @@ class FieldReader {
   uint8_t Flags(uint8_t known);
   bool Bool() { return Flags(1) != 0; }
   uint64_t Fixed64() { return from_.Fixed<uint64_t>(); }
+  double Real() { return from_.Fixed<double>(); }
   uint64_t Varint() { return from_.Varint(); }
   // At most `most`; 0 when it is not.
   uint64_t Number(uint64_t most, const char* what);

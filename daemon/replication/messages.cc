@@ -1,6 +1,7 @@
 #include "daemon/replication/messages.h"
 
 #include <algorithm>
+#include <cmath>
 
 #include "daemon/replication/message_fields.h"
 #include "storage/base/key.h"
@@ -74,17 +75,22 @@ std::vector<storage::Clause> ReadClauses(FieldReader* from, bool with_kinds) {
   using storage::Clause;
   std::vector<Clause> clauses(from->Count(storage::kQueryTagsMax, 1, "too many tags"),
                               Clause::AnyTag({}));
-  size_t strings_left = storage::kQueryTagsMax;
+  size_t strings_left = storage::kQueryTagsMax, ranges_left = storage::kQueryRangesMax;
   for (Clause& clause : clauses) {
     if (with_kinds)
-      clause.kind = static_cast<Clause::Kind>(
-          from->Number(Clause::kNoTagInAnyCase, "unknown kind of clause"));
+      clause.kind =
+          static_cast<Clause::Kind>(from->Number(Clause::kAnyRange, "unknown kind of clause"));
     clause.strings.resize(from->Count(strings_left, 1, "too many tags"));
     strings_left -= clause.strings.size();
     for (std::string& string : clause.strings)
       string = clause.kind == Clause::kNoId ? from->Text(kWordBytesMax)
                                             : from->Bytes(kTagBytesMax, "a tag is too long");
     if (clause.kind == Clause::kBoost) clause.factor = storage::NumberOfLog(from->Varint());
+    if (clause.kind == Clause::kAnyRange)
+      clause.ranges.resize(from->Count(ranges_left, 1, "too many ranges"));
+    ranges_left -= clause.ranges.size();
+    for (storage::NumberRange& range : clause.ranges)
+      range = {std::string(from->Text(kNumberNameBytesMax)), from->Real(), from->Real()};
     if (!clause.has_center()) continue;
     const std::optional<Location> center = Location::Decode(from->Raw(Location::kBytes));
     if (!center) from->Fail("invalid location");
@@ -152,17 +158,42 @@ storage::SearchPlan ReadPlan(FieldReader* from) {
   return plan;
 }
 
+storage::NumberSort ReadNumberSort(FieldReader* from) {
+  storage::NumberSort sort;
+  sort.names.resize(from->Count(storage::kSortNamesMax, 2, "too many names to sort by"));
+  for (storage::SortName& one : sort.names)
+    one = {std::string(from->Text(kNumberNameBytesMax)), from->Bool()};
+  if (sort.empty()) return sort;
+  sort.limit = from->Number(kPageEntriesMax, "the limit is too high");
+  if (sort.limit == 0) from->Fail("the limit is 0");
+  const std::string_view id = from->Text(kWordBytesMax);
+  if (id.empty()) return sort;
+  sort.after.emplace().tie = storage::Cursor::At(
+      {0, from->Number(kWeightMax, "a weight is too high"),
+       static_cast<uint32_t>(from->Number(kItemTextBytesMax, "a text is too long")), id});
+  for (size_t i = 0; i < sort.names.size(); ++i) {
+    if (std::isnan(sort.after->numbers[i] = from->Real())) from->Fail("invalid cursor");
+  }
+  return sort;
+}
+
 std::shared_ptr<const storage::CountRequest> ReadCountRequest(FieldReader* from) {
   using storage::CountRequest;
   auto count = std::make_shared<CountRequest>();
   count->prefixes.resize(from->Count(CountRequest::kPrefixesMax, 1, "too many names of tags"));
   for (std::string& prefix : count->prefixes)
     prefix = from->Bytes(kTagBytesMax + 1, "the name of a tag is too long");
-  count->matches_max = from->Number(CountRequest::kMatchesMax, "too many matches to count");
+  count->matches_max = from->Number(CountRequest::kAllMatches, "too many matches to count");
   count->values_max = from->Number(CountRequest::kValuesMax, "too many values to count");
   if (const uint64_t cost = from->Number(storage::kCostMax + 1, "a cost is too high"); cost > 0)
     count->cost = static_cast<unsigned>(cost - 1);
-  if (from->Bool()) count->value_text = from->Text(kWordBytesMax);
+  const uint8_t parts = from->Flags(CountRequest::kHasValueText | CountRequest::kHasNumbers);
+  if ((parts & CountRequest::kHasValueText) != 0) count->value_text = from->Text(kWordBytesMax);
+  if ((parts & CountRequest::kHasNumbers) == 0) return count;
+  count->stats.resize(from->Count(CountRequest::kStatsMax, 1, "too many statistics"));
+  for (std::string& name : count->stats) name = from->Text(kNumberNameBytesMax);
+  count->sort = ReadNumberSort(from);
+  if (!count->has_numbers()) from->Fail("a count names no numbers");
   return count;
 }
 

@@ -1,6 +1,7 @@
 // The replies of messages.h.
 
 #include <algorithm>
+#include <cmath>
 #include <memory>
 
 #include "daemon/replication/message_fields.h"
@@ -82,34 +83,56 @@ EntryOutcome ReadOutcome(FieldReader* from, OutcomeContext* context) {
 }
 
 void PutMatchCounts(std::string* to, const storage::MatchCounts* counts) {
-  PutFixed(to, static_cast<uint8_t>(counts != nullptr));
+  const bool has_numbers = counts != nullptr && !(counts->stats.empty() && counts->sorted.empty());
+  PutFixed(to, static_cast<uint8_t>(counts == nullptr ? 0 : has_numbers ? 2 : 1));
   if (counts == nullptr) return;
   PutFixed(to, static_cast<uint8_t>(counts->cost));
   PutVarint(to, counts->total);
-  PutFixed(to, static_cast<uint8_t>(counts->exhaustive ? 1 : counts->has_exact_total ? 2 : 0));
+  PutFixed(to, static_cast<uint8_t>(counts->exact));
   PutVarint(to, counts->tags.size());
   for (const auto& [tag, count] : counts->tags) {
     PutBytes(to, tag);
     PutVarint(to, count);
   }
+  if (!has_numbers) return;
+  PutVarint(to, counts->stats.size());
+  for (const NumberStats& one : counts->stats) {
+    PutVarint(to, one.count);
+    if (one.count == 0) continue;
+    for (const double number : {one.span.least, one.span.greatest, one.sum}) PutFixed(to, number);
+  }
+  PutPage(to, counts->sorted);
+}
+
+NumberStats ReadNumberStats(FieldReader* from, uint64_t total) {
+  const uint64_t count = from->Number(total, "a count exceeds the total");
+  if (count == 0) return {};
+  const NumberStats stats{{from->Real(), from->Real()}, from->Real(), count};
+  if (!std::isfinite(stats.span.least) || !std::isfinite(stats.span.greatest) || stats.span.empty())
+    from->Fail("invalid statistics");
+  return stats;
 }
 
 std::shared_ptr<const storage::MatchCounts> ReadMatchCounts(FieldReader* from) {
   using storage::CountRequest;
-  if (!from->Bool()) return nullptr;
+  const uint64_t form = from->Number(2, "unknown form of counts");
+  if (form == 0) return nullptr;
   auto counts = std::make_shared<storage::MatchCounts>();
   counts->cost = from->Byte();
-  counts->total = from->Number(CountRequest::kMatchesMax, "a total is too high");
-  const uint8_t exactness = from->Byte();
-  if (exactness > 2) from->Fail("invalid exactness of counts");
-  counts->exhaustive = exactness == 1;
-  counts->has_exact_total = exactness == 2;
+  counts->total = from->Number(CountRequest::kAllMatches, "a total is too high");
+  counts->exact = static_cast<storage::MatchCounts::Exact>(
+      from->Number(storage::MatchCounts::kAllButTags, "invalid exactness of counts"));
   counts->tags.resize(from->Count(CountRequest::kValuesMax, 3, "too many tags"));
   for (auto& [tag, count] : counts->tags) {
     tag = from->Bytes(kTagBytesMax, "a tag is too long");
     if (!ValidateTag(tag).ok()) from->Fail("invalid tag");
     count = from->Number(counts->total, "a count exceeds the total");
   }
+  if (form == 1) return counts;
+  counts->stats.resize(from->Count(CountRequest::kStatsMax, 1, "too many statistics"));
+  for (NumberStats& one : counts->stats) one = ReadNumberStats(from, counts->total);
+  ReadPage(from, &counts->sorted);
+  if (counts->stats.empty() && counts->sorted.empty()) from->Fail("the counts have no numbers");
   return counts;
 }
 

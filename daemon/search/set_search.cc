@@ -181,6 +181,7 @@ bool SetSearch::Take(std::span<const uint32_t> partitions, SearchReply reply) {
 std::shared_ptr<const storage::MatchCounts> SetSearch::TakeCounts() {
   if (request_.plan.count == nullptr || counted_ < partitions_) return nullptr;
   counts_.Trim(request_.plan.count->values_max);
+  if (!counts_.sorted.empty()) request_.plan.count->sort.Select(&counts_.sorted);
   return std::make_shared<storage::MatchCounts>(std::move(counts_));
 }
 

@@ -1,11 +1,14 @@
 #include "net/api/algolia_setting.h"
 
 #include <algorithm>
+#include <iterator>
+#include <span>
 #include <utility>
 #include <variant>
 
 #include "net/api/algolia_name.h"
 #include "storage/base/ascii.h"
+#include "storage/base/item_members.h"
 #include "storage/base/text.h"
 #include "storage/record/fields_setting.h"
 
@@ -14,21 +17,23 @@ namespace {
 
 using Paths = std::vector<std::string>;
 
-constexpr std::string_view kSearchedName = "searchableAttributes";
+constexpr std::string_view kSearchedName = "searchableAttributes",
+                           kNumericName = "numericAttributesForFiltering";
 
 // "a" for "afterDistinct(searchable(a))".
 std::string WithoutModifiers(std::string_view attribute) {
-  for (const std::string_view modifier : {"afterDistinct(", "searchable(", "filterOnly(",
-                                          "unordered(", "ordered(", "asc(", "desc("}) {
+  for (const std::string_view modifier :
+       {"afterDistinct(", "searchable(", "filterOnly(", "equalOnly(", "virtual(", "unordered(",
+        "ordered(", "asc(", "desc("}) {
     if (attribute.starts_with(modifier) && attribute.ends_with(')'))
       attribute = attribute.substr(modifier.size(), attribute.size() - modifier.size() - 1);
   }
   return std::string(Trim(attribute));
 }
 
-Paths SearchedPathsOf(const JsonValue& list) {
+Paths SearchedPathsOf(const IndexSetting& index) {
   Paths paths;
-  for (const std::string& peers : NamesInSetting(list)) {
+  for (const std::string& peers : NamesInSetting(index.settings[kSearchedName])) {
     // The modifier may enclose all of them, or each.
     const bool encloses_all = peers.find(')') == peers.size() - 1;
     for (const auto& one : SplitAtCommas(encloses_all ? WithoutModifiers(peers) : peers))
@@ -37,47 +42,91 @@ Paths SearchedPathsOf(const JsonValue& list) {
   return paths.empty() ? Paths{"*"} : paths;
 }
 
-Paths OrderKeysOf(const JsonValue& list) {
-  Paths keys = NamesInSetting(list);
-  keys.resize(std::min(keys.size(), kOrderKeysMax));
-  for (std::string& key : keys) key = (key.starts_with("desc(") ? "-" : "") + WithoutModifiers(key);
-  return keys;
-}
-
-Paths FacetPathsOf(const JsonValue& list) {
-  Paths paths = NamesInSetting(list);
-  std::ranges::transform(paths, paths.begin(), WithoutModifiers);
-  std::erase(paths, "_tags");  // every index has these
-  return paths;
-}
-
-struct FieldsPart {
-  std::string_view setting, member;
-  Paths (*paths_of)(const JsonValue& list);
-  bool is_shared;  // the member may have further paths, which stay
-};
-
-constexpr FieldsPart kFieldsParts[] = {
-    {kSearchedName, "search", SearchedPathsOf, false},
-    {"customRanking", "order", OrderKeysOf, false},
-    {"attributesForFaceting", "tags", FacetPathsOf, true},
-    {"attributesForFaceting", "exact", FacetPathsOf, true},
-    {"unretrievableAttributes", "hidden", NamesInSetting, true},
-};
-
 bool IsSortKey(std::string_view key) {
   return (key.starts_with("asc(") || key.starts_with("desc(")) && key.ends_with(')');
 }
 
+// "-a" for "desc(a)", and nothing for "typo".
+Paths SortKeysAmong(std::span<const std::string> criteria) {
+  Paths keys;
+  for (const std::string& key : criteria) {
+    if (IsSortKey(key))
+      keys.push_back((key.starts_with("desc(") ? "-" : "") + WithoutModifiers(key));
+  }
+  return keys;
+}
+
+struct RankingKeys {
+  Paths sort;  // those that precede the criteria of the text
+  Paths ties;  // the later ones, and those of customRanking
+};
+
+RankingKeys RankingKeysOf(const IndexSetting& index) {
+  constexpr std::string_view kTextCriteria[] = {"attribute", "proximity", "exact"};
+  Paths ranking = NamesInSetting(index.settings["ranking"]);
+  const auto first = std::ranges::find_first_of(ranking, kTextCriteria) - ranking.begin();
+  std::ranges::move(NamesInSetting(index.settings["customRanking"]), std::back_inserter(ranking));
+  return {SortKeysAmong(std::span(ranking).first(first)),
+          SortKeysAmong(std::span(ranking).subspan(first))};
+}
+
+Paths OrderKeysOf(const IndexSetting& index) {
+  Paths keys = RankingKeysOf(index).ties;
+  keys.resize(std::min(keys.size(), kOrderKeysMax));
+  return keys;
+}
+
+Paths AttributesIn(const JsonValue& list) {
+  Paths paths = NamesInSetting(list);
+  std::ranges::transform(paths, paths.begin(), WithoutModifiers);
+  return paths;
+}
+
+Paths FacetPathsOf(const IndexSetting& index) {
+  Paths paths = AttributesIn(index.settings["attributesForFaceting"]);
+  std::erase(paths, "_tags");  // every index has these
+  return paths;
+}
+
+Paths HiddenPathsOf(const IndexSetting& index) {
+  return NamesInSetting(index.settings["unretrievableAttributes"]);
+}
+
+// An item has room for few, so the facets come last: most of them are texts.
+Paths NumberPathsOf(const IndexSetting& index) {
+  auto [paths, ties] = RankingKeysOf(index);
+  std::ranges::move(ties, std::back_inserter(paths));
+  for (std::string& path : paths) path.erase(0, path.starts_with('-') ? 1 : 0);
+  paths.insert(paths.begin(), index.sorted.begin(), index.sorted.end());
+  std::ranges::move(AttributesIn(index.settings[kNumericName]), std::back_inserter(paths));
+  std::ranges::move(FacetPathsOf(index), std::back_inserter(paths));
+  std::erase_if(paths, [](const std::string& path) { return !ValidateNumberName(path).ok(); });
+  return paths;
+}
+
+struct FieldsPart {
+  std::string_view member;
+  Paths (*paths_of)(const IndexSetting& index);
+  bool is_shared;  // the member may have further paths, which stay
+};
+
+constexpr FieldsPart kFieldsParts[] = {
+    {"search", SearchedPathsOf, false}, {"order", OrderKeysOf, false},
+    {"tags", FacetPathsOf, true},       {"exact", FacetPathsOf, true},
+    {"hidden", HiddenPathsOf, true},    {kNumbersMember.name, NumberPathsOf, true},
+};
+
+constexpr std::string_view kListSettings[] = {kSearchedName, "customRanking",
+                                              "attributesForFaceting", "unretrievableAttributes"};
+
 Status CheckSetting(std::string_view name, const JsonValue& value) {
   const Paths strings = NamesInSetting(value);
-  if ((name == "replicas" || name == "slaves") && !strings.empty())
-    return InvalidArgument("replicas are not supported; write to one index for each order");
-  if (name == "ranking" && std::ranges::any_of(strings, IsSortKey))
-    return InvalidArgument("sorting by an attribute is not supported; customRanking breaks ties");
+  if (name == "slaves" && !strings.empty()) return InvalidArgument("its name is replicas now");
+  for (const std::string& replica : name == "replicas" ? AttributesIn(value) : Paths())
+    TRIFECTA_RETURN_IF_ERROR(CollectionOfIndex(replica).status());
   if (name == "attributeForDistinct" && !std::holds_alternative<std::string>(value.value_))
     return InvalidArgument("expected the name of an attribute");
-  if (std::ranges::count(kFieldsParts, name, &FieldsPart::setting) == 0) return Status::Ok();
+  if (std::ranges::count(kListSettings, name) == 0) return Status::Ok();
   if (!std::holds_alternative<JsonValue::Array>(value.value_) ||
       strings.size() != value.array().size())
     return InvalidArgument("expected a list of attributes");
@@ -98,7 +147,8 @@ std::shared_ptr<const IndexSetting> IndexSetting::Of(std::string_view text) {
     const Result<JsonValue> json = ParseJson(last_text = text);
     last = std::make_shared<const IndexSetting>(
         json.ok() ? IndexSetting{std::string((*json)["name"].string()), (*json)["settings"],
-                                 (*json)["own"].object()}
+                                 (*json)["own"].object(), std::string((*json)["primary"].string()),
+                                 NamesInSetting((*json)["sorted"])}
                   : IndexSetting());
   }
   return last;
@@ -108,6 +158,10 @@ JsonValue IndexSetting::Json() const {
   JsonValue::Object members{{"name", {name}}};
   if (!settings.is_null()) members.emplace("settings", settings);
   if (!own.empty()) members.emplace("own", JsonValue{own});
+  if (!primary.empty()) members.emplace("primary", JsonValue{primary});
+  JsonValue::Array paths;
+  for (const std::string& path : sorted) paths.push_back({path});
+  if (!paths.empty()) members.emplace("sorted", JsonValue{std::move(paths)});
   return {std::move(members)};
 }
 
@@ -133,7 +187,7 @@ Status IndexSetting::Merge(const JsonValue& changes) {
 void IndexSetting::NoteOwnFields(const JsonValue& fields) {
   for (const FieldsPart& part : kFieldsParts) {
     if (!part.is_shared || fields[part.member].is_null()) continue;
-    const Paths given = part.paths_of(settings[part.setting]);
+    const Paths given = part.paths_of(*this);
     JsonValue::Array both;
     for (const std::string& path : NamesInSetting(fields[part.member])) {
       if (std::ranges::count(given, path) > 0) both.push_back({path});
@@ -148,7 +202,9 @@ std::vector<std::string> IndexSetting::Ignored() const {
   for (const auto& [setting, value] : settings.object()) {
     if (setting != "attributeForDistinct" && setting != kPaginationLimitName &&
         std::ranges::count(kSearchDefaults, setting) == 0 &&
-        std::ranges::count(kFieldsParts, setting, &FieldsPart::setting) == 0)
+        std::ranges::count(kListSettings, setting) == 0 && setting != kNumericName &&
+        setting != "replicas" &&
+        (setting != "ranking" || SortKeysAmong(NamesInSetting(value)).empty()))
       names.push_back(setting);
   }
   return names;
@@ -163,23 +219,48 @@ std::vector<std::string> IndexSetting::FilterOnly() const {
   return paths;
 }
 
+std::vector<std::string> IndexSetting::Sort() const {
+  if (primary.empty() && settings["ranking"].is_null()) return {};
+  auto [keys, ties] = RankingKeysOf(*this);
+  return keys.empty() && !primary.empty() ? ties : keys;
+}
+
+std::vector<std::string> IndexSetting::Replicas() const {
+  return AttributesIn(settings["replicas"]);
+}
+
+bool IndexSetting::ListsReplica(std::string_view collection) const {
+  return std::ranges::any_of(Replicas(), [collection](const std::string& replica) {
+    const Result<std::string> listed = CollectionOfIndex(replica);
+    return listed.ok() && *listed == collection;
+  });
+}
+
+bool IndexSetting::HasSorts() const {
+  return !primary.empty() || !sorted.empty() || !Replicas().empty() ||
+         !SortKeysAmong(NamesInSetting(settings["ranking"])).empty();
+}
+
 Status CheckIndexSetting(std::string_view json) {
   const Result<JsonValue> given = ParseJson(json);
   if (!given.ok()) return given.status();
   const JsonValue& settings = (*given)["settings"];
-  if (!CollectionOfIndex((*given)["name"].string()).ok() ||
-      given->object().size() !=
-          (settings.is_null() ? 1U : 2U) + ((*given)["own"].object().empty() ? 0U : 1U))
+  const IndexSetting index = *IndexSetting::Of(json);
+  if (!CollectionOfIndex(index.name).ok() ||
+      given->object().size() != index.Json().object().size() ||
+      (!index.primary.empty() && !CollectionOfIndex(index.primary).ok()))
     return InvalidArgument(R"(expected the "name" of an index, and optional "settings")");
   return settings.is_null() ? Status::Ok() : IndexSetting().Merge(settings);
 }
 
-JsonValue WithIndexSettings(JsonValue fields, const IndexSetting& before, IndexSetting* after) {
+JsonValue WithIndexSettings(JsonValue fields, const IndexSetting& before, IndexSetting* after,
+                            bool gives_numbers) {
   const JsonValue shared{before.own};
   JsonValue::Object owners;
   for (const FieldsPart& part : kFieldsParts) {
-    const Paths former = part.paths_of(before.settings[part.setting]);
-    const Paths next = part.paths_of(after->settings[part.setting]);
+    const bool is_numbers = part.member == kNumbersMember.name;
+    const Paths former = part.paths_of(before);
+    const Paths next = is_numbers && !gives_numbers ? Paths() : part.paths_of(*after);
     JsonValue::Array paths;
     const auto add = [&paths](const std::string& path) {
       if (std::ranges::count(paths, path, &JsonValue::string) == 0) paths.push_back({path});
@@ -190,7 +271,8 @@ JsonValue WithIndexSettings(JsonValue fields, const IndexSetting& before, IndexS
         add(path);
     }
     owners.emplace(part.member, JsonValue{paths});
-    if (former == next) continue;
+    // An index of an earlier release lacks the numbers that its settings give.
+    if (former == next && (!is_numbers || next.empty())) continue;
     std::ranges::for_each(next, add);
     std::get<JsonValue::Object>(fields.value_)[std::string(part.member)] =
         next == Paths{"*"} && !part.is_shared ? paths.front() : JsonValue{paths};

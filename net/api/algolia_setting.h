@@ -2,6 +2,9 @@
 //
 //   {"name":"Shop Products","settings":{"searchableAttributes":["name"],"hitsPerPage":12}}
 //
+// A replica also has "primary", the name of its index, and that has "sorted", the paths that its
+// replicas sort by.
+//
 // Some of these settings become parts of the setting `fields`, and some are defaults of searches.
 #pragma once
 
@@ -34,6 +37,8 @@ struct IndexSetting {
   JsonValue settings{};  // null until it is given some
   // By member of `fields`: the paths that the settings give, and the owner has named as well.
   JsonValue::Object own{};
+  std::string primary{};
+  std::vector<std::string> sorted{};
 
   // Of a result of Setting::Parse, or "". A thread parses nothing while it asks for the same text.
   static std::shared_ptr<const IndexSetting> Of(std::string_view text);
@@ -49,6 +54,13 @@ struct IndexSetting {
   std::vector<std::string> Ignored() const;
   // The attributes that are only for filters.
   std::vector<std::string> FilterOnly() const;
+  // The paths that its searches sort by, each after a minus if it descends.
+  std::vector<std::string> Sort() const;
+  // Their names, without virtual().
+  std::vector<std::string> Replicas() const;
+  bool ListsReplica(std::string_view collection) const;
+  // Whether it needs kNumbersProtocol.
+  bool HasSorts() const;
 };
 
 // `json` is a valid object. Fails with kInvalidArgument.
@@ -56,6 +68,7 @@ Status CheckIndexSetting(std::string_view json);
 
 // Replaces in the setting `fields` what the settings `before` alone have put there by what those
 // `after` give, and sets `after->own`. All other parts stay.
-JsonValue WithIndexSettings(JsonValue fields, const IndexSetting& before, IndexSetting* after);
+JsonValue WithIndexSettings(JsonValue fields, const IndexSetting& before, IndexSetting* after,
+                            bool gives_numbers = true);
 
 }  // namespace trifecta::net

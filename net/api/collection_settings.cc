@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "net/api/half_life.h"
+#include "storage/base/item_members.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
 #include "storage/json/json_source.h"
@@ -110,6 +111,10 @@ std::string_view Setting::In(const SettingValues& values) const {
 
 ProtocolVersion Setting::ProtocolOf(std::string_view text) const {
   if (this == &kIndexSetting && !JsonMember(text, "own").empty()) return kPolicyProtocol;
+  if (this == &kIndexSetting
+          ? IndexSetting::Of(text)->HasSorts()
+          : this == &kFieldsSetting && !JsonMember(text, kNumbersMember.name).empty())
+    return kNumbersProtocol;
   if (this == &kFieldsSetting && !JsonMember(text, kNumberRepeatsName).empty())
     return kPolicyProtocol;
   return this == &kFieldsSetting && HasMappingMembers(text) ? kMappingProtocol : protocol;

@@ -169,9 +169,9 @@ struct SearchPage {
   std::vector<std::string> values;              // likewise; JSON, "null" for a word without one
   std::string next;                             // where the next page begins; empty: there is none
   bool complete = true;                         // false: parts of the cluster did not answer
-  // If they were requested: the JSON of the facets, the number of matches, and whether the counts
-  // are exact.
-  std::string facets{};
+  // If they were requested: the JSON of the facets and statistics, the number of matches, and
+  // whether the counts are exact.
+  std::string facets{}, stats{};
   std::optional<uint64_t> total{};
   bool exhaustive = true;
   std::optional<uint64_t> staleness_ms{};  // if a search node has answered while it is cut off
@@ -369,7 +369,7 @@ class Client {
   // Records a successful response that cannot be understood as the problem.
   Status NotUnderstood(std::string detail);
   Status InvalidResponse(const Status& cause);
-  Status CheckContextIsObeyed(bool is_distinct);
+  Status CheckContextIsObeyed(const SearchRequest& request);
   // Whether the node predates Scope::records, which is then turned off: its cluster keeps none.
   bool GivesUpRecords();
   // Records that the node's release lacks a feature.

@@ -312,10 +312,7 @@ Result<SearchPage> Client::Search(const SearchRequest& request) {
   }
   auto reply = Call(std::move(call), {});
   if (!reply.ok()) return reply.status();
-  const auto is_distinct = [](const auto& one) { return one.first.starts_with("distinct"); };
-  if (!request.context.empty())
-    TRIFECTA_RETURN_IF_ERROR(
-        CheckContextIsObeyed(std::ranges::any_of(request.context, is_distinct)));
+  if (!request.context.empty()) TRIFECTA_RETURN_IF_ERROR(CheckContextIsObeyed(request));
   const std::string_view values = request.values ? JsonMember(reply->body, "values") : "";
   const std::string rest = WithNullFor(reply->body, values);
   const std::string_view items = JsonMember(rest, "items");
@@ -342,6 +339,7 @@ Result<SearchPage> Client::Search(const SearchRequest& request) {
   page.next = (*json)["next"].string();
   page.complete = (*json)["complete"].is_null() || (*json)["complete"].boolean();
   page.facets = JsonMember(rest, "facets");
+  page.stats = JsonMember(rest, "stats");
   if (!(*json)["total"].is_null()) page.total = (*json)["total"].number();
   page.exhaustive = !page.total || (*json)["exhaustive"].boolean();
   const auto asks_total = [](const auto& one) { return one.first == "total"; };
@@ -351,18 +349,22 @@ Result<SearchPage> Client::Search(const SearchRequest& request) {
 }
 
 // The search route ignores unknown parameters, so only a refusal shows that a node knows one.
-Status Client::CheckContextIsObeyed(bool is_distinct) {
+Status Client::CheckContextIsObeyed(const SearchRequest& request) {
   const std::string searched = node();
   if (searched == node_with_context_) return Status::Ok();
-  const auto probe = Call(
-      MakeScopedCall("GET", "search",
-                     {{"q", ""}, {"limit", "1"}, {is_distinct ? "distinct" : "near", "probe"}}),
-      {});
-  if (probe.ok()) {
-    return Unsupported(is_distinct
-                           ? "which ignores distinct"
-                           : "which ignores places, boosts, exclusions, required tags and facets");
-  }
+  const auto has = [&request](std::string_view name) {
+    return std::ranges::any_of(request.context,
+                               [name](const auto& one) { return one.first.starts_with(name); });
+  };
+  // One of the latest release whose parameters the request has.
+  const auto [parameter, features] =
+      has("range") || has("sort") || has("stats")
+          ? std::pair("range", "ranges, sorting and statistics")
+      : has("distinct") ? std::pair("distinct", "distinct")
+                        : std::pair("near", "places, boosts, exclusions, required tags and facets");
+  const auto probe =
+      Call(MakeScopedCall("GET", "search", {{"q", ""}, {"limit", "1"}, {parameter, "probe"}}), {});
+  if (probe.ok()) return Unsupported(StrCat("which ignores ", features));
   if (problem_.http_status != 400) return probe.status();
   if (node() != searched)
     return InvalidResponse(

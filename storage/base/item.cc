@@ -1,6 +1,7 @@
 #include "storage/base/item.h"
 
 #include <algorithm>
+#include <cassert>
 #include <utility>
 
 #include "storage/base/coding.h"
@@ -47,8 +48,15 @@ Status ValidateItemField(std::string_view name, std::string_view text, size_t by
                             "; replace tabs and line breaks with spaces"));
 }
 
-// JSON, times and locations are validated where they are parsed.
+// JSON, times, locations and each number are validated where they are parsed.
 Status ValidateMember(const Item& item, const ItemMember& member) {
+  if (member.type == ItemMember::kNumbers) {
+    size_t count = 0;
+    VisitNumbers(item.field(member.number), [&count](const NamedNumber&) { ++count; });
+    if (count > member.count_max)
+      return InvalidItem(
+          StrCat("the item has ", count, " numbers, and the limit is ", member.count_max));
+  }
   if (member.type != ItemMember::kString && member.type != ItemMember::kStrings)
     return Status::Ok();
   const bool with_text = member == kAliasesMember;
@@ -104,6 +112,17 @@ std::string TimeField(uint64_t seconds) {
   return bytes;
 }
 
+std::string NumbersField(std::span<const std::string> strings) {
+  std::vector<NamedNumber> numbers;
+  for (const std::string_view string : strings) {
+    const size_t sign = string.rfind('=');
+    const std::optional<double> value = ParseDecimal<double>(string.substr(sign + 1));
+    assert(sign < string.size() && value);
+    if (value) numbers.push_back({string.substr(0, sign), {*value, *value}});
+  }
+  return EncodeNumbers(std::move(numbers));
+}
+
 // Returns how many strings were read.
 size_t ReadItemStrings(Decoder* from, std::span<std::string_view> strings) {
   const size_t count = from->Fixed<uint8_t>();
@@ -142,6 +161,7 @@ void Item::Set(const ItemMember& member, std::vector<std::string> strings) {
     (member == kTagsMember ? tags : aliases) = std::move(strings);
     return;
   }
+  if (member.type == ItemMember::kNumbers) return set_field(member.number, NumbersField(strings));
   std::string bytes;
   for (std::string& string : strings) {
     if (member.type == ItemMember::kTime) string = TimeField(ParseUtcTime(string).value_or(0));
@@ -214,6 +234,7 @@ Status ValidateItem(const Item& item) {
 }
 
 ProtocolNeed ProtocolNeedOf(const Item& item) {
+  if (!item.field(kNumbersMember.number).empty()) return kNumbersMember.needs;
   if (!item.field(kDetailNamesField).empty() ||
       item.field(kDetailsMember.number).size() > kEarlyDetailsBytesMax)
     return kNeedOfNamedDetails;

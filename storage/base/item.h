@@ -41,6 +41,12 @@ inline void ForEachStringOf(const ItemMember& member, const auto& aliases, const
     if (!from.empty()) use(FormatUtcTime(from.Varint()));
   } else if (member.type == ItemMember::kLocation) {
     if (const auto location = Location::Decode(from.rest())) use(location->ToString());
+  } else if (member.type == ItemMember::kNumbers) {
+    VisitNumbers(from.rest(), [&use](const NamedNumber& one) {
+      const std::string head = std::string(one.name) + '=';
+      use(head + FormatNumber(one.span.least));
+      if (one.span.greatest > one.span.least) use(head + FormatNumber(one.span.greatest));
+    });
   } else if (!from.empty()) {
     use(from.rest());
   }
@@ -54,8 +60,8 @@ struct Item {
   std::string value{};   // JSON of at most kItemValueBytesMax, or empty
   std::string fields{};  // the tagged fields as a body has them, including unknown ones
 
-  // Calls `use` with each string of the member. That of a time or location is valid only during the
-  // call.
+  // Calls `use` with each string of the member. That of a time, location or number is valid only
+  // during the call.
   void ForEach(const ItemMember& member, const auto& use) const {
     ForEachStringOf(member, aliases, tags, value, fields, use);
   }
@@ -141,6 +147,9 @@ class ItemView {
   }
   std::string_view details() const {
     return fields_.empty() ? fields_ : TaggedField(fields_, kDetailsMember.number);
+  }
+  std::string_view numbers() const {
+    return fields_.empty() ? fields_ : TaggedField(fields_, kNumbersMember.number);
   }
   std::string_view field(size_t number) const {
     return number == kValueMember.number ? value_ : TaggedField(fields_, number);

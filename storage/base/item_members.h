@@ -4,8 +4,8 @@
 //
 // A new row is all that bodies, JSON, patches, OpenAPI, the loader and the CLI need. For example:
 //
-//   {.number = 7, .name = "note", .type = ItemMember::kString, .one = "the note", .bytes_max = 100,
-//    .needs{4, "notes"}, .option{"--note", "TEXT", "note on the item"},
+//   {.number = 8, .name = "note", .type = ItemMember::kString, .one = "the note", .bytes_max = 100,
+//    .needs{6, "notes"}, .option{"--note", "TEXT", "note on the item"},
 //    .load_option{"--note-field", "COLUMN", "column or member with the note"}},
 #pragma once
 
@@ -17,6 +17,7 @@
 #include <string_view>
 
 #include "storage/base/limits.h"
+#include "storage/base/numbers.h"
 
 namespace trifecta {
 
@@ -34,8 +35,8 @@ struct ProtocolNeed {
 
 struct ItemMember {
   // The string of a time is a result of FormatUtcTime, and is stored as a number. Likewise for
-  // a location and Location::ToString.
-  enum Type { kString, kStrings, kJson, kTime, kLocation };
+  // a location and Location::ToString. Each value of a number is NAME=VALUE, by FormatNumber.
+  enum Type { kString, kStrings, kJson, kTime, kLocation, kNumbers };
   struct Option {
     std::string_view flag, argument, help;
 
@@ -97,6 +98,12 @@ inline constexpr ItemMember kItemMembers[] = {
      .option{"--location", "LAT,LON", "where the item is, in degrees, such as 48.14,11.58"},
      .load_option{"--location-field", "COLUMN",
                   "column or member with the location; twice for latitude and longitude"}},
+    {.number = 7, .name = "numbers", .type = ItemMember::kNumbers, .one = "a number",
+     .count_max = kItemNumbersMax, .bytes_max = kNumberNameBytesMax,
+     .needs{6, "numbers of items"},
+     .option{"--number", "NAME=VALUE", "a number or date for ranges and sorting; may be repeated"},
+     .load_option{"--number-field", "COLUMN",
+                  "column or member with a number or date of an item; may be repeated"}},
 };
 // clang-format on
 
@@ -107,6 +114,7 @@ inline constexpr const ItemMember& kValueMember = kItemMembers[2];
 inline constexpr const ItemMember& kDetailsMember = kItemMembers[3];
 inline constexpr const ItemMember& kExpiresMember = kItemMembers[4];
 inline constexpr const ItemMember& kLocationMember = kItemMembers[5];
+inline constexpr const ItemMember& kNumbersMember = kItemMembers[6];
 inline constexpr auto kTaggedMembers = std::span(kItemMembers).subspan<3>();
 // The tagged field that belongs to the details: see storage/base/details.h. DO NOT CHANGE.
 inline constexpr size_t kDetailNamesField = 66;

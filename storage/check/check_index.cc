@@ -12,6 +12,7 @@
 #include "storage/base/key.h"
 #include "storage/base/text.h"
 #include "storage/index/inversion.h"
+#include "storage/index/number_column.h"
 #include "storage/index/token_trie.h"
 #include "storage/tablet/tablet_cursor.h"
 
@@ -20,7 +21,8 @@ namespace {
 
 // Every row also counts as a posting of this. Its record has the numbers of NumberOfWord.
 uint64_t HashOfRecord(const ForwardRecord& record) {
-  return HashBytes(record.words) + HashBytes(record.position_bytes());
+  return HashBytes(record.words) + HashBytes(record.position_bytes()) +
+         HashBytes(EncodeNumbers(NumbersIn(record.numbers)));
 }
 
 // A number that does not depend on the segment.
@@ -61,11 +63,13 @@ uint64_t SumOfPostings(const LiveSegment& segment) {
       return found != numbers.end() && found->first == own ? found->second : UINT32_MAX;
     };
     std::string_view stored;
+    PartNumbers item_numbers(part);
     for (uint32_t rank = 0; rank < part.rows; ++rank) {
       part.Row(rank, &stored);
       std::string words;
       WordRecord::AppendRenumbered(stored, renumber, false, &words);
-      add(HashOfRecord({words, part.PositionOf(rank)}), part.first_row + rank);
+      add(HashOfRecord({words, part.PositionOf(rank), item_numbers.Of(rank)}),
+          part.first_row + rank);
     }
   }
   return sum;

@@ -1,16 +1,25 @@
 #include "storage/collect/item_count.h"
 
 #include <algorithm>
+#include <cassert>
+#include <functional>
 #include <utility>
 
 #include "storage/base/hash.h"
 #include "storage/base/key.h"
+#include "storage/base/text.h"
 #include "storage/collect/item_results.h"
 #include "storage/index/inversion.h"
 #include "storage/scan/index_scan.h"
 #include "storage/scan/path_search.h"
 
 namespace trifecta::storage {
+namespace {
+
+// Of rows: that a scan takes first, and between two checks of the limits.
+constexpr uint32_t kFirstBlocks = 1'024, kBlocksAtOnce = 16;
+
+}  // namespace
 
 unsigned CountedCostOf(const TermQuery& query, const SortKey& key) {
   if (!key.matches()) return MatchCounts::kNoMatch;
@@ -20,6 +29,16 @@ unsigned CountedCostOf(const TermQuery& query, const SortKey& key) {
   return cost < kCostUnit ? 0 : cost;
 }
 
+size_t EndOfCounted(const SearchPlan& plan, const Page& page, size_t begin, unsigned cost) {
+  const auto* const terms = std::get_if<TermQuery>(&plan.query);
+  if (terms == nullptr) return page.size();
+  for (; begin < page.size() && page.is_graded(begin); ++begin) {
+    const unsigned own = CountedCostOf(*terms, SortKey::Of(page.grading(begin), {}));
+    if (own == MatchCounts::kNoMatch || own > cost) break;
+  }
+  return begin;
+}
+
 MatchCounts CountPage(const SearchPlan& plan, const Page& page) {
   const auto* const terms = std::get_if<TermQuery>(&plan.query);
   const CountRequest& request = *plan.count;
@@ -27,22 +46,27 @@ MatchCounts CountPage(const SearchPlan& plan, const Page& page) {
   WorkBudget work(WorkBudget::kUnlimited);
   Deadline unlimited(&work);
   TagTally tally(&request, &unlimited);
-  unsigned cost = request.cost.value_or(MatchCounts::kNoMatch);
-  size_t total = 0, i = 0;
-  for (; i < page.size(); ++i) {
-    const unsigned own =
-        terms == nullptr ? 0 : CountedCostOf(*terms, {page.grading(i).tier, page.grading(i).score});
-    if (own > cost && (total > 0 || request.cost)) break;
-    cost = request.cost.value_or(own);
+  MatchCounts counts;
+  size_t first = 0;  // of the entries that the count covers
+  while (first + 1 < page.size() && !request.Covers(page.word(first))) ++first;
+  const unsigned cost = request.cost.value_or(
+      page.empty()       ? MatchCounts::kNoMatch
+      : terms == nullptr ? 0
+                         : CountedCostOf(*terms, SortKey::Of(page.grading(first), {})));
+  const size_t end = EndOfCounted(plan, page, 0, cost);
+  for (size_t i = first; i < end; ++i) {
     if (!request.Covers(page.word(i))) continue;
-    ++total;
-    tally.AddItem(TextOf(page.word(i)), page.state(i).value.bytes());
+    const std::string_view body = page.state(i).value.bytes();
+    ++counts.total;
+    tally.AddItem(TextOf(page.word(i)), body);
+    if (!request.stats.empty()) counts.AddNumbers(request, ItemView({}, body).numbers());
+    if (!request.sort.empty()) counts.sorted.AddFrom(page, i);
   }
-  MatchCounts counts = tally.Take();
+  counts.Add(tally.Take());
+  if (!counts.sorted.empty()) request.sort.Select(&counts.sorted);
   if (plan.deadline.budget != nullptr) plan.deadline.budget->Charge(work.spent());
-  counts.exhaustive &= i < plan.limit;
-  counts.cost = total == 0 && counts.exhaustive ? MatchCounts::kNoMatch : cost;
-  counts.total = total;
+  if (end >= plan.limit) counts.Limit(MatchCounts::kNothing);
+  counts.cost = counts.total == 0 && counts.is_total_exact() ? MatchCounts::kNoMatch : cost;
   return counts;
 }
 
@@ -55,8 +79,7 @@ ItemCount::ItemCount(const View& view, const SearchPlan& plan, unsigned cost, Ro
       cache_(cache),
       layers_(view, lead_),
       has_records_(layers_.HasRecords()),
-      filters_ids_(
-          !request_.ranges.empty() ||
+      excludes_ids_(
           std::ranges::count(query_.parsed->clauses().list(), Clause::kNoId, &Clause::kind) > 0),
       budget_(plan.deadline.budget.get()),
       deadline_(plan.deadline),
@@ -65,52 +88,55 @@ ItemCount::ItemCount(const View& view, const SearchPlan& plan, unsigned cost, Ro
       key_(lead_) {}
 
 Result<MatchCounts> ItemCount::Run() {
-  TRIFECTA_RETURN_IF_ERROR(query_.parsed->relevance() == nullptr ? ScanByWeight()
-                                                                 : ScanWithRelevance());
-  if (has_records_ && is_exhaustive_) {
+  TRIFECTA_RETURN_IF_ERROR(query_.parsed->relevance() != nullptr ? ScanWithRelevance()
+                           : query_.parsed->terms().empty()      ? ScanAll()
+                                                                 : ScanByWeight());
+  if (has_records_ && tally_.is_complete()) {
     TRIFECTA_RETURN_IF_ERROR(
         layers_.VisitTails(query_.parsed->text(), &deadline_,
                            [this](const MemtableRecord* record) { Judge(record); }));
   }
-  MatchCounts counts = tally_.Take();
+  Result<MatchCounts> counts = tally_.Take(view_, lead_);
   if (!deadline_.Spend(0)) return Deadline::Exceeded();
   TRIFECTA_RETURN_IF_ERROR(layers_.Check());
-  counts.cost = cost_;
-  counts.total = total_;
-  const bool lacks_tags = !request_.prefixes.empty() && total_ > 0 && !request_.Tallies(total_ - 1);
-  counts.has_exact_total = is_exhaustive_ && lacks_tags;
-  counts.exhaustive &= is_exhaustive_ && !lacks_tags;
+  if (counts.ok()) counts->cost = cost_;
   return counts;
 }
 
 bool ItemCount::GoesOn(size_t steps) {
-  if (budget_ != nullptr && !request_.Tallies(total_) && budget_->is_half_spent())
-    is_exhaustive_ = false;
-  return deadline_.Spend(steps) && is_exhaustive_;
+  if (budget_ != nullptr && request_.sort.empty() && !request_.Tallies(tally_.total()) &&
+      budget_->is_half_spent())
+    tally_.Stop();
+  return deadline_.Spend(steps) && tally_.is_complete();
 }
 
-bool ItemCount::Admit() {
-  is_exhaustive_ &= total_ < request_.matches_max;
-  return is_exhaustive_ && request_.Tallies(total_++);
-}
-
-void ItemCount::LookUpRecords() {
+void ItemCount::LookUpSkippedRows(uint64_t matches) {
   constexpr size_t kMatchesPerLookup = 16, kLookupSteps = 200;
-  if (!has_records_ || filters_ids_ || total_ < next_lookup_ || request_.Tallies(total_)) return;
-  next_lookup_ = 4 * total_;
+  matches = std::min<uint64_t>(tally_.total() + matches, request_.matches_max);
+  if (matches < next_lookup_) return;
+  next_lookup_ = 4 * matches;
   Page keys;
-  const bool are_few = layers_.ListRecords(total_ / kMatchesPerLookup, &keys);
+  const bool are_few = !has_records_ || layers_.ListRecords(matches / kMatchesPerLookup, &keys);
+  for (const Clause& clause : query_.parsed->clauses().list()) {
+    for (size_t i = 0; clause.kind == Clause::kNoId && i < clause.strings.size(); ++i)
+      keys.Add({StrCat(lead_, clause.strings[i]), WordState()});
+  }
   if (!deadline_.Spend(keys.size() * (are_few ? kLookupSteps : 1)) || !are_few) return;
   next_lookup_ = UINT64_MAX;
   const Result<std::vector<Lookup>> states = ReadRowStates(view_, keys);
   if (!states.ok()) return;  // the ids of the matches tell the same
   const SegmentSet& index = *view_.index;
-  for (const LiveSegment& segment : index.segments) superseded_.emplace_back(segment->rows());
+  skipped_.resize(index.segments.size());
   for (size_t i = 0; i < keys.size(); ++i) {
+    looked_up_.Insert(HashBytes(keys.word(i)));
     const Lookup& state = (*states)[i];
     if (!state.live() || !IsItemBody(state.value.bytes())) continue;
     const SortKey row = RowOf(TextOf(keys.word(i)), state.weight, state.value.bytes());
-    if (const auto place = index.Find(lead_, row)) superseded_[place->segment][place->row] = true;
+    if (const auto place = index.Find(lead_, row)) {
+      std::vector<uint64_t>& bits = skipped_[place->segment];
+      bits.resize(BlocksOf(index.segments[place->segment]->rows()));
+      bits[place->row / 64] |= uint64_t{1} << place->row % 64;
+    }
   }
 }
 
@@ -125,7 +151,7 @@ Status ItemCount::ReadRows(const IndexSource& source, std::span<const uint32_t> 
   Page keys;
   for (size_t i = 0; i < ranks.size() && deadline_.Spend(Deadline::kEntrySteps); ++i) {
     if (const MemtableRecord* const record = source.Record(ranks[i])) {
-      use(record->word(), record->value());
+      use(record->word(), record->weight(), record->value(), record);
       continue;
     }
     keys.Add({KeyOf(source, ranks[i]), WordState()});
@@ -135,7 +161,7 @@ Status ItemCount::ReadRows(const IndexSource& source, std::span<const uint32_t> 
     for (size_t k = 0; k < keys.size(); ++k) {
       const std::string_view body = (*states)[k].value.bytes();
       if (!IsItemBody(body)) source.part.segment->MarkCorrupt();
-      if (deadline_.SpendOnItem(body)) use(keys.word(k), body);
+      if (deadline_.SpendOnItem(body)) use(keys.word(k), (*states)[k].weight, body, nullptr);
     }
     keys.Clear();
   }
@@ -143,38 +169,56 @@ Status ItemCount::ReadRows(const IndexSource& source, std::span<const uint32_t> 
 }
 
 Status ItemCount::ScanIndexes(const auto& scan) {
-  constexpr size_t kRecordSteps = 15, kStoredItemSteps = 100;
   for (const IndexSource& source : layers_.indexes()) {
     if (!GoesOn(0)) break;
     if (source.segment == nullptr && !has_records_) continue;
     FeaturePtr tagged;
-    if (tally_.is_selective() && source.band == nullptr) {
-      tagged = tally_.TaggedRows(source.part);
+    if (tally_.tags().is_selective() && source.band == nullptr) {
+      tagged = tally_.tags().TaggedRows(source.part);
       if (tagged == nullptr) continue;
     }
-    ranks_.clear();
     TRIFECTA_RETURN_IF_ERROR(scan(source, tagged == nullptr ? source.rows() : tagged.get()));
-    const size_t item_steps = source.segment == nullptr ? kRecordSteps : kStoredItemSteps;
-    if (ranks_.empty() || tally_.AddRows(source.part, ranks_, item_steps * ranks_.size())) continue;
     TRIFECTA_RETURN_IF_ERROR(
-        ReadRows(source, ranks_, [this](std::string_view key, std::string_view body) {
-          tally_.AddItem(TextOf(key), body);
-        }));
+        ReadRows(source, tally_.EndSource(source),
+                 [this](std::string_view key, uint64_t, std::string_view body,
+                        const MemtableRecord*) { tally_.tags().AddItem(TextOf(key), body); }));
   }
   return Status::Ok();
 }
 
+Status ItemCount::ScanAll() {
+  return ScanIndexes([this](const IndexSource& source, const Feature* only) {
+    RowArena arena(&deadline_);
+    PartRows rows(&source.part, false, cache_, &arena);
+    const ClauseRows clauses(&query_.parsed->clauses(), &rows);
+    Rows all = arena.AndNot(clauses.required(), clauses.excluded());
+    if (only != nullptr) all = arena.And(all, rows.OfLists(only->lists()));
+    for (uint32_t blocks = kFirstBlocks; !all.empty() && GoesOn(0); blocks *= 4)
+      AddRows(source, Narrow(source, all.TakeFront(blocks), &clauses, &arena));
+    return Status::Ok();
+  });
+}
+
 Status ItemCount::ScanByWeight() {
   IndexScan scan(&matcher_);
-  std::vector<uint32_t> found;
+  std::vector<RowBlock> found;
   return ScanIndexes([&](const IndexSource& source, const Feature* rows) {
+    RowArena arena(&deadline_);
     const bool may_match = scan.Open(source.part, rows) && scan.errors_min() <= cost_;
-    while (GoesOn(scan.TakeSteps()) && may_match && scan.next_rank() < source.part.rows) {
+    const auto has_more = [&] {
+      return GoesOn(scan.TakeSteps()) && may_match && scan.next_rank() < source.part.rows;
+    };
+    for (size_t wanted = 1'024; has_more(); wanted *= 4) {
       found.clear();
-      for (const auto [rank, errors] : scan.NextBatch()) {
-        if (errors <= cost_) found.push_back(rank);
+      for (size_t count = 0; count < wanted && has_more();) {
+        for (const auto [rank, errors] : scan.NextBatch()) {
+          if (errors > cost_) continue;
+          if (found.empty() || found.back().index != rank / 64) found.emplace_back(rank / 64, 0);
+          found.back().bits |= uint64_t{1} << rank % 64;
+          ++count;
+        }
       }
-      AddRows(source, found);
+      AddRows(source, Narrow(source, Rows(found), nullptr, &arena));
     }
     return Status::Ok();
   });
@@ -208,32 +252,24 @@ Status ItemCount::ScanWithRelevance(const QueryEdges& graph, const IndexSource& 
     }
     return found;
   };
-  const auto append = [&](Rows* found, std::vector<uint32_t>* ranks) {
-    const size_t before = ranks->size();
-    found->TakeFront(kDoubtfulPerMatch).Visit([&](uint32_t rank) {
-      if (!query_.parsed->clauses().radius() || part.clauses.LiftOf(rank)) ranks->push_back(rank);
-    });
-    deadline_.Spend(kDoubtfulPerMatch + (ranks->size() - before) / 2);
-  };
   const Rows coded = part.edges.WithCode(),
              joined = (proves_details ? part.EdgesWithDetails() : part.edges).WithJoinedTerms();
   Rows rest = part.clauses.required();
   if (rows != nullptr) rest = arena.And(rest, part.rows.OfLists(rows->lists()));
   // The limit is often reached within the first ranks. Doubtful rows come last, since the others
   // may reach it without them.
-  std::vector<uint32_t> ranks, doubtful;
-  for (uint32_t blocks = 1'024; !rest.empty() && GoesOn(0); blocks *= 4) {
+  std::vector<uint32_t> doubtful;
+  for (uint32_t blocks = kFirstBlocks; !rest.empty() && GoesOn(0); blocks *= 4) {
     const Rows window = rest.TakeFront(blocks);
-    Rows certain = arena.AndNot(find(window, PathSearch::Finds::kCertain),
-                                arena.Or(joined, part.clauses.excluded()));
-    for (Rows left = certain; !left.empty() && GoesOn(0); ranks.clear()) {
-      append(&left, &ranks);
-      AddRows(source, ranks);
-    }
+    const Rows certain = arena.AndNot(find(window, PathSearch::Finds::kCertain),
+                                      arena.Or(joined, part.clauses.excluded()));
+    AddRows(source, Narrow(source, certain, &part.clauses, &arena));
+    if (!GoesOn(0)) break;
     Rows others = arena.Or(find(window, PathSearch::Finds::kPossible), arena.And(window, coded));
     others = arena.AndNot(arena.AndNot(others, certain), part.clauses.excluded());
-    while (!others.empty() && GoesOn(0)) {
-      append(&others, &doubtful);
+    for (others = Narrow(source, others, &part.clauses, &arena);
+         !others.empty() && GoesOn(kBlocksAtOnce);) {
+      others.TakeFront(kBlocksAtOnce).Visit([&](uint32_t rank) { doubtful.push_back(rank); });
       if (doubtful.size() >
           kDoubtfulPerMatch * std::min(request_.matches_max, CountRequest::kUsualMatches))
         TRIFECTA_RETURN_IF_ERROR(MatchRows(source, std::exchange(doubtful, {})));
@@ -242,40 +278,74 @@ Status ItemCount::ScanWithRelevance(const QueryEdges& graph, const IndexSource& 
   return MatchRows(source, doubtful);
 }
 
+Rows ItemCount::Narrow(const IndexSource& source, Rows rows, const ClauseRows* clauses,
+                       RowArena* arena) {
+  if (clauses != nullptr && query_.parsed->clauses().radius() && arena->Spend(rows.count() / 2))
+    rows =
+        arena->Filter(rows, [clauses](uint32_t rank) { return clauses->LiftOf(rank).has_value(); });
+  if (request_.ranges.empty() || rows.empty()) return rows;
+  const auto is_covered = [&](uint32_t rank) { return request_.Covers(KeyOf(source, rank)); };
+  constexpr size_t kRowsPerMatch = 64;
+  if (const size_t count = rows.count();
+      source.segment == nullptr || count * kRowsPerMatch < source.part.rows)
+    return arena->Spend(count * Deadline::kEntrySteps) ? arena->Filter(rows, is_covered) : Rows();
+  // Only the ring decides these ranges, so the cache keeps their rows for all searches.
+  std::string key;
+  request_.EncodeRanges(&key);
+  PartRows part(&source.part, false, cache_, arena);
+  const Rows covered = part.Remember(PartRows::Kind::kKeyRanges, key,
+                                     [&] { return arena->Filter(part.All(), is_covered); });
+  // A copy, since `covered` lasts only as long as `part`.
+  return arena->Transform(
+      rows, [&covered](RowBlock block) { return block.bits & covered.BitsOf(block.index); });
+}
+
 Status ItemCount::MatchRows(const IndexSource& source, std::span<const uint32_t> ranks) {
-  const auto match = [this](std::string_view key, std::string_view body) { Match(key, body); };
   std::vector<uint32_t> unread;
   for (size_t i = 0; i < ranks.size() && GoesOn(0); unread.clear()) {
     constexpr size_t kUnreadMax = 256;
     for (; i < ranks.size() && unread.size() < kUnreadMax &&
-           total_ + unread.size() <= request_.matches_max;
+           tally_.total() + unread.size() <= request_.matches_max;
          ++i) {
-      if (IsCurrent(source, ranks[i])) unread.push_back(ranks[i]);
+      if (CurrentBits(source, {ranks[i] / 64, uint64_t{1} << ranks[i] % 64}) != 0)
+        unread.push_back(ranks[i]);
     }
-    TRIFECTA_RETURN_IF_ERROR(ReadRows(source, unread, match));
+    TRIFECTA_RETURN_IF_ERROR(ReadRows(source, unread, std::bind_front(&ItemCount::Match, this)));
   }
   return Status::Ok();
 }
 
-void ItemCount::AddRows(const IndexSource& source, std::span<const uint32_t> ranks) {
-  constexpr size_t kRowsAhead = 8;
-  LookUpRecords();
-  const bool reads_rows =
-      (filters_ids_ || (has_records_ && superseded_.empty())) && source.segment != nullptr;
-  for (size_t i = 0; i < ranks.size() && is_exhaustive_; ++i) {
-    if (reads_rows && i + kRowsAhead < ranks.size()) source.part.Prefetch(ranks[i + kRowsAhead]);
-    if (IsCurrent(source, ranks[i]) && Admit()) ranks_.push_back(ranks[i]);
+void ItemCount::AddRows(const IndexSource& source, Rows rows) {
+  if (source.segment != nullptr && (has_records_ || excludes_ids_) && next_lookup_ != UINT64_MAX)
+    LookUpSkippedRows(rows.count());
+  while (!rows.empty() && GoesOn(std::min(rows.size(), kBlocksAtOnce) / 2)) {
+    rows.TakeFront(kBlocksAtOnce).VisitBlocks([&](RowBlock block) {
+      if (tally_.is_complete()) tally_.AddRows({block.index, CurrentBits(source, block)});
+    });
   }
 }
 
+uint64_t ItemCount::CurrentBits(const IndexSource& source, RowBlock block) {
+  if (source.segment != nullptr) {
+    const uint32_t row = source.part.first_row + 64 * block.index;
+    block.bits &= ~BitsFrom(source.segment->dead(), row);
+    if (!skipped_.empty()) {
+      const size_t segment = source.segment - view_.index->segments.data();
+      assert(segment < skipped_.size() && row < (*source.segment)->rows());
+      return block.bits & ~BitsFrom(skipped_[segment], row);
+    }
+  }
+  if (!has_records_ && !excludes_ids_) return block.bits;
+  const Rows rows({&block, 1});
+  if (source.segment != nullptr) rows.Visit([&](uint32_t rank) { source.part.Prefetch(rank); });
+  uint64_t current = 0;
+  rows.Visit([&](uint32_t rank) { current |= uint64_t{IsCurrent(source, rank)} << rank % 64; });
+  return current;
+}
+
 bool ItemCount::IsCurrent(const IndexSource& source, uint32_t rank) {
-  if (source.IsDead(rank)) return false;
-  if (!filters_ids_ && !has_records_) return true;
-  if (!superseded_.empty() && source.segment != nullptr)
-    return !superseded_[source.segment - view_.index->segments.data()]
-                       [source.part.first_row + rank];
   const std::string_view key = KeyOf(source, rank);
-  if (!deadline_.Spend(Deadline::kEntrySteps) || !request_.Covers(key) ||
+  if (!deadline_.Spend(Deadline::kEntrySteps) ||
       query_.parsed->clauses().Excludes(key.substr(lead_.size())))
     return false;
   if (!has_records_) return true;
@@ -287,20 +357,23 @@ bool ItemCount::IsCurrent(const IndexSource& source, uint32_t rank) {
   }
   // Only a write during the count brings up the item of a segment's row again. A large count takes
   // that chance to bound its memory.
-  return (own == nullptr && total_ > CountRequest::kUsualMatches) || seen_.Insert(hash);
+  if (own == nullptr) return tally_.total() > CountRequest::kUsualMatches || seen_.Insert(hash);
+  return !IsLate(hash) && seen_.Insert(hash);
 }
 
 void ItemCount::Judge(const MemtableRecord* record) {
-  if (!is_exhaustive_ || !request_.Covers(record->word())) return;
+  if (!tally_.is_complete() || !request_.Covers(record->word())) return;
   const uint64_t hash = HashBytes(record->word());
   if (const MemtableRecord* newest = view_.FindRecord(record->word(), hash)) record = newest;
-  if (seen_.Insert(hash)) Match(record->word(), record->value());
+  if (!IsLate(hash) && seen_.Insert(hash))
+    Match(record->word(), record->weight(), record->value(), record);
 }
 
-void ItemCount::Match(std::string_view key, std::string_view body) {
+void ItemCount::Match(std::string_view key, uint64_t weight, std::string_view body,
+                      const MemtableRecord* record) {
   const unsigned cost = CountedCostOf(query_, matcher_.KeyOf(key, 0, body));
-  if (deadline_.Spend(matcher_.TakeSteps()) && cost <= cost_ && Admit())
-    tally_.AddItem(TextOf(key), body);
+  if (deadline_.Spend(matcher_.TakeSteps()) && cost <= cost_)
+    tally_.AddItem(TextOf(key), weight, body, record);
 }
 
 }  // namespace trifecta::storage

@@ -1,11 +1,12 @@
-// Counts the matches of a plan and their tags, across all layers of a view.
+// Finds the counted matches of a plan in all layers of a view, and passes them to a MatchTally.
 //
 // The page tells the cost of the best match, and often holds all matches of that cost. Otherwise
 // the indexes are scanned for them, without regard to their order. An item is read only if the
 // index cannot prove its match, or if that is the cheaper way to learn its tags.
 //
 // A memtable may supersede a row. A count first checks the id of each match for that, and looks up
-// the rows of the memtables' keys instead once the matches far outnumber those.
+// the rows of the memtables' keys instead once the matches far outnumber those. From then on it
+// takes 64 rows at a time.
 #pragma once
 
 #include <cstddef>
@@ -16,18 +17,22 @@
 #include <vector>
 
 #include "storage/base/seen_hashes.h"
-#include "storage/collect/tag_tally.h"
+#include "storage/collect/match_tally.h"
 #include "storage/query/item_matcher.h"
 #include "storage/query/search_plan.h"
 #include "storage/scan/item_layers.h"
+#include "storage/scan/row_arena.h"
 #include "storage/scan/row_cache.h"
 
 namespace trifecta::storage {
 
+class ClauseRows;
 class QueryEdges;
 
 // As MatchCounts::cost.
 unsigned CountedCostOf(const TermQuery& query, const SortKey& key);
+// The first entry of a graded page, from `begin` on, that is no match or costs more than `cost`.
+size_t EndOfCounted(const SearchPlan& plan, const Page& page, size_t begin, unsigned cost);
 
 // What a page of a plan with a `count` shows by itself. Its items are graded; words have no cost.
 MatchCounts CountPage(const SearchPlan& plan, const Page& page);
@@ -43,29 +48,36 @@ class ItemCount {
   Result<MatchCounts> Run();
 
  private:
-  // A mere total also ends at half of the budget, so that it never gets a search refused.
+  // Unless the search is sorted, it also ends at half of the budget once no tags are left to count.
+  // So a total or statistics never get a search refused.
   bool GoesOn(size_t steps);
-  // Counts one more match, unless the limit has been reached. Returns whether its tags count too.
-  bool Admit();
-  // Fills `superseded_` if that has become the cheaper way.
-  void LookUpRecords();
+  // Calls `scan(source, rows)` for each index. Null `rows` stand for all.
+  Status ScanIndexes(const auto& scan);
+  Status ScanAll();
   Status ScanByWeight();
   Status ScanWithRelevance();
-  // Of those that `rows` leaves, or of all if that is null.
   Status ScanWithRelevance(const QueryEdges& graph, const IndexSource& source, const Feature* rows);
-  // Calls `scan(source, rows)` for each index, and tallies the `ranks_` that it leaves.
-  Status ScanIndexes(const auto& scan);
-  // Whether the row is the newest state of an item that may be counted, and has not been yet.
+  // Those of the rows that lie within the radius and the request's ranges of keys.
+  Rows Narrow(const IndexSource& source, Rows rows, const ClauseRows* clauses, RowArena* arena);
+  // Fills `skipped_` if that is the cheaper way for so many further matches.
+  void LookUpSkippedRows(uint64_t matches);
+  // The rows that are the newest state of an item that may be counted, and has not been yet.
+  uint64_t CurrentBits(const IndexSource& source, RowBlock block);
+  // The same for one live row, by its id.
   bool IsCurrent(const IndexSource& source, uint32_t rank);
   // These rows match.
-  void AddRows(const IndexSource& source, std::span<const uint32_t> ranks);
+  void AddRows(const IndexSource& source, Rows rows);
   // These may match.
   Status MatchRows(const IndexSource& source, std::span<const uint32_t> ranks);
-  // Calls `use(key, body)` for current rows.
+  // Calls `use(key, weight, body, record)` for current rows.
   Status ReadRows(const IndexSource& source, std::span<const uint32_t> ranks, const auto& use);
+  // Whether the key has come into a memtable since `skipped_` was filled. Its row then still
+  // counts.
+  bool IsLate(uint64_t hash) const { return !skipped_.empty() && !looked_up_.Contains(hash); }
   // Matches the newest record of the key of `record`.
   void Judge(const MemtableRecord* record);
-  void Match(std::string_view key, std::string_view body);
+  void Match(std::string_view key, uint64_t weight, std::string_view body,
+             const MemtableRecord* record);
   // Valid until the next call.
   std::string_view KeyOf(const IndexSource& source, uint32_t rank);
 
@@ -76,17 +88,16 @@ class ItemCount {
   const unsigned cost_;
   RowCache* const cache_;
   const ItemLayers layers_;
-  const bool has_records_, filters_ids_;
+  const bool has_records_, excludes_ids_;
   const WorkBudget* const budget_;  // may be null
   Deadline deadline_;
   ItemMatcher matcher_;
-  TagTally tally_;
-  SeenHashes seen_;  // of keys
+  MatchTally tally_;
+  SeenHashes seen_, looked_up_;  // of keys
   std::string key_;
-  std::vector<uint32_t> ranks_;
-  std::vector<std::vector<bool>> superseded_;  // by segment and row; empty until it is looked up
-  uint64_t total_ = 0, next_lookup_ = 1'024;
-  bool is_exhaustive_ = true;
+  // By segment, a bit for each superseded or excluded row. Empty until they are looked up.
+  std::vector<std::vector<uint64_t>> skipped_;
+  uint64_t next_lookup_ = 1'024;
 };
 
 }  // namespace trifecta::storage

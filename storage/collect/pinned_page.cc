@@ -47,7 +47,7 @@ MatchCounts CountsWithPinned(const SearchPlan& plan, const Page& pinned, MatchCo
     tally.AddItem(TextOf(key.key), pinned.state(i).value.bytes());
   }
   if (uncounted == 0) return counts;
-  counts.Add({counts.cost, uncounted, true, tally.Take().tags});
+  counts.Add({counts.cost, uncounted, MatchCounts::kAll, tally.Take().tags});
   counts.Trim(plan.count->values_max);
   return counts;
 }

@@ -241,7 +241,7 @@ class FieldChooser : FieldDraft {
     }
     if (member == kValueMember) {
       fields_.is_object_value = stored_->values().size() > 1 || (given_.patches && list.empty());
-    } else if (given_.patches && !lacking.empty() && !list.empty()) {
+    } else if (given_.patches && !lacking.empty() && !list.empty() && member != kNumbersMember) {
       // A patch replaces the whole member.
       if (list != std::vector{fields_.id} && !fields_.has_records())  // which would give it
         NoteLack(lacking, StrCat("the ", member.name, member == kLocationMember ? " is" : " are",

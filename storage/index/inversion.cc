@@ -105,6 +105,7 @@ Inversion::Inversion(std::span<const IndexedItem>* items) : lead(LeadOf(items->f
   std::vector<ListEntry> unsorted;
   std::vector<uint32_t> entries_through;  // by list: the index of its last entry, plus 1
   positions.reserve(rows.size());
+  item_numbers.reserve(rows.size());
   uint32_t rank = 0;
   size_t earlier_entries = 0;  // of earlier rows
   const auto add = [&](std::string_view text, bool is_word, uint32_t value) {
@@ -130,9 +131,11 @@ Inversion::Inversion(std::span<const IndexedItem>* items) : lead(LeadOf(items->f
     }
     const IndexedItem& item = *rows[rank].item;
     earlier_entries = unsorted.size();
-    const auto [words, position] = item_tokens.Visit({item.key.substr(lead.size()), item.body});
+    const auto [words, position, its_numbers] =
+        item_tokens.Visit({item.key.substr(lead.size()), item.body});
     records += words;
     positions.push_back(position);
+    item_numbers.push_back(its_numbers);
     rows[rank].record_bytes = static_cast<uint32_t>(words.size());
   }
   SortEntries(known, unsorted, this);
@@ -155,8 +158,9 @@ Result<SegmentPtr> BuildSegment(std::span<const IndexedItem> items, IndexDirecto
       WordRecord::AppendRenumbered(
           records.Bytes(row.record_bytes), [&](uint32_t own) { return part.numbers[own]; }, true,
           &words);
+      const size_t rank = &row - part.rows.data();
       writer.AddRow({0, row.weight, row.length, row.item->key.substr(part.lead.size())},
-                    {words, part.positions[&row - part.rows.data()]});
+                    {words, part.positions[rank], part.item_numbers[rank]});
       if (places != nullptr) places->push_back(static_cast<uint32_t>(row.item->place));
     }
     TRIFECTA_RETURN_IF_ERROR(writer.EndPart(part.lead));

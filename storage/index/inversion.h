@@ -49,10 +49,11 @@ struct Inversion {
     const IndexedItem* item;
   };
   std::string_view lead;
-  std::vector<Row> rows;            // by rank
-  std::string records;              // by rank, with the numbers that index `numbers`
-  std::vector<uint32_t> numbers;    // of the words in a segment
-  std::vector<Position> positions;  // by rank
+  std::vector<Row> rows;                       // by rank
+  std::string records;                         // by rank, with the numbers that index `numbers`
+  std::vector<uint32_t> numbers;               // of the words in a segment
+  std::vector<Position> positions;             // by rank
+  std::vector<std::string_view> item_numbers;  // by rank; see ForwardRecord
   std::string token_bytes;
   std::vector<uint32_t> token_ends = {0}, entry_ends = {0}, entries;
 };

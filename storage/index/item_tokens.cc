@@ -63,7 +63,7 @@ ForwardRecord ItemTokens::Visit(const ItemView& item) {
   for (const std::string& mark : MarksOf(item)) VisitMarked(kOriginTokenMark, mark);
   const Position position = Position::Of(item.location());
   if (position.is_set()) VisitMarked(kCellTokenMark, CellToken(position));
-  return {record_, position};
+  return {record_, position, item.numbers()};
 }
 
 size_t ItemTokens::ReadDetailsOf(const ItemView& item) {

@@ -26,6 +26,13 @@ struct [[gnu::packed, gnu::aligned(4)]] RowBlock {
 
 constexpr uint32_t BlocksOf(uint32_t rows) { return (rows + 63) / 64; }
 
+// The 64 bits of a bitmap from this one on, with zeros beyond its end.
+inline uint64_t BitsFrom(std::span<const uint64_t> bitmap, uint32_t first) {
+  const size_t at = first / 64, shift = first % 64;
+  return (at < bitmap.size() ? bitmap[at] >> shift : 0) |
+         (shift > 0 && at + 1 < bitmap.size() ? bitmap[at + 1] << (64 - shift) : 0);
+}
+
 class Rows {
  public:
   Rows() = default;

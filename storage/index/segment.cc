@@ -115,7 +115,8 @@ SegmentPart Segment::Part(uint32_t i) const {
   const SegmentPart part{
       this,          from.LengthPrefixed(), from.Fixed<uint32_t>(), from.Fixed<uint32_t>(),
       from.Varint(), from.Varint(),         from.Varint(),          from.Varint(),
-      from.Varint(), from.Varint(),         from.Varint(),          from.Varint()};
+      from.Varint(), from.Varint(),         from.Varint(),          from.Varint(),
+      from.Varint(), from.Varint()};
   if (from.ok() && part.rows > 0 && uint64_t{part.first_row} + part.rows <= rows_ &&
       part.root < body_.size() && part.posting_count < body_.size())
     return part;

@@ -39,6 +39,7 @@ struct SegmentPart {
   uint64_t row_offsets = 0, nodes = 0, root = 0;
   uint64_t positions = 0;  // 0: no row has one
   uint64_t postings = 0, posting_count = 0, unions = 0, union_count = 0;
+  uint64_t number_table = 0, number_table_bytes = 0;  // see number_column.h; 0: no row has one
 
   // The key of a row is the item's id, and its tier is 0. Sets `words` to its WordRecord.
   SortKey Row(uint32_t rank, std::string_view* words) const;

@@ -10,7 +10,7 @@ namespace trifecta::storage {
 
 // Raise it with any change to the bytes of segments or their list, or to the tokens of an item
 // that a release can have stored. A node rebuilds an index of another version from its entries.
-inline constexpr uint32_t kIndexVersion = 7;
+inline constexpr uint32_t kIndexVersion = 8;
 inline constexpr std::string_view kSegmentMagic = "TRIFSEG\n";
 inline constexpr size_t kSegmentPageBytes = 4096;
 
@@ -31,6 +31,8 @@ inline constexpr size_t kTokenBytesMax = 320;
 inline constexpr uint32_t kListsPerPrefixMax = 16;
 // A list of up to this size is stored in its trie node.
 inline constexpr size_t kInlineListBytesMax = 8;
+// So many of the names of a part's numbers get a column.
+inline constexpr size_t kNumberColumnsMax = 32;
 inline constexpr size_t kNodeBytesMax = kTokenBytesMax + 256 * (1 + kChildOffsetBytes) + 96;
 
 }  // namespace trifecta::storage

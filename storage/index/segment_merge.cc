@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "storage/base/text.h"
+#include "storage/index/number_column.h"
 #include "storage/index/token_trie.h"
 #include "storage/index/word_record.h"
 
@@ -53,7 +54,7 @@ Status SegmentMerge::Run() {
   std::vector<uint32_t> first_rows;  // by collection
   TRIFECTA_RETURN_IF_ERROR(VisitCollections([&](std::span<const Source> sources) {
     first_rows.push_back(rows);
-    return VisitRows(sources, [&](const Source& source, const SortKey* row, const ForwardRecord&) {
+    return VisitRows(sources, [&](const Source& source, const SortKey* row, auto...) {
       const uint32_t number = row == nullptr ? kDropped : rows++;
       source.input->new_rows->Append({reinterpret_cast<const char*>(&number), sizeof number});
     });
@@ -112,7 +113,7 @@ Status SegmentMerge::VisitRows(std::span<const Source> sources, const VisitRow& 
     while (head->read < source.part.rows) {
       head->row = source.part.Row(head->read, &head->words);
       if (source.input->segment.IsDead(source.part.first_row + head->read++)) {
-        visit(source, nullptr, {});
+        visit(source, nullptr, 0, {});
         continue;
       }
       auto place = queue.end();
@@ -125,7 +126,7 @@ Status SegmentMerge::VisitRows(std::span<const Source> sources, const VisitRow& 
   while (!queue.empty() && !stopping_) {
     Head* const best = queue.back();
     queue.pop_back();
-    visit(*best->source, &best->row, {best->words, best->source->part.PositionOf(best->read - 1)});
+    visit(*best->source, &best->row, best->read - 1, best->words);
     advance(best);
   }
   return CheckInputs();
@@ -138,7 +139,10 @@ Status SegmentMerge::MergePart(std::span<const Source> sources, uint32_t first_r
   TRIFECTA_RETURN_IF_ERROR(MergeTokens(sources, first_row, rows, &new_words));
   for (SpillFile& file : new_words) TRIFECTA_RETURN_IF_ERROR(file.Finish());
   std::string words;
-  const auto add = [&](const Source& source, const SortKey* row, const ForwardRecord& record) {
+  std::vector<PartNumbers> item_numbers;
+  for (const Source& source : sources) item_numbers.emplace_back(source.part);
+  const auto add = [&](const Source& source, const SortKey* row, uint32_t rank,
+                       std::string_view old_words) {
     if (row == nullptr) return;
     const std::string_view numbers = new_words[&source - sources.data()].bytes();
     const auto renumber = [numbers](size_t old) {
@@ -146,8 +150,9 @@ Status SegmentMerge::MergePart(std::span<const Source> sources, uint32_t first_r
       return at < numbers.size() ? LoadFixed<uint32_t>(&numbers[at]) : kDropped;
     };
     words.clear();
-    WordRecord::AppendRenumbered(record.words, renumber, true, &words);
-    writer_.AddRow(*row, {words, record.position});
+    WordRecord::AppendRenumbered(old_words, renumber, true, &words);
+    writer_.AddRow(*row, {words, source.part.PositionOf(rank),
+                          item_numbers[&source - sources.data()].Of(rank)});
   };
   TRIFECTA_RETURN_IF_ERROR(VisitRows(sources, add));
   return writer_.EndPart(sources.front().part.lead);

@@ -50,8 +50,8 @@ class SegmentMerge {
     SegmentPart part;
   };
   using VisitCollection = std::function<Status(std::span<const Source> sources)>;
-  using VisitRow =
-      std::function<void(const Source& source, const SortKey* row, const ForwardRecord& record)>;
+  using VisitRow = std::function<void(const Source& source, const SortKey* row, uint32_t rank,
+                                      std::string_view words)>;
 
   static uint32_t NewRow(const Input& input, uint32_t row) {
     return LoadFixed<uint32_t>(input.new_rows->bytes().data() + row * sizeof(uint32_t));

@@ -14,7 +14,8 @@ SegmentWriter::SegmentWriter(IndexDirectory* directory)
       row_offsets_(std::make_unique<SpillFile>(directory)),
       nodes_(std::make_unique<SpillFile>(directory)),
       postings_(std::make_unique<SpillFile>(directory)),
-      positions_(std::make_unique<SpillFile>(directory)) {
+      positions_(std::make_unique<SpillFile>(directory)),
+      numbers_(directory) {
   std::string header(kSegmentMagic);
   PutFixed(&header, kIndexVersion);
   Put(header);
@@ -57,7 +58,7 @@ void SegmentWriter::AddRow(const SortKey& row, const ForwardRecord& record) {
       positions_->Append(ForwardRecord().position_bytes());
     positions_->Append(record.position_bytes());
   }
-  ++added_rows_;
+  numbers_.AddRow(added_rows_++, record.numbers);
   NoteRowOffset();
   bytes_.clear();
   PutVarint(&bytes_, row.score);
@@ -202,6 +203,15 @@ Status SegmentWriter::EndPart(std::string_view lead) {
   PutVarint(&descriptor, file_->size());
   PutVarint(&descriptor, unions.size() / sizeof(StoredUnion));
   Put(unions);
+  const Result<std::string> numbers = numbers_.EndPart(part_rows_, [this](std::string_view bytes) {
+    const uint64_t offset = file_->size();
+    Put(bytes);
+    return offset;
+  });
+  if (!numbers.ok()) return numbers.status();
+  PutVarint(&descriptor, numbers->empty() ? 0 : file_->size());
+  PutVarint(&descriptor, numbers->size());
+  Put(*numbers);
   PutFixed(&part_offsets_, file_->size());
   Put(descriptor);
 

@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "storage/index/number_writer.h"
 #include "storage/index/posting_list.h"
 #include "storage/index/segment.h"
 
@@ -66,6 +67,7 @@ class SegmentWriter {
 
   // Of the current part.
   std::unique_ptr<SpillFile> row_offsets_, nodes_, postings_, positions_;
+  NumberWriter numbers_;
   uint32_t part_rows_ = 0, added_rows_ = 0;
   uint64_t posting_count_ = 0;
   std::vector<StoredUnion::Key> unions_;  // that are worth storing

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <cmath>
 #include <functional>
 
 #include "storage/base/origin.h"
@@ -74,6 +75,13 @@ Status Clauses::Add(const Clause& clause) {
       return InvalidArgument(StrCat("the query has more than ", kBoostsMax, " boosts"));
     boosts_.push_back({string, clause.factor});
   }
+  for (const NumberRange& range : clause.ranges) {
+    TRIFECTA_RETURN_IF_ERROR(ValidateNumberName(range.name));
+    if (!std::isfinite(range.low) || !std::isfinite(range.high))
+      return InvalidArgument("the ends of a range must be finite");
+    if (++ranges_ > kQueryRangesMax)
+      return InvalidArgument(StrCat("the query has more than ", kQueryRangesMax, " ranges"));
+  }
   if (!clause.has_center()) return Status::Ok();
   const Position center = Position::Of(clause.center);
   if (center_.is_set() && center_.axes != center.axes)
@@ -94,6 +102,11 @@ std::optional<Lift> Clauses::Judge(const ItemView& item) const {
     if (clause.kind == Clause::kNoTagInAnyCase &&
         std::ranges::any_of(clause.strings,
                             [&item](const std::string& tag) { return HasTagInAnyCase(item, tag); }))
+      return std::nullopt;
+    if (clause.kind == Clause::kAnyRange &&
+        std::ranges::none_of(clause.ranges, [&item](const NumberRange& range) {
+          return range.Admits(FindNumber(item.numbers(), range.name));
+        }))
       return std::nullopt;
     if (!clause.requires_any() && !clause.excludes_all()) continue;
     const auto meets = [&clause](const auto& strings) {

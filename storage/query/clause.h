@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <limits>
 #include <optional>
 #include <span>
 #include <string>
@@ -20,6 +21,18 @@ namespace trifecta::storage {
 // Of tags and ids together. Each tag is a list to read, so this bounds the work of a search.
 inline constexpr size_t kQueryTagsMax = 512;
 
+// Each one is a column to scan.
+inline constexpr size_t kQueryRangesMax = 64;
+
+// Both ends are included, and finite. It has no values if `low` is above `high`.
+struct NumberRange {
+  std::string name;
+  double low = std::numeric_limits<double>::lowest(), high = std::numeric_limits<double>::max();
+
+  bool Admits(const NumberSpan& span) const { return low <= high && span.Overlaps(low, high); }
+  bool operator==(const NumberRange&) const = default;
+};
+
 struct Clause {
   // In the encoding of a plan. DO NOT CHANGE.
   enum Kind : uint8_t {
@@ -31,7 +44,8 @@ struct Clause {
     kWithin,
     kAnyMark,
     kNoMark,
-    kNoTagInAnyCase
+    kNoTagInAnyCase,
+    kAnyRange
   };
 
   static Clause AnyTag(std::vector<std::string> tags) { return {kAnyTag, std::move(tags)}; }
@@ -41,6 +55,9 @@ struct Clause {
   // These two are for marks (storage/base/origin.h).
   static Clause HasMark(std::string_view mark) { return {kAnyMark, {std::string(mark)}}; }
   static Clause LacksMark(std::string_view mark) { return {kNoMark, {std::string(mark)}}; }
+  static Clause AnyRange(std::vector<NumberRange> ranges) {
+    return {.kind = kAnyRange, .ranges = std::move(ranges)};
+  }
   static Clause Near(Location center) { return {.kind = kNear, .center = center}; }
   static Clause Within(Location center, uint32_t meters) {
     return {.kind = kWithin, .center = center, .meters = meters};
@@ -60,6 +77,7 @@ struct Clause {
   double factor = 1;
   Location center{};  // the same in all clauses of a query
   uint32_t meters = 0;
+  std::vector<NumberRange> ranges{};
 };
 
 // kNoTagInAnyCase excludes the tags that have the name of one of its own, and a value for which
@@ -85,6 +103,7 @@ class Clauses {
   bool lifts() const { return is_near_ || !boosts_.empty(); }
   // Whether protocol 3 can express them.
   bool only_require_tags() const;
+  size_t ranges() const { return ranges_; }
 
   // Nothing if the item is rejected.
   std::optional<Lift> Judge(const ItemView& item) const;
@@ -116,6 +135,7 @@ class Clauses {
 
   std::vector<Clause> list_;
   std::vector<Boost> boosts_;
+  size_t ranges_ = 0;
   Position center_;
   bool is_near_ = false;
   std::optional<uint64_t> radius_;

@@ -47,8 +47,37 @@ void CountRequest::Encode(std::string* to) const {
   PutVarint(to, matches_max);
   PutVarint(to, values_max);
   PutVarint(to, cost ? *cost + 1 : 0);
-  PutFixed(to, static_cast<uint8_t>(value_text.has_value()));
+  PutFixed(to, static_cast<uint8_t>((value_text ? kHasValueText : 0) |
+                                    (has_numbers() ? kHasNumbers : 0)));
   if (value_text) PutBytes(to, *value_text);
+  if (!has_numbers()) return;
+  PutVarint(to, stats.size());
+  for (const std::string& name : stats) PutBytes(to, name);
+  PutVarint(to, sort.names.size());
+  for (const auto& [name, descends] : sort.names) {
+    PutBytes(to, name);
+    PutFixed(to, static_cast<uint8_t>(descends));
+  }
+  if (sort.empty()) return;
+  PutVarint(to, sort.limit);
+  PutBytes(to, sort.after ? sort.after->tie.key : "");
+  if (!sort.after) return;
+  PutVarint(to, sort.after->tie.score);
+  PutVarint(to, sort.after->tie.length);
+  for (size_t i = 0; i < sort.names.size(); ++i) PutFixed(to, sort.after->numbers[i]);
+}
+
+void CountRequest::EncodeRanges(std::string* to) const {
+  for (const auto& [low, end] : ranges) {
+    PutBytes(to, low);
+    PutBytes(to, end);
+  }
+}
+
+void MatchCounts::AddNumbers(const CountRequest& request, std::string_view field) {
+  if (field.empty()) return;
+  stats.resize(request.stats.size());
+  for (size_t i = 0; i < stats.size(); ++i) stats[i].Add(FindNumber(field, request.stats[i]));
 }
 
 void MatchCounts::Add(const MatchCounts& other) {
@@ -56,10 +85,11 @@ void MatchCounts::Add(const MatchCounts& other) {
     *this = other;
   } else if (other.cost == cost) {
     total += other.total;
-    has_exact_total =
-        (has_exact_total || other.has_exact_total) && is_total_exact() && other.is_total_exact();
-    exhaustive &= other.exhaustive;
+    Limit(other.exact);
     tags.insert(tags.end(), other.tags.begin(), other.tags.end());
+    stats.resize(std::max(stats.size(), other.stats.size()));
+    for (size_t i = 0; i < other.stats.size(); ++i) stats[i].Add(other.stats[i]);
+    for (size_t i = 0; i < other.sorted.size(); ++i) sorted.AddFrom(other.sorted, i);
   }
 }
 
@@ -78,13 +108,13 @@ void MatchCounts::Trim(size_t values_max) {
         std::ranges::upper_bound(first, all.end(), (*first)->prefix(), {}, &TagCount::prefix);
     const auto cut = first + std::min(end - first, static_cast<ptrdiff_t>(values_max));
     // A caller that asks for the most wants them all.
-    exhaustive &= cut == end || values_max < CountRequest::kValuesMax;
+    if (cut != end && values_max >= CountRequest::kValuesMax) Limit(kAllButTags);
     std::nth_element(first, cut, end, is_commoner);
     std::sort(first, cut, is_commoner);
     kept.insert(kept.end(), first, cut);
     first = end;
   }
-  exhaustive &= FitTags(kept);
+  if (!FitTags(kept)) Limit(kAllButTags);
   std::vector<TagCount> trimmed;
   trimmed.reserve(kept.size());
   for (TagCount* one : kept) {
@@ -106,7 +136,9 @@ std::span<const TagCount> MatchCounts::WithPrefix(std::string_view prefix) const
 }
 
 size_t MatchCounts::bytes() const {
-  size_t sum = sizeof(MatchCounts);
+  size_t sum = sizeof(MatchCounts) + stats.size() * sizeof(NumberStats);
+  for (size_t i = 0; i < sorted.size(); ++i)
+    sum += sizeof(WordState) + sorted.word(i).size() + sorted.state(i).value.size();
   for (const TagCount& one : tags) sum += sizeof(TagCount) + one.tag.size();
   return sum;
 }

@@ -1,4 +1,5 @@
-// What a search counts besides finding its page, and the result (docs/search/facets.md).
+// What a search makes of all its counted matches, besides finding its page: a total, the counts of
+// tags (docs/search/facets.md), statistics, and a sorted page (docs/search/numbers.md).
 #pragma once
 
 #include <cstddef>
@@ -10,6 +11,7 @@
 #include <vector>
 
 #include "storage/base/word_range.h"
+#include "storage/query/number_sort.h"
 
 namespace trifecta::storage {
 
@@ -19,8 +21,12 @@ inline std::string_view PrefixOfTag(std::string_view tag) {
 }
 
 struct CountRequest {
-  static constexpr size_t kPrefixesMax = 16, kValuesMax = 100'000, kMatchesMax = 2'000'000;
-  static constexpr size_t kUsualMatches = 10'000;
+  static constexpr size_t kPrefixesMax = 16, kValuesMax = 100'000, kStatsMax = 256;
+  // Protocols before net::kNumbersProtocol allow at most kManyMatches.
+  static constexpr size_t kUsualMatches = 10'000, kManyMatches = 2'000'000,
+                          kAllMatches = size_t{1} << 40;
+  // In the encoding. DO NOT CHANGE.
+  enum Parts : uint8_t { kHasValueText = 1, kHasNumbers = 2 };
 
   // Of the tags to count: distinct results of PrefixOfTag, or only the empty one for all tags.
   std::vector<std::string> prefixes{};
@@ -32,13 +38,20 @@ struct CountRequest {
   std::optional<unsigned> cost{};
   // A list of ranges to which the count keeps; empty for all keys. Not encoded.
   std::vector<WordRange> ranges{};
+  std::vector<std::string> stats{};  // the names of numbers, each once
+  // The plan's own page then only tells the lowest cost.
+  NumberSort sort{};
 
+  bool has_numbers() const { return !stats.empty() || !sort.empty(); }
+  bool is_mere_total() const { return prefixes.empty() && !has_numbers(); }
   // Whether the tags of one more match are counted after so many. A completion counts all.
   bool Tallies(uint64_t matches) const {
     return !prefixes.empty() && (value_text || matches < kUsualMatches);
   }
   bool Covers(std::string_view key) const { return ranges.empty() || AnyContains(ranges, key); }
   void Encode(std::string* to) const;
+  // For the keys of caches.
+  void EncodeRanges(std::string* to) const;
 };
 
 struct TagCount {
@@ -54,17 +67,29 @@ struct MatchCounts {
   static constexpr unsigned kNoMatch = 255;
   // Of the tags after Trim, so that they fit a message beside a page.
   static constexpr size_t kBytesMax = size_t{2} << 20;
+  // What is exact. The rest is a lower bound or, like statistics and a sorted page, a sample. In
+  // the encoding of a reply. DO NOT CHANGE.
+  enum Exact : uint8_t { kNothing, kAll, kAllButTags };
 
   // Of the counted matches. By weight it is their typos. With relevance it is in eighths, but 0 for
   // all that need no correction.
   unsigned cost = kNoMatch;
   uint64_t total = 0;
-  bool exhaustive = true;  // otherwise all numbers are lower bounds
+  Exact exact = kAll;
   std::vector<TagCount> tags{};
-  bool has_exact_total = false;  // although it is not exhaustive; see CountRequest::Tallies
+  std::vector<NumberStats> stats{};  // for each of CountRequest::stats, or none if all are empty
+  Page sorted{};                     // see CountRequest::sort
 
-  bool is_total_exact() const { return exhaustive || has_exact_total; }
-  // Adds the counts of other items. Only those of the lower cost remain.
+  bool is_exhaustive() const { return exact == kAll; }
+  bool is_total_exact() const { return exact != kNothing; }
+  // Lowers `exact` to that.
+  void Limit(Exact most) {
+    if (exact == kAll || most == kNothing) exact = most;
+  }
+  // Adds an item's field of numbers to the statistics.
+  void AddNumbers(const CountRequest& request, std::string_view field);
+  // Adds the counts of other items. Only those of the lower cost remain. Trim and
+  // NumberSort::Select must follow.
   void Add(const MatchCounts& other);
   // Sums up equal tags, and keeps the commonest values of each name. Orders the tags by prefix,
   // falling count and value.

@@ -6,6 +6,7 @@
 #include "storage/base/expiry.h"
 #include "storage/base/text.h"
 #include "storage/record/entry_member.h"
+#include "storage/record/number_cell.h"
 #include "storage/record/origin_json.h"
 
 namespace trifecta {
@@ -69,6 +70,11 @@ void AppendMembersOf(std::string* to, const auto& item, std::optional<uint64_t> 
   if (weight) StrAppend(to, R"(,"weight":)", *weight);
 #pragma GCC unroll 16  // resolves the table at compile time: every search result passes here
   for (const ItemMember& member : kItemMembers) {
+    if (member.type == ItemMember::kNumbers) {
+      if (const std::string_view field = item.field(member.number); !field.empty())
+        AppendNumbers(&to->append(R"(,"numbers":)"), field);
+      continue;
+    }
     const bool is_list = member.type == ItemMember::kStrings;
     size_t count = 0;
     item.ForEach(member, [&](std::string_view string) {

@@ -6,6 +6,7 @@
 #include "storage/base/expiry.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
+#include "storage/record/number_cell.h"
 #include "storage/record/origin_json.h"
 
 namespace trifecta {
@@ -85,6 +86,11 @@ Status ReadItemMember(const EntryMember& given, const ItemMember& member, Item* 
     case ItemMember::kLocation:
       TRIFECTA_RETURN_IF_ERROR(ReadLocation(given, &strings.emplace_back()));
       break;
+    case ItemMember::kNumbers: {
+      const Result<std::string> field = ParseNumbers(WithoutJsonSpace(given.source()));
+      if (field.ok()) item->set_field(member.number, *field);
+      return field.status();
+    }
     case ItemMember::kJson:
       strings.push_back(CompactJson(given.source()));
       TRIFECTA_RETURN_IF_ERROR(CheckJsonSize(member, strings[0]));

@@ -158,7 +158,8 @@ std::string SettingOfFields(const Fields& fields) {
   for (const ItemMember& member : kItemMembers) {
     if (member == kValueMember && fields.whole_record) {
       json.Key(member.name).String("*");
-    } else if (!fields.members[member].empty() || fields.only_named[member]) {
+    } else if (!fields.members[member].empty() ||
+               (fields.only_named[member] && member != kNumbersMember)) {
       list(member.name, fields.members[member]);
     }
   }

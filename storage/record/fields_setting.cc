@@ -197,6 +197,9 @@ JsonValue ReplacedFields(const JsonValue& stored, JsonValue given) {
   for (const std::string_view name : kMappingLists) {
     if (NamesInSetting(given[name]).empty()) members.erase(std::string(name));
   }
+  // Releases before protocol 6 refuse even an empty list.
+  if (NamesInSetting(given[kNumbersMember.name]).empty())
+    members.erase(std::string(kNumbersMember.name));
   for (const std::string_view name : {kRederiveName, kNumberRepeatsName}) {
     if (!given[name].boolean()) members.erase(std::string(name));
   }

@@ -8,6 +8,7 @@
 #include "storage/base/origin.h"
 #include "storage/base/text.h"
 #include "storage/record/entry_member.h"
+#include "storage/record/number_cell.h"
 
 namespace trifecta {
 namespace {
@@ -47,6 +48,8 @@ Status ReadChange(const EntryMember& given, ItemObject* record, ItemPatch* patch
     for (const std::string& tag : tags) TRIFECTA_RETURN_IF_ERROR(ValidateTag(tag));
     return Status::Ok();
   }
+  if (member == &kNumbersMember)
+    (void)ParseNumbers(WithoutJsonSpace(given.source()), &patch->number_changes.emplace());
   if (member == nullptr || member->type != ItemMember::kJson) return given.Read(record);
   const std::string json = CompactJson(given.source());
   record->item.Set(*member, {json});
@@ -68,6 +71,14 @@ Status ReadDetailChanges(dom::object root, ItemPatch* patch, Item* parts) {
   if (has_joined) details->emplace_back();  // which also replaces the details without a name
   patch->detail_changes = std::move(*details);
   return Status::Ok();
+}
+
+std::string PatchedNumbers(std::string_view stored, const ItemPatch& patch) {
+  std::vector<NamedNumber> numbers = NumbersIn(patch.parts.field(kNumbersMember.number));
+  VisitNumbers(stored, [&](const NamedNumber& one) {
+    if (std::ranges::count(*patch.number_changes, one.name) == 0) numbers.push_back(one);
+  });
+  return EncodeNumbers(std::move(numbers));
 }
 
 void ChangeTags(const ItemPatch& patch, std::vector<std::string>* tags) {
@@ -158,6 +169,10 @@ Result<Item> ApplyItemPatch(const ItemView& item, const ItemPatch& patch) {
     if (member == kDetailsMember) {
       patch.detail_changes ? MergeNamedDetails(*patch.detail_changes, &patched)
                            : patched.Copy(member, patch.parts);
+      continue;
+    }
+    if (member == kNumbersMember && patch.number_changes) {
+      patched.set_field(member.number, PatchedNumbers(item.numbers(), patch));
       continue;
     }
     std::vector<std::string> strings = patch.parts.Get(member);

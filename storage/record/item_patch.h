@@ -30,6 +30,8 @@ struct ItemPatch {
   bool names_details = false;    // it has the member "named_details"
   // Set if that is an object, unless "details" differs from it: see MergeNamedDetails.
   std::optional<std::vector<Detail>> detail_changes{};
+  // Set if "numbers" is an object: the names that it replaces or removes.
+  std::optional<std::vector<std::string>> number_changes{};
 };
 
 // Checks all that does not depend on the stored item. The record has the ID, the patch, and

@@ -4,6 +4,7 @@
 #include <cassert>
 #include <utility>
 
+#include "storage/base/ascii.h"
 #include "storage/base/html.h"
 #include "storage/base/nfc.h"
 #include "storage/base/tags.h"
@@ -15,6 +16,7 @@
 #include "storage/record/detail_fit.h"
 #include "storage/record/location_cell.h"
 #include "storage/record/markup.h"
+#include "storage/record/number_cell.h"
 #include "storage/record/record_tags.h"
 #include "storage/record/time_cell.h"
 
@@ -92,6 +94,7 @@ class RecordConverter {
   Status SetMember(const ItemMember& member) {
     const std::vector<RecordField>& parts = record_.members[member];
     if (parts.empty()) return Status::Ok();
+    if (member.type == ItemMember::kNumbers) return SetNumbers(parts);
     const bool is_optional = member == kLocationMember || member == kDetailsMember;
     const auto set = [&] {
       for (const RecordField& field : parts) {
@@ -252,6 +255,42 @@ class RecordConverter {
     if (!fields_.skips_bad_locations) return {StatusCode::kInvalidItem, std::move(problem)};
     note_({problem + "; such locations are skipped", Finding::kLoss});
     faults_.push_back({member.name, {StatusCode::kInvalidItem, problem}, true});
+    return Status::Ok();
+  }
+
+  // A field without a number is no fault: Algolia's facets are numbers wherever they can be.
+  Status SetNumbers(const std::vector<RecordField>& parts) {
+    const char decimal = record_.is_json ? '.' : fields_.decimal;
+    std::vector<NamedNumber> numbers;  // one for each name
+    for (const RecordField& field : parts) {
+      if (IsAbsent(field) || !field.problem.ok()) continue;
+      // A header may differ from the path in its letter case.
+      std::string_view name = FindName(fields_.members[kNumbersMember], field.name);
+      if (name.empty()) name = field.name;
+      NumberSpan span;
+      if (IsJson(field)) {
+        span = SpanOfJson(field.content, decimal);
+      } else if (const auto number = NumberOfText(Trim(field.content), decimal)) {
+        span = {*number, *number};
+      } else if (!Trim(field.content).empty()) {
+        note_({StrCat('\'', name, "' gives no number where it is not written like 1299", decimal,
+                      "5, true or 2027-01-31")});
+      }
+      if (span.empty()) continue;
+      if (const auto same = std::ranges::find(numbers, name, &NamedNumber::name);
+          same != numbers.end()) {
+        same->span.Add(span);
+      } else if (const Status valid = ValidateNumberName(name); !valid.ok()) {
+        note_({valid.message() + "; other numbers are skipped", Finding::kLoss});
+      } else if (numbers.size() == kItemNumbersMax) {
+        note_(
+            {StrCat("an item has at most ", kItemNumbersMax, " numbers; further ones are skipped"),
+             Finding::kLoss});
+      } else {
+        numbers.push_back({name, span});
+      }
+    }
+    item_.set_field(kNumbersMember.number, EncodeNumbers(std::move(numbers)));
     return Status::Ok();
   }
 

@@ -143,7 +143,8 @@ class Rederivation {
           MapsTagName(fields_, tag) && std::ranges::count(derived, NameOfTag(tag), NameOfTag) > 0;
       if (!is_replaced && std::ranges::count(derived, tag) == 0) origin_.AddEdit('+' + tag);
     }
-    for (const ItemMember* member : {&kAliasesMember, &kDetailsMember, &kLocationMember}) {
+    for (const ItemMember* member :
+         {&kAliasesMember, &kDetailsMember, &kLocationMember, &kNumbersMember}) {
       if (former->item.Get(*member).empty() && !item_.Get(*member).empty())
         origin_.AddEdit(member->name);
     }

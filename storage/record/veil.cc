@@ -268,8 +268,13 @@ std::optional<Item> Veil::Cover(const ItemView& item, bool* hides_weight) const 
   }
   shown.value = hides_any() ? ShownValue(item.value()) : std::string(item.value());
   for (const ItemMember& member : kTaggedMembers) {
-    if (member != kDetailsMember && !(hides_any() && Hides(fields_->members[member])))
+    if (member == kNumbersMember) {
+      std::vector<NamedNumber> numbers = NumbersIn(item.numbers());
+      std::erase_if(numbers, [this](const NamedNumber& one) { return HidesNumber(one.name); });
+      shown.set_field(member.number, EncodeNumbers(std::move(numbers)));
+    } else if (member != kDetailsMember && !(hides_any() && Hides(fields_->members[member]))) {
       shown.set_field(member.number, item.field(member.number));
+    }
   }
   if (!hides_any()) return shown;
   // Unless the present fields have chosen them, these may come from a path that is hidden now.

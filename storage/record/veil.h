@@ -45,6 +45,10 @@ class Veil {
   bool refuses_locations() const { return is_for_key_ && Hides(fields_->members[kLocationMember]); }
   bool hides_any() const { return fields_ != nullptr && !fields_->hidden.empty(); }
   bool HidesTag(std::string_view tag) const;
+  // The name of a number is its path, so this also holds for items of earlier fields.
+  bool HidesNumber(std::string_view name) const {
+    return hides_any() && AnyOverlaps(fields_->hidden, name);
+  }
 
   // The item as searches show it, without its record. Nothing if they show all of its members.
   // Sets `hides_weight` if they must not show this item's weight.

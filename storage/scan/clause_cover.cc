@@ -69,12 +69,32 @@ bool ClauseCover::Open(const SegmentPart& part) {
                     });
   *steps_ += Deadline::kEntrySteps * trie.visits();
   std::erase(excluded_, nullptr);
+  ranges_.clear();
+  for (const Clause& clause : clauses_.list()) {
+    if (clause.kind != Clause::kAnyRange) continue;
+    std::vector<OpenRange>& any = ranges_.emplace_back();
+    for (const NumberRange& range : clause.ranges) {
+      NumberColumn column(part_, range.name, steps_);
+      if (!column.empty() && range.low <= range.high) any.emplace_back(&range, std::move(column));
+    }
+    if (any.empty()) return false;
+  }
   return std::ranges::count(required_, nullptr) == 0;
 }
 
 void ClauseCover::Restart() {
   excluding_.clear();
   for (const FeaturePtr& feature : excluded_) excluding_.emplace_back(feature.get(), steps_);
+}
+
+void ClauseCover::Keep(Candidates* candidates, size_t steps, const auto& keep) {
+  if (candidates->empty()) return;
+  const std::span<const uint32_t> ranks = candidates->ranks();
+  *steps_ += steps * ranks.size();
+  lanes_.assign(candidates->words(), 0);
+  for (size_t i = 0; i < ranks.size(); ++i)
+    lanes_[i / kLaneCount] |= Lanes{keep(ranks[i])} << i % kLaneCount;
+  candidates->Keep(lanes_);
 }
 
 void ClauseCover::Filter(Candidates* candidates) {
@@ -85,16 +105,16 @@ void ClauseCover::Filter(Candidates* candidates) {
     for (size_t word = 0; word < lanes_.size(); ++word) lanes_[word] ^= candidates->InWord(word);
     candidates->Keep(lanes_);
   }
-  if (!clauses_.radius() || candidates->empty()) return;
-  const std::span<const uint32_t> ranks = candidates->ranks();
-  for (const uint32_t rank : ranks) part_.PrefetchPosition(rank);
-  *steps_ += ranks.size();
-  lanes_.assign(candidates->words(), 0);
-  for (size_t i = 0; i < ranks.size(); ++i) {
-    const bool is_within = clauses_.NearnessAt(part_.PositionOf(ranks[i])).has_value();
-    lanes_[i / kLaneCount] |= Lanes{is_within} << i % kLaneCount;
+  for (const std::vector<OpenRange>& any : ranges_) {
+    Keep(candidates, any.size(), [&any](uint32_t rank) {
+      return std::ranges::any_of(
+          any, [rank](const OpenRange& one) { return one.first->Admits(one.second.At(rank)); });
+    });
   }
-  candidates->Keep(lanes_);
+  if (!clauses_.radius()) return;
+  for (const uint32_t rank : candidates->ranks()) part_.PrefetchPosition(rank);
+  Keep(candidates, 1,
+       [this](uint32_t rank) { return clauses_.NearnessAt(part_.PositionOf(rank)).has_value(); });
 }
 
 }  // namespace trifecta::storage

@@ -6,9 +6,11 @@
 #include <functional>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "storage/index/feature.h"
+#include "storage/index/number_column.h"
 #include "storage/index/segment.h"
 #include "storage/index/token_trie.h"
 #include "storage/query/clause.h"
@@ -34,16 +36,23 @@ class ClauseCover {
 
   // Begins a scan in the order of ranks.
   void Restart();
-  // Removes the candidates of the next batch that have an excluded tag, or are too far away.
+  // Removes the candidates of the next batch that have an excluded tag, lie outside a range, or
+  // are too far away.
   void Filter(Candidates* candidates);
 
  private:
+  using OpenRange = std::pair<const NumberRange*, NumberColumn>;
+
+  // `keep(rank)` takes so many steps.
+  void Keep(Candidates* candidates, size_t steps, const auto& keep);
+
   const Clauses& clauses_;
   size_t* const steps_;
 
   SegmentPart part_;
   std::vector<FeaturePtr> required_, excluded_;
   std::vector<FeatureReader> excluding_;
+  std::vector<std::vector<OpenRange>> ranges_;  // a row needs one of each list
   std::vector<Lanes> lanes_;
 };
 

@@ -21,6 +21,13 @@ ClauseRows::ClauseRows(const Clauses* clauses, PartRows* rows)
                       }
                     });
   rows_.ChargeLookups();
+  for (const Clause& clause : clauses_.list()) {
+    if (clause.kind != Clause::kAnyRange || required_.empty()) continue;
+    Rows any;
+    for (const NumberRange& range : clause.ranges)
+      any = rows_.arena().Or(any, rows_.OfRange(range));
+    required_ = rows_.arena().And(required_, any);
+  }
   for (const Clauses::Boost& boost : clauses_.boosts()) {
     if (!boosted_.emplace_back(rows_.OfTokens(kTagTokenMark, {&boost.tag, 1})).empty() &&
         boost.factor > 1)

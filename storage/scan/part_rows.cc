@@ -5,6 +5,8 @@
 #include <cstring>
 #include <utility>
 
+#include "storage/index/number_column.h"
+
 namespace trifecta::storage {
 namespace {
 
@@ -94,6 +96,21 @@ std::string_view PartRows::KeyOf(Kind kind, std::string_view key) {
   PutVarint(&key_, part_.first_row);
   PutVarint(&key_, 2 * static_cast<unsigned>(kind) + (simplifies_han_ ? 1 : 0));
   return key_.append(key);
+}
+
+Rows PartRows::OfRange(const NumberRange& range) {
+  constexpr size_t kRowsPerStep = 8;
+  if (range.low > range.high || part_.number_table == 0) return {};
+  std::string key = range.name;
+  for (const double end : {range.low, range.high}) PutFixed(&key, end);
+  return Remember(Kind::kRange, key, [&] {
+    size_t steps = 0;
+    const NumberColumn column(part_, range.name, &steps);
+    if (!arena_.Spend(steps) || column.empty() || !arena_.Spend(part_.rows / kRowsPerStep))
+      return Rows();
+    return arena_.Transform(
+        All(), [&](RowBlock block) { return column.Within(block, range.low, range.high); });
+  });
 }
 
 const CachedRows* PartRows::Recall(Kind kind, std::string_view key) {

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "storage/query/clause.h"
 #include "storage/scan/row_arena.h"
 #include "storage/scan/row_cache.h"
 
@@ -16,7 +17,17 @@ namespace trifecta::storage {
 class PartRows {
  public:
   // What an entry of the cache holds, which is part of its key.
-  enum class Kind : char { kWords, kTokens, kNear, kPhrase, kShares, kClose, kGrams };
+  enum class Kind : char {
+    kWords,
+    kTokens,
+    kNear,
+    kPhrase,
+    kShares,
+    kClose,
+    kGrams,
+    kRange,
+    kKeyRanges
+  };
 
   // All outlive it. What a term finds depends on whether the query `simplifies_han`.
   PartRows(const SegmentPart* part, bool simplifies_han, RowCache* cache, RowArena* arena)
@@ -36,6 +47,8 @@ class PartRows {
   // With any of these tokens, or of these prefixes if the mark has unions.
   Rows OfTokens(char mark, std::span<const std::string> tokens);
   Rows OfLists(std::span<const PostingCursor> lists);
+  // It scans the whole column, which the next keystrokes with the same range then need not do.
+  Rows OfRange(const NumberRange& range);
 
   static std::string_view BytesOf(std::span<const WordSpan> words) {
     return {reinterpret_cast<const char*>(words.data()), words.size_bytes()};

@@ -30,8 +30,7 @@ Status Searcher::Search(const View& view, bool counts_hold, const SearchPlan& pl
     return plan.count == nullptr ? Status::Ok() : Count(view, counts_hold, plan, page);
   }
 
-  PageCache& cache =
-      plan.count == nullptr || plan.count->prefixes.empty() ? pages_ : faceted_pages_;
+  PageCache& cache = plan.count == nullptr || plan.count->is_mere_total() ? pages_ : faceted_pages_;
   std::optional<uint64_t> changes;
   std::string key;
   if (plan.values) {
@@ -42,10 +41,7 @@ Status Searcher::Search(const View& view, bool counts_hold, const SearchPlan& pl
     plan.Encode(&key);
     if (plan.count != nullptr) {
       plan.count->Encode(&key);
-      for (const auto& [low, end] : plan.count->ranges) {
-        PutBytes(&key, low);
-        PutBytes(&key, end);
-      }
+      plan.count->EncodeRanges(&key);
     }
     const bool is_hit = changes && cache.Find(key, *changes, page);
     (is_hit ? hits_ : misses_).fetch_add(1, std::memory_order_relaxed);
@@ -74,7 +70,7 @@ Status Searcher::Count(const View& view, bool counts_hold, const SearchPlan& pla
   const bool has_items = std::holds_alternative<TermQuery>(plan.query);
   Result<MatchCounts> counts = CountPage(plan, *page);
   // Only the first page tells the lowest cost. Words are counted by finding them.
-  if (!plan.after.empty() || (!has_items && !counts->exhaustive)) {
+  if (!plan.after.empty() || (!has_items && !counts->is_total_exact())) {
     SearchPlan first = plan.After(
         {}, has_items ? plan.limit : std::min(plan.count->matches_max + 1, kPageEntriesMax));
     first.values = has_items;
@@ -84,7 +80,12 @@ Status Searcher::Count(const View& view, bool counts_hold, const SearchPlan& pla
     first.count = plan.count;
     counts = CountPage(first, best);
   }
-  if (has_items && !counts->exhaustive) counts = ItemCount(view, plan, counts->cost, &rows_).Run();
+  if (has_items && !counts->is_total_exact())
+    counts = ItemCount(view, plan, counts->cost, &rows_).Run();
+  // A coordinator of an earlier protocol knows no other value.
+  if (counts.ok() && !counts->is_exhaustive() &&
+      plan.count->matches_max < CountRequest::kAllMatches)
+    counts->Limit(MatchCounts::kNothing);
   if (counts.ok()) page->set_counts(std::make_shared<MatchCounts>(std::move(*counts)));
   if (counts.status().code() == StatusCode::kUnavailable) upkeep_.repair_index();
   return counts.status();

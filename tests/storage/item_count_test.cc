@@ -18,7 +18,7 @@ namespace trifecta::storage {
 namespace {
 
 std::string ShownCounts(const MatchCounts& counts, bool with_total = true) {
-  std::string shown = StrCat(with_total ? counts.total : 0, counts.exhaustive ? "" : "+");
+  std::string shown = StrCat(with_total ? counts.total : 0, counts.is_exhaustive() ? "" : "+");
   for (const auto& [tag, count] : counts.tags) StrAppend(&shown, " ", tag, ":", count);
   return shown;
 }
@@ -150,7 +150,7 @@ TEST_CASE("a large total equals that of a scan, through edits, clicks and deleti
     for (const auto& relevance : {std::optional<RelevanceOptions>(), {RelevanceOptions()}}) {
       CAPTURE(changes, relevance.has_value());
       const SearchPlan plan =
-          CountingPlan("", {.matches_max = CountRequest::kMatchesMax}, relevance);
+          CountingPlan("", {.matches_max = CountRequest::kAllMatches}, relevance);
       CHECK(CountsIn(model.store(), plan) == CountsByScan(all, plan));
     }
   }
@@ -297,17 +297,17 @@ TEST_CASE_METHOD(CountedBrands,
 }
 
 TEST_CASE("counts of the lowest cost add up, and keep the commonest values that fit a message") {
-  MatchCounts sum{8, 9, false, {{"a=1", 9}}};
-  sum.Add({0, 5, true, {{"a=1", 3}, {"a=2", 2}, {"z", 1}}});
+  MatchCounts sum{8, 9, MatchCounts::kNothing, {{"a=1", 9}}};
+  sum.Add({0, 5, MatchCounts::kAll, {{"a=1", 3}, {"a=2", 2}, {"z", 1}}});
   sum.Add({});
-  sum.Add({0, 5, true, {{"a=3", 3}, {"a=2", 2}, {"a.b=x=y", 1}}});
+  sum.Add({0, 5, MatchCounts::kAll, {{"a=3", 3}, {"a=2", 2}, {"a.b=x=y", 1}}});
   sum.Trim(2);
   CHECK(ShownCounts(sum) == "10 z:1 a.b=x=y:1 a=2:4 a=1:3");
   for (int i = 0; i < 9'000; ++i) sum.tags.push_back({StrCat("0=", i, std::string(250, 'x')), 1});
   sum.Trim(CountRequest::kValuesMax);
   CHECK(sum.tags.size() < MatchCounts::kBytesMax / 250);
   CHECK(sum.WithPrefix("a=").size() == 2);
-  CHECK(!sum.exhaustive);
+  CHECK(sum.exact == MatchCounts::kAllButTags);
 }
 
 }  // namespace

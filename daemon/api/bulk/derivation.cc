@@ -66,7 +66,7 @@ class DerivationReport {
     if (!is_all) {
       storage::SearchPlan plan = storage::PlanOfMarkedItems(scope_.lead, clause, false, 1);
       plan.count = std::make_shared<storage::CountRequest>(
-          storage::CountRequest{.matches_max = storage::CountRequest::kMatchesMax});
+          storage::CountRequest{.matches_max = storage::CountRequest::kManyMatches});
       CallOptions options = options_;
       options.consistency = Consistency::kOne;
       const Result<SearchResult> counted = coordinator_->SearchAndWait(std::move(plan), options);

@@ -66,7 +66,7 @@ struct ReplicaSets {
     REQUIRE(found.status.ok());
     const storage::MatchCounts& counts = *found.page.counts();
     REQUIRE(counts.tags.size() == 1);
-    return StrCat(counts.total, counts.exhaustive ? " " : "+ ", counts.tags[0].tag, ":",
+    return StrCat(counts.total, counts.is_exhaustive() ? " " : "+ ", counts.tags[0].tag, ":",
                   counts.tags[0].count);
   }
 
@@ -359,8 +359,8 @@ TEST_CASE("Clauses and counts have the bytes that the wire protocol describes") 
     CHECK(!Decode(bytes.substr(0, size), &decoded).ok());
 
   SearchReply reply;
-  reply.page.set_counts(
-      std::make_shared<storage::MatchCounts>(storage::MatchCounts{8, 3, true, {{"n=x", 2}}}));
+  reply.page.set_counts(std::make_shared<storage::MatchCounts>(
+      storage::MatchCounts{8, 3, storage::MatchCounts::kAll, {{"n=x", 2}}}));
   CHECK(Encode(ReplyHead(), reply).ends_with("\x01\x08\x03\x01\x01\x03n=x\x02\0\0\0"s));
 }
 

@@ -1,0 +1,78 @@
+#include "daemon/api/number_parameters.h"
+
+#include <algorithm>
+#include <optional>
+#include <string>
+
+#include "storage/base/text.h"
+#include "storage/record/number_cell.h"
+
+namespace trifecta::daemon {
+
+Result<storage::NumberRange> ParseNumberRange(std::string_view text) {
+  const size_t sign = text.rfind('='), dots = text.find("..", sign);
+  if (dots == std::string_view::npos || text.substr(sign + 1) == ".." ||
+      text.substr(dots).starts_with("..."))
+    return InvalidArgument("expected NAME=LOW..HIGH with at least one end, such as price=10..50");
+  storage::NumberRange range{std::string(text.substr(0, sign))};
+  TRIFECTA_RETURN_IF_ERROR(ValidateNumberName(range.name));
+  for (const auto& [given, end] : {std::pair(text.substr(sign + 1, dots - sign - 1), &range.low),
+                                   {text.substr(dots + 2), &range.high}}) {
+    const std::optional<double> number = given.empty() ? *end : NumberOfText(given);
+    if (!number)
+      return InvalidArgument(StrCat(Shown(given), " is no number, and no date such as 2027-01-31"));
+    *end = *number;
+  }
+  return range;
+}
+
+Result<std::vector<storage::SortName>> ParseSortNames(std::string_view text) {
+  std::vector<storage::SortName> names;
+  for (size_t end = 0; end != std::string_view::npos; text.remove_prefix(end + 1)) {
+    end = text.find(',');
+    names.push_back(storage::SortName::Of(text.substr(0, end)));
+    if (names.size() > storage::kSortNamesMax || !ValidateNumberName(names.back().name).ok()) {
+      return InvalidArgument(StrCat("expected up to ", storage::kSortNamesMax,
+                                    " names of numbers, such as -released,price"));
+    }
+  }
+  return names;
+}
+
+Status CheckNumberIsListed(std::string_view name, const Scope& scope) {
+  const Mapping mapping = scope.record.mapping();
+  // Before that protocol, the search fails with the names of the older nodes.
+  if (mapping.fields.empty() || scope.protocol < net::kNumbersProtocol ||
+      std::ranges::count(mapping.Parse()->members[kNumbersMember], name) > 0)
+    return Status::Ok();
+  return InvalidArgument(StrCat(
+      Shown(name), " is not a number of this collection; add it to ",
+      scope.record.Get(net::kIndexSetting).empty()
+          ? R"("numbers" in its fields, as 'trifecta collection fields --add numbers=NAME' does)"
+          : "numericAttributesForFiltering, or send the settings of the index again"));
+}
+
+Status CheckNumbersOf(const SearchRequest& request, const Scope& scope) {
+  const auto check = [&](std::string_view parameter, std::string_view name,
+                         bool is_owners) -> Status {
+    if (request.has_key && !is_owners && request.veil.HidesNumber(name)) {
+      return {StatusCode::kPermissionDenied,
+              StrCat(parameter, ": this collection hides ", Shown(name), " from search keys")};
+    }
+    return CheckNumberIsListed(name, scope).WithContext(parameter);
+  };
+  for (const auto* const clauses : {&request.clauses, &request.signed_ranges}) {
+    for (const storage::Clause& clause : *clauses) {
+      for (const storage::NumberRange& range : clause.ranges)
+        TRIFECTA_RETURN_IF_ERROR(check("range", range.name, clauses == &request.signed_ranges));
+    }
+  }
+  if (request.count == nullptr) return Status::Ok();
+  for (const std::string& name : request.count->stats)
+    TRIFECTA_RETURN_IF_ERROR(check("stats", name, false));
+  for (const storage::SortName& one : request.count->sort.names)
+    TRIFECTA_RETURN_IF_ERROR(check("sort", one.name, request.has_owners_sort));
+  return Status::Ok();
+}
+
+}  // namespace trifecta::daemon

@@ -1,0 +1,21 @@
+// The parameters `range` and `sort`, and which numbers a search may use. Pure.
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+#include "daemon/api/search_request.h"
+
+namespace trifecta::daemon {
+
+// NAME=LOW..HIGH
+Result<storage::NumberRange> ParseNumberRange(std::string_view text);
+// -released,price
+Result<std::vector<storage::SortName>> ParseSortNames(std::string_view text);
+
+// Fails with kInvalidArgument if the collection has fields, and they do not list the name.
+Status CheckNumberIsListed(std::string_view name, const Scope& scope);
+// The same for all numbers of the request. kPermissionDenied if its key must not use one.
+Status CheckNumbersOf(const SearchRequest& request, const Scope& scope);
+
+}  // namespace trifecta::daemon

@@ -1,0 +1,101 @@
+// Reads the numbers of a part's rows (docs/internals/disk-format.md, "Columns of numbers").
+//
+// Items can bring any names, so only the commonest have a stored column. That of another name is
+// gathered from a list when it is opened. As everywhere in a segment, corruption gives empty
+// results and sets Segment::corrupt.
+#pragma once
+
+#include <cassert>
+#include <cstddef>
+#include <cstdint>
+#include <limits>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "storage/base/numbers.h"
+#include "storage/index/rows.h"
+#include "storage/index/segment.h"
+
+namespace trifecta::storage {
+
+// A list of ascending ranks, each with a field of numbers.
+class NumberRows {
+ public:
+  explicit NumberRows(std::string_view bytes = {}) : from_(bytes) { Next(); }
+
+  // Beyond all rows at the end.
+  uint64_t rank() const { return rank_; }
+  std::string_view field() const { return field_; }
+  void Next() {
+    rank_ = from_.Varint();
+    field_ = from_.LengthPrefixed();
+    if (!from_.ok()) rank_ = UINT64_MAX;
+  }
+  // For ascending ranks. Empty if the list lacks it.
+  std::string_view Of(uint32_t rank) {
+    while (rank_ < rank) Next();
+    return rank_ == rank ? field_ : std::string_view();
+  }
+
+ private:
+  Decoder from_;
+  uint64_t rank_ = 0;
+  std::string_view field_;
+};
+
+// One name in one part. Valid as long as the segment.
+class NumberColumn {
+ public:
+  static constexpr double kAbsent = std::numeric_limits<double>::quiet_NaN();
+
+  // Its work is added to `steps`, in those of Deadline.
+  NumberColumn(const SegmentPart& part, std::string_view name, size_t* steps);
+
+  // Whether no row has the number.
+  bool empty() const { return width_ == 0 && listed_.empty(); }
+  // The following take rows and blocks of the part.
+  NumberSpan At(uint32_t rank) const {
+    assert(rank < rows_);
+    if (width_ == 0) return ListedAt(rank);
+    const char* const at = values_ + size_t{rank} * width_;
+    const auto least = LoadFixed<double>(at),
+               greatest = LoadFixed<double>(at + width_ - sizeof least);
+    return least <= greatest ? NumberSpan{least, greatest} : NumberSpan();
+  }
+  NumberStats OfBlock(uint32_t index) const {
+    assert(index < BlocksOf(rows_));
+    return width_ == 0 ? OfListedBlock(index)
+                       : LoadFixed<NumberStats>(blocks_ + index * sizeof(NumberStats));
+  }
+  // The bits of the rows whose spans overlap the range; see NumberSpan::Overlaps.
+  uint64_t Within(RowBlock block, double low, double high) const;
+
+ private:
+  using Listed = std::pair<uint32_t, NumberSpan>;
+
+  NumberSpan ListedAt(uint32_t rank) const;
+  NumberStats OfListedBlock(uint32_t index) const;
+
+  uint32_t rows_;
+  size_t width_ = 0;  // the bytes of each row; 0 unless the column is stored
+  const char *values_ = nullptr, *blocks_ = nullptr;
+  std::vector<Listed> listed_;
+};
+
+// Restores the field of each row, for merges and checks.
+class PartNumbers {
+ public:
+  explicit PartNumbers(const SegmentPart& part);
+
+  // For ascending ranks. Valid until the next call.
+  std::string_view Of(uint32_t rank);
+
+ private:
+  std::vector<std::pair<std::string_view, NumberColumn>> columns_;
+  NumberRows others_;
+  std::string field_;
+};
+
+}  // namespace trifecta::storage

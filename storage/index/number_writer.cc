@@ -1,0 +1,93 @@
+#include "storage/index/number_writer.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+#include <vector>
+
+#include "storage/index/number_column.h"
+
+namespace trifecta::storage {
+namespace {
+
+void AppendNumberRow(uint32_t rank, std::string_view numbers, std::string* to) {
+  PutVarint(to, rank);
+  PutBytes(to, numbers);
+}
+
+// Returns its offset.
+uint64_t PutColumn(std::string_view all, std::string_view name, bool has_two, uint32_t rows,
+                   const NumberWriter::Put& put) {
+  const uint64_t offset = put({});
+  std::string stats, values;
+  NumberRows from(all);
+  for (uint32_t block = 0; block < BlocksOf(rows); ++block, values.clear()) {
+    NumberStats of_block;
+    for (uint32_t rank = 64 * block; rank < std::min(64 * block + 64, rows); ++rank) {
+      const NumberSpan span = FindNumber(from.Of(rank), name);
+      of_block.Add(span);
+      PutFixed(&values, span.empty() ? NumberColumn::kAbsent : span.least);
+      if (has_two) PutFixed(&values, span.empty() ? NumberColumn::kAbsent : span.greatest);
+    }
+    put(values);
+    PutFixed(&stats, of_block);
+  }
+  put(stats);
+  return offset;
+}
+
+}  // namespace
+
+void NumberWriter::AddRow(uint32_t rank, std::string_view numbers) {
+  constexpr size_t kCountedNamesMax = 1'024;
+  if (numbers.empty()) return;
+  VisitNumbers(numbers, [this](const NamedNumber& one) {
+    auto use = names_.find(one.name);
+    if (use == names_.end() && names_.size() == kCountedNamesMax) return;
+    if (use == names_.end()) use = names_.emplace(one.name, Use()).first;
+    ++use->second.rows;
+    use->second.has_two |= one.span.least < one.span.greatest;
+  });
+  if (rows_ == nullptr) rows_ = std::make_unique<SpillFile>(directory_);
+  bytes_.clear();
+  AppendNumberRow(rank, numbers, &bytes_);
+  rows_->Append(bytes_);
+}
+
+void NumberWriter::KeepCommonest(Names* names) {
+  std::vector<Names::iterator> all;
+  for (auto one = names->begin(); one != names->end(); ++one) all.push_back(one);
+  std::ranges::stable_sort(all, std::greater(), [](auto one) { return one->second.rows; });
+  for (size_t i = kNumberColumnsMax; i < all.size(); ++i) names->erase(all[i]);
+}
+
+Result<std::string> NumberWriter::EndPart(uint32_t rows, const Put& put) {
+  const std::unique_ptr<SpillFile> all = std::move(rows_);
+  Names columns = std::exchange(names_, {});
+  std::string table;
+  if (all == nullptr) return table;
+  TRIFECTA_RETURN_IF_ERROR(all->Finish());
+  const bool has_others = columns.size() > kNumberColumnsMax;
+  KeepCommonest(&columns);
+
+  const uint64_t begin = put({});
+  NumberRows from(all->bytes());
+  for (uint32_t rank = 0; has_others && rank < rows; ++rank) {
+    std::vector<NamedNumber> others = NumbersIn(from.Of(rank));
+    std::erase_if(others,
+                  [&columns](const NamedNumber& one) { return columns.contains(one.name); });
+    bytes_.clear();
+    if (!others.empty()) AppendNumberRow(rank, EncodeNumbers(std::move(others)), &bytes_);
+    put(bytes_);
+  }
+  PutVarint(&table, begin);
+  PutVarint(&table, put({}) - begin);
+  for (const auto& [name, use] : columns) {
+    PutBytes(&table, name);
+    PutFixed(&table, static_cast<uint8_t>(use.has_two ? 2 : 1));
+    PutVarint(&table, PutColumn(all->bytes(), name, use.has_two, rows, put));
+  }
+  return table;
+}
+
+}  // namespace trifecta::storage
