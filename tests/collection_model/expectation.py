@@ -19,6 +19,7 @@ class Content:
     stock: int
     patched_tag: str | None = None
     patched_note: str | None = None  # a detail that no record has
+    patched_rating: int | None = None  # a number that no record has
     is_edited: bool = False  # it has parts that the fields did not derive
 
     @staticmethod
@@ -37,7 +38,7 @@ class State:
         if self.is_blocked or self.content is None:
             return "blocked" if self.is_blocked else "absent"
         return " ".join(f"{name}={value!r}" for name, value in vars(self.content).items()
-                        if name in PUBLIC_MEMBERS or isinstance(value, str))
+                        if name in PUBLIC_MEMBERS or name.startswith("patched") and value)
 
     def written(self, content: Content | None) -> set["State"]:
         """A block stays, and may remember either content."""
@@ -70,6 +71,14 @@ class Backup:
     states: States
     policy: Policy
     fields: Json
+    lasting: Json
+
+
+@dataclass(frozen=True)
+class Replica:
+    name: str
+    number: str  # that it sorts by
+    descends: bool
 
 
 @dataclass
@@ -84,9 +93,12 @@ class Model:
     flagged_paths: set[str] = field(default_factory=set)  # a load has asked to search by them
     backups: list[Backup] = field(default_factory=list)
     other_collections: list[str] = field(default_factory=list)
+    replica: Replica | None = None  # only if it is certain to be listed and to have its sort
     # As read after the last step. Operations are chosen by them, as an owner would do.
     fields: Json = field(default_factory=dict)
     index_settings: Json = field(default_factory=dict)
+    # The settings that only an operation which names them may change.
+    lasting: Json = field(default_factory=lambda: {"private_details": False, "replicas": []})
     items: dict[str, Json] = field(default_factory=dict)
     _version: int = 1000
 

@@ -5,11 +5,11 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from caller import Caller, Json, poll
-from deployment import Failure
+from deployment import TOKEN, Failure
 from expectation import Model, Policy, State, States
-from key_routes import Route, algolia, native, probes, search_key, secured_key
-from marks import (PATTERNS, PLACE, PRIVATE_WORDS, PUBLIC_MEMBERS, TEAM_WORDS, misspelled,
-                   record_of)
+from key_routes import Key, Route, algolia, native, probes, search_key, secured_key
+from marks import (DETAILS_PATTERN, PATTERNS, PLACE, PRIVATE_WORDS, PUBLIC_MEMBERS, TEAM_WORDS,
+                   misspelled, record_of)
 from roles import OTHER_TAG, names, reads, roles_of
 
 CHECKS = {
@@ -20,6 +20,12 @@ CHECKS = {
     "filtered": "A hidden path that gives no tag or location passes no filter.",
     "withheld": "A key finds the items that follow the present fields, with their public parts.",
     "named": "Those items are found by a misspelled detail, which a result names and shows.",
+    "details": "With private_details, no search shows a detail, not even to a token.",
+    "refused": "A key gets 403 for a range, a sort or statistics of a hidden path.",
+    "counted": "Totals, statistics, ranges and sorted pages cover exactly the key's items.",
+    "signed": "The range that a secured key has signed applies, even to a hidden number.",
+    "replica": "A replica has the primary's items in its own order, until it is unlisted.",
+    "lasting": "Only a request that names private_details or replicas changes them.",
     "policy": "Acknowledged paths stay in hidden, discard and exact.",
     "roles": "Acknowledged roles are in the fields.",
     "lost": "Each item is as the acknowledged writes have left it.",
@@ -45,6 +51,7 @@ class Snapshot:
     items: dict[str, Json]
     blocked_ids: set[str]
     withholds: bool  # the collection has the setting `withheld`
+    has_private_details: bool
 
     @staticmethod
     def read(caller: Caller, model: Model) -> "Snapshot":
@@ -54,7 +61,12 @@ class Snapshot:
 
         shown = json.loads(caller.insist("GET", model.route).body)
         return Snapshot(shown.get("fields") or {}, (shown.get("algolia") or {}).get("settings", {}),
-                        export("records=true"), set(export("blocked=true")), "withheld" in shown)
+                        export("records=true"), set(export("blocked=true")), "withheld" in shown,
+                        shown.get("private_details", False))
+
+    def lasting(self) -> Json:
+        return {"private_details": self.has_private_details,
+                "replicas": self.index_settings.get("replicas") or []}
 
     def has(self, item_id: str, state: State) -> bool:
         item, content = self.items.get(item_id), state.content
@@ -66,6 +78,8 @@ class Snapshot:
             return False
         if content.patched_note not in (None, item.get("named_details", {}).get("note")):
             return False
+        if content.patched_rating not in (None, item.get("numbers", {}).get("rating")):
+            return False
         if record := record_of(item):
             return all(record.get(name) == getattr(content, name) for name in PUBLIC_MEMBERS)
         return content.name in item["text"]
@@ -76,7 +90,7 @@ class Snapshot:
         item = self.items[item_id]
         record = record_of(item) or {"name": item["text"]}
         members = [f"{name}={record[name]!r}" for name in PUBLIC_MEMBERS if name in record]
-        return " ".join([*members, f"tags={item.get('tags')}"])
+        return " ".join([*members, f"tags={item.get('tags')}", f"numbers={item.get('numbers')}"])
 
     def matching(self, states: States) -> States:
         """The possible states that it agrees with; none for an id that should not exist."""
@@ -117,19 +131,27 @@ def check_old_or_new(caller: Caller, model: Model, new_states: States, new_roles
     expect("torn", "torn" in skipped_checks or poll(is_whole, SWITCH_SECONDS), found)
 
 
-def check_marks(caller: Caller, collection: str, hidden: list[str]) -> None:
-    """No route shows a key a hidden path, or anything of another team."""
+def check_body(body: bytes, route: Route, key: Key, hidden: list[str], hides_details: bool) -> None:
+    text = re.sub("</?em>", "", body.decode())
+    secrets = [("shown", f"the hidden '{path}'", PATTERNS[path]) for path in hidden] + [
+        ("tenant", f"a record of {team}", f"{word}|team={team}")
+        for team, word in TEAM_WORDS.items() if key.team not in (None, team)]
+    secrets += [("details", "a detail", DETAILS_PATTERN)] * hides_details
+    for check, what, pattern in secrets:
+        if match := re.search(pattern, text):
+            excerpt = text[max(match.start() - 70, 0):match.end() + 30]
+            expect(check, False, f"{key.kind} sees {what}: ...{excerpt}... from {route}")
+
+
+def check_marks(caller: Caller, collection: str, hidden: list[str],
+                hides_details: bool = False) -> None:
+    """No route shows a key a hidden path, a private detail, or anything of another team."""
     for route, key in probes(collection):
-        if not hidden and not key.team:
-            continue
-        text = re.sub("</?em>", "", route.ask(caller, collection, key).body.decode())
-        secrets = [("shown", f"the hidden '{path}'", PATTERNS[path]) for path in hidden] + [
-            ("tenant", f"a record of {team}", f"{word}|team={team}")
-            for team, word in TEAM_WORDS.items() if key.team not in (None, team)]
-        for check, what, pattern in secrets:
-            if match := re.search(pattern, text):
-                excerpt = text[max(match.start() - 70, 0):match.end() + 30]
-                expect(check, False, f"{key.kind} sees {what}: ...{excerpt}... from {route}")
+        if hidden or key.team or hides_details:
+            check_body(route.ask(caller, collection, key).body, route, key, hidden, hides_details)
+    if hides_details:
+        route, token = native("search?q=acem&explain=true"), Key("a token", TOKEN)
+        check_body(route.ask(caller, collection, token).body, route, token, [], True)
 
 
 def guesses(fields: Json, path: str) -> Iterator[tuple[str, Route]]:
@@ -192,15 +214,16 @@ def check_found(caller: Caller, model: Model, ids: set[str]) -> None:
 
 
 def check_named(caller: Caller, model: Model, ids: set[str]) -> None:
-    """These items follow the present fields, so a key sees that their brand has matched."""
+    """These items follow the present fields, so their brand matches, and shows unless private."""
     if not model.has_protocol_6 or "brand" not in names(model.fields, "details"):
         return
     route = native("search?q=acem")
     items = json.loads(route.ask(caller, model.name, search_key(model.name)).body)["items"]
     found = {item["id"]: [(one.get("name"), one["matched"][1])
                           for one in item.get("matched_fields", [])] for item in items}
+    matches = [] if model.lasting["private_details"] else [("brand", "acme")]
     for item_id in sorted(ids):
         if all(state.content and not state.is_blocked and not state.content.is_edited
                for state in model.states[item_id]):
-            expect("named", found.get(item_id) == [("brand", "acme")],
+            expect("named", found.get(item_id) == matches,
                    f"a key should find {item_id} by its brand, but gets {items} from {route}")

@@ -141,7 +141,9 @@ class Merge(ItemChange):
             caller.write("POST", f"{self.model.route}/bulk?records=true&op=update", records)
 
     def changed(self, content: Content) -> Content:
-        return replace(content, **{k: v for k, v in self.members.items() if k != "brand"})
+        # If the fields have numbers, a merge derives that whole member again.
+        return replace(content, patched_rating=None,
+                       **{k: v for k, v in self.members.items() if k != "brand"})
 
 
 class Patch(ItemChange):
@@ -159,6 +161,10 @@ class Patch(ItemChange):
         if model.has_protocol_6 and random.random() < 0.5:
             self.note = f"signed {self.tag}"
             self.patch["named_details"] = {"note": self.note}
+        self.rating: int | None = None
+        if model.has_protocol_6 and random.random() < 0.5:
+            self.rating = model.new_version()
+            self.patch["numbers"] = {"rating": self.rating}
         self.description = f"{self.item_id} {compact(self.patch)}"
 
     def run(self, caller: Caller) -> None:
@@ -166,7 +172,8 @@ class Patch(ItemChange):
 
     def changed(self, content: Content) -> Content:
         return replace(content, patched_tag=self.tag, is_edited=True,
-                       patched_note=self.note or content.patched_note)
+                       patched_note=self.note or content.patched_note,
+                       patched_rating=self.rating or content.patched_rating)
 
 
 class Delete(ItemChange):

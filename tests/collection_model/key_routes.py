@@ -87,16 +87,20 @@ def search_key(collection: str, team: str | None = None) -> Key:
     return Key(f"the key of {team}" if team else "a key", f"{message}.{encoded(signature)}", team)
 
 
-def secured_key(collection: str, team: str) -> Key:
-    message = urlencode({"restrictIndices": collection, "filters": f"team:{team}"})
+def secured_key(collection: str, team: str, comparison: str = "") -> Key:
+    filters = " AND ".join(filter(None, [f"team:{team}", comparison]))
+    message = urlencode({"restrictIndices": collection, "filters": filters})
     signature = hmac.new(SEARCH_SECRET.encode(), message.encode(), "sha256").hexdigest()
-    return Key(f"the secured key of {team}",
+    return Key(f"the secured key of {team}" + f" with {comparison}" * bool(comparison),
                base64.b64encode((signature + message).encode()).decode(), team, is_secured=True)
 
 
+def usual_keys(collection: str) -> list[Key]:
+    return [search_key(collection), search_key(collection, "red"), secured_key(collection, "blue")]
+
+
 def probes(collection: str) -> Iterator[tuple[Route, Key]]:
-    for key in (search_key(collection), search_key(collection, "red"),
-                secured_key(collection, "blue")):
+    for key in usual_keys(collection):
         for route in ROUTES:
             if route.target.startswith("/1/") or not key.is_secured:
                 yield route, key

@@ -11,10 +11,14 @@ PLACE = {"lat": 47.1234567, "lng": 13.7654321}
 PATTERNS = {
     **{path: f'{word}|"name":"{path}","matched"|"field":"{path}"'
        for path, word in PRIVATE_WORDS.items()},
-    "cost": r'8642135|"(weight|userScore)":\d{7}|"weights":\[[^]]*\d{7}',
+    "cost": r'8642135|"(weight|userScore)":\d{7}|"weights":\[[^]]*\d{7}|"next":"s[^"]*\d{7}',
     "geo": r'47\.1234|13\.7654|"distance":',
 }
 PRIVATE_PATHS = list(PATTERNS)
+# The name under which a private path can be a number.
+PRIVATE_NUMBERS = {"cost": "cost", "geo": "geo.lat"}
+# What betrays a detail. Only a patched note has the word "signed".
+DETAILS_PATTERN = '"(details|named_details|matched_details|matched_fields)":|signed'
 # No role reads these, so they can always be discarded.
 UNUSED_PATHS = ["notes", "memo"]
 # A stored record is compared by these members.

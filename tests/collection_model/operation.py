@@ -4,7 +4,7 @@ from random import Random
 from typing import ClassVar
 
 from caller import Caller, Json
-from expectation import Content, Model, Policy, State
+from expectation import Content, Model, Policy, Replica, State
 
 OPERATIONS: dict[str, type["Operation"]] = {}
 
@@ -49,6 +49,9 @@ class Operation:
         # The lists that it sets as a whole: in the fields, or through Algolia's settings.
         self.sets_lists: set[str] = set()
         self.sets_shared_lists: set[str] = set()
+        # The values that it may give to members of Model.lasting.
+        self.lasting: dict[str, list[Json]] = {}
+        self.replica: Replica | None = None  # that it lists
 
     def prepare(self, caller: Caller) -> None:
         """Runs once, without incidents, and does not change the collection."""
@@ -59,6 +62,9 @@ class Operation:
 
     def lift(self, policy: Policy) -> None:
         """Removes the rules that may be gone once it has begun."""
+
+    def verify(self, caller: Caller) -> None:
+        """Runs if it was alone and acknowledged at once, after the model has been updated."""
 
     def effect(self, item_id: str, state: State) -> set[State]:
         if item_id in self.records:

@@ -53,7 +53,7 @@ class Publish(Operation):
         self.fields: Json = None
         if model.has_protocol_6 and random.random() < 0.8:
             self.changes_fields = True
-            self.fields = random_fields(random, model.fields, model.is_index)
+            self.fields = random_fields(random, model.fields, model.is_index, has_numbers=True)
             self.roles = roles_of(self.fields)
             if random.random() < 0.5 and (path := path_to_hide(random, model.fields, self.fields)):
                 self.fields["hidden"] = [*names(model.fields, "hidden"), path]
@@ -217,7 +217,7 @@ class BackUp(Operation):
         super().__init__(model, random)
         needs(len(model.backups) < 2)
         self.backup = Backup(model.new_file("backup"), dict(model.states),
-                             copy.deepcopy(model.policy), model.fields)
+                             copy.deepcopy(model.policy), model.fields, model.lasting)
         self.description = self.backup.file.name
 
     def run(self, caller: Caller) -> None:
@@ -237,6 +237,8 @@ class Restore(Operation):
         self.backup = random.choice(model.backups)
         self.roles = roles_of(self.backup.fields)
         self.adds.shared = self.backup.policy.rules()
+        self.lasting = {name: [value, model.lasting[name]]
+                        for name, value in self.backup.lasting.items()}
         self.flags = ["--replace"]
         if model.has_protocol_6 and random.random() < 0.25:
             self.flags.append("--replace-policy")

@@ -2,7 +2,7 @@
 from random import Random
 
 from caller import Json
-from marks import PRIVATE_PATHS, PRIVATE_WORDS
+from marks import PRIVATE_NUMBERS, PRIVATE_PATHS, PRIVATE_WORDS
 
 POLICY_LISTS = ("hidden", "discard", "exact")
 INDEX_FIELDS = {"id": "objectID", "search": "*", "value": "*", "tags": ["=_tags", "team"]}
@@ -14,6 +14,8 @@ ROLES = {"cost": ["value", "weight", "order"], "geo": ["location", "location", "
 ALWAYS_SHOWN = ("text", "aliases")
 # In an index, Algolia's settings decide these.
 INDEX_ROLES = ("value", "search", "order", "tags")
+NUMBER_SETTINGS = ("attributesForFaceting", "numericAttributesForFiltering", "customRanking",
+                   "ranking")
 
 
 def names(fields: Json, member: str) -> list[str]:
@@ -33,15 +35,22 @@ def roles_of(fields: Json) -> Json:
             for member, value in fields.items() if value and member not in (*POLICY_LISTS, "tags")}
 
 
+def numbers_of(settings: Json) -> set[str]:
+    """The numbers that these settings of Algolia give, such as "cost" for "desc(cost)"."""
+    return {attribute.split("(")[-1].rstrip(")") for setting in NUMBER_SETTINGS
+            for attribute in settings.get(setting) or []}
+
+
 def path_to_hide(random: Random, fields: Json, then: Json) -> str | None:
     """A path that the fields `then` can hide. It prefers those that have a role in `fields`."""
     paths = [path for path in PRIVATE_PATHS
              if path not in names(fields, "hidden") and not reads(then, path, *ALWAYS_SHOWN)]
-    used = [path for path in paths if reads(fields, path, *ROLES[path], "tags")]
+    used = [path for path in paths if reads(fields, path, *ROLES[path], "tags")
+            or PRIVATE_NUMBERS.get(path) in names(fields, "numbers")]
     return random.choice(paths + 3 * used) if paths else None
 
 
-def random_fields(random: Random, present: Json, is_index: bool) -> Json:
+def random_fields(random: Random, present: Json, is_index: bool, has_numbers: bool) -> Json:
     """Gives new roles to some private paths. It names none of the policy's lists."""
     fields: Json = {"id": present.get("id", "objectID")}
     if is_index:
@@ -75,4 +84,9 @@ def random_fields(random: Random, present: Json, is_index: bool) -> Json:
         fields.pop("weight", None)
     if random.random() < 0.5:
         fields["rederive"] = True
+    if has_numbers:
+        numbers = names(present, "numbers") if is_index else []
+        numbers += [name for name in ("price", *PRIVATE_NUMBERS.values())
+                    if name not in numbers and random.random() < 0.7]
+        fields |= {"numbers": numbers} if numbers else {}
     return fields

@@ -12,6 +12,7 @@ from expectation import Model, State, States, states_after
 from invariants import Snapshot
 from item_operations import Block, Bulk, Load, Sync
 from marks import record_of
+from number_checks import NumberChecks
 from operation import NotApplicable, Operation, compact
 from setting_operations import Create
 
@@ -141,7 +142,7 @@ class Sequence:
                                      and not call.operation.may_be_refused):
                 raise Failure(f"response: {call}")
         self._acknowledge_policy(calls)
-        self._check_settled(calls, reader, DERIVATION_SECONDS * (random.random() < 0.3))
+        self._check_settled(calls, reader, random)
 
     def _overlap(self, calls: list[Call], reader: Caller, mode: str, incident: Incident) -> None:
         def during_pause() -> None:
@@ -196,7 +197,22 @@ class Sequence:
         invariants.check_policy(Snapshot.read(reader, model).fields, model.policy)
         invariants.check_marks(reader, model.name, model.policy.hidden())
 
-    def _check_settled(self, calls: list[Call], reader: Caller, derivation_seconds: float) -> None:
+    def _settle_lasting(self, calls: list[Call], snapshot: Snapshot) -> None:
+        model = self.model
+        for name, value in snapshot.lasting().items():
+            setters = [call for call in calls if name in call.operation.lasting]
+            allowed = [one for call in setters for one in call.operation.lasting[name]]
+            if not any(call.is_acknowledged for call in setters):
+                allowed.append(model.lasting[name])
+            invariants.expect("lasting", value in allowed,
+                              f"'{name}' is {compact(value)}, and none of {compact(allowed)}")
+            if name == "replicas" and setters:
+                is_certain = len(setters) == 1 and setters[0].is_acknowledged
+                model.replica = setters[0].operation.replica if is_certain else None
+        model.lasting = snapshot.lasting()
+
+    def _check_settled(self, calls: list[Call], reader: Caller, random: Random) -> None:
+        derivation_seconds = DERIVATION_SECONDS * (random.random() < 0.3)
         model, first = self.model, calls[0].operation
         snapshot = Snapshot.read(reader, model)
         if snapshot.fields != model.fields:
@@ -206,8 +222,10 @@ class Sequence:
             model.current_ids.clear()
         model.fields, model.index_settings = snapshot.fields, snapshot.index_settings
         model.items = snapshot.items
+        self._settle_lasting(calls, snapshot)
         if is_certain:
             model.current_ids |= set(first.records)
+            first.verify(reader)
         setters = [call for call in calls
                    if call.operation.changes_fields and not call.operation.keeps_roles]
         if len(setters) == 1 and setters[0].is_acknowledged:
@@ -225,11 +243,15 @@ class Sequence:
             matching = snapshot.matching(model.states)
             model.states = {key: matching[key] or states for key, states in model.states.items()}
         invariants.check_policy(model.fields, model.policy)
-        invariants.check_marks(reader, model.name, model.policy.hidden())
+        invariants.check_marks(reader, model.name, model.policy.hidden(),
+                               snapshot.has_private_details)
         invariants.check_guesses(reader, model)
         derived_ids = invariants.derived_ids(reader, model, derivation_seconds)
         # Nothing tells where the parts of an item without a record came from.
         doubtful = {item_id for item_id, item in model.items.items()
                     if snapshot.withholds and not record_of(item)}
+        ids = (model.current_ids | derived_ids) - doubtful
         for check in (invariants.check_found, invariants.check_named):
-            check(reader, model, (model.current_ids | derived_ids) - doubtful)
+            check(reader, model, ids)
+        if model.has_protocol_6:
+            NumberChecks(reader, model, ids, random).run()

@@ -3,11 +3,13 @@ import json
 from random import Random
 
 from caller import Caller, Json
-from expectation import Model, Policy
-from marks import PRIVATE_PATHS, PRIVATE_WORDS, UNUSED_PATHS
+from expectation import Model, Policy, Replica
+from invariants import expect
+from key_routes import algolia, search_key
+from marks import PRIVATE_NUMBERS, PRIVATE_PATHS, PRIVATE_WORDS, UNUSED_PATHS
 from operation import Operation, compact, needs
-from roles import (ALWAYS_SHOWN, INDEX_FIELDS, POLICY_LISTS, names, path_to_hide, random_fields,
-                   reads, roles_of)
+from roles import (ALWAYS_SHOWN, INDEX_FIELDS, POLICY_LISTS, names, numbers_of, path_to_hide,
+                   random_fields, reads, roles_of)
 
 SHARED_LISTS = {"unretrievableAttributes": "hidden", "attributesForFaceting": "exact"}
 
@@ -24,7 +26,8 @@ class Create(Operation):
             self.body: Json = {"attributesForFaceting": ["team"]}
             self.adds.shared.add(("exact", "team"))
         else:
-            fields = random_fields(random, INDEX_FIELDS if model.is_index else {}, model.is_index)
+            fields = random_fields(random, INDEX_FIELDS if model.is_index else {}, model.is_index,
+                                   model.has_protocol_6)
             fields["exact"] = ["team"]
             if not model.is_index and random.random() < 0.25:
                 fields["discard"] = "*"
@@ -48,7 +51,7 @@ class ChangeFields(Operation):
 
     def __init__(self, model: Model, random: Random) -> None:
         super().__init__(model, random)
-        self.fields = random_fields(random, model.fields, model.is_index)
+        self.fields = random_fields(random, model.fields, model.is_index, model.has_protocol_6)
         self.name_lists(random)
         self.sets_lists = set(POLICY_LISTS) & set(self.fields)
         self.roles = roles_of(self.fields)
@@ -130,6 +133,61 @@ class HideIfMatch(Operation):
         caller.write("PATCH", self.model.route, {"fields": fields}, {"If-Match": tag})
 
 
+class ChangeRoles(Operation):
+    """Adds and removes single roles with the CLI, which must keep all others."""
+
+    name = "single-roles"
+    moments = ("^PATCH",)
+    changes_fields = True
+
+    def __init__(self, model: Model, random: Random) -> None:
+        super().__init__(model, random)
+        needs(model.has_protocol_6)
+        fields: Json = {**model.fields, "rederive": True}
+        choices = [("numbers", name) for name in ("price", *PRIVATE_NUMBERS.values())]
+        choices += [("details", "brand"), ("details", random.choice(list(PRIVATE_WORDS)))]
+        choices += [("hidden", path) for path in random.sample(PRIVATE_PATHS, 2)
+                    if not reads(fields, path, *ALWAYS_SHOWN)]
+        self.flags: list[str] = []
+        self.lifted = set()
+        for role, column in random.sample(choices, random.randint(1, 3)):
+            present = names(fields, role)
+            adds = column not in present
+            fields[role] = [name for name in present if name != column] + [column] * adds
+            self.flags += ["--add" if adds else "--remove", f"{role}={column}"]
+            if role != "hidden":
+                self.roles[role] = None  # unless a column is left
+            elif adds:
+                self.adds.owned.add((role, column))
+            else:
+                self.lifted.add((role, column))
+                self.sets_lists.add(role)
+        self.roles |= roles_of(fields)
+        self.description = " ".join(self.flags)
+
+    def run(self, caller: Caller) -> None:
+        caller.command("collection", "fields", self.model.name, "--no-wait", *self.flags)
+
+    def lift(self, policy: Policy) -> None:
+        policy.owned -= self.lifted
+        policy.shared -= self.lifted
+
+
+class TogglePrivateDetails(Operation):
+    name = "private-details"
+    frequency = 0.6
+
+    def __init__(self, model: Model, random: Random) -> None:
+        super().__init__(model, random)
+        needs(model.has_protocol_6)
+        self.body = {"private_details": not model.lasting["private_details"]}
+        self.lasting = {name: [value] for name, value in self.body.items()}
+        self.description = compact(self.body)
+
+    def run(self, caller: Caller) -> None:
+        caller.write("PATCH", self.model.route, self.body)
+
+
 class WithIndexSettings(Operation):
     """An operation that gives the collection some of Algolia's settings."""
 
@@ -144,7 +202,9 @@ class WithIndexSettings(Operation):
         return {
             "unretrievableAttributes": random.sample(hideable, random.randint(0, 2)),
             "attributesForFaceting":
-                ["team"] * has_team + random.sample(["brand", *words], random.randint(0, 2)),
+                ["team"] * has_team + random.sample(["brand", *words], random.randint(0, 2))
+                + random.choice([[], [], ["cost"], ["price", "cost"]]),
+            "numericAttributesForFiltering": random.choice([None, ["price"], ["price", "cost"]]),
             "searchableAttributes":
                 random.choice([None, ["name"], random.sample(["name", random.choice(words)], 2)]),
             "customRanking":
@@ -153,6 +213,7 @@ class WithIndexSettings(Operation):
 
     def give(self, settings: Json) -> None:
         self.settings = settings
+        self.former_numbers = names(self.model.fields, "numbers")
         for setting, name in SHARED_LISTS.items():
             if setting in settings:
                 self.sets_shared_lists.add(name)
@@ -161,6 +222,14 @@ class WithIndexSettings(Operation):
     def lift(self, policy: Policy) -> None:
         policy.shared = {rule for rule in policy.shared
                          if rule[0] not in self.sets_shared_lists or rule in self.adds.shared}
+
+    def verify(self, caller: Caller) -> None:
+        model = self.model
+        numbers = numbers_of(model.index_settings) if self.settings else set()
+        if model.replica and (self.settings or model.replica.number in self.former_numbers):
+            numbers.add(model.replica.number)
+        expect("roles", not model.has_protocol_6 or numbers <= set(names(model.fields, "numbers")),
+               f"the fields lack some of the numbers {sorted(numbers)}")
 
 
 class ChangeIndexSettings(WithIndexSettings):
@@ -179,3 +248,59 @@ class ChangeIndexSettings(WithIndexSettings):
 
     def run(self, caller: Caller) -> None:
         caller.write("PUT", f"/1/indexes/{self.model.name}/settings", self.settings)
+
+
+class UnlistReplica(WithIndexSettings):
+    name = "unlist-replica"
+    frequency = 0.7
+
+    def __init__(self, model: Model, random: Random) -> None:
+        super().__init__(model, random)
+        self.former = model.replica
+        self.give({"replicas": self.choose_replicas(random)})
+        self.lasting = {"replicas": [self.settings["replicas"]]}
+        self.description = compact(self.settings) + self.description
+
+    def choose_replicas(self, random: Random) -> list[str]:
+        needs(self.model.lasting["replicas"])
+        return []
+
+    def run(self, caller: Caller) -> None:
+        caller.write("PUT", f"/1/indexes/{self.model.name}/settings", self.settings)
+
+    def verify(self, caller: Caller) -> None:
+        super().verify(caller)
+        if self.former:
+            name = self.former.name
+            reply = algolia("query", {}, 403, 404).ask(caller, name, search_key(self.model.name))
+            expect("replica", reply.status != 200, f"the unlisted {name} responds with {reply}")
+            reply = caller.insist("GET", f"/api/v1/collections/{name}", refusals=(404,))
+            expect("replica", reply.status == 404, f"the unlisted {name} still exists: {reply}")
+
+
+class ListReplica(UnlistReplica):
+    """Lists a new replica in place of the present one. Its own settings come first or last."""
+
+    name = "list-replica"
+    frequency = 2.5
+    moments = ("", r"_\d+/settings")
+
+    def choose_replicas(self, random: Random) -> list[str]:
+        needs(self.model.is_index and self.model.has_protocol_6)
+        needs(not self.former or random.random() < 0.3)
+        replica = self.replica = Replica(
+            self.model.new_collection(), random.choice(["cost", "cost", "price"]),
+            descends=random.random() < 0.5)
+        key = f"{'desc' if replica.descends else 'asc'}({replica.number})"
+        sort = random.choice([{"customRanking": [key]}, {"ranking": [key, "typo", "attribute"]}])
+        self.sort_request = ("PUT", f"/1/indexes/{replica.name}/settings", sort)
+        self.sorts_first = random.random() < 0.5
+        self.description = f" {'after' if self.sorts_first else 'before'} its {compact(sort)}"
+        return [random.choice([replica.name, f"virtual({replica.name})"])]
+
+    def run(self, caller: Caller) -> None:
+        if self.sorts_first:
+            caller.write(*self.sort_request)
+        super().run(caller)
+        if not self.sorts_first:
+            caller.write(*self.sort_request)
