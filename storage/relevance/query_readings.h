@@ -1,4 +1,4 @@
-// Lists the ways to read a query. docs/search/relevance.md, "Costs", has an example of each.
+// Lists the ways to read a query. docs/reference/ranking.md, "Costs", has an example of each.
 #pragma once
 
 #include <cstddef>

@@ -1,4 +1,4 @@
-// How likely it is that a match was meant (docs/search/relevance.md, "Strength"). Its cost cannot
+// How likely it is that a match was meant (docs/reference/ranking.md, "Strength"). Its cost cannot
 // tell: Camp for "lamp" and Color for "colour" both cost 1.
 //
 // Replicas must agree on these rules, so a change needs a new protocol version.

@@ -1,5 +1,9 @@
-// The clauses of a search by weight as one segment part sees them. It judges rows exactly as
-// Clauses::Judge judges their items, except that it does not read ids.
+// Applies the clauses of a search by weight to the rows of one segment part.
+//
+// A clause is a condition besides the query's text, such as a tag filter, a range or a radius. A
+// row passes exactly if Clauses::Judge accepts its item, except that clauses on ids are not applied
+// here. ClauseRows does the same for a search by relevance. DESIGN.md, "Terms of a search", defines
+// row, rank, part, token and mark.
 #pragma once
 
 #include <cstddef>
@@ -17,33 +21,37 @@
 
 namespace trifecta::storage {
 
-// Calls `visit(mark, tokens, is_required)` for each clause that lists can serve. A row that passes
-// has one of the required tokens of each, and none of the others. A radius also needs positions.
+// Calls `visit(mark, tokens, is_required)` for each of `clauses` that the posting lists of `trie`
+// can serve. A row that passes has at least one of the `tokens` of each call with `is_required`,
+// and no token of the other calls. For a radius, the tokens are cells of the map and give a
+// superset, so the caller must also check positions.
 void VisitClauseTokens(const Clauses& clauses, TokenTrie* trie,
                        const std::function<void(char mark, std::span<const std::string> tokens,
                                                 bool is_required)>& visit);
 
-// One thread. Keeps its memory from part to part.
+// An object is used by one thread, and keeps its memory from part to part.
 class ClauseCover {
  public:
-  // Both outlive it. Its work is added to `steps`.
+  // `clauses` and `steps` must outlive this object. It adds its work to `*steps`, in the steps of
+  // Deadline.
   ClauseCover(const Clauses* clauses, size_t* steps) : clauses_(*clauses), steps_(steps) {}
 
-  // Returns false if it is clear that no row passes.
+  // Looks up the clauses in `part`. Returns false if it is already clear that no row passes.
   bool Open(const SegmentPart& part);
-  // A row that passes has all of these. The scan sees to that.
+  // Returns the sets that the caller must intersect. Their intersection is a superset of the rows
+  // that pass, and Filter removes the others.
   std::span<const FeaturePtr> required() const { return required_; }
 
-  // Begins a scan in the order of ranks.
+  // Begins a scan of the open part, in ascending order of ranks.
   void Restart();
-  // Removes the candidates of the next batch that have an excluded tag, lie outside a range, or
-  // are too far away.
+  // Removes those `candidates` that have an excluded tag, lie outside a range, or are too far away.
+  // Each batch of candidates must follow the previous one in rank.
   void Filter(Candidates* candidates);
 
  private:
   using OpenRange = std::pair<const NumberRange*, NumberColumn>;
 
-  // `keep(rank)` takes so many steps.
+  // Keeps the `candidates` for which `keep(rank)` is true, and charges `steps` for each call.
   void Keep(Candidates* candidates, size_t steps, const auto& keep);
 
   const Clauses& clauses_;

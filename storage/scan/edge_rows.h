@@ -1,6 +1,10 @@
-// The edges of a query as one segment part sees them: the rows that have an edge, and where the
-// record of a row has it. They lead through the names, or through the names and the details.
-// Nothing is looked up before it is needed.
+// Tells which rows of one segment part match by an edge of the query, and where their words do.
+//
+// An edge is all readings of the same query terms at the same cost, such as "yrok" with one typo
+// (storage/scan/query_edges.h). A row "has" an edge if its item matches by it. Posting lists give
+// the rows. A row's word record, which lists its words in order, gives the places. Neither shows
+// all that the item does, so most sets here are supersets. Only the edges without a cost are looked
+// up before they are needed. DESIGN.md, "Terms of a search", defines the other terms.
 #pragma once
 
 #include <array>
@@ -16,75 +20,90 @@
 
 namespace trifecta::storage {
 
-// Where the phrases of some terms may go on: all of them, those of whole words that began a name,
-// and those that began the text.
+// The places in a word record at which the next term would continue a phrase of the terms so far.
+// `any` is for all phrases, `of_names` for phrases of whole words that began a name, and `of_start`
+// for phrases that began the text.
 struct Phrases {
   Places any = 0, of_names = 0, of_start = 0;
 };
 
-// What a record shows of an edge.
+// What the word record of one row shows of one edge. `is_whole` means that a whole word matches,
+// and `is_typed` that no synonym is needed. If in doubt, the flags favor the row.
 struct EdgeMatch {
   bool is_found = false, is_whole = false, is_typed = false, may_have_accents = false;
-  Phrases next{};
-  bool needs_prose = false;
-  Places unmoved = 0;  // those of `next` that an ampersand, which takes no place, has left
+  Phrases next{};            // where the phrases go on after this edge
+  bool needs_prose = false;  // only the row's prose can have the edge
+  Places unmoved = 0;        // those of `next` that an ampersand, which takes no place, has left
 };
 
-// One search.
+// An object serves one search, on one thread.
 class EdgeRows {
  public:
-  // Some of the matches of an edge; for a partial one, of the readings that lend it places.
+  // Selects some of the matches of an edge. For a partial edge, it selects among the readings from
+  // which that edge takes its places (Reading::lends_places).
   enum Role : uint8_t {
     kAll,
-    kCertain,  // no row that has it lacks the match
-    kTyped,    // no synonym
-    kPlain,    // not in prose
-    kWhole,
-    kInShort,  // at least its first word is in a short detail
+    kCertain,  // those that the index proves
+    kTyped,    // those that need no synonym
+    kPlain,    // those outside prose
+    kWhole,    // those that end with a whole word
+    kInShort,  // those of which at least the first word is in a short detail
     kBeginningText,
     kBeginningName,
     kEndingName,
-    kAccented,
+    kAccented,  // those whose words may have accents
     kRoles,
   };
 
-  // Both outlive it.
+  // The edges match the items' names, and their details too if `with_details` is set. `edges` and
+  // `rows` must outlive this object.
   EdgeRows(const QueryEdges* edges, PartRows* rows, bool with_details);
 
   bool with_details() const { return with_details_; }
-  // Of its paths.
+  // Returns the progress with which a path through these edges begins.
   Progress Start() const { return edges_.Start(with_details_); }
-  // Whether the record shows all that an edge may match, apart from prose.
+  // Returns whether `record` has all words that an edge may match, apart from those in prose.
   bool IsShownBy(const WordRecord& record) const {
     return !record.empty() && !(with_details_ && record.lacks_short_details());
   }
-  // The rows whose items have prose.
+  // Returns exactly the rows whose items have prose.
   Rows WithProse();
 
+  // Returns whether an earlier lookup has shown that no row has `edge`.
   bool IsKnownEmpty(const Edge& edge) const { return is_empty_[edges_.IndexOf(edge)] != 0; }
-  // No path from this term to the end is cheaper. It rises as edges turn out to be empty.
+  // Returns a lower bound on the cost of any path from `term` to the end of the query. The bound
+  // rises as edges turn out to be empty.
   unsigned LeastCostFrom(size_t term) const { return least_costs_[term]; }
-  // About so many rows have the term as it was typed.
+  // Estimates how many rows match `term` without a cost.
   uint64_t PostingsOfTerm(size_t term);
 
-  // Those of `rows` that have the edge. Unless it sets `is_exact`, Match may refuse some.
+  // Returns a superset of those `rows` that have `edge`. Sets `*is_exact` to true if word records
+  // would rule out no further row. Otherwise Match may still refuse some.
   Rows Filter(const Edge& edge, const Rows& rows, bool* is_exact);
-  // Those that are sure to have it.
+  // Returns a subset of those `rows` that have `edge`: the rows for which the index proves it. See
+  // WithJoinedTerms for the exception.
   Rows FilterCertain(const Edge& edge, const Rows& rows);
-  // At least the rows in which the edge has that role, and for kCertain at most those.
+  // Returns a superset of the rows that have `edge` in `role`. For kCertain, returns a subset of
+  // the rows that have `edge`, as FilterCertain does.
   Rows RowsOf(const Edge& edge, Role role);
+  // Returns whether the part has the words of a synonym among the readings of `edge`.
   bool HasSynonym(const Edge& edge);
-  // At least the rows in which a correction by the edge is close.
+  // Returns a superset of the rows in which a correction by `edge` has Strength::kClose.
   Rows CloseRows(const Edge& edge);
-  // IsShownBy holds. The row has an edge that is partial, or that it may have in prose.
+  // Finds `edge` in `record`, the word record of the row `rank`. `before` is where the phrases of
+  // the earlier terms go on. IsShownBy(record) must hold, and `edge` must have words. A record
+  // cannot refute a partial match or a match in prose, so the row must come from Filter.
   EdgeMatch Match(const Edge& edge, const WordRecord& record, uint32_t rank, const Phrases& before);
 
-  // At least the rows whose details have the query as a code. Only the former rules ask for that.
+  // Returns a superset of the rows whose details have the whole query as a code, such as a SKU.
+  // Only RelevanceOptions::has_former_rules ranks those apart.
   Rows WithCode();
-  // The rows in which a certain edge may not hold: see TextMatch::IsHalfOfSplit.
+  // Returns a superset of the rows that have two adjacent terms as one word, such as "newyork" for
+  // "new york". In these rows, a certain edge may not hold: see TextMatch::IsHalfOfSplit.
   Rows WithJoinedTerms();
 
  private:
+  // What has been looked up for one edge. `rows` caches the results of RowsOf, by role.
   struct Found {
     std::vector<Form> forms;
     std::array<std::optional<Rows>, kRoles> rows;
@@ -93,19 +112,27 @@ class EdgeRows {
     uint64_t checked_rows = 0;
   };
 
+  // Returns the forms of `edge` in this part. The first call looks them up.
   Found& LookUp(const Edge& edge) {
     Found* const found = found_[edges_.IndexOf(edge)].get();
     return found != nullptr ? *found : LookUpFirst(edge);
   }
   Found& LookUpFirst(const Edge& edge);
+  // Records that no row has `edge`, and raises `least_costs_`.
   void NoteEmpty(const Edge& edge);
   TermPieces& PiecesOf(const Edge& edge);
+  // Computes the result of RowsOf for `role` from the forms in `found`.
   Rows FindRows(Found* found, Role role);
-  // Of a form that is not plain.
+  // Returns a superset of the rows that have `form`, which must not be plain. Clears `*is_exact` if
+  // the rows were too many to check by their word records.
   Rows RowsOfPhrase(const Form& form, bool* is_exact);
+  // Returns whether checking the word records of `rows` is cheaper than uniting the postings of
+  // `found`.
   bool PrefersRecords(Found* found, const Rows& rows);
-  // The rows whose records have any of the forms, or cannot tell.
+  // Returns a superset of those `rows` that have any of `forms`, judging by their word records. It
+  // keeps a row whose record cannot tell, and then sets `*has_doubts`.
   Rows Check(std::span<const Form> forms, const Rows& rows, bool* has_doubts);
+  // Adds to `match` what `record` shows of `form`.
   void Match(const Form& form, const WordRecord& record, Phrases before, EdgeMatch* match) const;
 
   const QueryEdges& edges_;

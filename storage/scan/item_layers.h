@@ -1,4 +1,11 @@
-// Where a view has the items of one collection: in indexes, and in the tails of its memtables.
+// Lists the places in which a view (storage/view/view.h) has the items of one collection.
+//
+// - A segment is an index on disk, and a run is one in memory. Each has a part for the collection.
+// - An overlay has new weights for rows of a segment, as after clicks. Its rows are divided by
+//   weight into bands.
+// - The tail of a memtable is its newest entries, which no index has yet.
+//
+// DESIGN.md, "Terms of a search", defines row, rank and bound.
 #pragma once
 
 #include <algorithm>
@@ -14,50 +21,54 @@
 
 namespace trifecta::storage {
 
-// A collection's part of a segment or of a run, or the rows of a segment in a band of an overlay.
+// Rows that a search scans together: a part of a segment, a part of a run, or one band.
 struct IndexSource {
   SegmentPart part;
   const LiveSegment* segment = nullptr;
   const RecentItems::Run* run = nullptr;
   const WeightOverlay::Band* band = nullptr;
 
-  // The rows to which a scan keeps; null for all.
+  // Returns exactly the rows of `part` that belong to this source, or null if all do.
   const Feature* rows() const { return band == nullptr ? nullptr : band->feature(); }
-  // Whether a later rank has a worse row.
+  // Returns whether the sort keys by weight get worse as the ranks rise.
   bool is_sorted() const { return band == nullptr; }
+  // Returns whether a checkpoint or a purge has replaced or removed the item of the row `rank`.
   bool IsDead(uint32_t rank) const {
     return segment != nullptr && segment->IsDead(part.first_row + rank);
   }
-  // The sort key by weight. Its key is the item's id.
+  // Returns the sort key by weight of the row `rank`. Its member `key` is the item's id.
   SortKey Row(uint32_t rank) const {
     return band == nullptr ? part.Row(rank) : band->Find(rank).key();
   }
-  // No row from this rank on is better.
+  // Returns a sort key by weight that no row from `rank` on beats.
   SortKey BestFrom(uint32_t rank) const {
     return band == nullptr ? part.Row(rank) : band->BestFrom(rank);
   }
-  // Null for a row of a segment.
+  // Returns the memtable's entry for the row `rank`, or null if the source is a segment.
   const MemtableRecord* Record(uint32_t rank) const;
 };
 
-// A row, and the best key that it may have. As in rows, the key is the item's id.
+// A row, and the best sort key that its item can have. `bound.key` is the item's id.
 struct Candidate {
   SortKey bound;
   const IndexSource* source;
   uint32_t rank;
 };
 
-// One search, inside a guard of the epoch. Its indexes stay the same, and its tails grow.
+// An object serves one search, which must hold an Epoch::Guard (storage/memtable/epoch.h). The
+// indexes stay the same during that search, but the tails may grow.
 class ItemLayers {
  public:
-  // Both outlive it.
+  // `lead` is the prefix of the collection's keys. `view` and `lead` must outlive this object.
   ItemLayers(const View& view, std::string_view lead);
 
-  // The bands of an overlay come just before its segment, so that a scan reads their part once.
+  // Returns all sources. The bands of an overlay come just before its segment, so that a scan looks
+  // up the query in their common part only once.
   std::span<const IndexSource> indexes() const { return indexes_; }
 
-  // Calls `judge(record)` for the records that the indexes lack. A search does that last, so that
-  // it finds whatever superseded an item while it ran. `typed` is the text of its query.
+  // Calls `judge(record)` for each memtable entry of the collection that the indexes lack. A search
+  // does that last, so that it finds whatever superseded an item while it ran. `typed` is the text
+  // of the query. Fails if `deadline` has passed.
   Status VisitTails(std::string_view typed, Deadline* deadline, const auto& judge) const {
     constexpr size_t kOrdinaryQueryBytesMax = 100;
     const auto visit = [&](const MemtableRecord* record) {
@@ -79,21 +90,24 @@ class ItemLayers {
     return deadline->Spend(0) ? Status::Ok() : Deadline::Exceeded();
   }
 
-  // Whether a memtable has any entry of the collection, and so may supersede a row.
+  // Returns whether a memtable has any entry of the collection, and so may supersede a row.
   bool HasRecords() const;
-  // Appends the keys of those entries. False if there are more than `most`.
+  // Appends the keys of those entries to `keys`. Returns false if there are more than `most`.
   bool ListRecords(size_t most, Page* keys) const;
-  // kUnavailable: the index of the collection is incomplete, or has been found to be corrupt.
+  // Returns kUnavailable if the collection's index is incomplete, or has been found to be corrupt.
   Status Check() const;
-  // The work on large runs and overlays that a checkpoint would save, in the steps of Deadline.
+  // Returns the work on large runs and overlays that a checkpoint would save, in the steps of
+  // Deadline.
   uint64_t wasted_steps() const { return wasted_steps_; }
 
  private:
   using ReadSnapshot = std::pair<const RecentItems*, const RecentItems::Snapshot*>;
 
-  // The memtables that may hold entries of the collection that the segments lack.
+  // Calls `visit(memtable)` for each memtable that may hold entries of the collection that the
+  // segments lack.
   void VisitMemtables(const auto& visit) const;
   std::vector<const RecentItems*> Memtables() const;
+  // Adds the runs and the bands of `snapshot` to `indexes_`.
   void Add(const RecentItems::Snapshot& snapshot);
 
   const View& view_;

@@ -1,5 +1,18 @@
-// A query as a graph. Its nodes are the gaps between the terms. An edge stands for all readings of
-// the same terms with the same cost, and an item matches by a path from the first node to the last.
+// A query as a graph. Its nodes are the gaps between the terms, and an item matches by a path from
+// the first node to the last.
+//
+// A reading is one way to match terms, such as a prefix, a plural or a typo
+// (storage/relevance/reading.h). An edge stands for all readings of the same terms with the same
+// cost. These are some of the edges of "new york":
+//
+//     node 0             node 1              node 2
+//       |-- "new": 0 ------|-- "york": 0 ------|
+//       |-- a typo: 1 -----|-- a typo: 1 ------|
+//       |-- missing: 2 ----|-- missing: 2 -----|
+//       |-- "newyork": 0.25 -------------------|
+//
+// The code counts costs in eighths, so a typo costs 8. storage/relevance/grade.h has the costs and
+// the factors, and DESIGN.md, "Terms of a search", defines the other terms.
 #pragma once
 
 #include <algorithm>
@@ -15,70 +28,81 @@
 
 namespace trifecta::storage {
 
-// Beside the factors of a bound: a text of the item may have the identity of the query.
+// A further bit beside the factors of a bound. It says that the item's text or an alias may equal
+// the whole query (RelevanceQuery::identity), which ranks the item first.
 inline constexpr Factors kMayBeQuery = 2 * kFactorRules.back().factor;
 inline constexpr Factors kAnyExact = kExact | kExactLetter;
-// Only a phrase has these.
+// Only a match that is a phrase can have these factors.
 inline constexpr Factors kOfPhrase = kStart | kAnyExact | kMayBeQuery;
 
 struct Edge {
+  // The terms match words (kWords) or only pieces of words (kPartial). Or the item lacks the term,
+  // which is an unfinished kana (kOptional) or an ordinary term (kMissing).
   enum Kind : uint8_t { kWords, kPartial, kOptional, kMissing };
 
   bool has_words() const { return kind < kOptional; }
 
-  uint16_t first, end, cost;
+  uint16_t first, end, cost;  // it covers the terms [first, end)
   Kind kind;
-  // The edges of the same terms are a group, in which the cheapest comes first.
+  // The edges of the same terms form a group, and are adjacent, the cheapest first.
   bool opens_group = false, closes_group = false;
+  // See RelevanceQuery::IsSignificant. `has_accents` says that the terms were typed with accents.
   bool is_significant = false, has_accents = false;
-  // The least of its matches. Some words or items may have more: see EdgeRows::CloseRows.
+  // A lower bound on the strength of its matches. See EdgeRows::CloseRows for the stronger ones.
   Strength strength = Strength::kClose;
-  Factors lost = 0;  // which no match by it has
+  Factors lost = 0;  // the factors that no match by this edge has
   const ReadingGroup* group = nullptr;
 };
 
-// How far a path has come, and what its matches may be worth.
+// How far a path has come, and what its matches can still be worth.
 struct Progress {
+  // Returns the progress at the end of `edge`, which must begin at `term`.
   Progress After(const Edge& edge) const;
   bool operator==(const Progress&) const = default;
 
-  Factors factors;
-  uint16_t term = 0, cost = 0;
-  uint8_t missing = 0;
-  bool is_significant = false;
-  Strength strength = Strength::kFaint;  // the least of its strongest significant match
+  Factors factors;                       // a superset of those that a match can have
+  uint16_t term = 0, cost = 0;           // the next term, and the cost so far
+  uint8_t missing = 0;                   // how many terms the path lacks
+  bool is_significant = false;           // whether any of its edges is
+  Strength strength = Strength::kFaint;  // a lower bound for its best significant match
 };
 
 // Immutable.
 class QueryEdges {
  public:
-  // Of the matches with up to `typos` per term, and up to a cost. The query outlives it.
+  // Builds the edges of `query` that have at most `typos` typos per term and cost at most
+  // `cost_max`. `query` must outlive this object.
   QueryEdges(const RelevanceQuery* query, unsigned typos, unsigned cost_max);
 
   const RelevanceQuery& query() const { return query_; }
   size_t terms() const { return query_.terms().size(); }
   unsigned cost_max() const { return cost_max_; }
+  // Returns how many terms a result may lack.
   size_t missing_max() const {
     return std::min<size_t>(query_.missing_max(), cost_max_ / kMissingCost);
   }
-  // By first term.
+  // Returns all edges, in the order of their first terms.
   std::span<const Edge> edges() const { return edges_; }
+  // Returns the edges that begin at `term`.
   std::span<const Edge> EdgesFrom(size_t term) const {
     return {edges_.data() + first_edges_[term], edges_.data() + first_edges_[term + 1]};
   }
-  // Calls `visit(edge)` for the edges by which an item may have the term.
+  // Calls `visit(edge)` for each edge that covers `term`, except the one of kind kMissing.
   void VisitEdgesOver(size_t term, const auto& visit) const {
     const Edge* edge = edges_.data() + first_edges_[term - std::min(term, longest_ - 1)];
     for (; edge != edges_.data() + first_edges_[term + 1]; ++edge) {
       if (edge->end > term && edge->kind != Edge::kMissing) visit(*edge);
     }
   }
+  // Returns the position of `edge` in edges().
   size_t IndexOf(const Edge& edge) const {
     assert(&edge >= edges_.data() && &edge < edges_.data() + edges_.size());
     return &edge - edges_.data();
   }
 
-  // Calls `visit(reading, is_loose)` for the readings whose places the edge's matches have.
+  // Calls `visit(reading, is_loose)` for each reading whose words the index must look up for
+  // `edge`. For `is_loose`, see Reading::may_be_loose. A partial edge has only the readings from
+  // which it takes its places (Reading::lends_places).
   void VisitReadings(const Edge& edge, const auto& visit) const {
     const unsigned cost = edge.kind == Edge::kPartial ? kMissingCost : edge.cost;
     for (const Reading& reading : query_.ReadingsIn(*edge.group)) {
@@ -91,17 +115,22 @@ class QueryEdges {
     }
   }
 
-  // Of the paths through an item's names, or through those and its details.
+  // Returns the progress at the first node. The path leads through an item's names, and through its
+  // details too if `with_details` is set.
   Progress Start(bool with_details) const;
-  // Whether a path that has come so far may end with a result.
+  // Returns false if a path with the progress `at` lacks too many terms, or has ended with a
+  // missing term and no significant one.
   bool MayLeadToResult(const Progress& at) const;
-  // Whether the tolerance admits every match of a whole path. Otherwise it admits only close ones.
+  // Returns whether the tolerance admits every match of the complete path `at`. Otherwise it admits
+  // only the matches with Strength::kClose.
   bool IsStrongEnough(const Progress& at) const;
+  // Returns the factor that a match loses if `edge` matches only the beginning of a word.
   Factors WholeFactorOf(const Edge& edge) const {
     return edge.end == terms() ? kWholeLast : kWholeWords;
   }
 
  private:
+  // Appends the edges for the readings in `group`.
   void AddGroup(const ReadingGroup& group);
 
   const RelevanceQuery& query_;

@@ -1,21 +1,23 @@
-// Gives the live words of a view that begin in some ways, the heaviest first, equal ones in the
-// order of bytes: as many as are asked for.
+// Lists the live words of a view that have any of some prefixes, by falling weight and then in byte
+// order. It does only the work for as many words as the caller takes. docs/internals/storage.md
+// describes views, tablets, tries and buckets.
 //
-// One queue holds the sources of words that are left: tablets, subtries, written lists of best
-// words, buckets, parts of memtables, single words. Each has a bound that none of its words
-// exceeds, and a word that none comes before. The first source of the queue is opened: what is in
-// it takes its place, until a single word is in front of everything. So ten words out of millions
-// cost a way down the trie and one list, some 0.2 us; where a list is used up, the node's children
-// follow from behind what it has given (best first search over bounds: Hsu and Ottaviano,
-// "Space-efficient data structures for top-k completion", 2013, whose tries have no buckets, and
-// neither layers nor lists).
+// A priority queue holds the sources of the remaining words: tablets, subtries, buckets, parts of
+// memtables, single words, and the lists of best words that a base file stores for large trie
+// nodes. Each source has a bound that none of its weights exceeds, and a word that none of its
+// words precedes. The walk replaces the first source of the queue by its contents, until a single
+// word is first. Ten words out of millions thus cost one descent of the trie and one list, about
+// 0.2 us. When a list is used up, the node's children supply the words that rank after it.
 //
-// The newest layer that has a word has its whole state. A word from an older one is looked for in
-// the newer ones, and waits for the turn of the weight that it has there.
+// This is the best-first search of Hsu and Ottaviano, "Space-efficient data structures for top-k
+// completion", 2013, whose tries have no buckets, layers or lists.
 //
-// A search while others write finds each word that was there all the time, once; of what changes
-// meanwhile it may give what was before or after. A word that rises while it is passed comes late:
-// see in_order.
+// The newest layer that has a word has its whole state. A word from an older layer is therefore
+// looked up in the newer ones, and is queued again under the weight that it has there.
+//
+// During concurrent writes, a walk returns each word that exists throughout exactly once. For a
+// word that changes, it may return the old or the new state. A word whose weight rises during the
+// walk can come too late: see in_order.
 #pragma once
 
 #include <cstddef>
@@ -37,53 +39,59 @@
 
 namespace trifecta::storage {
 
-// One thread, inside one guard of the epoch. Reusable: what one walk has allocated serves the next.
+// An object is used by one thread, and keeps its memory from walk to walk. The thread must hold one
+// Epoch::Guard (storage/memtable/epoch.h) for a whole walk.
 class RankedWalk {
  public:
   RankedWalk() = default;
   RankedWalk(const RankedWalk&) = delete;
   RankedWalk& operator=(const RankedWalk&) = delete;
 
+  // A position in the order of the walk, such as the end of the previous page.
   struct Place {
     uint64_t weight;
     std::string_view word;
   };
 
-  // Starts with all words that begin with one of `beginnings`, which are in order, and of which
-  // none begins with another one. Words that rank before `after`, and that itself, are left out
-  // (null: none). The empty beginning means the default collection. All must outlive the walk.
+  // Starts a walk over the words of `view` that begin with one of `beginnings`. These must be
+  // sorted, and none may be a prefix of another. The empty one means the whole default collection.
+  // Unless `after` is null, the walk has only the words that rank after it. All three arguments
+  // must outlive the walk.
   void Begin(const View* view, std::span<const std::string_view> beginnings, const Place* after) {
     Start(view, beginnings, after, {});
   }
-  // The same of the one beginning `typed`: the word that is just that comes first, whatever it
-  // weighs, where `after` is null, and else is left out.
+  // Does the same for the one prefix `typed`. If `after` is null, the word that equals `typed`
+  // comes first, whatever it weighs. Otherwise that word is left out.
   void BeginTyped(const View* view, const std::string_view* typed, const Place* after) {
     Start(view, {typed, 1}, after, *typed);
   }
 
-  // To the next word. False: there is none, or status() says why not, or the walk has paused. Fails
-  // with kTimeout if `deadline` (null: none) has passed.
+  // Moves to the next word. Returns false if there is none, if the walk has paused, or if it has
+  // failed, which status() tells. It fails with kTimeout once `deadline`, which may be null, has
+  // passed.
   bool Next(Deadline* deadline = nullptr);
   const Status& status() const { return status_; }
-  // So many sources were opened that most words that they led to must be deleted ones. The caller
-  // may know a quicker way; Next goes on, up to twice as many.
+  // Returns whether Next has stopped after opening so many sources that most of their words must
+  // have been deleted. The caller may know a quicker way. Otherwise it calls Next again, which goes
+  // on until twice as many are opened.
   bool paused() const { return opened_ == pause_at_; }
+  // Returns how many sources the walk has opened.
   uint64_t opened() const { return opened_; }
-  // Until the next call.
+  // Returns the current word, which is valid until the next call of Next.
   std::string_view word() const { return word_; }
   uint64_t weight() const { return weight_; }
-  // Its whole state, which takes a look-up where it comes from a written list.
+  // Returns the whole state of the current word. That takes a lookup if it came from a stored list.
   Result<WordState> State() const;
 
-  // Whether each word so far ranks behind the one before it.
+  // Returns whether each word so far has ranked after the one before it.
   bool in_order() const { return in_order_; }
 
  private:
   enum class Kind : uint8_t {
     kTablet,    // words of a file with one of the beginnings
     kSubtrie,   // what a unit of a trie leads to
-    kList,      // the written list of a node
-    kChildren,  // the rest of a node, behind its list
+    kList,      // the stored list of a node's best words
+    kChildren,  // the words of a node that rank after its list
     kBucket,
     kMemtable,  // a node of a memtable
     kBaseWord,  // from a base file
@@ -93,7 +101,7 @@ class RankedWalk {
     explicit Source(Kind is, uint32_t of = 0) : kind(is), file(of) {}
 
     Kind kind;
-    uint8_t label = 0;    // behind `least`; 0: none
+    uint8_t label = 0;    // the byte that follows `least`; 0: none
     bool newest = false;  // its words are in no newer layer
     uint32_t file;        // in files_
     // A trie value, or a node's base; or a number in lists_, buckets_ or nodes_.
@@ -102,19 +110,20 @@ class RankedWalk {
     std::string_view least;  // no word comes before these bytes and the label
     const MemtableRecord* record = nullptr;
   };
-  // A node's written list, and what goes on behind it.
+  // A node's stored list, and the node itself, where the walk goes on after the list.
   struct List {
     BestList words;
     std::string_view path;
     uint32_t base;
   };
+  // An element of the queue.
   struct Item {
     uint64_t bound;
-    uint64_t head;  // of `least`, behind what all words share
+    uint64_t head;  // the first bytes of `least` after those that all words share
     uint32_t source;
   };
 
-  // Ten words that are there take some dozens; 1,000 take 0.1 ms.
+  // Ten live words take a few dozen sources. Opening 1,000 takes 0.1 ms.
   static constexpr uint64_t kFirstPause = 1'000;
 
   void Start(const View* view, std::span<const std::string_view> beginnings, const Place* after,
@@ -167,18 +176,18 @@ class RankedWalk {
   bool has_newer_ = false;  // the memtables hold anything
   std::span<const std::string_view> beginnings_;
   bool skips_leads_ = false;  // the beginning is empty
-  size_t shared_ = 0;         // bytes that all of them share
-  std::string_view typed_;    // empty: none is treated apart
-  bool wants_typed_ = false;  // what base files have of it is not known yet
-  bool has_typed_ = false;    // it is there, and comes next
+  size_t shared_ = 0;         // the length of the prefix that all beginnings share
+  std::string_view typed_;    // the word that comes first; may be empty
+  bool wants_typed_ = false;  // it has yet to be looked up in the base files
+  bool has_typed_ = false;    // it exists, and comes next
   std::vector<Item> queue_;   // a heap, the first one in front
   // Beside the heap: the item that was pushed last, since that is mostly the next one to be taken.
   Item next_{};
   bool has_next_ = false;
   std::vector<const BaseFile*> files_;
-  bool has_deltas_ = false;  // among them
+  bool has_deltas_ = false;  // whether `files_` has a delta file
   std::vector<Source> sources_;
-  std::vector<Place> places_;  // the first one: where the page before has ended
+  std::vector<Place> places_;  // the first is where the previous page ended
   std::vector<List> lists_;
   std::vector<MemtableRanking> nodes_;
   std::vector<RankedBucket> buckets_;
@@ -189,13 +198,13 @@ class RankedWalk {
   Status status_;
   std::string_view word_;
   uint64_t weight_ = 0;
-  uint32_t found_ = 0;       // the source that it came from
-  bool goes_on_ = false;     // a list or bucket has given it, and is in no queue now:
-  uint32_t found_from_ = 0;  // this one
-  Place last_{};             // what was given last
+  uint32_t found_ = 0;       // the source of the current word
+  bool goes_on_ = false;     // it came from a list or bucket, which must be queued again
+  uint32_t found_from_ = 0;  // the index of that list or bucket in `sources_`
+  Place last_{};             // the word that was returned last
   bool in_order_ = true;
   uint64_t opened_ = 0, pause_at_ = 0;
-  // Where there are memtables: the words so far, and their hashes, which are looked through first.
+  // If there are memtables: the words returned so far, and their hashes, which are compared first.
   std::vector<uint64_t> given_hashes_;
   std::vector<std::string_view> given_;
 };

@@ -1,5 +1,9 @@
-// Looks up readings among the words of a segment part. A row has a form of each reading that
-// storage/relevance/word_match.h accepts for its item, and seldom another.
+// Looks up the readings of a query in the dictionary of one segment part.
+//
+// A reading is one way to match query terms, such as a prefix, a plural or a typo. The result of a
+// lookup is a list of forms, which EdgeRows turns into rows. The rows with a form are a superset of
+// those whose items match the reading by storage/relevance/word_match.h, and seldom a larger one.
+// DESIGN.md, "Terms of a search", defines the other terms.
 #pragma once
 
 #include <cstddef>
@@ -14,63 +18,70 @@
 
 namespace trifecta::storage {
 
-// One way in which a part has a reading: a sequence of pieces, each of which is any of some words.
-// "newyork" has one form with a piece, and one with two for each word that begins it, such as
-// "new".
+// One way in which a part has a reading. It is a sequence of pieces that an item must have one
+// after the other, and each piece is a set of words of the dictionary. For "newyork", one form has
+// the single piece "newyork...", and another has the pieces "new" and "york...".
 struct Form {
-  // Where an item must have its words.
+  // Where an item must have the words of the form.
   enum Side : uint8_t {
-    kNames,
+    kNames,         // in its text or an alias
     kShort,         // in a short detail
-    kDetails,       // in any
-    kProse,         // beside another form, which covers all but the prose
-    kNamesOrShort,  // for its places together
+    kDetails,       // in any detail
+    kProse,         // in prose; another form covers the other places
+    kNamesOrShort,  // in either; matches in both count toward `places_min`
   };
 
   const Reading* reading;
   uint32_t first_piece, pieces;  // see WordFinder
   Side side = kNames;
-  uint8_t places_min = 1;
-  bool is_certain = false;  // every item that has it matches, but see TextMatch::IsHalfOfSplit
+  uint8_t places_min = 1;  // see Reading::places_min
+  // Every item that has this form matches the reading, but see EdgeRows::WithJoinedTerms.
+  bool is_certain = false;
 
   bool may_be_in_prose() const { return side == kDetails || side == kProse; }
-  // Whether the postings of its words are its rows. For kShort, only those with that flag are.
+  // Returns whether the postings of its words alone give its rows, without word records. For
+  // kShort, only the postings with the flag kInShortDetail count.
   bool is_plain() const {
     return pieces == 1 && places_min == 1 && reading->kind != Reading::kName && side != kProse;
   }
 };
 
-// One search.
+// An object serves one search, on one thread.
 class WordFinder {
  public:
-  // Both outlive it.
+  // `query` and `rows` must outlive this object.
   WordFinder(const RelevanceQuery* query, PartRows* rows)
       : query_(*query), rows_(*rows), trie_(rows->trie()) {}
 
-  // These append the forms that the part has: in the names, and in the details if asked.
+  // Appends to `forms` the forms of `reading` in the names, and in the details too if
+  // `with_details` is set. For `is_loose`, see Reading::may_be_loose.
   void Find(const Reading& reading, bool is_loose, bool with_details, std::vector<Form>* forms);
+  // Appends to `forms` the form of `reading` in the details, by RelevanceOptions::has_former_rules.
   void FindByFormerRules(const Reading& reading, std::vector<Form>* forms);
 
-  // These ascend, and are valid until the next lookup.
+  // Returns the words of the piece number `piece` of `form`, in ascending order. They are valid
+  // until the next lookup.
   std::span<const WordSpan> WordsOf(const Form& form, size_t piece) const {
     const auto [begin, end] = pieces_[form.first_piece + piece];
     return {spans_.data() + begin, spans_.data() + end};
   }
-  // Those that match the last piece as a whole.
+  // Returns those words that match the last piece of `form` as a whole, not only by a prefix.
   std::span<const WordSpan> WholeWordsOf(const Form& form) const {
     return WordsOf(form, form.pieces);
   }
 
-  // Appends the words with a mark that have these letters, or begin with them, whatever separators
-  // their numbers have.
+  // Appends to `words` the words under `mark` that equal `letters` if `is_whole` is set, and
+  // otherwise those that begin with `letters`. Separators inside numbers are ignored.
   void FindLetters(char mark, std::string_view letters, bool is_whole,
                    std::vector<WordSpan>* words);
-  // Appends at least the words that are a close typo by this reading.
+  // Appends to `words` a superset of the words under `mark` that the typo `reading` matches with
+  // Strength::kClose.
   void FindCloseTypos(char mark, const Reading& reading, std::vector<WordSpan>* words);
 
  private:
   using Spot = TokenTrie::Spot;
-  // Where a piece is looked for.
+  // Flags for the variants of a piece to look up: as it is spelled, after a decimal point, with any
+  // separators in its numbers, with spaces among its digits, or with leading zeros.
   enum Where : uint8_t {
     kAsSpelled = 1,
     kAfterPoint = 2,
@@ -89,19 +100,22 @@ class WordFinder {
   static char MarkOf(Form::Side side) {
     return side == Form::kNames ? kTermMark : kDetailsTokenMark;
   }
-  // These three take kNames, kShort or kDetails, and the last also the other sides.
+  // These three do the work of Find for one `side` and one kind of `reading`. `side` must be
+  // kNames, kShort or kDetails, except that FindWords takes any side.
   void FindSpellings(const Reading& reading, bool is_loose, Form::Side side,
                      std::vector<Form>* forms);
   void FindTypos(const Reading& reading, Form::Side side, std::vector<Form>* forms);
   void FindWords(const Reading& reading, bool is_loose, Form::Side side, std::vector<Form>* forms);
-  // Of `wanted_`. Returns null if the part lacks a piece.
+  // Appends to `forms` the form with the pieces in `wanted_`, and returns it. Returns null if the
+  // part lacks one of the pieces.
   Form* AddForm(const Reading& reading, Form::Side side, std::vector<Form>* forms);
-  // Adds to `spots_` where the piece ends among the words of names, or those of details.
+  // Adds to `spots_` each position in the trie at which `piece` ends, among the words under `mark`.
   void Descend(char mark, const Piece& piece);
   void Descend(Spot spot, std::string_view text, bool skips_separators);
-  // Appends the words that go on from `spots_` as the ending allows, after `last`.
+  // Appends to `words` the words that continue from `spots_` as `ending` allows. `last` is the last
+  // byte of the piece.
   void AppendWords(Reading::Ending ending, char last, std::vector<WordSpan>* words);
-  // Makes a piece of the spans from `first` on. Returns whether there are any.
+  // Makes a piece of `spans_` from the index `first` on. Returns whether the piece has any word.
   bool EndPiece(size_t first);
 
   const RelevanceQuery& query_;
