@@ -11,6 +11,17 @@
 namespace trifecta::cmd {
 namespace {
 
+// Adds null for each NAME= to the JSON `numbers`, which may be empty.
+std::string WithRemovedNumbers(const Arguments& arguments, std::string_view numbers) {
+  JsonWriter json;
+  json.BeginObject();
+  for (const MemberText& one : MembersOf(numbers)) json.Key(one.name).Raw(one.value);
+  for (const std::string& given : arguments.Values(kNumbersMember.option.key())) {
+    if (given.ends_with('=')) json.Key(given.substr(0, given.size() - 1)).Null();
+  }
+  return json.EndObject().Take();
+}
+
 Result<std::string> PatchOfArguments(const Arguments& arguments) {
   JsonWriter json;
   json.BeginObject();
@@ -27,7 +38,8 @@ Result<std::string> PatchOfArguments(const Arguments& arguments) {
     if (!arguments.Has(member.option.key())) continue;
     ItemObject part;
     TRIFECTA_RETURN_IF_ERROR(ReadMemberOption(arguments, member, &part.item));
-    const std::string content(JsonMember(ItemJson(part), member.name));
+    std::string content(JsonMember(ItemJson(part), member.name));
+    if (member == kNumbersMember) content = WithRemovedNumbers(arguments, content);
     json.Key(member.name).Raw(content.empty() ? "null" : content);
   }
   if (arguments.Has("detail")) {

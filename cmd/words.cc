@@ -255,21 +255,28 @@ int FailToSend(Context& context, WordChange change, const Tally& tally) {
                                       : "Check with 'trifecta get --value' before you retry."});
 }
 
+// Puts each NAME=VALUE into the form that Item::Set takes. An empty value gives no number.
+Status ReadNumberOptions(std::vector<std::string>* strings) {
+  for (const std::string& given : std::exchange(*strings, {})) {
+    const size_t sign = given.rfind('=');
+    const std::string name = given.substr(0, sign), value = given.substr(sign + 1);
+    const std::optional<double> number = NumberOfText(value);
+    if (sign == std::string::npos || !ValidateNumberName(name).ok() ||
+        (!number && !value.empty())) {
+      return InvalidArgument(StrCat("option --number: ", Quoted(given),
+                                    " is not NAME=VALUE, such as price=9.5 or added=2027-01-31"));
+    }
+    if (number) strings->push_back(StrCat(name, '=', FormatNumber(*number)));
+  }
+  return Status::Ok();
+}
+
 }  // namespace
 
 Status ReadMemberOption(const Arguments& arguments, const ItemMember& member, Item* item) {
   std::vector<std::string> strings = arguments.Values(member.option.key());
   if (member.count_max == 1) strings = {strings.back()};
-  for (std::string& given :
-       std::span(strings).first(member == kNumbersMember ? strings.size() : 0)) {
-    const size_t sign = given.rfind('=');
-    const std::optional<double> number = NumberOfText(given.substr(sign + 1));
-    if (sign == std::string::npos || !number || !ValidateNumberName(given.substr(0, sign)).ok()) {
-      return InvalidArgument(StrCat("option ", member.option.flag, ": ", Quoted(given),
-                                    " is not NAME=VALUE, such as price=9.5 or added=2027-01-31"));
-    }
-    given.replace(sign + 1, given.size(), FormatNumber(*number));
-  }
+  if (member == kNumbersMember) TRIFECTA_RETURN_IF_ERROR(ReadNumberOptions(&strings));
   if (member.type == ItemMember::kJson) {
     const Result<std::string> json = ParseValue(strings[0], member);
     if (!json.ok()) return json.status().WithContext(StrCat("option ", member.option.flag));

@@ -117,6 +117,13 @@ Status ObeySettings(const Scope& scope, Query* query) {
   }
   if (!query->replica.empty() && !index->ListsReplica(query->replica))
     return {StatusCode::kCollectionNotFound, "the primary of this replica does not list it"};
+  // Searches obey only the primary, so a key would see what the replica was told to hide.
+  for (const std::string& path : query->replica_hidden) {
+    if (AnyCovers(scope.record.mapping().Parse()->hidden, path)) continue;
+    return {StatusCode::kPermissionDenied,
+            StrCat("this replica hides ", Shown(path),
+                   ", but its primary does not; add it to the primary's unretrievableAttributes")};
+  }
   query->sort = query->replica_sort.empty() ? index->Sort() : query->replica_sort;
   TRIFECTA_RETURN_IF_ERROR(ApplyDefaults(index->settings, query));
   SearchRequest& search = query->search;

@@ -26,9 +26,20 @@ Result<bool> HasRecords(const IndexCall& call, const Index& index, const Catalog
   return count.ok() ? Result<bool>(*count > 0) : count.status();
 }
 
-Status SetPrimary(const IndexCall& call, const Index& replica, const std::string& primary) {
+Status NoReplica(const Index& index, std::string_view cause) {
+  return InvalidArgument(StrCat(Shown(index.name), " cannot be a replica: ", cause));
+}
+
+constexpr std::string_view kHasRecords = "it has records; delete that index, or use another name";
+constexpr std::string_view kHasPrimary =
+    "it belongs to another index; remove it there, or delete it";
+
+// Fails if its primary is neither `former` nor the new one.
+Status SetPrimary(const IndexCall& call, const Index& replica, const std::string& former,
+                  const std::string& primary) {
   return ChangeIndex(call, replica, [&](const CatalogRecord& record) -> Result<net::SettingValues> {
     net::IndexSetting index = IndexSettingOf(record);
+    if (index.primary != former && index.primary != primary) return NoReplica(replica, kHasPrimary);
     if (index.name.empty()) index.name = replica.name;
     index.primary = primary;
     const Result<std::string> text = net::kIndexSetting.Parse(index.Json());
@@ -37,25 +48,33 @@ Status SetPrimary(const IndexCall& call, const Index& replica, const std::string
   });
 }
 
-Status CheckCanBeReplica(const IndexCall& call, const Index& replica) {
-  const auto refuse = [&replica](std::string_view cause) {
-    return InvalidArgument(StrCat(Shown(replica.name), " cannot be a replica: ", cause));
-  };
-  if (replica.collection == call.index.collection) return refuse("it is the index itself");
+// Returns its present primary, or "".
+Result<std::string> CheckCanBeReplica(const IndexCall& call, const Index& replica) {
+  if (replica.collection == call.index.collection)
+    return NoReplica(replica, "it is the index itself");
   TRIFECTA_RETURN_IF_ERROR(call.FindWritable(replica).status());
   const auto record = call.collections().ReadRecord(replica.collection, call.Part());
   const Result<bool> has_records =
       record.ok() ? HasRecords(call, replica, *record) : record.status();
   if (!has_records.ok()) return has_records.status();
-  if (*has_records) return refuse("it has records; delete that index, or use another name");
+  if (*has_records) return NoReplica(replica, kHasRecords);
   const net::IndexSetting index = IndexSettingOf(*record);
-  if (!index.Replicas().empty()) return refuse("it has replicas of its own");
+  if (!index.Replicas().empty()) return NoReplica(replica, "it has replicas of its own");
   const std::optional<Index> other = PrimaryOf(index);
-  if (!other || other->collection == call.index.collection) return Status::Ok();
+  if (!other || other->collection == call.index.collection) return index.primary;
+  // One that exists may be about to list it.
   const auto primary = call.collections().ReadRecord(other->collection, call.Part());
-  if (!primary.ok() || !IndexSettingOf(*primary).ListsReplica(replica.collection))
-    return primary.status();
-  return refuse("another index lists it; remove it there first");
+  if (!primary.ok()) return primary.status();
+  if (primary->exists) return NoReplica(replica, kHasPrimary);
+  return index.primary;
+}
+
+// Other nodes have taken writes until they saw the change.
+Status CheckStayedEmpty(const IndexCall& call, const Index& replica) {
+  const auto record = call.collections().ReadRecord(replica.collection, call.Part());
+  const Result<bool> has_records =
+      record.ok() ? HasRecords(call, replica, *record) : record.status();
+  return has_records.ok() && *has_records ? NoReplica(replica, kHasRecords) : has_records.status();
 }
 
 }  // namespace
@@ -65,22 +84,36 @@ std::optional<Index> PrimaryOf(const net::IndexSetting& index) {
 }
 
 Status CheckIsNoReplica(const Scope& scope) {
-  return IndexSettingOf(scope.record).primary.empty()
-             ? Status::Ok()
-             : Collections::CheckTakesEntries(scope.name, scope.record);
+  return Collections::CheckIsNoReplica(scope.name, scope.record);
 }
 
 Status AdoptReplicas(IndexCall& call, const net::IndexSetting& after) {
   const std::vector<std::string> names = after.Replicas();
   if (!names.empty() && !after.primary.empty())
     return InvalidArgument("a replica cannot have replicas");
+  std::vector<std::pair<Index, std::string>> adopted;  // with their former primaries
   for (const std::string& name : names) {
     const Result<Index> replica = call.Authorize(name, net::Permission::kWrite);
-    TRIFECTA_RETURN_IF_ERROR(replica.ok() ? CheckCanBeReplica(call, *replica) : replica.status());
+    const Result<std::string> former =
+        replica.ok() ? CheckCanBeReplica(call, *replica) : replica.status();
+    if (!former.ok()) return former.status();
+    if (*former != call.index.name) adopted.emplace_back(*replica, *former);
   }
-  for (const std::string& name : names)
-    TRIFECTA_RETURN_IF_ERROR(SetPrimary(call, IndexNamed(name), call.index.name));
-  return Status::Ok();
+  if (adopted.empty()) return Status::Ok();
+  Status status = call.Establish(call.index).status();
+  for (const auto& [replica, former] : adopted) {
+    if (status.ok()) status = SetPrimary(call, replica, former, call.index.name);
+  }
+  if (status.ok()) call.collections().AwaitLeases();
+  for (const auto& [replica, former] : adopted) {
+    if (status.ok()) status = CheckStayedEmpty(call, replica);
+  }
+  // After any other failure, a retry goes on.
+  for (const auto& [replica, former] : adopted) {
+    if (status.code() == StatusCode::kInvalidArgument)
+      (void)SetPrimary(call, replica, call.index.name, "");
+  }
+  return status;
 }
 
 Status DropReplicas(const IndexCall& call, const net::IndexSetting& before,
@@ -96,7 +129,7 @@ Status DropReplicas(const IndexCall& call, const net::IndexSetting& before,
     const Result<bool> has_records = HasRecords(call, replica, *record);
     if (!has_records.ok()) return has_records.status();
     TRIFECTA_RETURN_IF_ERROR(
-        *has_records ? SetPrimary(call, replica, "")
+        *has_records ? SetPrimary(call, replica, primary->name, "")
                      : call.collections().Drop(replica.collection, call.Part()).status());
   }
   return Status::Ok();

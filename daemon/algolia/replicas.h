@@ -20,7 +20,7 @@ std::optional<Index> PrimaryOf(const net::IndexSetting& index);
 Status CheckIsNoReplica(const Scope& scope);
 
 // Makes replicas of all that `after`, the coming setting of the call's index, lists. If one cannot
-// be a replica, it changes none.
+// be a replica, none becomes one.
 Status AdoptReplicas(IndexCall& call, const net::IndexSetting& after);
 // Drops the replicas that the call's index listed `before`, and does not list `after`.
 Status DropReplicas(const IndexCall& call, const net::IndexSetting& before,

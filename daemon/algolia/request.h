@@ -54,9 +54,10 @@ struct Query {
   std::string facet, facet_query;
   size_t facet_hits_max = 10;
 
-  // If the request names a replica: its collection, and its sort. `collection` is the primary then.
+  // If the request names a replica: its collection, its sort, and the paths that it hides.
+  // `collection` is the primary then.
   std::string replica;
-  std::vector<std::string> replica_sort;
+  std::vector<std::string> replica_sort, replica_hidden;
 
   // CompileQuery sets these.
   std::vector<std::string> sort;  // see net::IndexSetting::Sort

@@ -112,6 +112,9 @@ class Batch : public std::enable_shared_from_this<Batch> {
     if (primary && (MaySearch(primary->collection) || MaySearch(query.collection))) {
       query.replica = std::exchange(query.collection, primary->collection);
       query.replica_sort = index->Sort();
+      if (const Mapping mapping = scope.record.mapping();
+          query.search.has_key && ConcealsParts(mapping.fields))
+        query.replica_hidden = mapping.Parse()->hidden;
       query.signed_index = SignedIndexOf(grant_, primary->collection, primary->name);
       outcomes_[i].has_found_replica = true;
       return Status(StatusCode::kConflict, "it is a replica");

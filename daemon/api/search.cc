@@ -50,6 +50,7 @@ struct RunningSearch : std::enable_shared_from_this<RunningSearch> {
     context.coordinator->collections().Search(
         collection,
         [this](const Scope& scope) -> Result<storage::SearchPlan> {
+          TRIFECTA_RETURN_IF_ERROR(Collections::CheckIsNoReplica(scope.name, scope.record));
           TRIFECTA_RETURN_IF_ERROR(LimitToKeyReach(scope, &request));
           note.SetScope(request, scope);
           request.SetScope(scope);

@@ -230,6 +230,18 @@ Status Collections::CopyBlocks(const Scope& source, const std::string& name, Gen
                 });
 }
 
+namespace {
+
+// Listing a replica, or becoming one, need not change the fields.
+bool KeepsReplicas(const CopyProgress& copy, const CatalogRecord& record) {
+  const auto present = net::IndexSetting::Of(record.Get(net::kIndexSetting));
+  const std::string_view next = net::kIndexSetting.In(copy.settings);
+  return present->primary.empty() &&
+         (next.empty() || net::IndexSetting::Of(next)->Replicas() == present->Replicas());
+}
+
+}  // namespace
+
 Status Collections::SwitchTo(const std::string& name, const PublishIntent& intent,
                              const CopyProgress& copy, const CollectionSettings& created,
                              CatalogRecord* record) const {
@@ -240,7 +252,7 @@ Status Collections::SwitchTo(const std::string& name, const PublishIntent& inten
   if (unpublished.abandoned.contains(generation)) return AbandonedGeneration(name);
   TRIFECTA_RETURN_IF_ERROR(CheckUnsealed(name, *record));
   const bool is_copy = copy.generation == generation && record->exists;
-  if (is_copy && copy.basis != record->mapping().revision) {
+  if (is_copy && (copy.basis != record->mapping().revision || !KeepsReplicas(copy, *record))) {
     return {StatusCode::kConflict,
             StrCat("the settings of '", name, "' have changed during the copy; repeat it")};
   }

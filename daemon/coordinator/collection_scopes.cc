@@ -38,8 +38,10 @@ Result<Scope> Collections::ScopeOf(const CollectionRef& collection, Access acces
   if (access >= Access::kChangeWords && !collection.generation) {
     TRIFECTA_RETURN_IF_ERROR(CheckOnQuorum(record));
   }
-  if (access >= Access::kChangeWords)
-    TRIFECTA_RETURN_IF_ERROR(CheckTakesEntries(collection.name, record));
+  if (access >= Access::kChangeWords) {
+    TRIFECTA_RETURN_IF_ERROR(CheckIsNoReplica(collection.name, record));
+    TRIFECTA_RETURN_IF_ERROR(CheckUnsealed(collection.name, record));
+  }
   constexpr Option kRanking = replication::OptionOf(net::SettingNamed("ranking"));
   Scope scope{collection.name,
               LeadOfWords(collection.name, generation),

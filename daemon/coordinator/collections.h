@@ -137,8 +137,8 @@ class Collections {
 
   // kConflict if the collection is sealed.
   static Status CheckUnsealed(std::string_view name, const CatalogRecord& record);
-  // The same for a write of entries, which a replica of an index of Algolia's refuses too.
-  static Status CheckTakesEntries(std::string_view name, const CatalogRecord& record);
+  // kInvalidArgument for a replica of an index of Algolia's, which has no entries.
+  static Status CheckIsNoReplica(std::string_view name, const CatalogRecord& record);
   // Returns the callback for a write in `scope`. It passes the outcome to `done`, but as a failure
   // if the collection has been sealed meanwhile.
   OnWritten UnlessSealed(const Scope& scope, const CallOptions& options, OnWritten done);

@@ -238,8 +238,12 @@ ProtocolNeed ProtocolNeedOf(const Item& item) {
   if (!item.field(kDetailNamesField).empty() ||
       item.field(kDetailsMember.number).size() > kEarlyDetailsBytesMax)
     return kNeedOfNamedDetails;
-  if (const Origin origin = Origin::Of(item);
-      origin.Has(Origin::kCutDetails) ||
+  const Origin origin = Origin::Of(item);
+  if (std::ranges::any_of(origin.edited, [](std::string_view edit) {
+        return edit.starts_with('#') || edit == kNumbersMember.name;
+      }))
+    return kNumbersMember.needs;
+  if (origin.Has(Origin::kCutDetails) ||
       (origin.HasEditedDetails() && !origin.IsEdited(kDetailsMember.name)))
     return kNeedOfNamedDetails;
   if (!item.field(kOriginField).empty() || !item.field(kRecordField).empty()) return kNeedOfOrigins;

@@ -23,6 +23,8 @@ void NoteTagEdits(const Item& lacking, const Item& having, char sign, Origin* or
 
 bool IsEditOfDetail(std::string_view edit) { return edit.starts_with('='); }
 
+bool IsEditOfNumber(std::string_view edit) { return edit.starts_with('#'); }
+
 size_t BytesOfEdits(const Origin& origin) {
   size_t bytes = 0;
   for (const std::string& one : origin.edited) bytes += one.size();
@@ -45,6 +47,20 @@ void NoteDetailEdits(const Item& from, const Item& to, Origin* origin) {
   for (const auto& [name, sides] : by_name) {
     if (!name.empty() && sides[0] != sides[1]) origin->AddEdit(StrCat('=', name));
   }
+}
+
+// Likewise for numbers.
+void NoteNumberEdits(const Item& from, const Item& to, Origin* origin) {
+  const std::string_view before = from.field(kNumbersMember.number),
+                         after = to.field(kNumbersMember.number);
+  for (const std::string_view field : {before, after}) {
+    VisitNumbers(field, [&](const NamedNumber& one) {
+      if (FindNumber(before, one.name) == FindNumber(after, one.name)) return;
+      const bool has_room = BytesOfEdits(*origin) + one.name.size() < kEditBytesMax / 2;
+      origin->AddEdit(has_room ? StrCat('#', one.name) : std::string(kNumbersMember.name));
+    });
+  }
+  if (origin->IsEdited(kNumbersMember.name)) std::erase_if(origin->edited, IsEditOfNumber);
 }
 
 }  // namespace
@@ -92,6 +108,10 @@ void Origin::AddEdit(std::string_view edit) {
     JoinDetailEdits();
     bytes = BytesOfEdits(*this);
   }
+  if (bytes > kEditBytesMax && std::erase_if(edited, IsEditOfNumber) > 0) {
+    AddEdit(kNumbersMember.name);
+    bytes = BytesOfEdits(*this);
+  }
   // Only removals can pile up. The oldest go first.
   std::erase_if(edited, [&bytes](const std::string& one) {
     const bool goes = bytes > kEditBytesMax && one.starts_with('-');
@@ -130,6 +150,8 @@ void NoteEdits(const Item& from, Item* to) {
       origin.revision = 0;
     } else if (member == kDetailsMember) {
       NoteDetailEdits(from, *to, &origin);
+    } else if (member == kNumbersMember) {
+      NoteNumberEdits(from, *to, &origin);
     } else {
       origin.AddEdit(member.name);
     }

@@ -40,8 +40,8 @@ struct Origin {
   uint64_t revision = 0;
   uint8_t flags = 0;
   uint64_t weight = 0;  // that the record gave
-  // What direct writes have changed: the names of parts, such as "text"; "+TAG" or "-TAG"; and
-  // "=NAME" for the details of that name.
+  // What direct writes have changed: the names of parts, such as "text"; "+TAG" or "-TAG";
+  // "=NAME" for the details of that name; and "#NAME" for that number.
   std::vector<std::string> edited{};
   // The names of the parts that the record could not give.
   std::vector<std::string> failed{};

@@ -29,7 +29,7 @@ bool ReadOriginList(std::string_view json, bool has_edits, std::vector<std::stri
     const std::string_view name = one.string();
     const bool is_valid = has_edits && name.find_first_of("+-") == 0
                               ? ValidateTag(name.substr(1)).ok()
-                              : (has_edits && name.starts_with('=') && name.size() > 1) ||
+                              : (has_edits && name.find_first_of("=#") == 0 && name.size() > 1) ||
                                     name == "text" || name == "weight" ||
                                     FindItemMember(name) != nullptr;
     bytes += name.size();

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cassert>
+#include <functional>
 #include <set>
 #include <string>
 #include <utility>
@@ -39,6 +40,20 @@ void KeepEditedDetails(const Item& stored, const Origin& origin, Item* derived) 
     if (edit.starts_with('=')) edited.push_back({edit.substr(1), ""});  // also removes a name
   }
   MergeNamedDetails(edited, derived);
+}
+
+// Likewise for numbers. The edited ones get room first.
+void KeepEditedNumbers(const Item& stored, const Origin& origin, Item* derived) {
+  if (origin.edited.empty()) return;
+  const auto is_edited = [&origin](const NamedNumber& one) {
+    return origin.IsEdited(StrCat('#', one.name));
+  };
+  std::vector<NamedNumber> numbers = NumbersIn(stored.field(kNumbersMember.number));
+  std::erase_if(numbers, std::not_fn(is_edited));
+  VisitNumbers(derived->field(kNumbersMember.number), [&](const NamedNumber& one) {
+    if (!is_edited(one) && numbers.size() < kItemNumbersMax) numbers.push_back(one);
+  });
+  derived->set_field(kNumbersMember.number, EncodeNumbers(std::move(numbers)));
 }
 
 // Whole items and patches may have put such members there.
@@ -96,6 +111,7 @@ Status CheckDottedChanges(RecordText changes, std::string_view record, const Fie
       Derive(RecordText::Of(item), fields, Leniency::kAll, IgnoreNote, item.tags);
   if (RecordOf(item).empty() || !derived.ok()) return true;
   KeepEditedDetails(item, origin, &derived->item);
+  KeepEditedNumbers(item, origin, &derived->item);
   const auto is_exempt = [&origin](std::string_view part) {
     return origin.IsEdited(part) || std::ranges::count(origin.failed, part) > 0;
   };
@@ -170,6 +186,8 @@ class Rederivation {
   void ResetMappedEdits() {
     std::erase_if(origin_.edited, [this](std::string_view edit) {
       if (const ItemMember* member = FindItemMember(edit)) return MapsMember(fields_, *member);
+      if (edit.starts_with('#'))
+        return std::ranges::count(fields_.members[kNumbersMember], edit.substr(1)) > 0;
       if (edit.starts_with('=')) {
         return AnyCovers(fields_.members[kDetailsMember], edit.substr(1)) ||
                AnyCovers(fields_.search, edit.substr(1));
@@ -261,6 +279,7 @@ class Rederivation {
       if (member == kExpiresMember || !takes(member.name, flags)) continue;
       wanted.Copy(member, derived.item);
       if (member == kDetailsMember) KeepEditedDetails(item_, origin_, &wanted);
+      if (member == kNumbersMember) KeepEditedNumbers(item_, origin_, &wanted);
     }
     wanted.tags = WantedTags(derived.item.tags);
     // No edit and no former content may give a tenant's tag.

@@ -17,7 +17,7 @@ Source = list[tuple[str, int]]
 
 STREET_KINDS = [("Street", 30), ("Road", 25), ("Avenue", 15), ("Drive", 10), ("Lane", 8),
                 ("Court", 4), ("Way", 3), ("Place", 3), ("Boulevard", 2)]
-TYPO_SHARE = 0.1
+TYPO_SHARE, TYPO_SHARE_OF_PLACES = 0.1, 0.2
 STRAY_WORD_SHARE = 0.3  # makes a good third of the searches of titles relax
 REARRANGED_SHARE = 0.25
 
@@ -89,8 +89,16 @@ def typed_addresses(items: Source) -> Iterator[list[str]]:
         yield words
 
 
-def sometimes_mistyped(text: str) -> str:
-    if len(text) < 3 or random.random() >= TYPO_SHARE:
+def typed_places(items: Source) -> Iterator[list[str]]:
+    """One to three words of any item, whatever its weight."""
+    while True:
+        words = typed_words(random.choice(items)[0])
+        first = random.randrange(len(words))
+        yield words[first:first + random.randint(1, 3)]
+
+
+def sometimes_mistyped(text: str, share: float) -> str:
+    if len(text) < 3 or random.random() >= share:
         return text
     at, wrong = random.randrange(1, len(text) - 1), random.choice(string.ascii_lowercase)
     one, two = text[at], text[at + 1]
@@ -100,7 +108,7 @@ def sometimes_mistyped(text: str) -> str:
 
 CATALOGS = {"addresses": addresses, "places": places, "prose": prose}
 QUERIES = {"typed-cities": typed_cities, "typed-titles": typed_titles,
-           "typed-addresses": typed_addresses}
+           "typed-addresses": typed_addresses, "typed-places": typed_places}
 
 
 def main(name: str, count: int) -> None:
@@ -111,7 +119,9 @@ def main(name: str, count: int) -> None:
         lines = (f"{text}\t{weight}\t{number:09}\tgroup={number % 100}\n"
                  for number, (text, weight) in enumerate(CATALOGS[name](source)))
     else:
-        lines = (sometimes_mistyped(" ".join(words)) + "\n" for words in QUERIES[name](source))
+        share = TYPO_SHARE_OF_PLACES if name == "typed-places" else TYPO_SHARE
+        lines = (sometimes_mistyped(" ".join(words), share) + "\n"
+                 for words in QUERIES[name](source))
     sys.stdout.buffer.writelines(line.encode() for line in itertools.islice(lines, count))
 
 

@@ -25,7 +25,7 @@
 # These have a fifth column, LAT,LON, and the country as their tag:
 #   datasets.sh located-cities | located-addresses [COUNT]
 # These are 50,000 queries for such items, a line each:
-#   datasets.sh typed-cities | typed-titles | typed-addresses [COUNT of the addresses]
+#   datasets.sh typed-cities | typed-titles | typed-addresses | typed-places [COUNT of the items]
 #   datasets.sh typed-zh | typed-de [COUNT of the first items, which are looked for]
 # This has lines of a language, the name of an emoji or symbol, and its keywords, with TABs between:
 #   datasets.sh annotations    Unicode's CLDR in seven languages
@@ -333,7 +333,7 @@ annotations() {
 name=${1:-}
 case $name in
   words | hosts | counts | misspelt | packages | columns | cities | titles | typed-cities | typed-titles) count=all ;;
-  paths | urls | phrases | codes | names | places | addresses | prose | typed-addresses) count=${2:-3000000} ;;
+  paths | urls | phrases | codes | names | places | addresses | prose | typed-addresses | typed-places) count=${2:-3000000} ;;
   zh | de | annotations | located-cities) count=all ;;
   located-addresses) count=${2:-3000000} ;;
   typed-zh | typed-de) count=${2:-20000} ;;

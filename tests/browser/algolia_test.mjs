@@ -7,7 +7,7 @@ import http from 'node:http';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { after, before, test } from 'node:test';
-import { Browser, packages, signal, startNode, stopAll } from './browser.mjs';
+import { Browser, LEFT, packages, signal, startNode, stopAll } from './browser.mjs';
 
 const directory = mkdtempSync(tmpdir() + '/trifecta-algolia-');
 const markup = 'Zebra <img src=x onerror="window.ran=true"> &amp; <b>co</b>';
@@ -78,6 +78,17 @@ const facetedPage = {
       hits({ container: '#products', templates: { item: (hit, { components }) => components.Highlight({ hit, attribute: 'text' }) } }),
     ]).start();`,
 };
+const shoes = [['Clog', 10, 2], ['Sandal', 25, 5], ['Boot', 60, 4], ['Loafer', 110, 3]]
+  .map(([name, price, rating], n) => ({ objectID: name, name, price, rating, sales: 9 - n }));
+const shopPage = {
+  script: widgets.InstantSearch.script,
+  code: `const { hits, rangeSlider, ratingMenu, sortBy, stats } = instantsearch.widgets;
+    instantsearch({ indexName: 'shoes', searchClient: client }).addWidgets([
+      rangeSlider({ container: '#box', attribute: 'price', pips: false }), ratingMenu({ container: '#more', attribute: 'rating' }),
+      sortBy({ container: '#pages', items: ['shoes', 'shoes_dearest'].map(value => ({ value, label: value })) }),
+      hits({ container: '#products', templates: { item: hit => hit.name } }), stats({ container: '#stats' }),
+    ]).start();`,
+};
 const nodes = [];
 let browser, key;
 
@@ -112,7 +123,16 @@ before(async () => {
   trifecta(['-C', 'catalog', '--consistency', 'all', 'load', '--items'], catalog.map(one => JSON.stringify(one)).join('\n'));
   trifecta(['-C', 'suggestions', '--consistency', 'all', 'load'], 'samsung\t5\nsamsung tv\t1\n');
   trifecta(['-C', 'private', 'add', 'plan']);
-  key = trifecta(['-C', 'products,words,records,catalog,suggestions', 'key', '--key-file', directory + '/secret']);
+  for (const [method, path, body] of [
+    ['PUT', 'shoes_dearest/settings', { ranking: ['desc(price)', 'typo', 'exact'] }],
+    ['PUT', 'shoes/settings', { attributesForFaceting: ['price', 'rating'], customRanking: ['desc(sales)'], replicas: ['shoes_dearest'] }],
+    ['POST', 'shoes/batch', { requests: shoes.map(record => ({ action: 'addObject', body: record })) }],
+  ]) {
+    const response = await fetch(`http://${nodes[0]}/1/indexes/${path}`,
+      { method, body: JSON.stringify(body), headers: { 'x-algolia-api-key': 'a-token-for-this-test' } });
+    assert.equal(response.status, 200, await response.text());
+  }
+  key = trifecta(['-C', 'products,words,records,catalog,suggestions,shoes', 'key', '--key-file', directory + '/secret']);
   await new Promise(listening => site.listen(0, '127.0.0.1', listening));
   browser = await Browser.open();
 });
@@ -265,6 +285,23 @@ for (const version of Object.keys(clients)) {
     await browser.shows('#products li', ['Galaxy']);
     await browser.shows(brands, 'Samsung 1 Apple 1 Google 1'.split(' '));
     await browser.shows(paths, 'Phones 1 Android 1 TV 1'.split(' '));
+    assert.deepEqual(await browser.complaints(), []);
+  });
+
+  test(`rangeSlider, ratingMenu and sortBy on algoliasearch ${version} bound, refine and sort the hits`, async () => {
+    const names = '#products li', handles = '.rheostat-tooltip';
+    await open(version, shopPage);
+    await browser.shows(names, ['Clog', 'Sandal', 'Boot', 'Loafer']);
+    await browser.shows(handles, ['10', '110']);
+    await browser.click('option[value=shoes_dearest]');
+    await browser.shows(names, ['Loafer', 'Boot', 'Sandal', 'Clog']);
+    await browser.shows('.ais-RatingMenu-count', ['2', '3', '4', '4']);
+    await browser.click('.ais-RatingMenu-item:nth-child(2) a');
+    await browser.shows(names, ['Loafer', 'Boot', 'Sandal']);
+    await browser.shows(handles, ['25', '110']);
+    await browser.type('.rheostat-handle-upper', LEFT);
+    await browser.shows(names, ['Boot', 'Sandal']);
+    assert.match(await browser.run('return stats.innerText'), /^2 results/);
     assert.deepEqual(await browser.complaints(), []);
   });
 

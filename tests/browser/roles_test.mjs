@@ -26,7 +26,7 @@ test('through any clicks, the node shows the columns that are said to be seen, a
   for (const start of [{ id: 'sku', text: 'name', details: ['sku', 'brand'] }, { text: 'name' },
     { id: 'sku', text: 'name', value: '*', hidden: ['cost'], search: '*' }, { id: 'sku', text: 'name', discard: ['cost'], tags: ['made=maker.town'] }]) {
     for (let fields = start, step = 0; step < 150; ++step) {
-      const { name } = pick(columns), role = pick(['text', 'id', 'search', 'search', 'filter', 'rank', 'show', 'show']);
+      const { name } = pick(columns), role = pick(['text', 'id', 'search', 'search', 'filter', 'number', 'rank', 'show', 'show']);
       if (obstacleTo(fields, name, role, false) || (name === 'maker' && role !== 'show')) continue;
       const earlier = fields, story = `${role} of ${name} in ${JSON.stringify(fields)}`;
       fields = withRoleToggled(fields, columns, name, role);

@@ -27,6 +27,10 @@ struct MemberCollection {
     return node.Ok({"-C", std::string(member.name), "dump"});
   }
   std::string Text(std::string_view text) const { return test::MemberText(member, text); }
+  // The same in the column x.
+  std::string Cell(std::string_view text) const {
+    return Text(text).substr(member == kNumbersMember ? 2 : 0);
+  }
   std::string Line(std::string_view text) const {
     return StrCat(kBareLamp, ",", test::MemberJson(member, text), "}\n");
   }
@@ -81,9 +85,9 @@ TEST_CASE("every item member is loaded and synced from a dump, and by its flag")
       CAPTURE(mode);
       CHECK(c.After({"load", mode}, c.Line("b")) == c.Line("b"));
       CHECK(c.After({"load", mode, c.ColumnX()},
-                    StrCat("id,text,x\n1,lamp,\"", c.Text("c"), "\"\n")) == c.LineOfColumn("c"));
+                    StrCat("id,text,x\n1,lamp,\"", c.Cell("c"), "\"\n")) == c.LineOfColumn("c"));
       CHECK(c.After({"load", mode, c.ColumnX()},
-                    StrCat(R"({"id":1,"name":"lamp","x":")", c.Text("d"), "\"}")) ==
+                    StrCat(R"({"id":1,"name":"lamp","x":")", c.Cell("d"), "\"}")) ==
             c.LineOfColumn("d"));
     }
     if (member.type != ItemMember::kString) continue;

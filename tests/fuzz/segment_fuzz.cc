@@ -10,7 +10,7 @@
 #include "storage/base/crc32c.h"
 #include "storage/base/key.h"
 #include "storage/base/text.h"
-#include "storage/collect/tag_tally.h"
+#include "storage/collect/match_tally.h"
 #include "storage/index/inversion.h"
 #include "storage/index/segment_list.h"
 #include "storage/index/segment_merge.h"
@@ -31,6 +31,11 @@ SegmentPtr SampleSegment() {
               {},
               {StrCat("t=", i % 99)}};
     if (i >= 500) item.Set(kLocationMember, {StrCat(i % 5, ",", i % 7)});
+    if (i >= 890) {  // a small part, which the edits can reach
+      std::vector<std::string> numbers = {StrCat("n=", i), "n=1"};
+      for (int k = 0; k < 4; ++k) numbers.push_back(StrCat("m", k, i, "=1"));
+      item.Set(kNumbersMember, numbers);
+    }
     items.push_back({bytes.emplace_back(LeadOfWords(i < 890 ? "a" : "b", 0) + item.id),
                      bytes.emplace_back(EncodeItem(item).bytes()), i % 7});
   }
@@ -60,6 +65,19 @@ void TallyTags(const SegmentPart& part) {
   TRIFECTA_CHECK(tally.Take().tags.size() <= request.values_max);
 }
 
+void UseNumbers(const SegmentPart& part) {
+  const IndexSource source{part};
+  const CountRequest request{.stats = {"n", "m3899"}, .sort = {{{"n", true}, {"m3899"}}, 3}};
+  Deadline deadline;
+  MatchTally tally(&request, &deadline);
+  RowCache cache(1 << 20);
+  RowArena arena(&deadline);
+  PartRows rows(&part, false, &cache, &arena);
+  rows.OfRange({"n", 2, 895}).Visit([&](uint32_t rank) { TRIFECTA_CHECK(rank < part.rows); });
+  rows.All().VisitBlocks([&tally](RowBlock block) { tally.AddRows(block); });
+  TRIFECTA_CHECK(tally.EndSource(source).empty());
+}
+
 void UseSegment(std::string_view bytes, const SegmentPtr& sample) {
   auto file = std::make_unique<SpillFile>(nullptr);
   file->Append(bytes);
@@ -82,6 +100,7 @@ void UseSegment(std::string_view bytes, const SegmentPtr& sample) {
     (void)part->RankOf(part->Row(part->rows / 2));
   }
   if (const auto part = (*segment)->Find(LeadOfWords("a", 0))) TallyTags(*part);
+  if (const auto part = (*segment)->Find(LeadOfWords("b", 0))) UseNumbers(*part);
   SegmentSet set{{LiveSegment(*segment), LiveSegment(sample)}, {}};
   set.KillWithin(std::vector{RangeOfPrefix(LeadOfWords("a", 0) + "2")});
   const std::atomic<bool> stopping = false;

@@ -65,8 +65,12 @@ TEST_CASE("Every item member needs a text, and is refused by name if it is too l
     CHECK_FALSE(ParseItemObject(StrCat(R"({"id":7,)", test::MemberJson(member, "b"), "}")).ok());
     if (member == kLocationMember) continue;  // has a fixed size
     const std::string text(member.string_bytes_max + 1, 'b');
-    const std::string json = StrCat(R"({"id":7,"text":"a",)", test::MemberJson(member, text), "}");
-    CHECK(ParseItemObject(json).status().message().starts_with(member.one));
+    const bool is_name = member == kNumbersMember;
+    const std::string json = StrCat(
+        R"({"id":7,"text":"a",)",
+        is_name ? StrCat(R"("numbers":{")", text, R"(":1})") : test::MemberJson(member, text), "}");
+    CHECK(ParseItemObject(json).status().message().starts_with(
+        StrCat(is_name ? "the name of " : "", member.one)));
     CHECK(ParseItemPatch(json).status().ToString() == ParseItemObject(json).status().ToString());
   }
 }

@@ -1,6 +1,6 @@
 // The item index of a store through upgrades, crashes, corruption and merges.
 //
-// `TRIFECTA_WRITE_GOLDEN=1 storage_tests "[write-golden-index]"` writes tests/golden/index-7, until
+// `TRIFECTA_WRITE_GOLDEN=1 storage_tests "[write-golden-index]"` writes tests/golden/index-8, until
 // it is released.
 #include <algorithm>
 #include <chrono>
@@ -162,6 +162,35 @@ TEST_CASE_METHOD(
   CHECK(refusals > 0);
 }
 
+TEST_CASE_METHOD(IndexedStore, "A damaged column of numbers is detected, and rebuilt") {
+  test::EntryMap entries;
+  for (size_t i = 0; i < 2'000; ++i) {
+    Item item{StrCat(i), "lamp"};
+    item.Set(kNumbersMember, {StrCat("n=", i, ".25")});
+    entries[ItemLead() + item.id] = ItemState(1, 0, item);
+  }
+  Put(entries);
+  test::FolderImage image = Close();
+  const std::string name = test::NameIn(image, "index-");
+  std::string value;
+  PutFixed(&value, 1000.25);
+  const size_t at = image[name].find(value);
+  REQUIRE(at != std::string::npos);
+  image[name][at + 6] ^= 1;
+  test::WriteFolder(dir.path(), image);
+  CHECK_THAT(IndexedStoreFaults(dir.path()), Catch::Contains(name));
+  Open();
+  const SearchPlan plan{
+      .prefix = ItemLead(),
+      .query = TermQuery{*ItemQuery::Parse("", {Clause::AnyRange({{"n", 1000, 1001}})})},
+      .values = true};
+  Page page;
+  CHECK(store->Search(plan, &page).code() == StatusCode::kUnavailable);
+  REQUIRE(store->Search(plan, &page).ok());
+  REQUIRE(page.size() == 1);
+  CHECK(TextOf(page.word(0)) == "1000");
+}
+
 TEST_CASE_METHOD(IndexedStore,
                  "The check finds a missing row, a surplus one, and one with the wrong terms") {
   Put(NumberedItems(3));
@@ -272,10 +301,11 @@ TEST_CASE_METHOD(IndexedStore, "Segments merge in the background beside checkpoi
   CHECK(IndexedStoreFaults(dir.path()).empty());
 }
 
-constexpr const char* kIndex7Directory = TRIFECTA_SOURCE "/tests/golden/index-7";
+constexpr const char* kIndex8Directory = TRIFECTA_SOURCE "/tests/golden/index-8";
 
-// Two segments and collections; dead rows; inline lists, skips, bitmaps, unions and positions.
-test::FolderImage WriteIndex7() {
+// Two segments and collections; dead rows; inline lists, skips, bitmaps, unions, positions and
+// numbers.
+test::FolderImage WriteIndex8() {
   IndexedStore made;
   test::EntryMap entries = NumberedItems(1'200);
   entries[ItemLead(1) + "x"] =
@@ -287,12 +317,16 @@ test::FolderImage WriteIndex7() {
   Item located{"y", "Sydney"};
   located.Set(kDetailsMember, {"Harbour AU-2000"});
   located.Set(kLocationMember, {"-33.87,151.21"});
+  std::vector<std::string> numbers = {"n0=-1.5"};
+  for (size_t i = 0; i < kItemNumbersMax; ++i) numbers.push_back(StrCat('n', i, '=', i));
+  located.Set(kNumbersMember, numbers);
   entries[ItemLead(1) + "y"] = ItemState(1, 0, located);
   Item book{"z", "The Hobbit"};
   SetDetails({{"author", "J.R.R. Tolkien & Théo"},
               {"sku", "HB-007 10 000"},
               {"plot", "A hobbit leaves his comfortable hole to win back a dwarf kingdom's gold"}},
              &book);
+  book.Set(kNumbersMember, {"n1=7", "year=1937"});  // one name more than there are columns
   entries[ItemLead(1) + "z"] = ItemState(1, 0, book);
   // A prefix that is common enough for stored unions.
   for (size_t i = 0; i < 1'200; ++i) {
@@ -306,9 +340,9 @@ test::FolderImage WriteIndex7() {
 
 TEST_CASE_METHOD(
     IndexedStore,
-    "The files of index version 7 are written byte for byte, and searched as they are") {
-  const test::FolderImage golden = test::ReadFolder(kIndex7Directory);
-  CHECK((WriteIndex7() == golden));
+    "The files of index version 8 are written byte for byte, and searched as they are") {
+  const test::FolderImage golden = test::ReadFolder(kIndex8Directory);
+  CHECK((WriteIndex8() == golden));
   test::WriteFolder(dir.path(), golden);
   CHECK(IndexedStoreFaults(dir.path()).empty());
   Open();
@@ -316,21 +350,22 @@ TEST_CASE_METHOD(
   CHECK(stats().indexed_tablets == 0);
 }
 
-TEST_CASE_METHOD(IndexedStore, "An index of version 1 to 6 is rebuilt from its base file") {
+TEST_CASE_METHOD(IndexedStore, "An index of version 1 to 7 is rebuilt from its base file") {
   const char* const name =
-      GENERATE("format-5", "index-2", "index-3", "index-4", "index-5", "index-6");
+      GENERATE("format-5", "index-2", "index-3", "index-4", "index-5", "index-6", "index-7");
   test::WriteFolder(dir.path(), test::ReadFolder(StrCat(TRIFECTA_SOURCE "/tests/golden/", name)));
   Open();
   CHECK(FoundIds(*store, "1 ite") == "1198 1197 1196");
-  CHECK(stats().indexed_tablets == (std::string_view(name) == "index-6" ? 2 : 1));
+  CHECK(stats().indexed_tablets ==
+        (std::string_view(name) == "index-6" || std::string_view(name) == "index-7" ? 2 : 1));
   Close();
   CHECK(IndexedStoreFaults(dir.path()).empty());
 }
 
-TEST_CASE("Writes the golden files of index version 7", "[.][write-golden-index]") {
+TEST_CASE("Writes the golden files of index version 8", "[.][write-golden-index]") {
   if (std::getenv("TRIFECTA_WRITE_GOLDEN") == nullptr) return;
-  REQUIRE(PosixFileSystem()->CreateFolder(kIndex7Directory).ok());
-  test::WriteFolder(kIndex7Directory, WriteIndex7());
+  REQUIRE(PosixFileSystem()->CreateFolder(kIndex8Directory).ok());
+  test::WriteFolder(kIndex8Directory, WriteIndex8());
 }
 
 TEST_CASE_METHOD(IndexedStore, "A store has indexed the items of its log when it opens",

@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "storage/collect/tag_tally.h"
@@ -20,6 +21,14 @@ namespace {
 std::string ShownCounts(const MatchCounts& counts, bool with_total = true) {
   std::string shown = StrCat(with_total ? counts.total : 0, counts.is_exhaustive() ? "" : "+");
   for (const auto& [tag, count] : counts.tags) StrAppend(&shown, " ", tag, ":", count);
+  for (const auto& [span, sum, count] :
+       std::span(counts.stats).first(with_total ? counts.stats.size() : 0)) {
+    if (count > 0)
+      StrAppend(&shown, " [", FormatNumber(span.least), " ", FormatNumber(span.greatest), " ",
+                FormatNumber(sum), " ", count, "]");
+  }
+  for (size_t i = 0; i < counts.sorted.size(); ++i)
+    StrAppend(&shown, " #", TextOf(counts.sorted.word(i)), "/", counts.sorted.state(i).weight);
   return shown;
 }
 
@@ -49,6 +58,45 @@ Page EntriesToCount(const Store& store) {
   return all;
 }
 
+// By the words of the contract, and without NumberSort's own order.
+Page SortedByScan(const Page& matches, const NumberSort& sort) {
+  using Key = std::tuple<std::vector<double>, int64_t, size_t, std::string_view>;
+  std::map<Key, size_t> places;
+  for (size_t i = 0; i < matches.size(); ++i) {
+    const ItemView item(TextOf(matches.word(i)), matches.state(i).value.bytes());
+    std::vector<double> numbers;
+    for (const auto& [name, descends] : sort.names) {
+      const NumberSpan span = FindNumber(item.numbers(), name);
+      numbers.push_back(span.empty() ? kInfinity : descends ? -span.greatest : span.least);
+    }
+    places[{numbers, -static_cast<int64_t>(matches.state(i).weight), CountCharacters(item.text()),
+            item.id()}] = i;
+  }
+  auto next = places.begin();
+  if (const auto& after = sort.after) {
+    next = places.upper_bound({{after->numbers.begin(), after->numbers.begin() + sort.names.size()},
+                               -static_cast<int64_t>(after->tie.score),
+                               after->tie.length,
+                               after->tie.key});
+  }
+  Page page;
+  for (; next != places.end() && page.size() < sort.limit; ++next)
+    page.AddFrom(matches, next->second);
+  return page;
+}
+
+void AddRandomNumberRequests(test::Twister* random, const Page& all, CountRequest* count) {
+  count->matches_max = CountRequest::kAllMatches;
+  for (size_t left = test::Below(random, 3); left > 0; --left)
+    count->stats.push_back(RandomNumberName(random));
+  NumberSort& sort = count->sort;
+  for (size_t left = test::Below(random, 4); left > 0; --left)
+    sort.names.push_back({RandomNumberName(random), test::Below(random, 2) == 0});
+  sort.limit = 1 + test::Below(random, test::Below(random, 4) == 0 ? 200 : 8);
+  if (const size_t i = test::Below(random, 2 * all.size()); i < all.size())
+    sort.after = sort.PlaceOf(TextOf(all.word(i)), all.state(i).weight, all.state(i).value.bytes());
+}
+
 std::string CountsByScan(const Page& all, const SearchPlan& plan) {
   const ItemQuery& query = *std::get<TermQuery>(plan.query).parsed;
   const CountRequest& request = *plan.count;
@@ -64,8 +112,10 @@ std::string CountsByScan(const Page& all, const SearchPlan& plan) {
                                                  Grade::LevelIn(key, query.relevance()->decay()))];
     if (!request.Covers(all.word(i))) continue;
     ++counts.total;
-    if (request.prefixes.empty()) continue;
     const ItemView item({}, body);
+    counts.AddNumbers(request, item.numbers());
+    if (!request.sort.empty()) counts.sorted.AddFrom(all, i);
+    if (request.prefixes.empty()) continue;
     for (const std::string_view tag : std::set(item.tags().begin(), item.tags().end())) {
       if (tag.starts_with(request.prefixes[0]) && tag.ends_with(request.value_text.value_or("")))
         counts.tags.push_back({std::string(tag), 1});
@@ -73,6 +123,7 @@ std::string CountsByScan(const Page& all, const SearchPlan& plan) {
   }
   MatchCounts best = by_cost.empty() ? MatchCounts() : by_cost.begin()->second;
   best.Trim(request.values_max);
+  best.sorted = SortedByScan(best.sorted, request.sort);
   return ShownCounts(best, !request.value_text);
 }
 
@@ -111,7 +162,12 @@ void CheckRandomCount(test::Twister* random, const Store& store, const Page& all
   if (one_in(6)) clauses.push_back(Clause::NoTag(RandomItemTags(random)));
   if (one_in(6)) clauses.push_back(Clause::NoId({"1", "2", "3", "4", "5"}));
   CountRequest count{.prefixes = {one_in(2) ? "" : "t1="}, .values_max = one_in(4) ? 2U : 100U};
-  if (one_in(6)) count.value_text = "2";
+  if (one_in(3)) clauses.push_back(RandomRanges(random));
+  if (one_in(6)) {
+    count.value_text = "2";
+  } else if (one_in(2)) {
+    AddRandomNumberRequests(random, all, &count);
+  }
   if (one_in(6)) count.ranges = {{ItemLead() + "15", ItemLead() + "3"}, {ItemLead() + "7", ""}};
   const std::string text = RandomCountedText(random, all);
   SearchPlan plan = CountingPlan(text, count, relevance, clauses);
@@ -121,7 +177,8 @@ void CheckRandomCount(test::Twister* random, const Store& store, const Page& all
   REQUIRE(CountsIn(store, plan) == CountsByScan(all, plan));
 }
 
-TEST_CASE("counts equal those of a scan, through edits, clicks, deletions and checkpoints") {
+TEST_CASE(
+    "counts, statistics and sorted pages equal those of a scan, through edits and checkpoints") {
   for (uint64_t seed = 1; seed <= test::Seeds(4); ++seed) {
     ItemModel model(seed, 250, 8 << 10);
     test::Twister random(seed);
@@ -132,13 +189,14 @@ TEST_CASE("counts equal those of a scan, through edits, clicks, deletions and ch
       model.Write(8);
       if (round % 3 == 0) REQUIRE(model.store().Checkpoint().ok());
       const Page all = EntriesToCount(model.store());
-      for (int i = 0; i < 25; ++i) CheckRandomCount(&random, model.store(), all);
+      for (int i = 0; i < 40; ++i) CheckRandomCount(&random, model.store(), all);
     }
   }
 }
 
-TEST_CASE("a large total equals that of a scan, through edits, clicks and deletions") {
+TEST_CASE("large totals, statistics and sorts equal those of a scan, through edits and clicks") {
   ItemModel model(1, 4'000, 8 << 20);
+  test::Twister random(1);
   model.Write(12'000);
   REQUIRE(model.store().Checkpoint().ok());
   // The first rounds leave few enough keys in the memtable to look up their rows.
@@ -152,8 +210,39 @@ TEST_CASE("a large total equals that of a scan, through edits, clicks and deleti
       const SearchPlan plan =
           CountingPlan("", {.matches_max = CountRequest::kAllMatches}, relevance);
       CHECK(CountsIn(model.store(), plan) == CountsByScan(all, plan));
+      for (int i = 0; i < 6; ++i) {
+        CountRequest count;
+        AddRandomNumberRequests(&random, all, &count);
+        if (i % 2 == 0) count.ranges = {{ItemLead() + "15", ItemLead() + "9"}};
+        std::vector<Clause> clauses;
+        if (i % 3 == 0) clauses.push_back(RandomRanges(&random));
+        if (i > 2) clauses.push_back(Clause::NoId({"20", "21", "22", "23"}));
+        const SearchPlan sorted = CountingPlan(i == 1 ? "a" : "", count, relevance, clauses);
+        CHECK(CountsIn(model.store(), sorted) == CountsByScan(all, sorted));
+      }
     }
   }
+}
+
+TEST_CASE("beyond 10,000 matches, only the counts of tags are lower bounds") {
+  ItemModel model(1, 4'000, 8 << 20);
+  test::EntryMap entries;
+  for (size_t i = 1; i <= 10'500; ++i) {
+    Item item{StrCat(i), "lamp", {}, {"a=1"}};
+    item.Set(kNumbersMember, {StrCat("n=", i)});
+    entries[ItemLead() + item.id] = ItemState(1, 0, item);
+  }
+  REQUIRE(test::WriteAll(&model.store(), entries).ok());
+  REQUIRE(model.store().Checkpoint().ok());
+  const SearchPlan plan =
+      CountingPlan(GENERATE("", "lamp"), {.prefixes = {"a="},
+                                          .matches_max = CountRequest::kAllMatches,
+                                          .stats = {"n"},
+                                          .sort = {{{"n", true}}, 1}});
+  CHECK(CountsIn(model.store(), plan) == "10500+ a=1:10000 [1 10500 55130250 10500] #10500/0");
+  Page page;
+  REQUIRE(model.store().Search(plan, &page).ok());
+  CHECK(page.counts()->exact == MatchCounts::kAllButTags);
 }
 
 TEST_CASE("a count leaves out what has the tokens of the query, but does not match it") {
@@ -245,6 +334,14 @@ TEST_CASE_METHOD(CountedBrands, "a mere total ends within its budget, and is not
   }
   plan.deadline.budget = nullptr;
   CHECK(CountsIn(store, plan) == "1000");
+}
+
+TEST_CASE_METHOD(CountedBrands, "a sort fails beyond its budget, and never gives a sample") {
+  SearchPlan plan = CountingPlan("mobileph", {.sort = {{{"n"}}, 1}});
+  plan.deadline.budget = std::make_shared<WorkBudget>(100'000);
+  CHECK(CountsIn(store, plan) == StatusCodeName(StatusCode::kTimeout));
+  plan.deadline.budget = nullptr;
+  CHECK(CountsIn(store, plan) == "1000 #999/999");
 }
 
 // 2,000 items with 4 tags each, which have this many values for each name.

@@ -106,6 +106,33 @@ inline Location RandomLocation(test::Twister* random) {
           static_cast<int32_t>(((lon + 2) * kQuarter + offset()) % (4 * kQuarter) - 2 * kQuarter)};
 }
 
+// Two names are common. The others are more than a part has columns for.
+inline std::string RandomNumberName(test::Twister* random) {
+  return StrCat('n', test::Below(random, test::Below(random, 4) == 0 ? 48 : 2));
+}
+
+// Many are equal, and their sums are exact.
+inline double RandomNumber(test::Twister* random) {
+  return static_cast<double>(test::Below(random, test::Below(random, 2) == 0 ? 4 : 400)) / 2 - 1;
+}
+
+inline void AddRandomNumbers(test::Twister* random, Item* item) {
+  std::vector<std::string> numbers(test::Below(random, 7));
+  for (std::string& one : numbers)
+    one = StrCat(RandomNumberName(random), '=', FormatNumber(RandomNumber(random)));
+  item->Set(kNumbersMember, std::move(numbers));
+}
+
+inline Clause RandomRanges(test::Twister* random) {
+  std::vector<NumberRange> ranges(1 + test::Below(random, 2));
+  for (NumberRange& range : ranges) {
+    range.name = RandomNumberName(random);
+    if (test::Below(random, 2) == 0) range.low = RandomNumber(random);
+    if (test::Below(random, 2) == 0) range.high = RandomNumber(random);
+  }
+  return Clause::AnyRange(std::move(ranges));
+}
+
 inline std::string IndexedStoreFaults(const std::string& directory) {
   std::string faults;
   CheckSummary summary;
@@ -173,6 +200,7 @@ class ItemModel {
         if (test::Below(&random_, 3) == 0) AddRandomDetails(&random_, &item);
         item.tags = RandomItemTags(&random_);
         if (kind > 9) item.Set(kLocationMember, {RandomLocation(&random_).ToString()});
+        AddRandomNumbers(&random_, &item);
         batch[key] = ItemState(++time_, test::Below(&random_, weights_), item);
       }
     }
@@ -256,6 +284,7 @@ class ItemModel {
     while (one_in(2)) clauses->push_back(Clause::NoId({StrCat(test::Below(&random_, ids_))}));
     if (one_in(4))
       clauses->push_back(Clause::Within(center, 30'000'000 >> test::Below(&random_, 18)));
+    while (one_in(4)) clauses->push_back(RandomRanges(&random_));
     if (!relevance) return;
     if (!one_in(3)) clauses->push_back(Clause::Near(center));
     for (size_t rounds = one_in(2) ? 0 : 1 + test::Below(&random_, 6); rounds > 0; --rounds) {

@@ -12,8 +12,9 @@
 
 namespace trifecta::test {
 
-// `text`, or a distant time or a location that stands for it.
+// `text`, or a distant time, a location or the number x that stands for it.
 inline std::string MemberText(const ItemMember& member, std::string_view text) {
+  if (member.type == ItemMember::kNumbers) return StrCat("x=", Crc32c(text));
   if (member.type == ItemMember::kLocation)
     return "-33.5," + FormatDegrees(static_cast<int32_t>(Crc32c(text) / 4));
   if (member.type != ItemMember::kTime) return std::string(text);
@@ -27,6 +28,8 @@ inline std::string MemberJson(const ItemMember& member, std::string_view text) {
     return StrCat('"', member.name, R"(":{"lat":)", pair.insert(pair.find(',') + 1, R"("lon":)"),
                   '}');
   }
+  if (member.type == ItemMember::kNumbers)
+    return StrCat('"', member.name, R"(":{"x":)", Crc32c(text), '}');
   const bool is_list = member.type == ItemMember::kStrings;
   return StrCat('"', member.name, is_list ? "\":[\"" : "\":\"", MemberText(member, text),
                 is_list ? "\"]" : "\"");

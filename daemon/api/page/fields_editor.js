@@ -17,7 +17,8 @@ import { furtherUsesOf, namesIn, obstacleTo, privacyOf, rolesOf, withRoleToggled
  */
 
 /** @type {[Role, string][]} */
-const ROLE_LABELS = [['text', 'Title'], ['id', 'Id'], ['search', 'Search'], ['filter', 'Filter'], ['rank', 'Rank'], ['show', 'Show']];
+const ROLE_LABELS = [['text', 'Title'], ['id', 'Id'], ['search', 'Search'], ['filter', 'Filter'], ['number', 'Number'],
+  ['rank', 'Rank'], ['show', 'Show']];
 const EXAMPLE_CHARACTERS = 40, REJECTIONS_PREVIEWED = 3;
 
 /** @type {(text: string, length: number) => string} */
@@ -34,10 +35,11 @@ export const inFormTerms = message => message.replace('the parameter sheet choos
  * @param {Item & {named_details?: Record<string, string | string[]>}} item
  * @param {string} valueName The column of a value that is no object.
  */
-function previewOfItem({ id, text, aliases = [], details, named_details: named, tags = [], location, weight, value }, valueName) {
+function previewOfItem({ id, text, aliases = [], details, named_details: named, tags = [], location, numbers = {}, weight, value }, valueName) {
   const shown = value !== null && typeof value === 'object' && !Array.isArray(value) ? Object.entries(value) : [[valueName, value]];
   const parts = [['id', id === text ? undefined : id], ['also named', aliases.join(', ')], ['also found by', named ? Object.values(named).flat().join(' \u00b7 ') : details],
-    ['place', location && `${location.lat}, ${location.lon}`], ['rank', weight ? number(weight) : ''], ...shown]
+    ['place', location && `${location.lat}, ${location.lon}`], ['rank', weight ? number(weight) : ''],
+    ...Object.entries(numbers).filter(([name]) => shown.every(([other]) => other !== name)), ...shown]
     .filter(([, part]) => part !== undefined && part !== '')
     .map(([name, part]) => `${name}: ${shortened(typeof part === 'string' ? part : JSON.stringify(part), 2 * EXAMPLE_CHARACTERS)}`);
   return make('li', {}, make('strong', { dir: 'auto' }, text), ' ', ...tags.flatMap(tag => [make('span', { class: 'badge' }, tag), ' ']),

@@ -36,10 +36,11 @@ export class RecordPanel {
   }
 
   /** @param {Item & { expires?: string }} record */
-  #show({ id, text, weight, tags = [], aliases = [], details, location, expires, value }) {
+  #show({ id, text, weight, tags = [], aliases = [], details, location, numbers = {}, expires, value }) {
     const members = Object.entries({
       Text: text, Id: id !== text && id, Weight: typeof weight === 'number' ? number(weight) : JSON.stringify(weight),
       Tags: tags.join(' \u00b7 '), Aliases: aliases.join(' \u00b7 '), Details: details,
+      Numbers: Object.entries(numbers).map(([name, values]) => `${name}=${[values].flat().join('..')}`).join(' \u00b7 '),
       Location: location && `${location.lat}, ${location.lon}`, Expires: expires, Value: JSON.stringify(value, null, 2),
     });
     $('chosen').replaceChildren(...members.flatMap(([name, shown]) => shown ? [make('dt', {}, name), make('dd', {}, shown)] : []));

@@ -2,7 +2,7 @@
 
 /**
  * @typedef {Record<string, string | string[] | boolean | undefined>} Fields
- * @typedef {'text' | 'id' | 'search' | 'filter' | 'rank' | 'show'} Role
+ * @typedef {'text' | 'id' | 'search' | 'filter' | 'number' | 'rank' | 'show'} Role
  * @typedef {object} Column
  * @property {string} name
  * @property {string[]} examples
@@ -46,7 +46,7 @@ export const spelledOut = fields => ({ ...Object.fromEntries(FIELD_LISTS.map(mem
 export function visibilityOf(fields, name) {
   const hidden = namesIn(fields, 'hidden');
   const withheld = [...hidden, ...namesIn(fields, 'discard').filter(path => path !== '*')];
-  const shown = pathsIn(fields, 'id', 'text', 'aliases', 'tags', 'value', 'weight', 'location', 'expires', 'details')
+  const shown = pathsIn(fields, 'id', 'text', 'aliases', 'tags', 'value', 'weight', 'location', 'numbers', 'expires', 'details')
     .filter(path => overlaps(path, name) && !withheld.some(one => covers(one, path) || covers(one, name)));
   if (!shown.length) return 'none';
   return shown.some(path => covers(path, name)) && !withheld.some(path => covers(name, path)) ? 'all' : 'part';
@@ -62,6 +62,7 @@ export const rolesOf = (fields, name) => ({
   id: isReadBy(fields, name, namesIn(fields, 'id').length ? 'id' : 'text'),
   search: isReadBy(fields, name, 'text', 'aliases', 'details', 'search'),
   filter: isReadBy(fields, name, 'tags'),
+  number: isReadBy(fields, name, 'numbers'),
   rank: isReadBy(fields, name, 'weight', 'order'),
   show: visibilityOf(fields, name) !== 'none',
 });
@@ -97,7 +98,7 @@ export function obstacleTo(fields, name, role, keepsIds) {
   const has = rolesOf(fields, name), hasOwnId = namesIn(fields, 'id').length > 0;
   const isExact = namesIn(fields, 'tags').some(tag => covers(pathIn('tags', tag), name)
     && namesIn(fields, 'exact').some(key => isSameName(key, tag.split('=')[0])));
-  const members = { text: ['text'], id: ['id'], search: ['aliases', 'details', 'search'], filter: ['tags'], rank: [], show: [] }[role];
+  const members = { text: ['text'], id: ['id'], search: ['aliases', 'details', 'search'], filter: ['tags'], number: [], rank: [], show: [] }[role];
   const parent = pathsIn(fields, ...members).find(path => path !== '*' && covers(path, name) && !isSameName(path, name));
   if (keepsIds && (role === 'id' || (role === 'text' && !hasOwnId))) return 'Stored items keep their ids. To change them, replace all items.';
   if (parent) return `It is a part of ${parent}.`;
@@ -133,6 +134,7 @@ function concealed(fields, name) {
 function granted(fields, name, role) {
   const stored = withoutPaths(fields, path => overlaps(path, name), 'discard');
   if (role === 'rank') return { ...stored, weight: name };
+  if (role === 'number') return withEntry(stored, 'numbers', name);
   if (role === 'search') return withEntry(stored, 'details', name);
   if (role === 'filter') return withEntry(stored, 'tags', name.includes('=') ? `${name.replaceAll('=', '_')}=${name}` : name);
   const shown = withoutPaths(stored, path => overlaps(path, name), 'hidden');
@@ -148,7 +150,7 @@ function revoked(fields, name, role, columns) {
     const strings = columns.filter(({ examples }) => examples.some(example => !/^(https?:\/\/|\{)/.test(example)));
     fields = { ...fields, search: strings.map(column => column.name) };
   }
-  const members = { text: ['text'], id: ['id'], search: ['aliases', 'details', 'search'], filter: ['tags', 'split'] }[role];
+  const members = { text: ['text'], id: ['id'], search: ['aliases', 'details', 'search'], filter: ['tags', 'split'], number: ['numbers'] }[role];
   const rest = withoutPaths(fields, path => isSameName(path, name), ...members);
   return role === 'id' && !namesIn(rest, 'id').length ? { ...rest, id: undefined } : rest;
 }

@@ -54,6 +54,7 @@ async function showSize() {
     const described = await inspect(collectionPath(), request.signal), { count, type, half_life } = described;
     collectionPage.show(collection ? described : null);
     halfLife = half_life;
+    $('by-numbers').hidden = !described.fields?.numbers;
     showCount(collection, number(count));
     write($('collection-size'),
       `${several(count, type === 'items' ? 'item' : 'word')} in ${collection || 'the default collection'}`);
@@ -79,6 +80,8 @@ function useCollection() {
     (collection ? '#' + new URLSearchParams({ collection }) : ''));
   write($('collection-size'), '');
   write($('found'), '');
+  $('sort').value = $('range').value = '';
+  $('by-numbers').hidden = true;
   collectionPage.clearChoice();
   collectionPage.show(null);
   aimSearchBox();
@@ -198,7 +201,8 @@ function explanationOf({ explain, tier, pinned, weight = 0 }) {
 }
 
 const orderOf = ({ explain, pinned }) => (pinned ? 'Sorted by pins, ' : 'Sorted by ') + (
-  explain || pinned ? 'exact name, lower cost, higher score, shorter text, then id'
+  numberParameters().sort ? `${numberParameters().sort}, higher weight, shorter text, then id`
+  : explain || pinned ? 'exact name, lower cost, higher score, shorter text, then id'
   : holdsItems ? 'fewer typos, higher weight, shorter text, then id' : 'closer match, higher weight, then byte order');
 
 // --- Words and items ---
@@ -207,11 +211,15 @@ let counting = null;  // the request for the number of matching words
 let listed = 0;       // results of the last search
 let lastQuery = '';   // a choice replaces it in the input
 
+const numberParameters = () => ({ sort: $('sort').value.trim(), range: $('range').value.trim() });
+
 function aimSearchBox() {
   box.headers = credentials();
   $('search-form').hidden = isScoped && !collection;
   $('collection').placeholder = isScoped ? '' : '(default)';
-  const url = hasValidName() ? root + pathOf(collection) + ($('explain').checked ? '?explain=true' : '') : '';
+  const parameters = String(new URLSearchParams(Object.entries({ explain: $('explain').checked && 'true', ...numberParameters() })
+    .filter(([, value]) => value)));
+  const url = hasValidName() ? root + pathOf(collection) + (parameters && '?' + parameters) : '';
   if (box.getAttribute('url') !== url) box.setAttribute('url', url);
 }
 
@@ -247,13 +255,16 @@ box.source = async (query, signal) => {
   return { items, message: $('explain').checked && items.length ? orderOf(items[0]) : undefined };
 };
 box.describe = item => $('explain').checked ? explanationOf(item)
-  : [...item.tags ?? [], ...item.weight ? [number(item.weight)] : []].join(' \u00b7 ');
-$('explain').addEventListener('change', () => {
-  aimSearchBox();
-  if (!$('search').value) return;
-  box.focus();
-  box.search();
-});
+  : [...item.tags ?? [], ...Object.entries(item.numbers ?? {}).map(([name, values]) => `${name} ${[values].flat().join('..')}`),
+     ...item.weight ? [number(item.weight)] : []].join(' \u00b7 ');
+for (const control of ['explain', 'sort', 'range']) {
+  $(control).addEventListener('change', () => {
+    aimSearchBox();
+    if (!$('search').value) return;
+    box.focus();
+    box.search();
+  });
+}
 box.addEventListener('trifecta-results', ({ detail }) => {
   listed = detail.items.length;
   lastQuery = detail.query;

@@ -10,6 +10,8 @@ export interface Item {
   value?: unknown;
   details?: string;
   location?: { lat: number; lon: number };
+  /** Of several values, the least and the greatest. */
+  numbers?: Record<string, number | [number, number]>;
   /** Whether a pin has put it first. */
   pinned?: boolean;
   /** From `near`, in meters. */
@@ -79,7 +81,7 @@ export interface TrifectaSearchElement extends HTMLElement {
 /** The attributes, properties and event handlers, as JSX sets them. */
 export type TrifectaSearchProps = Partial<
   Record<'url' | 'search-key' | 'tags' | 'label' | 'placeholder' | 'name' | 'trigger', string> &
-  Record<'detail' | 'image' | 'href' | 'near' | 'boost' | 'distinct-tag', string> &
+  Record<'detail' | 'image' | 'href' | 'range' | 'near' | 'boost' | 'distinct-tag', string> &
   Record<`${'no-results' | 'error' | 'count' | 'missing' | 'pinned' | 'required'}-text`, string> &
   Record<'limit' | 'min-length' | 'within', number | `${number}`> &
   Record<'clicks' | 'submit' | 'required' | 'disabled' | 'miles' | 'no-log' | 'distinct', boolean> &

@@ -272,8 +272,8 @@
   /** @implements {TrifectaSearchElement} */
   class TrifectaSearch extends HTMLElement {
     static formAssociated = true;
-    static observedAttributes = ['url', 'key', 'search-key', 'tags', 'near', 'within', 'boost', 'miles', 'limit',
-      'distinct', 'distinct-tag', 'label', 'labels', 'placeholder', 'id', 'required', 'required-text'];
+    static observedAttributes = ['url', 'key', 'search-key', 'tags', 'range', 'near', 'within', 'boost', 'miles',
+      'limit', 'distinct', 'distinct-tag', 'label', 'labels', 'placeholder', 'id', 'required', 'required-text'];
 
     /** @type {TrifectaSearchElement['headers']} */
     headers = {};
@@ -473,6 +473,7 @@
       else if (this.hasAttribute('distinct')) parameters.set('distinct', 'true');
       if (limit) parameters.set('limit', limit);
       for (const tag of listIn(this, 'tags')) parameters.append('tag', tag);
+      for (const range of listIn(this, 'range')) parameters.append('range', range);
       for (const boost of listIn(this, 'boost')) parameters.append('boost', boost);
       const near = this.getAttribute('near'), within = this.getAttribute('within');
       const place = near === 'auto' ? this.#place : near;

@@ -235,6 +235,28 @@ TEST_CASE("a backup with named details is the golden file, and is read without l
   CheckGoldenBackup("backup-9-details", text + EndLine({1, "", 0, 1}, Crc32c(text), 9));
 }
 
+TEST_CASE("a backup with numbers and a replica is the golden file, and needs format 9") {
+  const BackupCollection shop{
+      "shop",
+      {{"type", "items"},
+       {"fields", R"({"numbers":["price"],"text":"name"})"},
+       {"key_reach", "500"},
+       {"algolia", R"({"name":"Shop","settings":{"replicas":["shop_asc"]},"sorted":["price"]})"}}};
+  const BackupCollection replica{
+      "shop_asc",
+      {{"type", "items"},
+       {"algolia",
+        R"*({"name":"shop_asc","primary":"Shop","settings":{"ranking":["asc(price)"]}})*"}}};
+  CHECK(replica.format() == 9);
+  CHECK(BackupCollection{"shop", {{"fields", shop.settings.at("fields")}}}.format() == 9);
+  BackupHead head = kSomeHead;
+  head.format = 9;
+  const std::string text = HeadLine(head) + CollectionLine(shop) + "1\t0\t" +
+                           R"({"text":"Boot","numbers":{"price":9.5,"size":[38,44]}})" + "\n" +
+                           CollectionLine(replica);
+  CheckGoldenBackup("backup-9-numbers", text + EndLine({1, "", 0, 2}, Crc32c(text), 9));
+}
+
 TEST_CASE("a backup refuses an item that is invalid or not as it is written") {
   const auto read = [](const std::string& field) {
     return ReadPlainBackup(

@@ -358,8 +358,9 @@ TEST_CASE_METHOD(MoveApi,
   Admin("PUT", "team-a/pins", R"({"pins":[{"query":"new","ids":["1020"]}]})");
   REQUIRE(Operate("move").status == 200);
   CheckMoved(39);
-  CHECK(Fields() == R"({"exact":["group"],"hidden":["cost","n"],"id":"objectID","rederive":true,)"
-                    R"("tags":["group"],"text":"name","value":"*"})");
+  CHECK(Fields() ==
+        R"({"exact":["group"],"hidden":["cost","n"],"id":"objectID",)"
+        R"("numbers":["group"],"rederive":true,"tags":["group"],"text":"name","value":"*"})");
   CHECK(Ids(R"("query":"new")").starts_with("1020 "));
   CHECK(Admin("GET", "team-a")["language"].string() == "de");
 }

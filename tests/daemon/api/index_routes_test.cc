@@ -62,7 +62,7 @@ TEST_CASE_METHOD(IndexApi,
   Must("DELETE", "New");
   Must("POST", "New/1/partial?createIfNotExists=false", "{}");
   CHECK(Send("POST", "New", R"({"a":{"_operation":"Add"}})").status == 400);
-  CHECK(Send("PUT", "New/settings", R"({"replicas":["a"]})").status == 400);
+  CHECK(Send("PUT", "New/settings", R"({"customRanking":["a"]})").status == 400);
   CHECK(Send("POST", "New/synonyms/batch", R"([{"objectID":"a","type":"synonym"}])").status == 400);
   CHECK_FALSE(Exists("New"));
   Must(method, path, body);
@@ -170,16 +170,18 @@ TEST_CASE_METHOD(IndexApi,
 TEST_CASE_METHOD(IndexApi, "each setting replaces only its own part of the fields") {
   Set(R"x("searchableAttributes":["unordered(title)","a, b"],"customRanking":["desc(s)","asc(p)"],)x"
       R"x("attributesForFaceting":["afterDistinct(searchable(brand))","_tags"],"typoTolerance":false)x");
-  CHECK(Fields() ==
-        R"({"exact":["brand"],"id":"objectID","location":"_geoloc","order":["-s","p"],)"
-        R"("rederive":true,"search":["title","a","b"],"tags":["=_tags","brand"],"value":"*"})");
+  CHECK(
+      Fields() ==
+      R"({"exact":["brand"],"id":"objectID","location":"_geoloc","numbers":["s","p","brand"],)"
+      R"("order":["-s","p"],"rederive":true,"search":["title","a","b"],"tags":["=_tags","brand"],"value":"*"})");
   Admin("PATCH", "team-a",
         R"({"fields":{"id":"objectID","search":["x"],"value":"*","tags":["brand","team"],)"
         R"("exact":["brand","team"],"hidden":["cost"],"rederive":true}})");
   Set(R"("attributesForFaceting":["size"],"unretrievableAttributes":["note"],"typoTolerance":null)");
   Set(R"("unretrievableAttributes":null,"searchableAttributes":[])");
-  CHECK(Fields() == R"({"exact":["team","size"],"hidden":["cost"],"id":"objectID","rederive":true,)"
-                    R"("search":"*","tags":["team","size"],"value":"*"})");
+  CHECK(Fields() ==
+        R"({"exact":["team","size"],"hidden":["cost"],"id":"objectID","numbers":["s","p","size"],)"
+        R"("rederive":true,"search":"*","tags":["team","size"],"value":"*"})");
   CHECK(Must("GET", "Team-A/settings") ==
         R"x({"attributesForFaceting":["size"],"customRanking":["desc(s)","asc(p)"],)x"
         R"("searchableAttributes":[]})");
@@ -187,8 +189,8 @@ TEST_CASE_METHOD(IndexApi, "each setting replaces only its own part of the field
 
 TEST_CASE_METHOD(IndexApi, "a setting that cannot be obeyed or ignored is refused by its name") {
   for (const std::string setting :
-       {R"("replicas":["by_price"])", R"x("ranking":["desc(price)","typo"])x",
-        R"("customRanking":["price"])", R"("searchableAttributes":"name")", R"("hitsPerPage":"x")",
+       {R"("replicas":"by_price")", R"x("ranking":"desc(price)")x", R"("customRanking":["price"])",
+        R"("searchableAttributes":"name")", R"("hitsPerPage":"x")",
         R"("attributesForFaceting":["a=b"])", R"("attributeForDistinct":1)"}) {
     const std::string name = setting.substr(1, setting.find('"', 1) - 1);
     CHECK_THAT(Refusal("PUT", "Team-A/settings", StrCat('{', setting, '}')),
@@ -266,7 +268,7 @@ TEST_CASE_METHOD(IndexApi, "numeric equality selects the tags of a mapped attrib
   CHECK(Ids(R"("numericFilters":["0=1"])").empty());
   CHECK_THAT(Refusal("POST", "Team-A/query", R"({"numericFilters":["user_id=7"]})"),
              Says("400", "attributesForFaceting"));
-  for (const char* bad : {"t<5", "t=x", "t=5 AND on=1", "t:1 TO 5"})
+  for (const char* bad : {"t<x", "t=x", "t=5 AND on=1", "t:1 TO"})
     CHECK(Send("POST", "Team-A/query", StrCat(R"({"numericFilters":[")", bad, "\"]}")).status ==
           400);
 }

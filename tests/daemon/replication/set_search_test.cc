@@ -39,8 +39,9 @@ struct ReplicaSets {
 
   WordState Item(uint64_t weight, const std::string& text = "York",
                  const std::string& tag = "a=1") {
-    return WordState::Added({++time, 1}, weight,
-                            EncodeItem({.id = {}, .text = text, .tags = {tag}}));
+    trifecta::Item item{.id = {}, .text = text, .tags = {tag}};
+    if (++time % 5 > 0) item.Set(kNumbersMember, {StrCat("n=", time % 4)});
+    return WordState::Added({time, 1}, weight, EncodeItem(item));
   }
   void Put(const NodeSet& nodes, std::string_view id, const WordState& state) {
     Hold(&cluster, nodes, SetKey(id), state);
@@ -328,6 +329,10 @@ TEST_CASE_METHOD(ReplicaSets, "A replica that cannot catch up counts nothing") {
       fill_disk(node);
     }
     CHECK(Counts(1, level) == "2+ a=new:2");
+    storage::SearchPlan sorted = SetPlan("york", 1);
+    sorted.count =
+        std::make_shared<storage::CountRequest>(storage::CountRequest{.sort = {{{"n"}}, 2}});
+    CHECK(routed.Search(1, sorted, {level}).status.code() == StatusCode::kUnavailable);
   }
 }
 
@@ -362,6 +367,35 @@ TEST_CASE("Clauses and counts have the bytes that the wire protocol describes") 
   reply.page.set_counts(std::make_shared<storage::MatchCounts>(
       storage::MatchCounts{8, 3, storage::MatchCounts::kAll, {{"n=x", 2}}}));
   CHECK(Encode(ReplyHead(), reply).ends_with("\x01\x08\x03\x01\x01\x03n=x\x02\0\0\0"s));
+}
+
+TEST_CASE("Ranges, sorts and statistics have the bytes that the wire protocol describes") {
+  using namespace std::string_literals;
+  const std::string one = "\0\0\0\0\0\0\xf0\x3f"s, two = "\0\0\0\0\0\0\0\x40"s;
+  SearchRequest request{.fences = {{0, 1}},
+                        .plan = SetPlan("q", 1, 0, {storage::Clause::AnyRange({{"p", 1, 2}})})};
+  request.plan.count = std::make_shared<storage::CountRequest>(
+      storage::CountRequest{.matches_max = 9,
+                            .values_max = 5,
+                            .stats = {"s"},
+                            .sort = {{{"n", true}}, 3, storage::SortedPlace{{2}, {"i", 7, 0, 4}}}});
+  const std::string bytes = Encode(request);
+  CHECK(bytes.ends_with(StrCat("\x01\x09\0\x01\x01p"s, one, two,  // the clause
+                               "\0\x09\x05\0\x02\x01\x01s\x01\x01n\x01\x03\x01i\x07\x04"s, two)));
+  SearchRequest decoded;
+  REQUIRE(Decode(bytes, &decoded).ok());
+  CHECK(Encode(decoded) == bytes);
+  for (size_t size = 0; size < bytes.size(); ++size)
+    CHECK(!Decode(bytes.substr(0, size), &decoded).ok());
+
+  SearchReply reply, read;
+  reply.page.set_counts(std::make_shared<storage::MatchCounts>(
+      storage::MatchCounts{8, 3, storage::MatchCounts::kAllButTags, {}, {{{1, 2}, 2, 1}, {}}}));
+  const std::string answer = Encode(ReplyHead(), reply);
+  CHECK(answer.ends_with(StrCat("\x02\x08\x03\x02\0\x02\x01"s, one, two, two, "\0\0\0\0\0"s)));
+  ReplyHead head;
+  REQUIRE(Decode(answer, &head, &read).ok());
+  CHECK(Encode(head, read) == answer);
 }
 
 TEST_CASE_METHOD(ReplicaSets, "A late searcher and its stand-in give each result once") {
@@ -409,12 +443,45 @@ class ChangingSets : ReplicaSets {
         if (plan.values) REQUIRE(found.page.state(i).value == newest.value);
       }
     }
+    if (std::holds_alternative<storage::TermQuery>(plan.query)) CheckSortedPages(plan, ranks);
     down.fate = Fate::kDeliver;
     down.live = true;
     routed.RunFor(200);
   }
 
  private:
+  // `ranks` are those of all matches.
+  void CheckSortedPages(const storage::SearchPlan& ranked,
+                        std::span<const storage::SortKey> ranks) {
+    storage::CountRequest count{.matches_max = storage::CountRequest::kAllMatches,
+                                .stats = {"n"},
+                                .sort = {{{"n", random_.Below(2) == 0}}, ranked.limit}};
+    std::vector<storage::SortedPlace> places;
+    NumberStats stats;
+    for (const storage::SortKey& rank : ranks) {
+      if (rank.tier > ranks[0].tier) break;
+      const WordState& state = newest_.at(std::string(rank.key));
+      places.push_back(count.sort.PlaceOf(TextOf(rank.key), state.weight, state.value.bytes()));
+      stats.Add(FindNumber(ItemView({}, state.value.bytes()).numbers(), "n"));
+    }
+    std::sort(places.begin(), places.end());
+    for (size_t first = 0; first <= places.size(); first += ranked.limit) {
+      storage::SearchPlan plan = ranked.After({}, 1);
+      plan.count = std::make_shared<storage::CountRequest>(count);
+      const RoutedCluster::Outcome found = routed.Search(AnySet()[0], plan);
+      REQUIRE(found.status.ok());
+      REQUIRE(found.page.size() == std::min(ranked.limit, places.size() - first));
+      for (size_t i = 0; i < found.page.size(); ++i)
+        REQUIRE(TextOf(found.page.word(i)) == places[first + i].tie.key);
+      const storage::MatchCounts& counts = *found.page.counts();
+      REQUIRE(counts.total == places.size());
+      REQUIRE((counts.stats.empty() ? NumberStats() : counts.stats[0]) == stats);
+      if (found.page.empty()) break;
+      count.cost = counts.cost;
+      count.sort.after = places[first + found.page.size() - 1];
+    }
+  }
+
   std::string Any(const std::vector<std::string>& texts) {
     return texts[random_.Below(texts.size())];
   }
@@ -495,7 +562,8 @@ class ChangingSets : ReplicaSets {
   std::map<std::string, WordState> newest_;
 };
 
-TEST_CASE("Pages equal a full scan, through missed writes, moves and dead nodes") {
+TEST_CASE(
+    "Ranked and sorted pages equal a full scan, through missed writes, moves and dead nodes") {
   size_t settled = 0, unsettled = 0;
   for (uint64_t seed = 1; seed <= 20; ++seed) {
     ChangingSets sets(seed);

@@ -1,0 +1,212 @@
+// Ranges, sorting and statistics, on our own route and on Algolia's.
+#include <string>
+#include <vector>
+
+#include "net/url.h"
+#include "storage/base/text.h"
+#include "tests/daemon/api/index_fixture.h"
+
+namespace trifecta::test {
+namespace {
+
+struct NumbersApi : IndexApi {
+  NumbersApi() {
+    Set(R"*("attributesForFaceting":["brand","rating","filterOnly(stock)"],"searchableAttributes":["name"],)*"
+        R"*("numericAttributesForFiltering":["price","equalOnly(size)","added","cost"],)*"
+        R"*("unretrievableAttributes":["cost"])*");
+    Save(
+        {R"({"objectID":"a","name":"rain boot","brand":"x","rating":4,"stock":1,"price":12,"size":[38,44],"added":"2020-01-02","cost":777})",
+         R"({"objectID":"b","name":"snow boot","brand":"x","rating":5,"stock":0,"price":49.5,"size":40,"added":"2021-03-04","cost":333})",
+         R"({"objectID":"c","name":"work boot","brand":"y","rating":4,"price":"ask"})",
+         R"({"objectID":"d","name":"sail boat","brand":"y","rating":1,"price":-3,"added":"2021-03-04"})"});
+  }
+
+  net::Response Search(std::string_view query) {
+    return Call("GET", StrCat("/api/v1/collections/team-a/search?", query), {},
+                AsBearer(credential));
+  }
+  // The ids, or "400 its detail".
+  std::string Found(std::string_view query) {
+    const net::Response response = Search(query);
+    const JsonValue json = Json(response);
+    if (response.status != 200) return StrCat(response.status, ' ', json["detail"].string());
+    std::string ids;
+    for (const JsonValue& item : json["items"].array()) ids += item["id"].string();
+    return ids;
+  }
+  std::string Filtered(std::string_view filters) {
+    return Ids(StrCat(R"("filters":")", filters, '"'));
+  }
+  std::string RefusalOfFilters(std::string_view filters) {
+    return Refusal("POST", "Team-A/query", StrCat(R"({"filters":")", filters, R"("})"));
+  }
+  void UseKey(std::string_view claims = "") {
+    credential = SignedKey(StrCat(R"({"collection":["team-a"])", claims, '}'));
+  }
+};
+
+TEST_CASE_METHOD(NumbersApi,
+                 "a range includes its ends, and passes an item whose span overlaps it") {
+  const std::string ranking = GENERATE("ranking=weight&q=bo&", "ranking=relevance&q=bo&", "q=&");
+  CHECK(Found(ranking + "range=price=12..49.5") == "ab");
+  CHECK(Found(ranking + "range=price=..12") == "ad");
+  CHECK(Found(ranking + "range=size=41..42") == "a");
+  CHECK(Found(ranking + "range=added=2021-01-01..") == "bd");
+  CHECK(Found(ranking + "range=size=42..39").empty());
+  CHECK(Found(ranking + "range=") == "abcd");
+}
+
+TEST_CASE_METHOD(NumbersApi, "ranges of one name are alternatives, and all names must pass") {
+  CHECK(Found("range=price=..0&range=price=40..") == "bd");
+  CHECK(Found("range=price=..0&range=rating=2..&range=price=40..") == "b");
+}
+
+TEST_CASE_METHOD(NumbersApi,
+                 "a sort returns the counted matches, and those without the number last") {
+  CHECK(Found("q=boot&sort=price") == "abc");
+  CHECK(Found("q=boot&sort=-price") == "bac");
+  CHECK(Found("sort=size") == "abcd");
+  CHECK(Found("sort=-size") == "abcd");
+  CHECK(Found("sort=-added,price") == "dbac");
+  CHECK(Json(Search("q=boot&sort=price&limit=1"))["total"].number() == 3);
+}
+
+TEST_CASE_METHOD(NumbersApi, "a sort ignores pins, and a range applies to them") {
+  Admin("PUT", "team-a/pins", R"({"pins":[{"query":"boot","ids":["d"]}]})");
+  CHECK(Found("q=boot&sort=price") == "abc");
+  CHECK(Found("q=boot&range=price=..20") == "da");
+  CHECK(Found("q=boot&range=price=0..20") == "a");
+}
+
+TEST_CASE_METHOD(NumbersApi,
+                 "sorted pages join up, even if a better match is written between them") {
+  const std::string query =
+      StrCat("sort=-price&limit=1&", GENERATE("q=bootz", "q=bootz&ranking=weight"));
+  std::string ids, after;
+  for (int page = 0; page < 3; ++page) {
+    const JsonValue result = Json(Search(StrCat(query, "&after=", net::PercentEncode(after))));
+    for (const JsonValue& item : result["items"].array()) ids += item["id"].string();
+    after = result["next"].string();
+    Save({R"({"objectID":"z","name":"bootz","price":99})"});
+  }
+  CHECK(ids == "bac");
+  CHECK(after.empty());
+}
+
+TEST_CASE_METHOD(NumbersApi, "a sort keeps the first item of each distinct value") {
+  CHECK(Found("sort=-price&distinct_tag=brand") == "bd");
+}
+
+TEST_CASE_METHOD(NumbersApi,
+                 "statistics cover all counted matches, and omit a number that none has") {
+  CHECK_THAT(Search("q=boot&limit=1&stats=price&stats=size&stats=brand").body,
+             Catch::Contains(
+                 R"("stats":{"price":{"min":12,"max":49.5,"sum":61.5,"count":2},)"
+                 R"("size":{"min":38,"max":44,"sum":78,"count":2}},"total":3,"exhaustive":true)"));
+}
+
+TEST_CASE_METHOD(NumbersApi,
+                 "a malformed or unlisted number gets 400 with the name of its parameter") {
+  for (const char* query :
+       {"range=price", "range=price=5", "range=price=..", "range==1..2", "range=price=a..",
+        "range=price=1...2", "range=price=nan..", "range=weight=1..2", "sort=,", "sort=price,",
+        "sort=price,size,added,cost", "sort=name", "sort=price&near=1,2", "sort=price&boost=a:2",
+        "stats=name"}) {
+    const std::string name(query, std::string_view(query).find('='));
+    CHECK_THAT(Found(query), Says("400", name.c_str()));
+  }
+  CHECK_THAT(Found("sort=price&after=0:0:0:1:a"), Says("400", "after"));
+  CHECK_THAT(Found("sort=price,size&after=s0:0:0:9:12:a"), Says("400", "after"));
+  CHECK_THAT(Native("queries/search?sort=price"), Catch::Contains("has words"));
+}
+
+TEST_CASE_METHOD(NumbersApi, "a collection without fields takes any name") {
+  AddProduct(R"({"id":"9","text":"Axe","numbers":{"length":70}})");
+  CHECK_THAT(
+      Native("shop/search?range=length=50..&sort=other&limit=1"),
+      Catch::Contains(R"("results":["Axe"])") && Catch::Contains(R"("numbers":{"length":70})"));
+}
+
+TEST_CASE_METHOD(NumbersApi, "only a token can use a hidden number, and no search shows it") {
+  CHECK(Found("sort=cost&range=cost=300..") == "ba");
+  CHECK_THAT(Search("q=boot").body, Catch::Contains("49.5") && !Catch::Contains("333"));
+  UseKey();
+  for (const char* query : {"range=cost=1..2", "sort=price,-cost", "stats=cost", "stats=COST.net"})
+    CHECK_THAT(Found(query), Says("403", "hides"));
+  CHECK_THAT(RefusalOfFilters("cost > 5"), Says("403", "cost"));
+  CHECK_THAT(RefusalOfFilters("cost = 333"), Says("403", "cost"));
+  CHECK_THAT(Search("sort=price&limit=2&explain=true&q=boot").body,
+             !Catch::Contains("333") && !Catch::Contains("777"));
+}
+
+TEST_CASE_METHOD(NumbersApi, "statistics cover only the tags of a key") {
+  UseKey(R"(,"tags":["brand=y"])");
+  CHECK_THAT(Search("stats=price").body,
+             Catch::Contains(R"({"min":-3,"max":-3,"sum":-3,"count":1})"));
+}
+
+TEST_CASE_METHOD(NumbersApi, "a secured key may sign a range of a hidden number") {
+  credential = SecuredKeyOf("restrictIndices=Team-A&filters=cost%3C500");
+  CHECK(Ids() == "b");
+  CHECK_THAT(RefusalOfFilters("cost < 400"), Says("403", "cost"));
+}
+
+TEST_CASE_METHOD(NumbersApi, "Algolia's comparisons are ranges, but equality on a facet is a tag") {
+  CHECK(Filtered("price < 12") == "d");
+  CHECK(Filtered("price<=12") == "a d");
+  CHECK(Filtered("price > 12") == "b");
+  CHECK(Filtered("price >= -3 AND brand:y") == "d");
+  CHECK(Filtered("price:-3 TO 12") == "a d");
+  CHECK(Filtered("price = 12") == "a");
+  CHECK(Filtered("price != 12") == "b d");
+  CHECK(Filtered("stock != 0") == "a c d");
+  CHECK(Filtered("rating = 1 OR price > 40") == "b d");
+  CHECK(Ids(R"("numericFilters":["rating>=4",["price<13","size:40 TO 40"]])") == "a b");
+}
+
+TEST_CASE_METHOD(NumbersApi,
+                 "a negated range, an unlisted name, and a range beside a tag get 400") {
+  CHECK_THAT(RefusalOfFilters("NOT price > 1"), Says("400", "negated"));
+  CHECK_THAT(RefusalOfFilters("NOT price:1 TO 2"), Says("400", "negated"));
+  CHECK_THAT(RefusalOfFilters("weight > 1"), Says("400", "weight"));
+  CHECK_THAT(RefusalOfFilters("price > 1 OR brand:x"), Says("400", "OR cannot join"));
+  CHECK_THAT(RefusalOfFilters("price > cheap"), Says("400", "expected a number"));
+}
+
+TEST_CASE_METHOD(NumbersApi, "browse and deleteBy take ranges") {
+  CHECK(IdsOf(*ParseJson(Must("POST", "Team-A/browse", R"({"filters":"price > 0"})"))) == "a b");
+  Must("POST", "Team-A/deleteByQuery", R"({"numericFilters":["price<20"]})");
+  CHECK(Ids() == "b c");
+}
+
+TEST_CASE_METHOD(NumbersApi,
+                 "facets get statistics, but for a key not those that are only for filters") {
+  const auto stats = [this] {
+    return std::string(JsonMember(
+        Must("POST", "Team-A/query", R"({"query":"boot","hitsPerPage":0,"facets":["*"]})"),
+        "facets_stats"));
+  };
+  CHECK_THAT(stats(), Catch::Contains(R"("stock":{"min":0,"max":1,"sum":1,"avg":0.5})"));
+  UseKey();
+  CHECK(stats() == R"({"rating":{"min":4,"max":5,"sum":13,"avg":4.333333333333333}})");
+  CHECK_THAT(Must("POST", "Team-A/query", R"({"facets":["brand","cost"]})"),
+             !Catch::Contains("facets_stats"));
+}
+
+TEST_CASE_METHOD(NumbersApi, "under protocol 5, numbers get 503, and settings give none") {
+  UseProtocol(5);
+  for (const char* query : {"range=price=1..2", "sort=price", "stats=price"})
+    CHECK(Search(query).status == 503);
+  CHECK(Call("POST", "/api/v1/collections/shop/items", R"({"text":"a","numbers":{"n":1}})",
+             AsBearer("full"))
+            .status == 503);
+  Set(R"("attributesForFaceting":["n"])", "Old");
+  CHECK_THAT(Fields("old"), !Catch::Contains("numbers"));
+  CHECK(Send("PUT", "Old/settings", R"({"replicas":["Old_asc"]})").status == 503);
+  UseProtocol(6);
+  Set("", "Old");
+  CHECK_THAT(Fields("old"), Catch::Contains(R"("numbers":["n"])"));
+}
+
+}  // namespace
+}  // namespace trifecta::test
