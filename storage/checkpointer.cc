@@ -120,6 +120,10 @@ void Checkpointer::Suggest(const View& view, uint64_t steps) {
   const uint64_t cost = kStepsPerEntry * view.tablets.entries() / view.active.size();
   if (view.frozen != nullptr || (wasted_steps_ += steps) < cost) return;
   if (SystemClock()->WallMilliseconds() - last_checkpoint() < kIntervalMs) return;
+  RequestUnlessStopped();
+}
+
+void Checkpointer::RequestUnlessStopped() {
   MutexLock lock(&mutex_);
   if (!stopped_) Request();
 }

@@ -50,6 +50,7 @@ class Checkpointer {
   bool IsDue(const View& view) const;
   // Has a checkpoint run in the background. Any thread; not after Stop.
   void Request();
+  void RequestUnlessStopped();
   // Tells of `steps` (storage/match/deadline.h) that a checkpoint would have saved a reader of the
   // view. One runs when they add up to its own cost. Also after Stop.
   void Suggest(const View& view, uint64_t steps);

@@ -18,10 +18,35 @@ bool HasFrozenBacklog(const Layers& layers) {
   const Epoch::Guard guard(layers.epoch());
   const View& view = layers.view();
   return view.frozen != nullptr && !view.frozen_indexed && view.frozen->items() != nullptr &&
-         view.frozen->items()->tail_size() > kShortTail;
+         view.frozen->items()->unindexed() > kShortTail;
+}
+
+// When the oldest record that is still deferred was set aside; the greatest time if there is none.
+RecentItems::Time DeferredSince(const Layers& layers) {
+  const Epoch::Guard guard(layers.epoch());
+  const View& view = layers.view();
+  auto since = RecentItems::Time::max();
+  const auto note = [&since](const Memtable* memtable) {
+    if (memtable != nullptr && memtable->items() != nullptr)
+      since = std::min(since, memtable->items()->snapshot().deferred.first_at);
+  };
+  for (const MemtableSet::Part& part : view.active.parts()) note(part.memtable);
+  if (!view.frozen_indexed) note(view.frozen);
+  return since;
 }
 
 }  // namespace
+
+DeferredLoad::Step DeferredLoad::NextStep() const {
+  constexpr std::chrono::milliseconds kPauseOfEnd{200};
+  constexpr std::chrono::seconds kAgeMax{30};  // if a checkpoint fails, or the load is very slow
+  constexpr uint64_t kLargeRecordsMin = 16'384;
+  if (age > kAgeMax) return Step::kIndex;
+  if (!is_wanted && pause < kPauseOfEnd) return Step::kDefer;
+  if (records < std::max(kLargeRecordsMin, memtable_entries / 2)) return Step::kIndex;
+  if (!is_checkpointing) return Step::kCheckpoint;
+  return is_wanted ? Step::kIndex : Step::kDefer;
+}
 
 void ItemIndexer::OnApplied(const MemtableSet& active) {
   constexpr uint64_t kForegroundTailMax = 32;
@@ -33,11 +58,13 @@ void ItemIndexer::OnApplied(const MemtableSet& active) {
       return items->tail_size();
     }();
     if (!background_) {
-      if (tail >= kForegroundTailMax) Index(items);
+      if (tail >= kForegroundTailMax) Index(items, false);
     } else if (tail > 0) {
       if (task_ == nullptr) {
         task_ = std::make_unique<BackgroundTask>([this] {
-          IndexAndPause();
+          do {
+            IndexAndPause();
+          } while (!stopping_ && DeferredSince(*layers_) != kNever);
           return true;
         });
       }
@@ -51,20 +78,21 @@ uint64_t ItemIndexer::Backlog(const Layers& layers) {
   const Epoch::Guard guard(layers.epoch());
   uint64_t records = 0;
   for (const MemtableSet::Part& part : layers.view().active.parts()) {
-    if (const RecentItems* items = part.memtable->items()) records += items->tail_size();
+    if (const RecentItems* items = part.memtable->items()) records += items->unindexed();
   }
   return records;
 }
 
 uint64_t ItemIndexer::LagMillis() const {
   const Clock::time_point waiting = waiting_since_,
-                          since = std::min(waiting, working_since_.load());
+                          since =
+                              std::min({waiting, working_since_.load(), DeferredSince(*layers_)});
   if (Backlog(*layers_) <= kShortTail && !HasFrozenBacklog(*layers_)) return 0;
   const Clock::time_point now = Clock::now();
   return 1 + std::chrono::floor<std::chrono::milliseconds>(now - std::min(now, since)).count();
 }
 
-void ItemIndexer::Index(RecentItems* items) const {
+void ItemIndexer::Index(RecentItems* items, bool defers) const {
   const auto find = [this](const RecentItems::Records& records) {
     const Epoch::Guard guard(layers_->epoch());
     return FindKnownBodies(layers_->view(), records);
@@ -73,19 +101,34 @@ void ItemIndexer::Index(RecentItems* items) const {
     const Epoch::Guard guard(layers_->epoch());
     return layers_->view().index;
   }();
-  items->Index(*segments, find);
+  items->Index(*segments, find, defers ? std::optional(Clock::now()) : std::nullopt);
 }
 
-void ItemIndexer::IndexTails() {
-  std::vector<std::shared_ptr<RecentItems>> all;
+void ItemIndexer::IndexTails(bool may_defer) {
+  using enum DeferredLoad::Step;
+  std::vector<std::pair<std::shared_ptr<RecentItems>, DeferredLoad::Step>> all;
   {
     const Epoch::Guard guard(layers_->epoch());
     const View& view = layers_->view();
+    const Clock::time_point now = Clock::now();
     for (const MemtableSet::Part& part : view.active.parts()) {
-      if (RecentItems* items = part.memtable->items()) all.push_back(items->shared_from_this());
+      RecentItems* const items = part.memtable->items();
+      if (items == nullptr) continue;
+      DeferredLoad::Step step = may_defer ? kDefer : kIndex;
+      if (const RecentItems::Deferred& deferred = items->snapshot().deferred;
+          deferred.records > 0) {
+        step =
+            DeferredLoad{deferred.records,       part.memtable->entries(), now - deferred.first_at,
+                         now - deferred.last_at, items->is_wanted(),       view.frozen != nullptr}
+                .NextStep();
+      }
+      all.emplace_back(items->shared_from_this(), step);
     }
   }
-  for (const std::shared_ptr<RecentItems>& items : all) Index(items.get());
+  for (const auto& [items, step] : all) {
+    Index(items.get(), step != kIndex);
+    if (step == kCheckpoint) request_checkpoint_();
+  }
 }
 
 // The pause lets writes accumulate, so that a bulk load makes few runs and keeps its CPUs.
@@ -95,7 +138,7 @@ void ItemIndexer::IndexAndPause() {
   const Clock::time_point began = Clock::now();
   working_since_ = std::min(working_since_.load(), waiting_since_.load());
   waiting_since_ = kNever;
-  IndexTails();
+  IndexTails(true);
   if (!HasFrozenBacklog(*layers_)) working_since_ = kNever;
   std::this_thread::sleep_for(std::clamp(3 * (Clock::now() - began), kPauseMin, kPauseMax));
 }

@@ -66,7 +66,8 @@ WritePath::WritePath(const StoreOptions& options, const FolderLock* folder_lock,
       checkpointer_(checkpointer),
       health_(health),
       observer_(options.observer),
-      indexer_(layers, options.background),
+      indexer_(layers, options.background,
+               [checkpointer] { checkpointer->RequestUnlessStopped(); }),
       queue_(
           layers->mutex(), [this](Queue::Group group) { return Commit(group); },
           [this](Queue::Group group) { Apply(group); }) {

@@ -1,6 +1,7 @@
 #include "daemon/api/search_cursor.h"
 
 #include <array>
+#include <cassert>
 #include <cmath>
 #include <cstddef>
 #include <cstdint>
@@ -15,7 +16,9 @@
 namespace trifecta::daemon {
 namespace {
 
-constexpr std::string_view kStrengthLetters = "rnc", kDeclinedPin = "u";
+// By Strength, and then for a query that is corrected less, which is never faint.
+constexpr std::string_view kStrictnessLetters = "rncmk", kDeclinedPin = "u";
+constexpr size_t kLettersOfLessCorrection = 2;
 
 Status InvalidItemCursor(std::string_view text) {
   return InvalidArgument(
@@ -84,8 +87,11 @@ std::optional<std::string> FormatCursor(const SearchResult& result, size_t shown
                                             : storage::TierAfter(plan, page);
   std::string kind(plan.pins != nullptr && !result.pinning ? kDeclinedPin : "");
   if (!by_weight) {
-    kind += kStrengthLetters[static_cast<size_t>(result.pinning ? result.pinning->strength_after
-                                                                : plan.StrengthAfter(page))];
+    const auto [least, corrects_less] =
+        result.pinning ? result.pinning->strictness_after : plan.StrictnessAfter(page);
+    assert(!corrects_less || least != storage::Strength::kFaint);
+    kind += kStrictnessLetters[static_cast<size_t>(least) +
+                               (corrects_less ? kLettersOfLessCorrection : 0)];
   }
   return StrCat(kind, attempt, ":", key.tier, ":", key.score, ":", key.length, ":", name);
 }
@@ -109,7 +115,7 @@ Status ParseWordCursor(std::string_view text, bool ranked, storage::Cursor* curs
 Status ParseItemCursor(std::string_view text, storage::TermQuery* query, storage::Cursor* cursor) {
   if (text.empty()) return Status::Ok();
   const bool by_weight = query->parsed->relevance() == nullptr;
-  std::string_view rest = by_weight ? text : StrengthOfCursor(text) ? text.substr(1) : "";
+  std::string_view rest = by_weight ? text : StrictnessOfCursor(text) ? text.substr(1) : "";
   const std::array<uint64_t, 4> numbers =
       TakeCursorNumbers({AttemptMaxOf(*query), storage::kQueryErrorsMax,
                          by_weight ? kWeightMax : INT64_MAX, kItemTextBytesMax},
@@ -144,14 +150,17 @@ Status ParseSortedCursor(std::string_view text, storage::TermQuery* query,
   return Status::Ok();
 }
 
-std::optional<storage::Strength> StrengthOfCursor(std::string_view text) {
-  const size_t at = text.empty() ? std::string_view::npos : kStrengthLetters.find(text[0]);
+std::optional<storage::Strictness> StrictnessOfCursor(std::string_view text) {
+  const size_t at = text.empty() ? std::string_view::npos : kStrictnessLetters.find(text[0]);
   if (at == std::string_view::npos) return std::nullopt;
-  return static_cast<storage::Strength>(at);
+  const bool corrects_less = at > kLettersOfLessCorrection;
+  return storage::Strictness{
+      static_cast<storage::Strength>(at - (corrects_less ? kLettersOfLessCorrection : 0)),
+      corrects_less};
 }
 
 bool TakeDeclinedPin(std::string_view* text) {
-  if (!text->starts_with(kDeclinedPin) || !StrengthOfCursor(text->substr(1))) return false;
+  if (!text->starts_with(kDeclinedPin) || !StrictnessOfCursor(text->substr(1))) return false;
   text->remove_prefix(1);
   return true;
 }

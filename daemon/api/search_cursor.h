@@ -31,8 +31,8 @@ Status ParseItemCursor(std::string_view text, storage::TermQuery* query, storage
 Status ParseSortedCursor(std::string_view text, storage::TermQuery* query,
                          storage::CountRequest* count);
 
-// RelevanceOptions::strength_min, if the cursor has one.
-std::optional<storage::Strength> StrengthOfCursor(std::string_view text);
+// The strictness of the page after a cursor by relevance.
+std::optional<storage::Strictness> StrictnessOfCursor(std::string_view text);
 // Removes the mark of storage::PinRequest::is_declined. Returns whether it was there.
 bool TakeDeclinedPin(std::string_view* text);
 

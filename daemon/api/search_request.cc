@@ -152,14 +152,16 @@ Status CompileForWords(const SearchRequest& request, storage::SearchPlan* plan) 
 }
 
 // A cursor keeps that of its first page, so that pages join up whatever changes between them.
-storage::Strength LeastStrengthOf(const SearchRequest& request, const Scope& scope,
-                                  std::string_view after) {
+storage::Strictness StrictnessOf(const SearchRequest& request, const Scope& scope,
+                                 std::string_view after) {
   constexpr const net::Setting& kTolerance = net::SettingNamed("tolerance");
-  if (scope.protocol < kTolerance.protocol) return storage::Strength::kFaint;
+  if (scope.protocol < kTolerance.protocol) return {};
   const bool is_wide = (request.typos && !request.typos->automatic) ||
                        request.is_wide.value_or(scope.record.Get(kTolerance) == "wide");
-  return StrengthOfCursor(after).value_or(is_wide ? storage::Strength::kFaint
-                                                  : storage::Strength::kWeak);
+  storage::Strictness strictness = StrictnessOfCursor(after).value_or(
+      storage::Strictness{is_wide ? storage::Strength::kFaint : storage::Strength::kWeak});
+  strictness.corrects_less &= scope.protocol >= net::kDetailsProtocol;
+  return strictness;
 }
 
 std::optional<storage::RelevanceOptions> RelevanceOf(const SearchRequest& request,
@@ -171,7 +173,7 @@ std::optional<storage::RelevanceOptions> RelevanceOf(const SearchRequest& reques
   storage::RelevanceOptions options{request.match_all, scope.settings.half_life_seconds};
   if (scope.synonyms() != nullptr) options.synonyms = scope.synonyms()->For(request.text);
   options.language = storage::LanguageOf(scope.language);
-  options.strength_min = LeastStrengthOf(request, scope, after);
+  options.set_strictness(StrictnessOf(request, scope, after));
   options.has_former_rules = scope.protocol < net::kDetailsProtocol;
   return options;
 }

@@ -30,7 +30,8 @@ ResourceBudget BudgetFor(const ResourceLimits& limits, unsigned machine_cpus) {
   // A restart replays up to twelve segments into memory.
   budget.log_segment_bytes = std::bit_floor(share(128, 1, 16)) * kMiB;
   budget.cache_bytes = share(25, 5, 40) * kMiB;
-  budget.row_cache_bytes_max = ample ? 256 * kMiB : budget.cache_bytes;
+  budget.row_cache_bytes_max =
+      ample ? limits.memory_bytes.value_or(kAmpleMemoryBytes) / 8 : budget.cache_bytes;
   // Merging leaves most CPUs to requests; a stop, which has ten seconds, need not.
   budget.close_threads = std::min(cpus, share(512, 1, 4));
   budget.merge_threads = std::min(cpus >= 4 ? 2u : 1u, budget.close_threads);

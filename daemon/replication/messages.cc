@@ -50,8 +50,11 @@ storage::RelevanceOptions ReadRelevance(FieldReader* from, uint8_t flags, unsign
   storage::RelevanceOptions options;
   constexpr unsigned kRulesMax = 2 * static_cast<unsigned>(storage::Strength::kClose) + 1;
   constexpr unsigned kPresentRules = storage::SearchPlan::kPresentRules;
-  uint64_t rules = from->Number(kPresentRules + kRulesMax, "unknown rules of relevance");
-  options.has_former_rules = rules < kPresentRules;
+  constexpr unsigned kCorrectsLess = storage::SearchPlan::kCorrectsLess;
+  uint64_t rules =
+      from->Number(kCorrectsLess + kPresentRules + kRulesMax, "unknown rules of relevance");
+  options.has_former_rules = (rules & kPresentRules) == 0;
+  options.corrects_less = (rules & kCorrectsLess) != 0;
   if ((rules %= kPresentRules) > kRulesMax) from->Fail("unknown strength");
   options.match_all = rules % 2 == 1;
   options.strength_min = static_cast<storage::Strength>(rules / 2);

@@ -188,7 +188,7 @@ Status ItemCount::ScanIndexes(const auto& scan) {
 
 Status ItemCount::ScanAll() {
   return ScanIndexes([this](const IndexSource& source, const Feature* only) {
-    RowArena arena(&deadline_);
+    RowArena arena(&deadline_, cache_);
     PartRows rows(&source.part, false, cache_, &arena);
     const ClauseRows clauses(&query_.parsed->clauses(), &rows);
     Rows all = arena.AndNot(clauses.required(), clauses.excluded());
@@ -203,7 +203,7 @@ Status ItemCount::ScanByWeight() {
   IndexScan scan(&matcher_);
   std::vector<RowBlock> found;
   return ScanIndexes([&](const IndexSource& source, const Feature* rows) {
-    RowArena arena(&deadline_);
+    RowArena arena(&deadline_, cache_);
     const bool may_match = scan.Open(source.part, rows) && scan.errors_min() <= cost_;
     const auto has_more = [&] {
       return GoesOn(scan.TakeSteps()) && may_match && scan.next_rank() < source.part.rows;
@@ -235,7 +235,7 @@ Status ItemCount::ScanWithRelevance() {
 Status ItemCount::ScanWithRelevance(const QueryEdges& graph, const IndexSource& source,
                                     const Feature* rows) {
   constexpr size_t kDoubtfulPerMatch = 16;
-  RowArena arena(&deadline_);
+  RowArena arena(&deadline_, cache_);
   SearchedPart part(&source.part, &graph, &query_.parsed->clauses(), cache_, &arena);
   const bool has_details = part.has_details();
   // No edges show the former rules, or whether the terms of a code are neighbors.

@@ -71,7 +71,7 @@ Pinning ApplyPins(const SearchPlan& plan, std::span<const Lookup> states, Page* 
   const size_t passed = plan.pins->passed;
   const size_t limit = plan.limit - passed;
   const Page pinned = PinnedItems(plan, states, *page);
-  Pinning pinning{{}, TierAfter(plan, *page), plan.StrengthAfter(*page)};
+  Pinning pinning{{}, TierAfter(plan, *page), plan.StrictnessAfter(*page)};
   Page joined;
   const size_t most = std::min(limit, pinned.size() + page->size());
   joined.Reserve(most, 2 * most * plan.prefix.size());

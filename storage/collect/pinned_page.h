@@ -37,7 +37,7 @@ unsigned TierAfter(const SearchPlan& plan, const Page& page);
 struct Pinning {
   std::vector<size_t> places;  // in PinRequest::keys, of the items that lead the page
   unsigned tier_after = 0;
-  Strength strength_after{};  // see SearchPlan
+  Strictness strictness_after{};  // see SearchPlan
 };
 
 // The page's size if it lacks the key.

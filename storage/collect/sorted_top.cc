@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <bit>
 #include <cassert>
+#include <limits>
 #include <string>
 #include <unordered_set>
 #include <utility>
@@ -86,11 +87,14 @@ void SortedTop::AddRows(const IndexSource& source, std::span<const RowBlock> blo
       row.numbers[i] = sort_.names[i].Orient(columns[i].OfBlock(block.index).span);
     if (!(row < best.bound())) return;
     steps += std::popcount(uint64_t{block.bits}) * columns.size() / kSortedRowsPerStep;
-    for (uint64_t rest = block.bits; rest != 0; rest &= rest - 1) {
+    constexpr double kGreatest = std::numeric_limits<double>::max();
+    const double worst = best.bound().numbers[0];
+    uint64_t rest = worst == kInfinity        ? block.bits
+                    : sort_.names[0].descends ? columns[0].Within(block, -worst, kGreatest)
+                                              : columns[0].Within(block, -kGreatest, worst);
+    for (; rest != 0; rest &= rest - 1) {
       row.rank = 64 * block.index + std::countr_zero(rest);
-      row.numbers[0] = sort_.names[0].Orient(columns[0].At(row.rank));
-      if (row.numbers[0] > best.bound().numbers[0]) continue;
-      for (size_t i = 1; i < columns.size(); ++i)
+      for (size_t i = 0; i < columns.size(); ++i)
         row.numbers[i] = sort_.names[i].Orient(columns[i].At(row.rank));
       if (row < best.bound() && !(row < first)) best.Add(row);
     }

@@ -1,8 +1,10 @@
 #include "storage/collect/tag_tally.h"
 
 #include <algorithm>
+#include <bit>
 #include <utility>
 
+#include "storage/index/rows.h"
 #include "storage/index/token_trie.h"
 
 namespace trifecta::storage {
@@ -25,8 +27,15 @@ class TalliedRows {
     const uint32_t end = ranks_.back() + 1;
     const uint64_t reading = uint64_t{list.count()} * end / list.universe();
     const uint64_t probing = ranks_.size() * (list.is_bitmap() ? 1 : kRanksPerSeek);
-    *steps += std::min(reading, probing) / kTalliedRanksPerStep;
     uint64_t count = 0;
+    if (list.is_bitmap() && BlocksOf(end) < probing) {
+      *steps += BlocksOf(end) / kTalliedRanksPerStep;
+      Rows(list.bitmap().data(), end).VisitBlocks([&](RowBlock block) {
+        count += std::popcount(block.bits & bits_[block.index]);
+      });
+      return count;
+    }
+    *steps += std::min(reading, probing) / kTalliedRanksPerStep;
     list.Start();
     if (reading < probing) {
       list.VisitBelow(end, [&count, bits = bits_.data()](uint32_t rank) {

@@ -14,6 +14,24 @@ std::string_view ReadWhole(const Segment& segment, uint64_t offset, uint64_t siz
   return bytes.size() == size ? bytes : segment.MarkCorrupt();
 }
 
+// Tests 64 rows of `kValues` values each, two at a time. It has no branch, since no pattern
+// predicts which rows pass.
+template <size_t kValues>
+uint64_t BitsWithin(const char* values, double low, double high) {
+  using TwoValues [[gnu::vector_size(16)]] = double;
+  using TwoWords [[gnu::vector_size(16)]] = uint64_t;
+  const auto two_from = [values](size_t i) {
+    return TwoValues{LoadFixed<double>(values + i * sizeof(double)),
+                     LoadFixed<double>(values + (i + kValues) * sizeof(double))};
+  };
+  TwoWords bits{}, bit{1, 2};
+  for (size_t i = 0; i < 64 * kValues; i += 2 * kValues, bit <<= 2) {
+    bits |= bit & std::bit_cast<TwoWords>(two_from(i) <= high) &
+            std::bit_cast<TwoWords>(two_from(i + kValues - 1) >= low);
+  }
+  return bits[0] | bits[1];
+}
+
 // The table of a part.
 class ColumnTable {
  public:
@@ -93,14 +111,12 @@ uint64_t NumberColumn::Within(RowBlock block, double low, double high) const {
   if (!all.span.Overlaps(low, high)) return 0;
   if (all.count == 64 && all.span.least >= low && all.span.greatest <= high) return block.bits;
   uint64_t bits = 0;
-  if (block.bits == UINT64_MAX && width_ > 0) {
-    // Without a branch, since no pattern predicts which rows pass.
-    const char* at = values_ + (size_t{64} * block.index + 64) * width_;
-    for (int i = 0; i < 64; ++i) {
-      const bool reaches = LoadFixed<double>(at - sizeof low) >= low;
-      bits = 2 * bits + (uint64_t{reaches} & uint64_t{LoadFixed<double>(at -= width_) <= high});
-    }
-    return bits;
+  constexpr int kRowsWorthWholeBlock = 8;
+  if (width_ > 0 && block.index < rows_ / 64 &&
+      std::popcount(uint64_t{block.bits}) >= kRowsWorthWholeBlock) {
+    const char* const at = values_ + size_t{64} * block.index * width_;
+    return block.bits &
+           (width_ == sizeof low ? BitsWithin<1>(at, low, high) : BitsWithin<2>(at, low, high));
   }
   for (uint64_t rest = block.bits; rest != 0; rest &= rest - 1) {
     if (At(64 * block.index + std::countr_zero(rest)).Overlaps(low, high)) bits |= rest & -rest;

@@ -90,6 +90,26 @@ void AddToOverlays(const RecentItems::KnownBodies& known, Records* records,
   }
 }
 
+// Moves the records of the collections that are being loaded. Each key keeps its order.
+void Defer(RecentItems::Time now, Records* records, RecentItems::Deferred* deferred) {
+  constexpr size_t kBulkRecordsMin = 1'000;
+  if (deferred->batches.empty() && records->size() < kBulkRecordsMin) return;
+  std::map<std::string_view, Records> by_lead;
+  for (const MemtableRecord* record : std::exchange(*records, {}))
+    by_lead[LeadOf(record->word())].push_back(record);
+  for (auto& [lead, own] : by_lead) {
+    if (own.size() >= kBulkRecordsMin) {
+      deferred->first_at = std::min(deferred->first_at, deferred->last_at = now);
+    } else if (std::ranges::count(deferred->batches, lead, &RecentItems::Deferred::Batch::lead) ==
+               0) {
+      records->insert(records->end(), own.begin(), own.end());
+      continue;
+    }
+    deferred->records += own.size();
+    deferred->batches.push_back({lead, std::make_shared<const Records>(std::move(own))});
+  }
+}
+
 }  // namespace
 
 RecentItems::RecentItems(Epoch* epoch, std::shared_ptr<Arena> arena)
@@ -133,32 +153,42 @@ Records RecentItems::TakeOutdated(const SegmentSet& index, Snapshot* snapshot) c
   return records;
 }
 
-void RecentItems::Index(const SegmentSet& index, const FindBodies& find) {
+void RecentItems::Index(const SegmentSet& index, const FindBodies& find,
+                        std::optional<Time> defer_at) {
   // An overlay is copied whole, so a large one waits for several records.
   constexpr size_t kRowsCopiedPerRecord = 2'048;
   const Snapshot* const before = &snapshot();
   size_t largest = 0;
   for (const auto& overlay : before->overlays) largest = std::max(largest, overlay->rows().size());
-  if (tail_size() <= largest / kRowsCopiedPerRecord) return;
+  if (tail_size() <= largest / kRowsCopiedPerRecord && (defer_at || before->deferred.records == 0))
+    return;
 
   auto next = std::make_unique<Snapshot>(*before);
   Records records = TakeOutdated(index, next.get());
+  // Those may include deferred records, and no record may get two rows.
+  const bool defers = defer_at && records.empty();
+  if (!defers) {
+    for (const Deferred::Batch& batch : std::exchange(next->deferred, {}).batches)
+      records.insert(records.end(), batch.records->begin(), batch.records->end());
+  }
   next->tail = VisitTail(*before, [&](const MemtableRecord* record) {
     records.push_back(record);
     ++next->indexed;
     return true;
   });
+  if (defers) Defer(*defer_at, &records, &next->deferred);
   std::stable_sort(records.begin(), records.end(), HasLesserKey);
   KeepNewest(&records);
   AddToOverlays(find(records), &records, &next->overlays);
   if (!records.empty()) AddRun(std::move(records), &next->runs);
 
-  uint64_t bytes = 0;
+  uint64_t bytes = next->deferred.records * sizeof(void*);
   for (const auto& run : next->runs)
     bytes += run->index->file().size() + run->records.size() * (sizeof(void*) + sizeof(uint32_t));
   for (const auto& overlay : next->overlays) bytes += overlay->bytes();
   bytes_.store(bytes, std::memory_order_relaxed);
   snapshot_.store(next.release());
+  if (!defers) is_wanted_ = false;
   epoch_->Retire([before] { delete before; });
 }
 

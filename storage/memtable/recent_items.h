@@ -5,15 +5,21 @@
 // body a segment has indexed already goes into an overlay of that segment instead. Searches read
 // the runs and overlays, and scan the tail. Records may have been superseded since: readers check
 // each one.
+//
+// The records of a bulk load may be deferred instead: set aside without an index, which the next
+// checkpoint then builds once. Only searches of their collection scan them.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <atomic>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
+#include <string_view>
 #include <vector>
 
 #include "storage/index/segment_set.h"
@@ -40,11 +46,22 @@ class RecentItems : public std::enable_shared_from_this<RecentItems> {
     std::array<const MemtableRecord*, kRecords> records;
     Chunk* next;
   };
+  using Time = std::chrono::steady_clock::time_point;
+  struct Deferred {
+    struct Batch {
+      std::string_view lead;
+      std::shared_ptr<const Records> records;  // the oldest first
+    };
+    std::vector<Batch> batches;  // likewise
+    uint64_t records = 0;
+    Time first_at = Time::max(), last_at{};  // of the large batches
+  };
   struct Snapshot {
     std::vector<std::shared_ptr<const Run>> runs;  // the oldest and largest first
     Overlays overlays;                             // by lead
     uint64_t indexed = 0;                          // records of the list that these cover
     const Chunk* tail = nullptr;                   // holds the first record after those
+    Deferred deferred{};                           // these count as covered
   };
 
   // The segments at some moment, and for each of some records, a row of theirs that has its body.
@@ -63,8 +80,10 @@ class RecentItems : public std::enable_shared_from_this<RecentItems> {
   // here too. The record is an item or replaces one.
   void Append(const MemtableRecord* record);
 
-  // Indexes the tail, unless it is too short to be worth the work. One thread at a time.
-  void Index(const SegmentSet& index, const FindBodies& find);
+  // Indexes the tail, unless it is too short to be worth the work. With the time `defer_at`, it
+  // defers the records of each collection that has many in the tail, or has deferred ones. Without
+  // it, it indexes the deferred records too. One thread at a time.
+  void Index(const SegmentSet& index, const FindBodies& find, std::optional<Time> defer_at = {});
 
   // The rest: any thread, inside a guard of the epoch.
 
@@ -75,6 +94,9 @@ class RecentItems : public std::enable_shared_from_this<RecentItems> {
     const uint64_t indexed = snapshot().indexed;
     return appended_.load(std::memory_order_acquire) - indexed;
   }
+  uint64_t unindexed() const { return tail_size() + snapshot().deferred.records; }
+  // Whether a search has had to scan deferred records since they were last indexed.
+  bool is_wanted() const { return is_wanted_.load(std::memory_order_relaxed); }
   // The memory of the runs and overlays.
   uint64_t bytes() const { return bytes_.load(std::memory_order_relaxed); }
 
@@ -89,6 +111,14 @@ class RecentItems : public std::enable_shared_from_this<RecentItems> {
     }
     return chunk;
   }
+  // The same for the deferred records of one collection, which are older than the tail.
+  void VisitDeferred(const Snapshot& snapshot, std::string_view lead, const auto& visit) const {
+    for (const Deferred::Batch& batch : snapshot.deferred.batches) {
+      if (batch.lead != lead) continue;
+      is_wanted_.store(true, std::memory_order_relaxed);
+      if (!std::ranges::all_of(*batch.records, visit)) return;
+    }
+  }
 
  private:
   Chunk* NewChunk();
@@ -101,6 +131,7 @@ class RecentItems : public std::enable_shared_from_this<RecentItems> {
   const Snapshot origin_;
   std::atomic<const Snapshot*> snapshot_;
   std::atomic<uint64_t> appended_{0}, bytes_{0};
+  mutable std::atomic<bool> is_wanted_{false};
 };
 
 }  // namespace trifecta::storage

@@ -58,9 +58,9 @@ Result<std::shared_ptr<const ItemQuery>> ItemQuery::Listing(std::string_view pre
   return std::shared_ptr<const ItemQuery>(std::move(query));
 }
 
-std::shared_ptr<const ItemQuery> ItemQuery::WithStrength(Strength least) const {
+std::shared_ptr<const ItemQuery> ItemQuery::With(const Strictness& strictness) const {
   RelevanceOptions options = relevance()->options();
-  options.strength_min = least;
+  options.set_strictness(strictness);
   return *Parse(text_, clauses_.list(), std::move(options));
 }
 

@@ -34,8 +34,8 @@ class ItemQuery {
   static Result<std::shared_ptr<const ItemQuery>> Listing(std::string_view prefix,
                                                           std::vector<Clause> clauses);
 
-  // The same query with another RelevanceOptions::strength_min.
-  std::shared_ptr<const ItemQuery> WithStrength(Strength least) const;
+  // The same query with another strictness.
+  std::shared_ptr<const ItemQuery> With(const Strictness& strictness) const;
 
   bool is_listing() const { return is_listing_; }
   const std::string& text() const { return text_; }

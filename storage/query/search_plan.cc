@@ -88,22 +88,23 @@ bool SearchPlan::NeedsCostlierMatches(const Page& found) const {
          (terms->tier_max == TierOf(0) && found.grading(0).tier > TierOf(0));
 }
 
-Strength SearchPlan::StrengthAfter(const Page& found) const {
+Strictness SearchPlan::StrictnessAfter(const Page& found) const {
   const auto& terms = std::get<TermQuery>(query);
-  if (terms.parsed->relevance() == nullptr) return Strength::kFaint;
+  if (terms.parsed->relevance() == nullptr) return {};
   const RelevanceOptions& options = terms.parsed->relevance()->options();
-  const bool has_good_best = terms.tier_max == TierOf(0) && after.empty() && !found.empty() &&
-                             found.grading(0).has_whole_last;
-  return has_good_best && !options.is_wide() ? Strength::kClose : options.strength_min;
+  if (terms.tier_max != TierOf(0) || !after.empty() || found.empty() || options.is_wide())
+    return options.strictness();
+  return {found.grading(0).has_whole_last ? Strength::kClose : options.strength_min,
+          !options.has_former_rules};
 }
 
 std::optional<SearchPlan> SearchPlan::Relaxed(const Page& found) const {
   if (found.size() < limit && NeedsCostlierMatches(found)) {
     SearchPlan next = *this;
     auto& terms = std::get<TermQuery>(next.query);
-    if (const Strength least = StrengthAfter(found);
-        least != terms.parsed->relevance()->options().strength_min)
-      terms.parsed = terms.parsed->WithStrength(least);
+    if (const Strictness strictness = StrictnessAfter(found);
+        strictness != terms.parsed->relevance()->options().strictness())
+      terms.parsed = terms.parsed->With(strictness);
     const bool may_be_phrase = !HasOneTerm(terms) && (found.empty() || found.grading(0).is_phrase);
     terms.tier_max =
         may_be_phrase && terms.tier_max == TierOf(0) ? TierOf(kCostUnit) : kQueryErrorsMax;
@@ -180,7 +181,8 @@ void SearchPlan::Encode(std::string* to) const {
   const RelevanceOptions& options = relevance->options();
   PutFixed(to, static_cast<uint8_t>((options.match_all ? 1 : 0) +
                                     2 * static_cast<unsigned>(options.strength_min) +
-                                    (options.has_former_rules ? 0 : kPresentRules)));
+                                    (options.has_former_rules ? 0 : kPresentRules) +
+                                    (options.corrects_less ? kCorrectsLess : 0)));
   PutVarint(to, options.half_life_seconds);
   PutVarint(to, options.synonyms.size());
   for (const auto& [first, end, text, cost] : options.synonyms) {

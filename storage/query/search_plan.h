@@ -70,8 +70,8 @@ struct SearchPlan {
     kClauses = 128,  // of other kinds than Clause::kAnyTag
   };
 
-  // Among the rules of relevance, unless it has the former ones. DO NOT CHANGE.
-  static constexpr uint8_t kPresentRules = 8;
+  // Bits among the rules of relevance; the first unless it has the former ones. DO NOT CHANGE.
+  static constexpr uint8_t kPresentRules = 8, kCorrectsLess = 16;
 
   std::string prefix{};
   std::variant<ByteRange, PrefixQuery, TermQuery> query{};
@@ -100,10 +100,10 @@ struct SearchPlan {
   // not if the best item has several terms as a phrase: the user is typing it. If that is only
   // in another spelling, a typo is as likely. That item must be graded.
   bool NeedsCostlierMatches(const Page& found) const;
-  // The least strength of the results after those `found`, which are graded, in a plan with
-  // relevance. If the best needs no correction and has the whole last term, they must be close.
-  // Only the merged first page can tell.
-  Strength StrengthAfter(const Page& found) const;
+  // The strictness for the results after those `found`, which are graded, in a plan with relevance.
+  // If the best needs no correction, the query is corrected less. If the best also has the whole
+  // last term, corrections must be close. Only the merged first page can tell.
+  Strictness StrictnessAfter(const Page& found) const;
   // The plan to try instead if this one `found` nothing, or left room for such matches. Whatever
   // matches this one ranks first there, so only the last attempt needs to be confirmed by other
   // replicas.

@@ -148,7 +148,8 @@ class ReadingLister {
     if (term().has_digits() || list_.is_code || signs > 0 || term().unspaced ||
         length + Pattern::kErrorsMax >= kTermLettersMax)
       return;
-    for (unsigned typos = 1; typos <= TyposWorthTrying(letters); ++typos) {
+    const unsigned most = std::min(TyposWorthTrying(letters), options_.corrects_less ? 1U : 2U);
+    for (unsigned typos = 1; typos <= most; ++typos) {
       Add(kTypo, typos * kCostUnit)
           .typos.emplace(letters, nullptr, Pattern::Extent::kWhole, typos, Pattern::Marks::kExact,
                          typos == 1 && length >= 4 ? Pattern::FirstLetter::kFallible

@@ -46,6 +46,7 @@ struct Reading {
   // It is one word, and has at most the one typo that prose allows. There, that word must be whole.
   bool applies_to_prose = false;
   bool is_of_code = false;  // of kPartial: the term has digits, so most such matches are faint
+  bool needs_all_triples = false;  // of kPartial: only its first gram may be missing
 
   // Where the match of one of its words ends. Text without spaces shows no ends of words.
   Ending EndingOf(const QueryWord& word) const { return word.unspaced ? kAnywhere : ending; }

@@ -17,6 +17,14 @@ constexpr std::string_view NameOf(Strength strength) {
   return strength == Strength::kFaint ? "faint" : strength == Strength::kWeak ? "weak" : "close";
 }
 
+// The options that the first page of a search can tighten: see SearchPlan::StrictnessAfter.
+struct Strictness {
+  Strength strength_min = Strength::kFaint;
+  bool corrects_less = false;
+
+  bool operator==(const Strictness&) const = default;
+};
+
 inline constexpr size_t kQuerySynonymsMax = 64;
 
 // What the results and their order depend on, besides the text of the query and the item.
@@ -33,13 +41,21 @@ struct RelevanceOptions {
   std::vector<Synonym> synonyms{};
   Language language{};
   bool puts_names_first = true;  // those that are the query; it follows from the clauses
-  // Of a result. The tolerance `normal` begins with kWeak: see SearchPlan::StrengthAfter.
+  // Of a result. The tolerance `normal` begins with kWeak: see SearchPlan::StrictnessAfter.
   Strength strength_min = Strength::kFaint;
   // Those of protocols before 6, which all nodes of a cluster must apply alike while it is
   // upgraded. They find only words and prefixes in the details, and correct a code like any other
   // query.
   bool has_former_rules = false;
+  // A term gets one typo at most. Unless it has digits or a script without spaces, it matches
+  // partially only where an item has all its triples of letters, as Laufschuhe has for "schuhe".
+  bool corrects_less = false;
 
+  Strictness strictness() const { return {strength_min, corrects_less}; }
+  void set_strictness(const Strictness& strictness) {
+    strength_min = strictness.strength_min;
+    corrects_less = strictness.corrects_less;
+  }
   bool is_wide() const { return strength_min == Strength::kFaint; }
 };
 

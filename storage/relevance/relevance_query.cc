@@ -61,7 +61,9 @@ void RelevanceQuery::SetReadings(std::vector<Reading> readings) {
                            (reading.kind == Reading::kSynonym ? 1 : 0),
                        &reading);
     if (reading.kind == Reading::kPartial) {
-      reading.is_of_code = !options_.has_former_rules && words_[reading.first].has_digits();
+      const QueryWord& term = words_[reading.first];
+      reading.is_of_code = !options_.has_former_rules && term.has_digits();
+      reading.needs_all_triples = options_.corrects_less && !term.has_digits() && !term.unspaced;
       continue;
     }
     reading.applies_to_prose = AppliesToProse(reading, WordsIn(reading));

@@ -147,6 +147,7 @@ unsigned MatchGrams(const Reading& reading, std::span<const QueryWord> grams, co
       runs.push_back({&part, at, at + gram.size(), uint64_t{1} << i});
       found |= runs.back().grams;
     }
+    if (reading.needs_all_triples && i > 0 && found >> i == 0) return kMissingCost;
   }
   const unsigned cost = PartialCost(grams, std::popcount(found));
   if (cost == kMissingCost) return cost;

@@ -30,7 +30,7 @@ BestFirst::BestFirst(const TermQuery& query, std::span<const IndexSource> source
     : query_(*query.parsed->relevance()),
       clauses_(query.parsed->clauses()),
       graph_(&query_, query.typos.allowed, CostMaxOf(LevelMaxOf(query.tier_max))),
-      arena_(deadline),
+      arena_(deadline, cache),
       paths_(&graph_, &arena_, PathSearch::Finds::kPossible),
       last_{SortKey::kNoMatch} {
   constexpr size_t kUsualSets = 8, kUsualRows = 48;

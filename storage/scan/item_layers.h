@@ -80,7 +80,9 @@ class ItemLayers {
     for (const RecentItems* items : Memtables()) {
       // A memtable that got its first item during the search is all tail.
       const auto read = std::ranges::find(snapshots_, items, &ReadSnapshot::first);
-      items->VisitTail(read == snapshots_.end() ? items->origin() : *read->second, visit);
+      const auto& snapshot = read == snapshots_.end() ? items->origin() : *read->second;
+      items->VisitDeferred(snapshot, lead_, visit);
+      items->VisitTail(snapshot, visit);
     }
     for (const WeightOverlay* overlay : overlays_) {
       if (overlay->part().segment->corrupt())

@@ -30,6 +30,7 @@ class PartRows {
     kShares,
     kClose,
     kGrams,
+    kAllTriples,
     kRange,
     kKeyRanges
   };

@@ -51,7 +51,8 @@ void QueryEdges::AddGroup(const ReadingGroup& group) {
       continue;
     }
     of_pieces = LeastStrengthOfPieces(term, reading);
-    for (size_t found = 1; found <= reading.words && cost_max_ >= kPartialCostMin; ++found)
+    for (size_t found = reading.needs_all_triples ? reading.words - 1 : 1;
+         found <= reading.words && cost_max_ >= kPartialCostMin; ++found)
       of_grams |= (1U << PartialCost(query_.WordsIn(reading), found)) % (1U << kMissingCost);
   }
   Edge common{static_cast<uint16_t>(first), static_cast<uint16_t>(end), 0, Edge::kWords};

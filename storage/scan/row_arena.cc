@@ -24,8 +24,9 @@ struct RowArena::Memory {
 
 thread_local std::unique_ptr<RowArena::Memory> RowArena::spare_;
 
-RowArena::RowArena(Deadline* deadline)
+RowArena::RowArena(Deadline* deadline, RowCache* cache)
     : deadline_(*deadline),
+      cache_(*cache),
       memory_(spare_ != nullptr ? std::move(spare_) : std::make_unique<Memory>()),
       free_(memory_->chunk.get()),
       free_end_(free_ + kChunkBlocks) {}
@@ -33,14 +34,15 @@ RowArena::RowArena(Deadline* deadline)
 // An exception may have left bits in the scratch space.
 RowArena::~RowArena() {
   if (!is_in_union_) spare_ = std::move(memory_);
+  if (!chunks_.empty()) cache_.KeepChunks(std::move(chunks_));
 }
 
 RowBlock* RowArena::Room(size_t blocks) {
   if (free_ + blocks <= free_end_) return free_;
   const size_t size = std::max(kChunkBlocks, 2 * blocks);
   Hold(size * sizeof(RowBlock));
-  deadline_.Spend(size);  // its pages are new, and in no cache of the CPU
-  free_ = chunks_.emplace_back(std::make_unique_for_overwrite<RowBlock[]>(size)).get();
+  deadline_.Spend(size);  // its pages may be new, and are in no cache of the CPU
+  free_ = chunks_.emplace_back(cache_.TakeChunk(size)).blocks.get();
   free_end_ = free_ + size;
   return free_;
 }

@@ -1,4 +1,4 @@
-// Combines sets of rows, in memory that lasts for one search and that the thread's next one reuses.
+// Combines sets of rows, in memory that lasts for one search and that later searches reuse.
 #pragma once
 
 #include <algorithm>
@@ -11,11 +11,13 @@
 
 #include "storage/index/rows.h"
 #include "storage/match/deadline.h"
+#include "storage/scan/row_cache.h"
 
 namespace trifecta::storage {
 
-// One thread. It charges its work and memory to the deadline. Once that refuses, sets may lack
-// rows, and the caller's next check fails.
+// An object serves one thread. It charges its work and memory to the deadline. Once the deadline
+// refuses, returned sets may lack rows, and the caller's next check of the deadline fails. Until
+// then, each set is exact.
 class RowArena {
   struct Memory;
 
@@ -43,8 +45,8 @@ class RowArena {
     uint64_t *bits_, *touched_;
   };
 
-  // The deadline outlives it.
-  explicit RowArena(Deadline* deadline);
+  // `deadline` and `cache`, which supplies large chunks of memory, must outlive this object.
+  RowArena(Deadline* deadline, RowCache* cache);
   ~RowArena();
   RowArena(const RowArena&) = delete;
   RowArena& operator=(const RowArena&) = delete;
@@ -114,8 +116,9 @@ class RowArena {
   static thread_local std::unique_ptr<Memory> spare_;
 
   Deadline& deadline_;
+  RowCache& cache_;
   std::unique_ptr<Memory> memory_;
-  std::vector<std::unique_ptr<RowBlock[]>> chunks_;  // beyond that of `memory_`
+  std::vector<RowChunk> chunks_;  // beyond that of `memory_`
   size_t held_bytes_ = 0, allowed_bytes_ = 16 << 20;
   RowBlock *free_, *free_end_;
   bool is_in_union_ = false;

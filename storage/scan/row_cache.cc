@@ -14,7 +14,7 @@ size_t CachedRows::bytes() const {
 }
 
 void RowCache::Fit(uint64_t index_rows) {
-  constexpr uint64_t kBytesPerRow = 64;
+  constexpr uint64_t kBytesPerRow = 256;
   const size_t bytes = std::clamp<uint64_t>(kBytesPerRow * index_rows, bytes_min_, bytes_max_);
   // Every search calls this, and a store would take the cache line from the other cores.
   if (shard_bytes_ != bytes / kShards) shard_bytes_ = bytes / kShards;
@@ -49,6 +49,32 @@ void RowCache::Keep(std::string_view key, CachedRowsPtr rows) {
   shard.by_use.push_front({std::string(key), std::move(rows), bytes, hash});
   shard.by_hash.emplace(hash, shard.by_use.begin());
   for (shard.bytes += bytes; shard.bytes > shard_bytes_;) evict(std::prev(shard.by_use.end()));
+}
+
+RowChunk RowCache::TakeChunk(size_t blocks) {
+  MutexLock lock(&chunks_mutex_);
+  const auto fit = std::ranges::find_if(chunks_, [blocks](const RowChunk& one) {
+    return one.size >= blocks && one.size <= 2 * blocks;
+  });
+  if (fit == chunks_.end()) {
+    lock.Unlock();
+    return {std::make_unique_for_overwrite<RowBlock[]>(blocks), blocks};
+  }
+  RowChunk chunk = std::move(*fit);
+  chunks_.erase(fit);
+  chunk_bytes_ -= chunk.size * sizeof(RowBlock);
+  return chunk;
+}
+
+void RowCache::KeepChunks(std::vector<RowChunk> chunks) {
+  const MutexLock lock(&chunks_mutex_);
+  for (; !chunks.empty(); chunks.pop_back()) {
+    chunk_bytes_ += chunks.back().size * sizeof(RowBlock);
+    chunks_.push_front(std::move(chunks.back()));
+  }
+  // The argument frees the excess, without the lock.
+  for (; chunk_bytes_ > shard_bytes_ * kShards / 8; chunks_.pop_back())
+    chunk_bytes_ -= chunks.emplace_back(std::move(chunks_.back())).size * sizeof(RowBlock);
 }
 
 }  // namespace trifecta::storage

@@ -7,6 +7,7 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <list>
 #include <memory>
 #include <string>
@@ -20,7 +21,7 @@
 
 namespace trifecta::storage {
 
-// It may outlive its segment, but is then not read.
+// An entry of the cache. It may outlive its segment, but is then not read.
 struct CachedRows {
   std::vector<Rows> sets{};  // in `memory`, or in the segment
   std::unique_ptr<RowBlock[]> memory{};
@@ -32,7 +33,13 @@ struct CachedRows {
 };
 using CachedRowsPtr = std::shared_ptr<const CachedRows>;
 
-// Evicts the least recently used. Thread-safe.
+// Memory in which a search combines sets.
+struct RowChunk {
+  std::unique_ptr<RowBlock[]> blocks;
+  size_t size;
+};
+
+// Evicts the least recently used entry. Thread-safe.
 class RowCache {
  public:
   // It has `bytes` until Fit gives it more, up to `bytes_max`.
@@ -45,6 +52,12 @@ class RowCache {
   // Replaces any other entry of the key. A larger one than entry_bytes_max() is not kept.
   void Keep(std::string_view key, CachedRowsPtr rows);
   size_t entry_bytes_max() const { return shard_bytes_ / 2; }
+
+  // Returns a chunk of at least so many blocks: a kept one if any fits, or else a new one.
+  RowChunk TakeChunk(size_t blocks);
+  // Keeps the latest chunks, up to an eighth of the cache's size, beside its entries. The kernel
+  // would otherwise have to map and clear their pages for each search.
+  void KeepChunks(std::vector<RowChunk> chunks);
 
  private:
   static constexpr size_t kShards = 16;
@@ -66,6 +79,9 @@ class RowCache {
   const size_t bytes_min_, bytes_max_;
   std::atomic<size_t> shard_bytes_;
   std::array<Shard, kShards> shards_;
+  Mutex chunks_mutex_;
+  std::deque<RowChunk> chunks_ TRIFECTA_GUARDED_BY(chunks_mutex_);  // the latest first
+  size_t chunk_bytes_ TRIFECTA_GUARDED_BY(chunks_mutex_) = 0;
 };
 
 }  // namespace trifecta::storage

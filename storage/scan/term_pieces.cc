@@ -2,13 +2,77 @@
 
 #include <algorithm>
 #include <bit>
-#include <string>
+#include <cassert>
+#include <cstring>
+#include <utility>
 
 #include "storage/base/word.h"
 #include "storage/relevance/grams.h"
 #include "storage/relevance/strength.h"
 
 namespace trifecta::storage {
+namespace {
+
+constexpr size_t kSeekSteps = 3, kGramPostingsPerStep = 4, kCountedBlocksPerStep = 4;
+constexpr uint32_t kWindowBlocks = 256;
+// A word for each block of a window of rows.
+using Window = std::array<uint64_t, kWindowBlocks>;
+
+// Adds the ranks of `list` in the blocks from `first` on to `bits`. The list has been started, and
+// the blocks ascend from call to call.
+void ReadBlocks(PostingCursor* list, uint32_t first, std::span<uint64_t> bits) {
+  const uint32_t begin = 64 * first;
+  list->Seek(begin);
+  // A corrupt list may go backward.
+  list->VisitBelow(std::min<uint32_t>(begin + 64 * bits.size(), list->universe()),
+                   [=](uint32_t rank) {
+                     if (rank >= begin) bits[(rank - begin) / 64] |= uint64_t{1} << rank % 64;
+                   });
+}
+
+// A count for each row of a window. A word holds one binary digit of 64 rows.
+class RowCounts {
+ public:
+  // For so many blocks, and counts up to `most`.
+  RowCounts(uint32_t blocks, size_t most) : pairs_((blocks + 1) / 2), width_(std::bit_width(most)) {
+    assert(blocks <= kWindowBlocks && width_ <= digits_.size());
+    for (size_t i = 0; i < width_; ++i) std::fill_n(digits_[i].begin(), 2 * pairs_, 0);
+  }
+
+  // Adds 1 for each bit of `addend()`, which is zero afterwards.
+  void Add() {
+    using TwoWords [[gnu::vector_size(16)]] = uint64_t;
+    const size_t blocks = 2 * pairs_, width = std::bit_width(++added_);
+    assert(width <= width_);
+    for (size_t i = 0; i < width; ++i) {
+      for (size_t block = 0; block < blocks; block += 2) {
+        TwoWords digit, carry;
+        std::memcpy(&digit, &digits_[i][block], sizeof digit);
+        std::memcpy(&carry, &addend_[block], sizeof carry);
+        const TwoWords sum = digit ^ carry;
+        carry &= digit;
+        std::memcpy(&digits_[i][block], &sum, sizeof sum);
+        std::memcpy(&addend_[block], &carry, sizeof carry);
+      }
+    }
+  }
+  Window& addend() { return addend_; }
+  // Returns the bits of the rows of a block whose count is at least `least`, which is not 0.
+  uint64_t AtLeast(size_t least, size_t block) const {
+    uint64_t bits = UINT64_MAX;
+    for (size_t i = 0; i < width_; ++i)
+      bits = (least >> i & 1) != 0 ? bits & digits_[i][block] : bits | digits_[i][block];
+    return bits;
+  }
+
+ private:
+  const size_t pairs_, width_;
+  size_t added_ = 0;
+  Window addend_{};
+  std::array<Window, std::bit_width(kGramsMax)> digits_;
+};
+
+}  // namespace
 
 TermPieces::TermPieces(const RelevanceQuery* query, const ReadingGroup* term, PartRows* rows,
                        WordFinder* finder)
@@ -17,81 +81,140 @@ TermPieces::TermPieces(const RelevanceQuery* query, const ReadingGroup* term, Pa
       arena_(rows->arena()),
       finder_(*finder) {
   for (const Reading& reading : query->ReadingsIn(*term)) {
-    if (reading.kind == Reading::kPartial) grams_ = query->WordsIn(reading);
+    if (reading.kind != Reading::kPartial) continue;
+    grams_ = query->WordsIn(reading);
+    needs_all_triples_ = reading.needs_all_triples;
+  }
+  for (size_t i = 0; i < grams_.size(); ++i) {
+    if (!BeginsPart(grams_, i)) triples_.push_back(grams_[i].letters);
   }
 }
 
-Rows TermPieces::OfGram(const std::string& letters, bool begins_part) {
-  if (!begins_part) return rows_.OfTokens(kGramTokenMark, {&letters, 1});
+Rows TermPieces::Beginning(const std::string& letters) {
   std::vector<WordSpan> words;
   finder_.FindLetters(kTermMark, letters, false, &words);
   NormalizeSpans(&words);
   return rows_.OfWords(words, kAnyWord);
 }
 
+PostingLists TermPieces::ListsOf(std::span<const std::string> triples) {
+  PostingLists lists;
+  rows_.trie().AppendEach(kGramTokenMark, triples, true, &lists);
+  rows_.ChargeLookups();
+  return lists;
+}
+
+Rows TermPieces::WithAll(std::span<const std::string> triples) {
+  assert(!triples.empty());
+  std::string key;
+  for (const std::string& triple : triples) PutBytes(&key, triple);
+  return rows_.Remember(PartRows::Kind::kAllTriples, key, [&] {
+    PostingLists lists = ListsOf(triples);
+    if (lists.size() < triples.size()) return Rows();
+    std::ranges::sort(lists, {}, &PostingCursor::count);
+    Rows rows = rows_.OfLists({lists.data(), 1});
+    for (PostingCursor& list : std::span(lists).subspan(1)) {
+      if (rows.empty() || !arena_.Spend(kSeekSteps * rows.size())) return Rows();
+      if (list.is_bitmap() || list.count() < kSeekSteps * kGramPostingsPerStep * rows.size()) {
+        rows = arena_.And(rows, rows_.OfLists({&list, 1}));
+        continue;
+      }
+      list.Start();
+      rows = arena_.Transform(rows, [&list](RowBlock block) {
+        uint64_t bits = 0;
+        ReadBlocks(&list, block.index, {&bits, 1});
+        return bits & block.bits;
+      });
+    }
+    return rows;
+  });
+}
+
 Rows TermPieces::WithCost(unsigned cost, const Rows& rows) {
-  constexpr uint32_t kFewBlocks = 32;
+  if (needs_all_triples_) {
+    const Rows inside = arena_.And(rows, WithAll(triples_));
+    const bool with_first = cost == PartialCost(grams_, grams_.size());
+    const bool without_first = cost == PartialCost(grams_, triples_.size());
+    assert(with_first || without_first);
+    if (inside.empty() || with_first == without_first) return inside;
+    const Rows first = Beginning(grams_[0].letters);
+    return with_first ? arena_.And(inside, first) : arena_.AndNot(inside, first);
+  }
+  // Seeking a block takes as long as reading so many in a row.
+  constexpr size_t kBlocksPerSeek = 12;
   constexpr auto kKind = PartRows::Kind::kGrams;
   if (counted_ == nullptr) counted_ = rows_.Recall(kKind, term_.letters);
   if (counted_ == nullptr) {
-    if (rows.size() <= kFewBlocks) return Count(rows)[cost - kPartialCostMin];
+    if (kBlocksPerSeek * (counted_blocks_ += rows.size()) <= rows_.All().size()) {
+      const ByCost some = Count(rows);
+      const Rows found(some[cost - kPartialCostMin]);
+      return arena_.Transform(rows, [&found](RowBlock block) { return found.BitsOf(block.index); });
+    }
     const ByCost all = Count(rows_.All());
-    counted_ = &rows_.Keep(kKind, term_.letters, {{all.begin(), all.end()}});
+    CachedRows sets;
+    for (const std::vector<RowBlock>& blocks : all) sets.sets.emplace_back(blocks);
+    counted_ = &rows_.Keep(kKind, term_.letters, std::move(sets));
   }
   return arena_.And(rows, counted_->sets[cost - kPartialCostMin]);
 }
 
-// Counts for 64 rows at once, with a word for each binary digit of their counts.
 TermPieces::ByCost TermPieces::Count(const Rows& rows) {
-  for (size_t i = of_grams_.size(); i < grams_.size(); ++i)
-    of_grams_.push_back(OfGram(grams_[i].letters, BeginsPart(grams_, i)));
-  const size_t digits = std::bit_width(grams_.size()), blocks = rows.size();
-  if (!arena_.Spend(grams_.size() * blocks / (rows.is_full() ? 4 : 1))) return {};
-  std::vector<uint64_t> counts(digits * blocks);
-  const auto add = [&counts, digits](size_t block, uint64_t carry) {
-    for (uint64_t& digit : std::span(&counts[block * digits], digits))
-      carry &= std::exchange(digit, digit ^ carry);
-  };
-  for (const Rows& gram : of_grams_) {
-    if (rows.is_full()) {
-      gram.Within(rows).VisitBlocks(
-          [&, first = rows.first_index()](RowBlock own) { add(own.index - first, own.bits); });
-    } else {
-      size_t block = 0;
-      rows.VisitBlocks([&](RowBlock own) { add(block++, own.bits & gram.BitsOf(own.index)); });
+  if (of_beginnings_.empty()) {
+    for (size_t i = 0; i < grams_.size(); ++i) {
+      if (BeginsPart(grams_, i)) of_beginnings_.push_back(Beginning(grams_[i].letters));
     }
+    of_triples_ = ListsOf(triples_);
   }
-  const auto with_at_least = [&](size_t least, size_t block) {
-    uint64_t bits = UINT64_MAX;
-    for (size_t i = 0; i < digits; ++i) {
-      const uint64_t digit = counts[block * digits + i];
-      bits = (least >> i & 1) != 0 ? bits & digit : bits | digit;
-    }
-    return bits;
-  };
-  std::array<size_t, std::tuple_size_v<ByCost>> least{};  // grams for each cost
+  std::array<size_t, std::tuple_size_v<ByCost>> least{};  // grams for each cost; 0 if none has it
   size_t fewest = 0;
   for (size_t found = grams_.size(); found > 0; --found) {
     if (const unsigned cost = PartialCost(grams_, found); cost < kMissingCost)
       fewest = least[cost - kPartialCostMin] = found;
   }
-  std::vector<size_t> places;  // in `counts`, of the blocks with any match
-  size_t block_count = 0;
-  const Rows rest = arena_.Transform(rows, [&](RowBlock) {
-    const size_t block = block_count++;
-    const uint64_t bits = fewest == 0 ? 0 : with_at_least(fewest, block);
-    if (bits != 0) places.push_back(block);
-    return bits;
-  });
+  assert(fewest > 0);
+  std::vector<Rows> sets = of_beginnings_;
+  PostingLists lists;
+  size_t steps = grams_.size() * rows.size() / kCountedBlocksPerStep;
+  for (const PostingCursor& list : of_triples_) {
+    if (list.is_bitmap()) {
+      sets.push_back(rows_.OfLists({&list, 1}));
+      continue;
+    }
+    lists.emplace_back(list).Start();
+    steps += rows.is_full() ? list.count() / kGramPostingsPerStep : kSeekSteps * rows.size();
+  }
   ByCost by_cost;
-  for (size_t i = 0, more = 0; i < by_cost.size(); ++i) {
-    if (least[i] == 0) continue;
-    size_t next = 0;
-    by_cost[i] = arena_.Transform(rest, [&](RowBlock) {
-      const size_t block = places[next++];
-      return with_at_least(least[i], block) & ~(more == 0 ? 0 : with_at_least(more, block));
-    });
-    more = least[i];
+  if (!arena_.Spend(steps)) return by_cost;
+  std::vector<RowBlock> blocks;
+  for (Rows rest = rows; !rest.empty(); blocks.clear()) {
+    const Rows window = rest.TakeFront(kWindowBlocks);
+    window.VisitBlocks([&blocks](RowBlock block) { blocks.push_back(block); });
+    RowCounts counts(window.size(), grams_.size());
+    uint64_t* const bits = counts.addend().data();
+    for (const Rows& set : sets) {
+      if (window.is_dense()) {
+        set.Within(window).VisitBlocks([bits, first = window.first_index()](RowBlock own) {
+          bits[own.index - first] = own.bits;
+        });
+      } else {
+        for (size_t i = 0; i < blocks.size(); ++i) bits[i] = set.BitsOf(blocks[i].index);
+      }
+      counts.Add();
+    }
+    for (PostingCursor& list : lists) {
+      const size_t run = window.is_dense() ? blocks.size() : 1;
+      for (size_t i = 0; i < blocks.size(); i += run)
+        ReadBlocks(&list, blocks[i].index, {bits + i, run});
+      counts.Add();
+    }
+    for (size_t i = 0; i < blocks.size(); ++i) {
+      uint64_t left = blocks[i].bits & counts.AtLeast(fewest, i);
+      for (size_t cost = 0; left != 0; ++cost) {
+        const uint64_t own = least[cost] == 0 ? 0 : left & counts.AtLeast(least[cost], i);
+        if (own != 0) by_cost[cost].emplace_back(uint32_t{blocks[i].index}, own);
+        left ^= own;
+      }
+    }
   }
   return by_cost;
 }
@@ -101,13 +224,13 @@ Rows TermPieces::Sharing() {
   const std::string_view letters = term_.letters;
   if (CountCharacters(letters) < kSharedLettersMin) return *(sharing_ = Rows());
   sharing_ = rows_.Remember(PartRows::Kind::kShares, letters, [&] {
-    Rows inside = rows_.All();
+    std::vector<std::string> triples;
     std::vector<WordSpan> words;
     size_t taken = 0;
     for (std::string_view rest = letters; !rest.empty(); TakeCharacter(&rest), ++taken) {
       if (const std::string_view gram = ShardRoot(rest, kGramLetters);
-          !gram.empty() && !inside.empty())
-        inside = arena_.And(inside, OfGram(std::string(gram), false));
+          !gram.empty() && std::ranges::count(triples, gram) == 0)
+        triples.emplace_back(gram);
       if (taken >= kSharedLettersMin)
         finder_.FindLetters(kTermMark, letters.substr(0, letters.size() - rest.size()), true,
                             &words);
@@ -115,6 +238,7 @@ Rows TermPieces::Sharing() {
         finder_.FindLetters(kTermMark, rest, true, &words);
     }
     NormalizeSpans(&words);
+    const Rows inside = WithAll(triples);
     return arena_.Or(inside, rows_.OfWords(words, kAnyWord));
   });
   return *sharing_;

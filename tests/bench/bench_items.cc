@@ -20,6 +20,7 @@ constexpr char kUsage[] = R"(usage: bench_items [FLAGS]
                         languages  Chinese and German: beside Meilisearch, and a tenth of the items
                         repeats    queries with repeated words or synonyms, and without
                         size       one node with all items, and with a tenth, in both rankings
+                        hard       the same with hard queries, by relevance, beside Meilisearch
                         context    nearness, boosts, exclusions, counts and Algolia's route
                         log        a query log and 1,000 pins; memory after a million visitors
                         spread     six nodes and three, with the items in 12 collections
@@ -42,9 +43,10 @@ constexpr char kUsage[] = R"(usage: bench_items [FLAGS]
   --searches N        keystrokes per catalog at most, of which a quarter warms up (16k);
                       `context` takes half as many
   --prose FILE        the items of `repeats`, in the format of a catalog (`prose`)
-  --keep DIR          keep Meilisearch's databases of `keystrokes`, `languages` and `context` there
+  --keep DIR          keep Meilisearch's databases of `keystrokes`, `languages`, `hard` and
+                      `context` there
   --peers NAMES       some of meilisearch,lucene,sqlite, or none (all)
-  --count N           items of each set at most (1m; `size` and `spread`: 3m;
+  --count N           items of each set at most (1m; `size`, `hard` and `spread`: 3m;
                       `languages` and `repeats`: 200k; `log`: 100k)
   --grown N           items of the part `growth` (10 times the count)
   --changes N         changed items of the part `changed` (100k)
@@ -78,8 +80,8 @@ void MeasureKeystrokes(const Flags& flags, size_t count, ItemRun* run) {
                            {.min = tail_min}},
                           run);
   };
-  measure("cities", 5.5, 3);
-  measure("titles", 2.5, 1.5);
+  measure("cities", 4.8, 3);
+  measure("titles", 2.4, 1.3);
   measure("addresses", 5, 1.5);
 }
 
@@ -137,14 +139,15 @@ void Run(const Flags& flags) {
   const std::vector<std::string> set_parts = {"engine", "changed", "worst",
                                               "growth", "load",    "http"};
   std::vector<std::string> parts = set_parts;
-  parts.insert(parts.end(),
-               {"keystrokes", "languages", "repeats", "size", "context", "log", "spread", "span"});
+  parts.insert(parts.end(), {"keystrokes", "languages", "repeats", "size", "hard", "context", "log",
+                             "spread", "span"});
   run.chosen = flags.Choices("parts", parts, "keystrokes,languages,repeats,size");
   const bool uses_sets = std::ranges::any_of(set_parts, std::bind_front(&ItemRun::Has, &run));
   run.chosen.merge(flags.Choices(
       "sets", {"packages", "cities", "mixed", "names", "titles", "addresses", "places", "zh", "de"},
       "packages,cities,mixed"));
-  if (uses_sets || run.Has("keystrokes") || run.Has("languages") || run.Has("context")) {
+  if (uses_sets || run.Has("keystrokes") || run.Has("languages") || run.Has("context") ||
+      run.Has("hard")) {
     run.chosen.merge(flags.Choices("peers", {"meilisearch", "lucene", "sqlite", "none"}, "all"));
   }
   run.searches = flags.Number("searches", quick ? 800 : 16'000);
@@ -161,6 +164,11 @@ void Run(const Flags& flags) {
   if (run.Has("keystrokes")) MeasureKeystrokes(flags, count, &run);
   if (run.Has("languages")) MeasureLanguages(flags, count_or(200'000), &run);
   if (run.Has("context")) MeasureContext(flags, count, &run);
+  if (const size_t places = count_or(3'000'000); run.Has("hard")) {
+    MeasureItemGrowth({"places", ReadItems(DataSetFile("places", places), places),
+                       ReadPlainQueries(DataSetFile("typed-places", places / 10))},
+                      &run);
+  }
   if (run.Has("log")) {
     const size_t cities = count_or(100'000);
     MeasureItemCuration({"cities", ReadItems(DataSetFile("cities", cities), cities),

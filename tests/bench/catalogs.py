@@ -90,11 +90,10 @@ def typed_addresses(items: Source) -> Iterator[list[str]]:
 
 
 def typed_places(items: Source) -> Iterator[list[str]]:
-    """One to three words of any item, whatever its weight."""
+    """One to three words of any item, in any order."""
     while True:
         words = typed_words(random.choice(items)[0])
-        first = random.randrange(len(words))
-        yield words[first:first + random.randint(1, 3)]
+        yield random.sample(words, min(len(words), random.randint(1, 3)))
 
 
 def sometimes_mistyped(text: str, share: float) -> str:

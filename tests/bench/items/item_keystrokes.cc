@@ -1,6 +1,8 @@
 // The server CPU of a search by relevance at every keystroke: beside Meilisearch, beside a node
 // that gets clicks or has a tenth of the items, and beside another build.
 #include <algorithm>
+#include <array>
+#include <deque>
 #include <memory>
 #include <numeric>
 
@@ -21,6 +23,14 @@ double MeanOf(const std::vector<double>& values) {
   return std::reduce(values.begin(), values.end()) / static_cast<double>(values.size());
 }
 
+// The mean of the costliest 1%.
+double TailOf(std::span<const double> values) {
+  std::vector<double> costliest(values.begin(), values.end());
+  std::ranges::sort(costliest, std::greater());
+  costliest.resize((costliest.size() + 99) / 100);
+  return MeanOf(costliest);
+}
+
 // A server, and what its searches cost in microseconds.
 struct Searched {
   Searched(std::string name, uint16_t port, pid_t pid, const SearchApi& api)
@@ -29,11 +39,12 @@ struct Searched {
       : Searched(std::move(name), node.ports()[0], node.node(0).process().pid(),
                  TrifectaApi(parameters)) {}
 
-  double Tail() const {
-    std::vector<double> costliest = singles;
-    std::ranges::sort(costliest, std::greater());
-    costliest.resize((costliest.size() + 99) / 100);
-    return MeanOf(costliest);
+  double Tail() const { return TailOf(singles); }
+  std::vector<double> TailsOfRounds() const {
+    std::vector<double> tails;
+    for (size_t i = 0, size = singles.size() / rounds.size(); i < rounds.size(); ++i)
+      tails.push_back(TailOf(std::span(singles).subspan(i * size, size)));
+    return tails;
   }
 
   std::string title, results;
@@ -117,6 +128,36 @@ double CountDifferentPages(Texts queries, const Searched& ours, const Searched& 
   return static_cast<double>(count);
 }
 
+void AddCosts(const std::string& prefix, const Searched& one, ItemRun* run) {
+  run->costs.Add({prefix + one.title, Figure(MeanOf(one.rounds)), Figure(MeanOf(one.singles)),
+                  Figure(one.Tail()), EmptyPercent(one)});
+}
+
+// Adds the ratios of `top` to `bottom` in each round.
+void AddRatios(const std::string& title, const Searched& top, const Searched& bottom, Bound mean,
+               Bound tail, ItemRun* run) {
+  std::vector<double> ratios(run->rounds);
+  std::ranges::transform(top.rounds, bottom.rounds, ratios.begin(), std::divides());
+  run->ratios.Add(title + ", mean", 1, ratios, mean);
+  std::ranges::transform(top.TailsOfRounds(), bottom.TailsOfRounds(), ratios.begin(),
+                         std::divides());
+  run->ratios.Add(title + ", costliest 1%", 1, ratios, tail);
+}
+
+std::vector<std::string> KeystrokesOf(const TypedCatalog& catalog, const ItemRun& run) {
+  std::vector<std::string> keystrokes = TypeQueries(catalog.queries, run.searches);
+  if (const size_t needed = 4 * kSlicesPerRound * run.rounds; keystrokes.size() < needed) {
+    Die(StrCat(catalog.name, ": ", keystrokes.size(), " keystrokes are too few: ", needed,
+               " are needed; add queries, raise --searches or lower --rounds"));
+  }
+  return keystrokes;
+}
+
+std::unique_ptr<Searched> SearchedPeer(const Meilisearch& meilisearch) {
+  return std::make_unique<Searched>(meilisearch.title(), meilisearch.port(), meilisearch.pid(),
+                                    MeilisearchApi(StrCat("&limit=", kPageItems)));
+}
+
 struct CatalogNode {
   CatalogNode(const Items& items, const std::string& language, const std::string& program,
               const char* name, const ItemRun& run)
@@ -155,11 +196,8 @@ void CompareOtherKinds(const TypedCatalog& catalog, Texts keystrokes, LoadedClus
   const auto compare = [&](const char* kind, Texts queries, const std::string& parameters) {
     Searched ours("", node, parameters), other("", other_node, parameters);
     SearchInTurns(queries, {&ours, &other}, run->rounds);
-    std::vector<double> ratios(run->rounds);
-    std::ranges::transform(other.rounds, ours.rounds, ratios.begin(), std::divides());
-    const std::string title = StrCat(catalog.name, ": other build / this, ", kind);
-    run->ratios.Add(title, 1, ratios, {.min = 1});
-    run->ratios.Add(title + ", costliest 1%", 1, {other.Tail() / ours.Tail()});
+    AddRatios(StrCat(catalog.name, ": other build / this, ", kind), other, ours, {.min = 1}, {},
+              run);
   };
   const std::string& tag = catalog.items[0].tag;
   compare("by weight", keystrokes, "&ranking=weight");
@@ -174,11 +212,7 @@ void CompareOtherKinds(const TypedCatalog& catalog, Texts keystrokes, LoadedClus
 
 void MeasureItemKeystrokes(const TypedCatalog& catalog, ItemRun* run) {
   const std::string prefix = catalog.name + ": ";
-  const std::vector<std::string> keystrokes = TypeQueries(catalog.queries, run->searches);
-  if (const size_t needed = 4 * kSlicesPerRound * run->rounds; keystrokes.size() < needed) {
-    Die(StrCat(prefix, keystrokes.size(), " keystrokes are too few: ", needed,
-               " are needed; add queries, raise --searches or lower --rounds"));
-  }
+  const std::vector<std::string> keystrokes = KeystrokesOf(catalog, *run);
   const auto meilisearch = run->Has("meilisearch") ? LoadedMeilisearch(catalog, *run) : nullptr;
   run->Progress(prefix + "loading Trifecta");
   const bool has_clicks = catalog.language.empty();
@@ -192,10 +226,7 @@ void MeasureItemKeystrokes(const TypedCatalog& catalog, ItemRun* run) {
   Searched variant(has_clicks ? "Trifecta with clicks" : "Trifecta with a tenth of the items",
                    variant_node.cluster);
   std::unique_ptr<Searched> peer, other;
-  if (meilisearch != nullptr) {
-    peer = std::make_unique<Searched>(meilisearch->title(), meilisearch->port(), meilisearch->pid(),
-                                      MeilisearchApi(StrCat("&limit=", kPageItems)));
-  }
+  if (meilisearch != nullptr) peer = SearchedPeer(*meilisearch);
   if (!run->baseline.empty()) {
     other_node = std::make_unique<CatalogNode>(catalog.items, catalog.language, run->baseline,
                                                "other", *run);
@@ -216,20 +247,13 @@ void MeasureItemKeystrokes(const TypedCatalog& catalog, ItemRun* run) {
                      has_clicks ? Figure(variant.server.ClicksPerSecond()) : "",
                      singles[static_cast<size_t>(std::ranges::max_element(ours.singles) -
                                                  ours.singles.begin())]});
-  for (const Searched* one : all) {
-    run->costs.Add({prefix + one->title, Figure(MeanOf(one->rounds)), Figure(MeanOf(one->singles)),
-                    Figure(one->Tail()), EmptyPercent(*one)});
-  }
+  for (const Searched* one : all) AddCosts(prefix, *one, run);
   const auto add = [&](const std::string& title, const std::vector<double>& values, Bound bound) {
     run->ratios.Add(prefix + title, 1, values, bound);
   };
   const auto compare = [&](const std::string& title, const Searched& top, const Searched& bottom,
-                           Bound mean, Bound tail) {
-    std::vector<double> ratios(run->rounds);
-    std::ranges::transform(top.rounds, bottom.rounds, ratios.begin(), std::divides());
-    add(title + ", mean", ratios, mean);
-    add(title + ", costliest 1%", {top.Tail() / bottom.Tail()}, tail);
-  };
+                           Bound mean,
+                           Bound tail) { AddRatios(prefix + title, top, bottom, mean, tail, run); };
   if (peer != nullptr) compare("Meilisearch / Trifecta", *peer, ours, catalog.mean, catalog.tail);
   if (has_clicks) {
     compare("with / without clicks", variant, ours, {.max = 1.2}, {});
@@ -239,7 +263,7 @@ void MeasureItemKeystrokes(const TypedCatalog& catalog, ItemRun* run) {
   if (other == nullptr) return;
   compare("other build / this", *other, ours, {}, {});
   run->ratios.Add(StrCat(prefix, "pages that differ, of ", singles.size()), 1,
-                  {CountDifferentPages(singles, ours, *other)}, {.max = 0}, 0);
+                  {CountDifferentPages(singles, ours, *other)}, {}, 0);
   CompareOtherKinds(catalog, keystrokes, node.cluster, other_node->cluster, run);
   add("this build / other, data directory", {node.load.disk_bytes / other_node->load.disk_bytes},
       {.max = 1.5});
@@ -247,6 +271,50 @@ void MeasureItemKeystrokes(const TypedCatalog& catalog, ItemRun* run) {
   add("this build / other, load CPU", {node.load.cpu_us / other_node->load.cpu_us}, {});
   add("this build / other, memory",
       {node.cluster.MemoryBytes() / other_node->cluster.MemoryBytes()}, {});
+}
+
+void MeasureItemGrowth(const TypedCatalog& catalog, ItemRun* run) {
+  const std::vector<std::string> keystrokes = KeystrokesOf(catalog, *run);
+  std::vector<std::unique_ptr<Meilisearch>> peers;
+  std::deque<CatalogNode> nodes;
+  std::array<std::vector<std::unique_ptr<Searched>>, 2> by_size;  // this build comes first
+  std::array<std::string, 2> prefixes;
+  std::vector<Searched*> all;
+  std::vector<const LoadedCluster*> loaded;
+  for (const size_t size : {0, 1}) {
+    const TypedCatalog part{
+        catalog.name,
+        {catalog.items.begin(),
+         catalog.items.begin() + std::ssize(catalog.items) / (size == 0 ? 10 : 1)},
+        {}};
+    prefixes[size] = StrCat(Figure(static_cast<double>(part.items.size())), " ", part.name, ": ");
+    run->Progress(prefixes[size] + "loading");
+    for (const auto& [title, program] :
+         {std::pair("Trifecta", run->daemon), std::pair("other build", run->baseline)}) {
+      if (program.empty()) continue;
+      CatalogNode& node =
+          nodes.emplace_back(part.items, "", program, StrCat("growth", nodes.size()).c_str(), *run);
+      loaded.push_back(&node.cluster);
+      by_size[size].push_back(std::make_unique<Searched>(title, node.cluster));
+    }
+    if (run->Has("meilisearch"))
+      by_size[size].push_back(SearchedPeer(*peers.emplace_back(LoadedMeilisearch(part, *run))));
+    for (const auto& one : by_size[size]) all.push_back(one.get());
+  }
+  if (run->rounds > 1) AwaitBalance(loaded);
+  run->Progress(catalog.name + ": searching");
+  SearchInTurns(keystrokes, all, run->rounds);
+  for (size_t i = 0; i < by_size[0].size(); ++i) {
+    for (const size_t size : {0, 1}) {
+      const Searched& one = *by_size[size][i];
+      AddCosts(prefixes[size], one, run);
+      if (i > 0)
+        AddRatios(StrCat(prefixes[size], one.title, " / Trifecta"), one, *by_size[size][0], {}, {},
+                  run);
+    }
+    AddRatios(by_size[0][i]->title + ": all items / a tenth", *by_size[1][i], *by_size[0][i], {},
+              {}, run);
+  }
 }
 
 }  // namespace trifecta::bench

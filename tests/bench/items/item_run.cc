@@ -39,8 +39,9 @@ std::unique_ptr<Meilisearch> LoadedMeilisearch(const TypedCatalog& catalog, cons
     hash = std::hash<std::string>()(
         StrCat(hash, item.text, item.weight, item.tag, StrJoin(item.aliases, "\n"), item.location));
   }
-  const std::string directory = run.kept.empty() ? run.work.Fresh("meilisearch")
-                                                 : StrCat(run.kept, "/", catalog.name, "-", hash);
+  const std::string directory = run.kept.empty()
+                                    ? run.work.Fresh(StrCat("meilisearch-", items.size()))
+                                    : StrCat(run.kept, "/", catalog.name, "-", hash);
   std::error_code error;
   std::filesystem::create_directories(directory, error);
   if (error) Die(StrCat("cannot create ", directory, ": ", error.message()));

@@ -87,6 +87,8 @@ void MeasureItemCuration(const TypedCatalog& catalog, size_t visitors, ItemRun* 
 // The parts `keystrokes`, `languages` and `repeats`. A catalog with a language is compared with its
 // first tenth instead of a node that gets clicks.
 void MeasureItemKeystrokes(const TypedCatalog& catalog, ItemRun* run);
+// The part `hard`. The queries look for items of the first tenth, so both sizes have them.
+void MeasureItemGrowth(const TypedCatalog& catalog, ItemRun* run);
 void MeasureItemRepeats(const Items& titles, ItemRun* run);
 // The parts `engine`, `changed`, `worst` and `growth`, in the storage engine.
 void MeasureItemEngines(const ItemSet& set, const Growth& growth, ItemRun* run);
