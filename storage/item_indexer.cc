@@ -5,6 +5,7 @@
 #include <thread>
 #include <vector>
 
+#include "storage/memtable/deferred_load.h"
 #include "storage/view/index_update.h"
 
 namespace trifecta::storage {
@@ -36,17 +37,6 @@ RecentItems::Time DeferredSince(const Layers& layers) {
 }
 
 }  // namespace
-
-DeferredLoad::Step DeferredLoad::NextStep() const {
-  constexpr std::chrono::milliseconds kPauseOfEnd{200};
-  constexpr std::chrono::seconds kAgeMax{30};  // if a checkpoint fails, or the load is very slow
-  constexpr uint64_t kLargeRecordsMin = 16'384;
-  if (age > kAgeMax) return Step::kIndex;
-  if (!is_wanted && pause < kPauseOfEnd) return Step::kDefer;
-  if (records < std::max(kLargeRecordsMin, memtable_entries / 2)) return Step::kIndex;
-  if (!is_checkpointing) return Step::kCheckpoint;
-  return is_wanted ? Step::kIndex : Step::kDefer;
-}
 
 void ItemIndexer::OnApplied(const MemtableSet& active) {
   constexpr uint64_t kForegroundTailMax = 32;

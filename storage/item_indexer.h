@@ -14,19 +14,6 @@
 
 namespace trifecta::storage {
 
-// A memtable whose records of a bulk load have been deferred.
-struct DeferredLoad {
-  enum class Step { kDefer, kCheckpoint, kIndex };
-
-  // A large load ends with a checkpoint, and a small one with a run. It ends when its batches stop,
-  // or when a search needs its items.
-  Step NextStep() const;
-
-  uint64_t records, memtable_entries;
-  std::chrono::steady_clock::duration age, pause;  // since its first batch, and since its last
-  bool is_wanted, is_checkpointing;
-};
-
 class ItemIndexer {
  public:
   // `layers` outlives it. Without `background`, the writers do the indexing.

@@ -269,7 +269,10 @@ Status ItemCount::ScanWithRelevance(const QueryEdges& graph, const IndexSource& 
     others = arena.AndNot(arena.AndNot(others, certain), part.clauses.excluded());
     for (others = Narrow(source, others, &part.clauses, &arena);
          !others.empty() && GoesOn(kBlocksAtOnce);) {
-      others.TakeFront(kBlocksAtOnce).Visit([&](uint32_t rank) { doubtful.push_back(rank); });
+      // Among so few rows, the search reads their records, which refuse most that lack a phrase.
+      const Rows few = others.TakeFront(kBlocksAtOnce);
+      arena.Or(find(few, PathSearch::Finds::kPossible), arena.And(few, coded))
+          .Visit([&](uint32_t rank) { doubtful.push_back(rank); });
       if (doubtful.size() >
           kDoubtfulPerMatch * std::min(request_.matches_max, CountRequest::kUsualMatches))
         TRIFECTA_RETURN_IF_ERROR(MatchRows(source, std::exchange(doubtful, {})));
@@ -318,8 +321,12 @@ Status ItemCount::MatchRows(const IndexSource& source, std::span<const uint32_t>
 void ItemCount::AddRows(const IndexSource& source, Rows rows) {
   if (source.segment != nullptr && (has_records_ || excludes_ids_) && next_lookup_ != UINT64_MAX)
     LookUpSkippedRows(rows.count());
+  const bool are_all_current = source.segment != nullptr && source.segment->dead_rows() == 0 &&
+                               !has_records_ && !excludes_ids_ && !request_.has_numbers();
   while (!rows.empty() && GoesOn(std::min(rows.size(), kBlocksAtOnce) / 2)) {
-    rows.TakeFront(kBlocksAtOnce).VisitBlocks([&](RowBlock block) {
+    const Rows some = rows.TakeFront(kBlocksAtOnce);
+    if (are_all_current && tally_.AddCount(some.count())) continue;
+    some.VisitBlocks([&](RowBlock block) {
       if (tally_.is_complete()) tally_.AddRows({block.index, CurrentBits(source, block)});
     });
   }

@@ -42,6 +42,13 @@ void MatchTally::AddRows(RowBlock block) {
   if (request_.has_numbers()) blocks_.push_back(block);
 }
 
+bool MatchTally::AddCount(uint64_t rows) {
+  assert(!request_.has_numbers());
+  if (request_.Tallies(total()) || rows > request_.matches_max - total()) return false;
+  counts_.total += rows;
+  return true;
+}
+
 std::vector<uint32_t> MatchTally::EndSource(const IndexSource& source) {
   constexpr size_t kRecordSteps = 15, kStoredItemSteps = 100;
   if (!blocks_.empty()) {

@@ -36,15 +36,15 @@ try {
     let heap = 0;
     const page = await secondsOf(async address => {
       await browser.visit('http://' + address);
-      await browser.becomes("document.getElementById('import').hidden", false);
+      await browser.becomes("document.getElementById('drop').checkVisibility()", true);
       await browser.choose('#file', file);
-      await browser.becomes("document.querySelectorAll('.results li').length", 10);
+      await browser.becomes("document.querySelectorAll('.results [role=option]').length", 5);
       return async () => {
         await browser.click('#import-confirm');
         for (let status = ''; !status; await pause(250)) {
           const { usedSize, backingStorageSize = 0 } = await browser.command('Runtime.getHeapUsage', {});
           heap = Math.max(heap, usedSize + backingStorageSize);
-          status = await browser.run("return document.getElementById('import-status').textContent");
+          status = await browser.run("return ['import-status', 'notice'].map(id => document.getElementById(id).textContent).join('')");
         }
       };
     });

@@ -155,11 +155,10 @@ def theirs(share: float = 0, **more: Any) -> Callable[[Search], Request]:
 class Row:
     server: Server
     request: Callable[[Search], Request]
-    stride: int = 1  # a slow server gets only one search in so many
     micros: list[float] = field(default_factory=list)
 
     def measure(self, searches: list[Search]) -> None:
-        requests = [self.request(one) for one in searches[::self.stride]]
+        requests = [self.request(one) for one in searches]
         before = self.server.cpu_seconds()
         self.server.send(requests)
         self.micros.append((self.server.cpu_seconds() - before) * 1e6 / len(requests))
@@ -195,7 +194,7 @@ def compare(title: str, rounds: list[list[Search]], node: Server, earlier: Serve
         if earlier and base.startswith("earlier"):
             rows[base] = Row(earlier, own)
         if peer and other:
-            rows["Meilisearch " + name] = Row(peer, other, 5)
+            rows["Meilisearch " + name] = Row(peer, other)
     for turn, searches in enumerate(rounds):
         uncached = {}
         for server in filter(None, (node, earlier)):

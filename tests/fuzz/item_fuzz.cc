@@ -67,7 +67,8 @@ SortKey CheckRelevance(const IndexedItem& item, std::string_view typed, bool has
       typed, {},
       RelevanceOptions{.language = kLanguageRows[typed.size() % kLanguageRows.size()],
                        .strength_min = static_cast<Strength>(item.body.size() % 3),
-                       .has_former_rules = has_former_rules});
+                       .has_former_rules = has_former_rules,
+                       .corrects_less = item.body.size() % 2 == 0});
   ItemMatcher matcher(query.get(), 2);
   const SortKey key = matcher.KeyOf(item.key, item.weight, item.body);
   if (!key.matches()) return key;

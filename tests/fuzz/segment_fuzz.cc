@@ -71,7 +71,7 @@ void UseNumbers(const SegmentPart& part) {
   Deadline deadline;
   MatchTally tally(&request, &deadline);
   RowCache cache(1 << 20);
-  RowArena arena(&deadline);
+  RowArena arena(&deadline, &cache);
   PartRows rows(&part, false, &cache, &arena);
   rows.OfRange({"n", 2, 895}).Visit([&](uint32_t rank) { TRIFECTA_CHECK(rank < part.rows); });
   rows.All().VisitBlocks([&tally](RowBlock block) { tally.AddRows(block); });

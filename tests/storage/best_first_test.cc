@@ -128,7 +128,8 @@ TEST_CASE("In every script and spelling, no item has a better grade than its bou
     }
     const RelevanceOptions options{
         .language = kLanguageRows[test::Below(&random, kLanguageRows.size())],
-        .strength_min = static_cast<Strength>(test::Below(&random, 3))};
+        .strength_min = static_cast<Strength>(test::Below(&random, 3)),
+        .corrects_less = test::Below(&random, 3) == 0};
     compared += CheckBounds(&texts, titles, typed, options);
   }
   CHECK(compared >= (is_pasted ? titles.size() / 4 : titles.size()));
@@ -157,7 +158,8 @@ TEST_CASE("With short details and prose, no item has a better grade than its bou
     const RelevanceOptions options{
         .language = kLanguageRows[test::Below(&random, kLanguageRows.size())],
         .strength_min = static_cast<Strength>(test::Below(&random, 3)),
-        .has_former_rules = test::Below(&random, 5) == 0};
+        .has_former_rules = test::Below(&random, 5) == 0,
+        .corrects_less = test::Below(&random, 3) == 0};
     compared += CheckBounds(&texts, rows, typed, options);
   }
   CHECK(compared >= rows.size() / 2);
@@ -208,7 +210,7 @@ TEST_CASE("The stored unions of common words give the same rows as their posting
   const SegmentPart part = texts.segment->Part(0);
   RowCache cache(0);
   Deadline deadline;
-  RowArena arena(&deadline);
+  RowArena arena(&deadline, &cache);
   PartRows rows(&part, false, &cache, &arena);
   size_t stored = 0;
   for (const char* prefix : {"s", "str", "street", "stream"}) {
@@ -233,7 +235,8 @@ TEST_CASE("Sets of rows combine like sets of numbers, whatever their forms and w
   for (int round = 0; round < 300; ++round) {
     const auto universe = static_cast<uint32_t>(1 + test::Below(&random, 64U << round % 9));
     Deadline deadline;
-    RowArena arena(&deadline);
+    RowCache chunks(1 << 24);
+    RowArena arena(&deadline, &chunks);
     std::deque<std::string> bitmaps;
     const auto ranks_of = [](const Rows& rows) {
       std::vector<uint32_t> ranks;
@@ -387,7 +390,8 @@ TEST_CASE("A search that has used up its memory leaves its rows to the matcher")
   const Clauses clauses;
   const auto rows_of = [&](PathSearch::Finds finds, size_t used_bytes) {
     Deadline deadline;
-    RowArena arena(&deadline);
+    RowCache chunks(1 << 24);
+    RowArena arena(&deadline, &chunks);
     SearchedPart searched(&part, &graph, &clauses, texts.cache.get(), &arena);
     arena.Hold(used_bytes);
     PathSearch search(&graph, &arena, finds);
@@ -406,7 +410,8 @@ TEST_CASE("A search with a limited budget holds at most 48 MiB, however many row
   const bool is_limited = GENERATE(false, true);
   WorkBudget budget(is_limited ? 1'000'000 : WorkBudget::kUnlimited);
   Deadline deadline(&budget);
-  RowArena arena(&deadline);
+  RowCache chunks(1 << 24);
+  RowArena arena(&deadline, &chunks);
   arena.Allow(10'000'000);
   arena.Hold(48 << 20);
   CHECK_FALSE(arena.is_crowded());
@@ -416,7 +421,8 @@ TEST_CASE("A search with a limited budget holds at most 48 MiB, however many row
 
 TEST_CASE("A set that an operation leaves unchanged takes no more memory") {
   Deadline deadline;
-  RowArena arena(&deadline);
+  RowCache chunks(1 << 24);
+  RowArena arena(&deadline, &chunks);
   const Rows all(nullptr, 100'000), even = arena.Filter(all, [](uint32_t n) { return n % 2 == 0; });
   Rows rows = arena.Filter(all, [](uint32_t n) { return n % 128 == 0; });
   for (int repeat = 0; repeat < 2'000; ++repeat) rows = arena.And(rows, even);
@@ -464,10 +470,36 @@ TEST_CASE("The cache of rows stays within its bytes, and keeps what is in use") 
   CHECK(cache.Find("large") == nullptr);
 }
 
+TEST_CASE("Chunks of scratch memory are used again, up to an eighth of the cache") {
+  RowCache cache(8 * 2'500 * sizeof(RowBlock));
+  std::vector<RowChunk> chunks;
+  for (size_t size : {1'000, 1'001, 1'002}) chunks.push_back(cache.TakeChunk(size));
+  cache.KeepChunks(std::move(chunks));
+  CHECK(cache.TakeChunk(100).size == 100);  // those are too large
+  CHECK(cache.TakeChunk(900).size == 1'000);
+  CHECK(cache.TakeChunk(900).size == 1'001);
+  CHECK(cache.TakeChunk(900).size == 900);
+}
+
+TEST_CASE("Partial matches are found alike in all rows of a large part, and in a few") {
+  test::Twister random(Catch::rngSeed());
+  const char* const pieces[] = {"lauf", "schuh", "e", "haus", "hand", "sch", "uhe", "tasche", " "};
+  std::vector<std::string> titles(20'000, "x");
+  for (std::string& title : titles) {
+    if (test::Below(&random, 8) > 0) continue;
+    for (size_t i = 0; i < 4; ++i) title += pieces[test::Below(&random, std::size(pieces))];
+    if (test::Below(&random, 200) == 0) title += " rare";
+  }
+  ScannedTexts texts(titles);
+  const RelevanceOptions options{.corrects_less = GENERATE(false, true)};
+  CHECK(CheckBounds(&texts, titles, "rare schuhe", options) > 0);
+  CHECK(CheckBounds(&texts, titles, "handschuhe", options) > 0);
+}
+
 TEST_CASE("The cache of rows grows with the index up to its limit, and shrinks with it") {
   RowCache cache(100'000, 800'000);
   const std::pair<uint64_t, size_t> bytes_by_rows[] = {
-      {0, 100'000}, {5'000, 320'000}, {1'000'000, 800'000}, {1'000, 100'000}};
+      {0, 100'000}, {1'250, 320'000}, {1'000'000, 800'000}, {250, 100'000}};
   for (const auto& [rows, bytes] : bytes_by_rows) {
     cache.Fit(rows);
     const size_t held = Overfill(&cache);

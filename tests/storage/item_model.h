@@ -273,6 +273,7 @@ class ItemModel {
       options.language = kLanguageRows[test::Below(&random_, kLanguageRows.size())];
     options.strength_min = static_cast<Strength>(test::Below(&random_, 3));
     options.has_former_rules = test::Below(&random_, 5) == 0;
+    options.corrects_less = test::Below(&random_, 3) == 0;
     return options;
   }
 

@@ -699,6 +699,21 @@ TEST_CASE("an item is a result if its strongest term is strong enough") {
   }
 }
 
+TEST_CASE(
+    "a query that is corrected less keeps one typo, the ends of compounds, and pieces of Han") {
+  const auto [typed, text, is_kept] = GENERATE(table<const char*, const char*, bool>({
+      {"morelia", "Morella", true},
+      {"morelia", "Moralla", false},
+      {"schuhe", "Laufschuhe", true},
+      {"handschuhe", "Schuhe zur Hand", false},
+      {"\u7121\u7dda\u8033\u6a5f", "\u8033\u6a5f", true},
+  }));
+  RelevanceCatalog catalog{{text}};
+  CHECK_FALSE(catalog.Find(typed).empty());
+  catalog.options->corrects_less = true;
+  CHECK(catalog.Find(typed).empty() != is_kept);
+}
+
 TEST_CASE("with the normal tolerance, an item that lacks a term must be close") {
   RelevanceCatalog catalog{{"Pink Socks"}, {"Sinks"}};
   CHECK(catalog.Find("kitchen sink") == "[Sink]s -kitchen; [Pink] Socks -kitchen");

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "storage/index/inversion.h"
+#include "storage/memtable/deferred_load.h"
 #include "storage/search/item_search.h"
 #include "tests/storage/item_model.h"
 #include "tests/storage/segment_of.h"
@@ -83,6 +84,58 @@ TEST_CASE_METHOD(OverlaidSegment, "Items that a load has left unindexed use up n
   for (const auto& [key, state] : NumberedItems(2'000, 2)) memtable.Apply({key, state}, Lookup());
   deadline.budget = std::make_shared<WorkBudget>(10'000);
   CHECK(Best("item", GENERATE(false, true)) == "1999");
+}
+
+TEST_CASE_METHOD(OverlaidSegment,
+                 "A load is deferred and searched, while other collections are indexed") {
+  const bool by_relevance = GENERATE(false, true);
+  const auto index_tail = [this](std::optional<RecentItems::Time> defer_at) {
+    memtable.items()->Index(
+        *index,
+        [this](const RecentItems::Records& records) {
+          return RecentItems::KnownBodies{index, {records.size(), std::nullopt}};
+        },
+        defer_at);
+    return memtable.items()->snapshot();
+  };
+  const std::string other = ItemLead(1) + "1";
+  for (const auto& [key, state] : NumberedItems(2'000, 2)) memtable.Apply({key, state}, Lookup());
+  memtable.Apply({other, ItemState(2, 0, {"1", "kettle"})}, Lookup());
+  const RecentItems::Snapshot loading = index_tail(RecentItems::Time());
+  CHECK(loading.deferred.records == 2'000);
+  REQUIRE(loading.runs.size() == 1);
+  CHECK(loading.runs[0]->records.size() == 1);
+  CHECK(memtable.items()->tail_size() == 0);
+
+  // A later write of the collection waits behind the load.
+  memtable.Apply({ItemLead() + "1999", ItemState(3, 5, {"1999", "lamp"})}, Lookup());
+  CHECK(index_tail(RecentItems::Time()).deferred.records == 2'001);
+  CHECK_FALSE(memtable.items()->is_wanted());
+  for (const bool is_deferred : {true, false}) {
+    CHECK(Best("item", by_relevance) == "1998");
+    CHECK(Best("lamp", by_relevance) == "1999");
+    CHECK(memtable.items()->is_wanted() == is_deferred);
+    CHECK(index_tail(std::nullopt).deferred.records == 0);
+  }
+}
+
+TEST_CASE("A large load ends with a checkpoint, and a small or overdue one with a run") {
+  using namespace std::chrono_literals;
+  using enum DeferredLoad::Step;
+  const DeferredLoad going_on{100'000, 110'000, 2s, 50ms, false, false};
+  const auto step_if = [&](const auto& change) {
+    DeferredLoad load = going_on;
+    change(load);
+    return load.NextStep();
+  };
+  CHECK(going_on.NextStep() == kDefer);
+  CHECK(step_if([](auto& load) { load.pause = 1s; }) == kCheckpoint);
+  CHECK(step_if([](auto& load) { load.is_wanted = true; }) == kCheckpoint);
+  CHECK(step_if([](auto& load) { load.pause = 1s, load.is_checkpointing = true; }) == kDefer);
+  CHECK(step_if([](auto& load) { load.is_wanted = load.is_checkpointing = true; }) == kIndex);
+  CHECK(step_if([](auto& load) { load.pause = 1s, load.records = 5'000; }) == kIndex);
+  CHECK(step_if([](auto& load) { load.pause = 1s, load.memtable_entries = 900'000; }) == kIndex);
+  CHECK(step_if([](auto& load) { load.age = 1min; }) == kIndex);
 }
 
 TEST_CASE_METHOD(OverlaidSegment, "A long query pays for the items that are not indexed yet") {

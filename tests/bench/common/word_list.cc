@@ -95,6 +95,7 @@ std::string DataSetFile(const std::string& name, size_t count) {
                                         "typed-cities",
                                         "typed-titles",
                                         "typed-addresses",
+                                        "typed-places",
                                         "zh",
                                         "de",
                                         "typed-zh",

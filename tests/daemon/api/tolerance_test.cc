@@ -49,6 +49,23 @@ TEST_CASE_METHOD(LightingShop,
   CHECK(Ids(query) == "afgh");
 }
 
+TEST_CASE_METHOD(
+    LightingShop,
+    "After a result as typed, a term has one typo or is inside a word, on pages of any size") {
+  AddProduct(R"({"id":"f","text":"Lanterns","weight":9,"tags":["use=in"]})");
+  AddProduct(R"({"id":"g","text":"Lanturns","tags":["use=out"]})");
+  AddProduct(R"({"id":"h","text":"Stormlanterns","tags":["use=out"]})");
+  AddProduct(R"({"id":"i","text":"Lonturns","tags":["use=out"]})");
+  const std::string query =
+      StrCat(GENERATE("lantern", "lanterns"), "&limit=", GENERATE(range(1, 5)));
+  CHECK(Ids(query) == "fgh");
+  CHECK_THAT(Ids(query + "&tolerance=wide"), Catch::Contains("i"));
+  CHECK_THAT(Ids("lanterns&tag=use=out"), Catch::Contains("i"));
+  Admin("PUT", "shop/pins",
+        R"({"pins":[{"query":"lantern","ids":["a"]},{"query":"lanterns","ids":["a"]}]})");
+  CHECK(Ids(query) == "afgh");
+}
+
 TEST_CASE_METHOD(LightingShop, "A cursor keeps its tolerance, whatever changes between the pages") {
   const std::string close(Search("lamp&limit=1")["next"].string());
   const std::string wide(Search("lamp&limit=1&tolerance=wide")["next"].string());

@@ -52,6 +52,10 @@ TEST_CASE("in a small container the cache of terms does not grow with the index"
   CHECK(budget.row_cache_bytes_max == budget.cache_bytes);
 }
 
+TEST_CASE("with ample memory the cache of terms may take an eighth of it") {
+  CHECK(BudgetFor({uint64_t{32} << 30, 1}, 64).row_cache_bytes_max == uint64_t{4} << 30);
+}
+
 TEST_CASE("threads follow the CPU limit, not the machine") {
   const ResourceBudget budget = BudgetFor({{}, 2}, 64);
   CHECK(budget.workers == 32);

@@ -242,6 +242,14 @@ TEST_CASE("The bytes of a search for close results are fixed") {
   CheckGolden(scan, "01 03 01 fd01 ac02 020173 00 0a 1e 00 00 02 02596f 02 ac02 00 05 00 00 01");
 }
 
+TEST_CASE("The bytes of a search that is corrected less are fixed") {
+  ScanRequest scan = ItemScanRequest();
+  const storage::RelevanceOptions options{.strength_min = storage::Strength::kWeak,
+                                          .corrects_less = true};
+  scan.plan.query = storage::TermQuery{*storage::ItemQuery::Parse("Yo", {}, options), {2}, 1};
+  CheckGolden(scan, "01 03 01 fd01 ac02 020173 00 0a 1e 00 00 02 02596f 02 ac02 00 1a 00 00 01");
+}
+
 TEST_CASE("The bytes of a language and of a synonym's cost are fixed") {
   ScanRequest scan = ItemScanRequest();
   storage::RelevanceOptions options{true, 60, {{0, 1, "Hi", 5}}, storage::LanguageOf("ru")};
