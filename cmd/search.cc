@@ -171,6 +171,7 @@ class Search {
     if (!any_ && !of_items_) {
       NoteOnPattern(&context_, "search", request_.prefix);
       if (!request_.fold) NoteOnOtherBeginning(&context_, request_.prefix);
+      NoteOnOtherCollections(&context_);
     }
     return any_ ? kExitDone : kExitNo;
   }

@@ -53,6 +53,20 @@ bool HasPrivateRecords(Context* context) {
   return found.ok() && *found && (*found)->has_private_records();
 }
 
+void NoteOnOtherCollections(Context* context) {
+  Output& out = context->out();
+  if (!context->settings().collection.empty() || out.json() || out.quiet()) return;
+  net::SearchRequest any;
+  any.limit = 1;
+  const auto words = context->client().Search(any);
+  if (!words.ok() || !words->words.empty()) return;
+  const auto named = context->client().ListCollections("", "", 1);
+  if (!named.ok() || named->collections.empty()) return;
+  out.Note(
+      StrCat("note: the default collection is empty; to search another one, add -C NAME, as in -C ",
+             named->collections[0].name));
+}
+
 void NoteOnBlockInAdvance(Context* context, const std::string& word) {
   Output& out = context->out();
   const std::string& collection = context->settings().collection;

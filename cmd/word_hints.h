@@ -16,6 +16,9 @@ void NoteOnPattern(Context* context, std::string_view command, std::string_view 
 void NoteOnOtherForm(Context* context, const std::string& word);
 void NoteOnOtherBeginning(Context* context, const std::string& prefix);
 
+// Names -C if the default collection is empty and others exist. Costs two requests.
+void NoteOnOtherCollections(Context* context);
+
 // Says that no item has this id, which may have been meant as a text.
 void NoteOnUnknownId(Context* context, std::string_view id);
 

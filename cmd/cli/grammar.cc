@@ -5,7 +5,6 @@
 
 #include "cmd/cli/command.h"
 #include "net/api/collection_settings.h"
-#include "storage/base/ascii.h"
 #include "storage/base/item_members.h"
 
 namespace trifecta::cmd {
@@ -383,6 +382,7 @@ constexpr CommandSpec kCommands[] = {
      "With --items, any input is items, and headers such as id, sku, tags and aliases are used "
      "too. Without it, JSON objects with \"text\" are items. Items need -C, and create the "
      "collection if it does not exist.",
+     "trifecta -C shop load --items products.csv\n"
      "trifecta load words.txt.gz --rejects bad.txt\n"
      "sort queries.log | uniq -c | trifecta load --format counts\n"
      "trifecta load Queries.csv --weight-field Impressions\n"
@@ -662,82 +662,7 @@ constexpr CommandSpec kCommands[] = {
      true},
 };
 
-// What etcdctl, redis-cli, SQL, shells and search engines call the commands.
-constexpr std::pair<std::string_view, std::string_view> kForeignNames[] = {
-    {"set", "'add'"},
-    {"put", "'add'"},
-    {"insert", "'add'"},
-    {"sadd", "'add'"},
-    {"zadd", "'add'"},
-    {"create", "'add'"},
-    {"upsert", "'add'"},
-    {"index", "'add'"},
-    {"rm", "'del'"},
-    {"remove", "'del'"},
-    {"delete", "'del'"},
-    {"unlink", "'del'"},
-    {"srem", "'del'"},
-    {"zrem", "'del'"},
-    {"incr", "'increment'"},
-    {"incrby", "'increment'"},
-    {"zincrby", "'increment'"},
-    {"exists", "'get'"},
-    {"has", "'get'"},
-    {"lookup", "'get'"},
-    {"sismember", "'get'"},
-    {"zscore", "'get --weights'"},
-    {"contains", "'get'"},
-    {"keys", "'search' or 'dump'"},
-    {"scan", "'search' or 'dump'"},
-    {"ls", "'search' or 'dump'"},
-    {"list", "'search' or 'dump'"},
-    {"smembers", "'dump'"},
-    {"zrange", "'search' or 'dump'"},
-    {"prefix", "'search'"},
-    {"select", "'search'"},
-    {"find", "'search'"},
-    {"query", "'search'"},
-    {"suggest", "'search'"},
-    {"complete", "'search'"},
-    {"autocomplete", "'search'"},
-    {"import", "'load'"},
-    {"bulk", "'load'"},
-    {"export", "'dump'"},
-    {"save", "'backup'"},
-    {"bgsave", "'backup'"},
-    {"snapshot", "'backup'"},
-    {"size", "'count'"},
-    {"dbsize", "'count'"},
-    {"scard", "'count'"},
-    {"zcard", "'count'"},
-    {"zlexcount", "'count'"},
-    {"flushall", "'load --replace --yes /dev/null'"},
-    {"flushdb", "'load --replace --yes /dev/null'"},
-    {"collections", "'collection list'"},
-    {"drop", "'collection drop'"},
-    {"start", "'trifectad'"},
-    {"serve", "'trifectad'"},
-    {"server", "'trifectad'"},
-    {"stop", "'cluster drain'"},
-    {"shutdown", "'cluster drain'"},
-    {"info", "'status'"},
-    {"members", "'cluster nodes'"},
-    {"member", "'cluster nodes'"},
-    {"nodes", "'cluster nodes'"},
-    {"ring", "'cluster ring'"},
-    {"repair", "'cluster repair'"},
-    {"decommission", "'cluster decommission'"},
-};
-
 }  // namespace
-
-std::string_view CommandLike(std::string_view foreign) {
-  // The manual of Redis has its commands in capitals.
-  const auto found =
-      std::find_if(std::begin(kForeignNames), std::end(kForeignNames),
-                   [&](const auto& names) { return EqualsIgnoringCase(names.first, foreign); });
-  return found == std::end(kForeignNames) ? "" : found->second;
-}
 
 std::string_view OptionSpec::key() const {
   const std::string_view last = names.substr(names.rfind(',') + 1);

@@ -67,10 +67,6 @@ const CommandSpec* FindCommand(std::string_view name);
 // The names that may follow `group`: of all commands for "", "nodes", ... for "cluster".
 std::vector<std::string_view> CommandNames(std::string_view group);
 
-// For a name that other stores have ("put"), the command that does the same here ("'add'"), as the
-// end of "did you mean"; "" for any other name.
-std::string_view CommandLike(std::string_view foreign);
-
 // Every name an option of the command can be given by, "--limit" and "-n" alike, the global ones
 // included. `command` may be null.
 std::vector<std::string_view> OptionNames(const CommandSpec* command);

@@ -1,8 +1,10 @@
 #include "cmd/cli/help.h"
 
 #include <algorithm>
+#include <cassert>
 
 #include "cmd/cli/command.h"
+#include "cmd/cli/foreign_names.h"
 #include "cmd/cli/table.h"
 #include "storage/base/suggest.h"
 #include "storage/base/text.h"
@@ -12,7 +14,39 @@ namespace trifecta::cmd {
 namespace {
 
 constexpr size_t kWidth = 79;
-constexpr size_t kTextColumn = 30, kShortHelpColumn = 28;
+constexpr size_t kTextColumn = 30, kShortHelpColumn = 20;
+
+// Names of commands or options, separated by commas. The usual ones come first.
+struct HelpGroup {
+  std::string_view title, names;
+  std::string_view command{};  // whose options they are
+};
+
+constexpr HelpGroup kCommandGroups[] = {
+    {"Usual commands", "add,del,search,load,cluster-status"},
+    {"Words and items", "get,update,increment,count,tags,dump,block,unblock"},
+    {"Search boxes", "key,synonyms,pins,misses"},
+    {"Collections", "collection,backup,restore"},
+    {"Nodes", "cluster,status,health,ping,check"},
+    {"This program", "help,version,completion"},
+};
+
+// The short help has only the first group of a command.
+constexpr HelpGroup kOptionGroups[] = {
+    {"Usual options",
+     "items,sync,replace,delete,field,id-field,detail-field,tag-field,value-field,dry-run", "load"},
+    {"Other kinds of loads", "update,records,increment,existing,keep-weights,tag,expect,yes",
+     "load"},
+    {"Other roles of columns",
+     "join-field,weight-field,alias-field,expires-field,location-field,number-field,exact-tag-"
+     "field,"
+     "whole-record,search-all,hide-field,discard-field,no-records",
+     "load"},
+    {"The form of the input", "format,list-separator,sheet,encoding,null", "load"},
+    {"Usual options", "limit,all,fold,typos,tag,facet,sort,explain,ids,weights", "search"},
+    {"Other filters", "and-tag,not-tag,not-id,range,within,distinct,distinct-tag", "search"},
+    {"Ranking", "order,desc,ranking,match,tolerance,near,boost", "search"},
+};
 
 std::string Pad(std::string text, size_t width) {
   text.resize(std::max(text.size(), width), ' ');
@@ -55,15 +89,15 @@ std::string Sentence(std::string_view summary) {
   return sentence;
 }
 
-std::string CommandRow(const CommandSpec& command, size_t column = kTextColumn) {
+std::string CommandRow(const CommandSpec& command) {
   std::string left(command.name);
   if (!command.arguments.empty()) left += StrCat(" ", command.arguments);
-  return Row(left, command.summary, column);
+  return Row(left, command.summary);
 }
 
-std::string Examples(std::string_view lines) {
+std::string Examples(std::string_view lines, size_t count = SIZE_MAX) {
   std::string text;
-  while (!lines.empty()) {
+  while (!lines.empty() && count-- > 0) {
     const size_t end = std::min(lines.find('\n'), lines.size());
     text += StrCat("  $ ", lines.substr(0, end), "\n");
     lines.remove_prefix(std::min(end + 1, lines.size()));
@@ -92,42 +126,64 @@ constexpr std::string_view kEnvironment =
     "override the environment, which overrides the files. See trifecta(1).\n";
 
 std::string ProgramHelp(bool whole) {
-  std::string text = "Usage: trifecta [OPTIONS] COMMAND ...";
-  if (!whole) {
-    text += "  (--node, -C, --json; see --help for all)\n";
-    // A group of commands takes one row, so that the list fits a screen.
-    for (const std::string_view name : CommandNames("")) {
-      const CommandSpec* const command = FindCommand(name);
-      text += command != nullptr ? CommandRow(*command, kShortHelpColumn)
-                                 : Row(StrCat(name, " COMMAND"), StrJoin(CommandNames(name), ", "),
-                                       kShortHelpColumn);
+  std::string text =
+      "Usage: trifecta [OPTIONS] COMMAND ...\n" + Examples(
+                                                      "trifecta add trial triathlon\n"
+                                                      "trifecta search tria\n"
+                                                      "trifecta -C shop load --items products.csv\n"
+                                                      "trifecta -C shop search drill");
+  for (const HelpGroup& group : kCommandGroups) {
+    std::string rows;
+    std::vector<std::string> names;
+    for (const std::string_view name : SplitNames(group.names)) {
+      for (const CommandSpec& command : Commands()) {
+        if (command.name.substr(0, command.name.find(' ')) == name) rows += CommandRow(command);
+      }
+      const std::vector<std::string_view> own = CommandNames(name);
+      names.push_back(own.empty() ? std::string(name)
+                                  : StrCat(name, " (", StrJoin(own, ", "), ")"));
     }
-    return text;
+    if (whole || &group == kCommandGroups) {
+      StrAppend(&text, "\n", group.title, ":\n", rows, whole ? "" : "\nOther commands:\n");
+    } else {
+      text += Row(std::string(group.title), StrJoin(names, ", "), kShortHelpColumn);
+    }
   }
-  text += "\nStore and search words and items in a Trifecta cluster, and manage its nodes:\n\n";
-  for (const CommandSpec& command : Commands()) text += CommandRow(command);
-  text += StrCat("\nOptions:\n", Rows(GlobalOptions()), "\n", kExitStatuses, "\n", kEnvironment);
-  return text + "\nExamples:\n" +
-         Examples(
-             "trifecta add trial triathlon\n"
-             "trifecta search tria\n"
-             "trifecta -C cities add 'New York' --id 5128581 --tag country=US\n"
-             "trifecta -C cities search york\n"
-             "trifecta load words.txt.gz --rejects bad.txt\n"
-             "trifecta --node db1,db2 cluster-status");
+  if (whole)
+    return StrCat(text, "\nOptions:\n", Rows(GlobalOptions()), "\n", kExitStatuses, "\n",
+                  kEnvironment);
+  return text + "\n-C NAME chooses a collection, and --node HOST a node. --help has the rest.\n";
+}
+
+std::string OptionGroups(const CommandSpec& command, bool whole) {
+  std::string text;
+  std::vector<OptionSpec> rest(command.options.begin(), command.options.end());
+  for (const HelpGroup& group : kOptionGroups) {
+    if (group.command != command.name) continue;
+    StrAppend(&text, "\n", group.title, ":\n");
+    for (const std::string_view key : SplitNames(group.names)) {
+      const auto option = std::ranges::find(rest, key, &OptionSpec::key);
+      assert(option != rest.end());
+      text += Rows({option, 1});
+      rest.erase(option);
+    }
+    if (!whole) return StrCat(text, "\n--help lists ", rest.size(), " more options.\n");
+  }
+  return rest.empty()
+             ? text
+             : StrCat(text, text.empty() ? "\nOptions:\n" : "\nOther options:\n", Rows(rest));
 }
 
 std::string CommandHelp(const CommandSpec& command, bool whole) {
+  constexpr size_t kShortExamplesMax = 2;
   std::string text = StrCat("Usage: trifecta ", command.name);
   if (!command.options.empty()) text += " [OPTIONS]";
   if (!command.arguments.empty()) text += StrCat(" ", command.arguments);
-  text += StrCat("\n", Sentence(command.summary), "\n");
+  text += StrCat("\n", Sentence(command.summary), "\n",
+                 Examples(command.examples, whole ? SIZE_MAX : kShortExamplesMax));
   if (whole && !command.details.empty()) text += StrCat("\n", Wrap(command.details, kWidth), "\n");
-  if (!command.options.empty()) text += StrCat("\nOptions:\n", Rows(command.options));
+  text += OptionGroups(command, whole);
   if (whole) text += StrCat("\nGlobal options:\n", Rows(GlobalOptions()));
-  if (!command.examples.empty()) {
-    text += StrCat("\nExamples:\n", Examples(command.examples));
-  }
   return text;
 }
 

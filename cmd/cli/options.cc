@@ -3,6 +3,7 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 
+#include "cmd/cli/foreign_names.h"
 #include "storage/base/suggest.h"
 #include "storage/base/text.h"
 

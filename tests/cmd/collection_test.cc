@@ -13,6 +13,15 @@
 namespace trifecta::cmd {
 namespace {
 
+TEST_CASE("a search of the empty default collection names -C if there is another") {
+  LiveNode node;
+  CHECK(node.Run({"search", "lamp"}).error.empty());
+  node.Ok({"-C", "shop", "add", "lamp"});
+  CHECK(Mentions(node.Run({"search", "lamp"}).error, "-C shop"));
+  node.Ok({"add", "desk"});
+  CHECK(node.Run({"search", "lamp"}).error.empty());
+}
+
 TEST_CASE("collections are created, listed, shown and dropped, and stay apart") {
   LiveNode node;
   node.Ok({"add", "default"});

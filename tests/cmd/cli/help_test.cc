@@ -13,20 +13,35 @@ namespace {
 TEST_CASE("the short help fits a screen and names every command") {
   const ToolResult result = RunTool({"-h"});
   CHECK(result.status == 0);
-  CHECK(std::count(result.output.begin(), result.output.end(), '\n') <= 30);
+  CHECK(std::ranges::count(result.output, '\n') <= 24);
+  const std::string whole = RunTool({"--help"}).output;
+  for (const CommandSpec& command : Commands()) {
+    const std::string name(command.name);
+    INFO(name);
+    CHECK(whole.find("\n  " + name) != std::string::npos);
+    // A subcommand is in the parentheses after its command.
+    const size_t space = name.find(' ');
+    const size_t row =
+        result.output.find(" " + name.substr(0, space) + (space == std::string::npos ? "" : " ("));
+    REQUIRE(row != std::string::npos);
+    if (space != std::string::npos)
+      CHECK(result.output.find(name.substr(space + 1), row) < result.output.find(')', row));
+  }
+  CHECK(RunTool({"help"}).output == result.output);
+}
+
+TEST_CASE("the short help of each command fits a screen, and has an example before the options") {
   for (const CommandSpec& command : Commands()) {
     const std::string name(command.name);
     INFO(name);
     const size_t space = name.find(' ');
-    const size_t row = result.output.find("\n  " + name.substr(0, space) + " ");
-    REQUIRE(row != std::string::npos);
-    if (space == std::string::npos) continue;
-    // The subcommands are in their group's row, which may continue on indented lines.
-    size_t end = result.output.find('\n', row + 1);
-    while (result.output.compare(end, 4, "\n   ") == 0) end = result.output.find('\n', end + 1);
-    CHECK(result.output.substr(row, end - row).find(name.substr(space)) != std::string::npos);
+    const std::string help = (space == std::string::npos
+                                  ? RunTool({name, "-h"})
+                                  : RunTool({name.substr(0, space), name.substr(space + 1), "-h"}))
+                                 .output;
+    CHECK(std::ranges::count(help, '\n') <= 30);
+    if (!command.examples.empty()) CHECK(help.find("\n  $ ") < help.find("ptions:\n"));
   }
-  CHECK(RunTool({"help"}).output == result.output);
 }
 
 TEST_CASE("the whole help names every option of all commands, and every exit status") {
