@@ -15,6 +15,7 @@ std::string AdviceOnFinding(const Finding& finding) {
     case Finding::kRemark:
     case Finding::kLoss:
     case Finding::kInvalidWeights:
+    case Finding::kOtherSheets:
       break;
     case Finding::kUnreadableMember:
       return StrCat("name a path into it, or use ", FindItemMember(finding.role)->load_option.flag,

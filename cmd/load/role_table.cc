@@ -6,7 +6,6 @@
 
 #include "cmd/cli/output.h"
 #include "cmd/cli/table.h"
-#include "storage/base/tags.h"
 #include "storage/base/text.h"
 #include "storage/record/cell_list.h"
 #include "storage/record/fields_setting.h"
@@ -14,54 +13,11 @@
 namespace trifecta::cmd {
 namespace {
 
-struct RolePaths {
-  std::string_view role;
-  std::vector<std::string> paths;
-};
-
-std::vector<RolePaths> PathsByRole(const Fields& fields) {
-  const Result<JsonValue> setting = ParseJson(SettingOfFields(fields));
-  std::vector<RolePaths> all;
-  for (const std::string_view role : kRoles) {
-    std::vector<std::string> paths;
-    if (setting.ok()) paths = NamesInSetting((*setting)[role]);
-    if (role == "id" && paths.empty() && setting.ok()) paths = NamesInSetting((*setting)["text"]);
-    if (role == "exact") {
-      paths = fields.tags();
-      std::erase_if(paths, [&fields](const std::string& tag) { return !fields.IsExact(tag); });
-    }
-    for (std::string& path : paths) path = std::string(ColumnOfEntry(role, path));
-    if (role == "weight" && !fields.has_weight()) paths.clear();
-    if (role == "discard" && fields.discards_all()) paths.clear();
-    all.push_back({role, std::move(paths)});
-  }
-  return all;
-}
-
-std::string_view VisibilityOf(std::string_view column, const std::vector<RolePaths>& by_role,
-                              const Fields& fields) {
-  constexpr std::string_view kUnshown[] = {"order",  "exact",  "split",
-                                           "search", "hidden", "discard"};
-  if (AnyCovers(fields.discarded_paths(), column)) return "no";
-  bool is_shown = false, has_shown_part = false;
-  for (const auto& [role, paths] : by_role) {
-    if (std::ranges::count(kUnshown, role) > 0) continue;
-    is_shown |= AnyCovers(paths, column);
-    has_shown_part |= AnyOverlaps(paths, column);
-  }
-  const bool is_hidden = AnyCovers(fields.hidden, column);
-  if (has_shown_part && !is_hidden) {
-    const bool has_private_part =
-        AnyOverlaps(fields.hidden, column) || AnyOverlaps(fields.discarded_paths(), column);
-    return is_shown && !has_private_part ? "yes" : "partly";
-  }
-  const auto searches = [&](const std::string& path) {
-    return path == kEveryPath ? !is_hidden : AnyOverlaps({&path, 1}, column);
-  };
-  return std::ranges::any_of(fields.search, searches) ||
-                 std::ranges::any_of(fields.members[kDetailsMember], searches)
-             ? "searched"
-             : "no";
+std::string_view VisibilityOf(Exposure exposure) {
+  if (exposure == Exposure::kShown) return "yes";
+  return exposure == Exposure::kPartlyShown ? "partly"
+         : exposure == Exposure::kSearched  ? "searched"
+                                            : "no";
 }
 
 std::string Shortened(std::string_view text, size_t bytes) {
@@ -72,30 +28,17 @@ std::string Shortened(std::string_view text, size_t bytes) {
 
 }  // namespace
 
-std::string_view ColumnOfEntry(std::string_view role, std::string_view entry) {
-  if (role == kTagsMember.name || role == "exact") return FieldPath(kTagsMember, entry);
-  return entry.substr(role == "order" && entry.starts_with('-') ? 1 : 0);
-}
-
 RoleTable::RoleTable(std::vector<ColumnExample> columns, const Fields& fields) {
-  const std::vector<RolePaths> by_role = PathsByRole(fields);
-  for (const RolePaths& role : by_role) {
-    for (const std::string& path : role.paths) {
+  const ColumnRoles roles(SettingOfFields(fields));
+  for (const std::string_view role : kRoles) {
+    for (const std::string& path : roles.PathsOf(role)) {
       const auto is_it = [&path](const ColumnExample& one) { return IsSameName(one.name, path); };
       if (path != kEveryPath && std::ranges::none_of(columns, is_it)) columns.push_back({path, ""});
     }
   }
-  for (ColumnExample& column : columns) {
-    Row& row = rows_.emplace_back(Row{std::move(column), {}, {}});
-    const std::string& name = row.column.name;
-    for (const auto& [role, paths] : by_role) {
-      // "*" does not search what is hidden.
-      const bool is_skipped = role == "search" && AnyCovers(fields.hidden, name) &&
-                              paths == std::vector{std::string(kEveryPath)};
-      if (AnyCovers(paths, name) && !is_skipped) row.roles.emplace_back(role);
-    }
-    row.visible = VisibilityOf(name, by_role, fields);
-  }
+  for (const ColumnExample& column : columns)
+    rows_.push_back(
+        {column, roles.RolesOf(column.name), VisibilityOf(roles.ExposureOf(column.name))});
 }
 
 std::string RoleTable::Format() const {

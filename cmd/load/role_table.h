@@ -6,17 +6,10 @@
 #include <vector>
 
 #include "storage/json/json.h"
+#include "storage/record/column_roles.h"
 #include "storage/record/fields.h"
 
 namespace trifecta::cmd {
-
-// The members of the setting `fields` that name columns.
-inline constexpr std::string_view kRoles[] = {
-    "id",      "text",   "weight",   "order",   "aliases", "tags",  "exact",  "split",
-    "details", "search", "location", "numbers", "expires", "value", "hidden", "discard"};
-
-// The column that an entry of a role reads: "cc" for the tag "country=cc", or for the order "-cc".
-std::string_view ColumnOfEntry(std::string_view role, std::string_view entry);
 
 struct ColumnExample {
   std::string name, example;
@@ -35,7 +28,7 @@ class RoleTable {
  private:
   struct Row {
     ColumnExample column;
-    std::vector<std::string> roles;
+    std::vector<std::string_view> roles;
     std::string_view visible;  // "yes", "partly", "searched" or "no"
   };
 

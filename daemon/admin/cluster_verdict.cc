@@ -35,12 +35,12 @@ std::vector<std::string> AddressesIn(const ClusterSnapshot& cluster, std::string
 std::string_view WhatWorks(const ClusterSnapshot& cluster, const ClusterHealth& health) {
   if (std::min(health.partitions_without_reads, health.partitions_without_writes) ==
       cluster.ring->partitions.size()) {
-    return "no word can be read or written at quorum";
+    return "no data can be read or written at quorum";
   }
   // An update needs both quorums, and one of them is the majority that a takeover needs.
   if (!health.reads) {
-    return health.writes ? "some words cannot be read, incremented or updated"
-                         : "some words can be neither read nor written";
+    return health.writes ? "some data cannot be read, incremented or updated"
+                         : "some data can be neither read nor written";
   }
   if (!health.writes) {
     return health.partitions_without_writes < cluster.ring->partitions.size()
@@ -49,11 +49,11 @@ std::string_view WhatWorks(const ClusterSnapshot& cluster, const ClusterHealth& 
   }
   return cluster.ring->protocol < net::kUpdateProtocol
              ? "reads work, updates are refused, other writes work"
-             : "every word can be read and written";
+             : "all data can be read and written";
 }
 
 std::string StateSentence(const ClusterSnapshot& cluster, const ClusterHealth& health) {
-  if (health.healthy) return "healthy: every word can be read and written";
+  if (health.healthy) return "healthy: all data can be read and written";
   std::string text = "degraded";
   std::string_view separator = ": ";
   constexpr std::string_view kStates[] = {"down", kWithoutData, "refusing", "drained", "suspect"};

@@ -9,7 +9,7 @@
 namespace trifecta::daemon {
 
 struct ClusterVerdict {
-  std::string state;      // "healthy: every word can be read and written", or what is wrong
+  std::string state;      // "healthy: all data can be read and written", or what is wrong
   std::string next_step;  // what somebody has to do; "" when there is nothing to do
   std::string spare;      // what may fail from now on; "" when something does not work already
 };

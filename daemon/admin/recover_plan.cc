@@ -66,7 +66,7 @@ Status CheckRecover(const ClusterSnapshot& cluster) {
   }
   return NoRecovery(
       StrCat(votes.present, " of ", votes.all,
-             " nodes are responding, which is a majority, and every word can be read; use "
+             " nodes are responding, which is a majority, and all data can be read; use "
              "'trifecta cluster remove' to remove the others without losing data"));
 }
 

@@ -14,6 +14,7 @@
 #include "daemon/api/visitors/query_log.h"
 #include "storage/base/word.h"
 #include "storage/json/json.h"
+#include "storage/record/column_roles.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -54,6 +55,8 @@ struct RunningSearch : std::enable_shared_from_this<RunningSearch> {
           TRIFECTA_RETURN_IF_ERROR(LimitToKeyReach(scope, &request));
           note.SetScope(request, scope);
           request.SetScope(scope);
+          if (request.format.names_value && !scope.mapping().fields.empty())
+            request.format.value_name = ValueNameOf(*scope.mapping().Parse());
           return CompileSearch(request, scope);
         },
         options,

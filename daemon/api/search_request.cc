@@ -102,6 +102,12 @@ constexpr SearchParameter kSearchParameters[] = {
        to->format.explain = from.Query(name) == "true";
        return Status::Ok();
      }},
+    {{"value_name", kFlag,
+      "Name the column that is the whole value of each item, if there is one."},
+     [](auto& from, auto name, auto* to) {
+       to->format.names_value = from.Query(name) == "true";
+       return Status::Ok();
+     }},
     {{"log", R"({"type":"boolean","default":true})",
       "Whether the collection's query log may count this search."},
      [](auto& from, auto name, auto* to) {

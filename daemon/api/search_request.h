@@ -26,6 +26,8 @@ struct SearchFormat {
   bool weights = false, values = false, explain = false;
   bool paged = false;            // it says where the next page begins
   bool shows_boundaries = true;  // of the partitions that a partial search has skipped
+  bool names_value = false;
+  std::string value_name{};  // see Veil; set once the collection is known
 };
 
 // A request, checked as far as that is possible without the type of its collection.

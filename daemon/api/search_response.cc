@@ -294,6 +294,8 @@ Status WriteSearchResult(const SearchRequest& request, const SearchResult& resul
     AppendWords(page, shown, body);
   }
   body->push_back(']');
+  if (!format.value_name.empty())
+    AppendJsonString(&body->append(R"(,"value_name":)"), format.value_name);
   if (format.explain) AppendTiers(result, shown, body);
   if (format.weights && !result.hides_weights) {
     body->append(R"(,"weights":[)");

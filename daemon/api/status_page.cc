@@ -101,7 +101,7 @@ void StatusPage(const ApiContext& context, const net::Request& request, net::Res
                    {"cluster", Escaped(context.cluster)},
                    {"version", Escaped(context.version)},
                    {"style", std::string(kStatusPageStyle)},
-                   {"collection-page", std::string(kCollectionPageHtml)},
+                   {"views", std::string(kCollectionPageHtml)},
                    {"component-script", std::string(kSearchComponentScript)},
                    {"page-script", std::string(kStatusPageScript)}};
   const Status ready = context.readiness->Check();
@@ -123,7 +123,8 @@ void StatusPage(const ApiContext& context, const net::Request& request, net::Res
   response.headers = {
       {"Content-Security-Policy",
        StrCat("default-src 'none'; script-src 'nonce-", nonce, "'; style-src 'nonce-", nonce,
-              "'; connect-src 'self'; img-src data:; form-action 'self'; base-uri 'none'; "
+              "'; connect-src 'self'; img-src data: http: https:; form-action 'self'; base-uri "
+              "'none'; "
               "frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'")},
       {"X-Content-Type-Options", "nosniff"},
       {"Referrer-Policy", "no-referrer"},
@@ -142,6 +143,11 @@ void SearchComponentTypes(const ApiContext&, const net::Request&, net::Response&
   response.content_type = "text/plain; charset=utf-8";
 }
 
+void ConsoleManual(const ApiContext&, const net::Request&, net::Response& response) {
+  response.body = kConsoleManual;
+  response.content_type = "text/plain; charset=utf-8";
+}
+
 }  // namespace
 
 std::vector<ApiRoute> StatusPageRoutes() {
@@ -153,7 +159,9 @@ std::vector<ApiRoute> StatusPageRoutes() {
   ApiRoute types{"GET", "/trifecta-search.d.ts", SearchComponentTypes, {}};
   types.gated = false;
   types.any_host = true;
-  return {page, component, types};
+  ApiRoute manual{"GET", "/console.md", ConsoleManual, {}};
+  manual.gated = false;
+  return {page, component, types, manual};
 }
 
 }  // namespace trifecta::daemon

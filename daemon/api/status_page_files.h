@@ -11,6 +11,7 @@ extern const std::string_view kStatusPageHtml;  // with {{names}} where status_p
 extern const std::string_view kStatusPageStyle;
 extern const std::string_view kStatusPageScript;  // all modules as one
 extern const std::string_view kCollectionPageHtml;
+extern const std::string_view kConsoleManual;
 extern const std::string_view kSearchComponentScript;
 extern const std::string_view kSearchComponentTypes;
 

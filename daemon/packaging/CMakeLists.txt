@@ -23,6 +23,7 @@ install(CODE "
   file(INSTALL TYPE DIRECTORY FILES \"\" DESTINATION \"\${root}/etc/trifecta\")
   file(INSTALL FILES \"${CMAKE_CURRENT_SOURCE_DIR}/trifectad.service\"
        DESTINATION \"${unit_root}/lib/systemd/system\")")
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs DESTINATION share/doc/trifecta)
 install(FILES debian/copyright DESTINATION share/doc/trifecta)
 
 set(changelog ${CMAKE_CURRENT_BINARY_DIR}/changelog.gz)

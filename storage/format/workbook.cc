@@ -40,6 +40,7 @@ class SheetList final : public XmlParser {
 
   std::vector<ListedSheet> tried;    // the wanted sheet, or else the first visible ones
   std::string choices;               // see OpenedSheet
+  std::vector<std::string> names;    // likewise
   std::vector<std::string> untried;  // the quoted names of the first others
   size_t count = 0;
   bool is_stale = false;  // see SheetOptions
@@ -58,7 +59,7 @@ class SheetList final : public XmlParser {
     const bool is_visible = state.empty() || state == "visible";
     const ListedSheet sheet{std::string(Attribute("name")), std::string(Attribute("id"))};
     if (count <= kTriedSheetsMax)
-      StrAppend(&choices, count > 1 ? ", " : "", count, " '", sheet.name, "'");
+      StrAppend(&choices, count > 1 ? ", " : "", count, " '", names.emplace_back(sheet.name), "'");
     if (!wanted_.empty()) {
       // A name takes precedence over a number.
       if (IsSameName(sheet.name, wanted_) ||
@@ -142,6 +143,7 @@ class SheetReader {
           StrCat("the workbook has no sheet '", wanted, "'; it has: ", sheets.choices));
     }
     opened->choices = sheets.choices;
+    opened->names = sheets.names;
     options_.is_stale = sheets.is_stale;
     Relationships parts(main_part, &sheets.tried);
     TRIFECTA_RETURN_IF_ERROR(ParsePart(parts.part, &parts));

@@ -18,6 +18,7 @@ struct OpenedSheet {
   size_t other_sheets = 0;
   size_t skipped_sheets = 0;         // of the others: charts and empty sheets before this one
   std::string choices;               // "1 'Cover', 2 'Data'"
+  std::vector<std::string> names;    // of the sheets in `choices`
   bool has_formatting = false;       // that `as_shown` applies
   std::vector<bool> hidden_columns;  // it may be shorter than a row
 };

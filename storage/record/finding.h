@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <iterator>
 #include <string>
 #include <string_view>
 
@@ -32,8 +33,22 @@ struct Finding {
     kOneCoordinate,
     kPublicValue,  // an update would show `column` to visitors
     kUnpublished,  // the private `column` has `value`, such as "draft"
+    kOtherSheets,  // a workbook has several, and none was named
   };
 
+  // For the preview. DO NOT CHANGE the names.
+  std::string_view kind_name() const {
+    constexpr std::string_view kNames[] = {
+        "remark",           "loss",           "unreadable_member",
+        "oversized_record", "fractional_id",  "unread_array",
+        "unsplit_list",     "guess",          "invalid_weights",
+        "rival_weights",    "mass",           "no_update_id",
+        "no_unique_id",     "numbered_ids",   "renamed_exact_tag",
+        "absent_exact_tag", "one_coordinate", "public_value",
+        "unpublished",      "other_sheets"};
+    static_assert(std::size(kNames) == kOtherSheets + 1);
+    return kNames[kind];
+  }
   bool empty() const { return sentence.empty(); }
   bool is_loss() const { return kind == kLoss || kind == kUnreadableMember; }
 

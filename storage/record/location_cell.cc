@@ -100,7 +100,7 @@ MaybeLocation LocationOfArray(std::string_view field, std::string_view json, con
   if (parts.empty()) return std::optional<Location>();
   if (parts[0].starts_with('{')) {
     if (parts.size() > 1)
-      note({"an item has one location; further ones are skipped", Finding::kLoss});
+      note({"an item has one location; further ones are skipped", Finding::kLoss, "location"});
     return LocationOfObject(parts[0], note);
   }
   const bool is_geojson = field.ends_with("coordinates");

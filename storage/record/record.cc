@@ -253,7 +253,7 @@ class RecordConverter {
     if (parts.size() > 1) StrAppend(&problem, " and \"", parts[1].name, '"');
     StrAppend(&problem, " is invalid: ", read.status().message());
     if (!fields_.skips_bad_locations) return {StatusCode::kInvalidItem, std::move(problem)};
-    note_({problem + "; such locations are skipped", Finding::kLoss});
+    note_({problem + "; such locations are skipped", Finding::kLoss, kLocationMember.name});
     faults_.push_back({member.name, {StatusCode::kInvalidItem, problem}, true});
     return Status::Ok();
   }
@@ -281,11 +281,12 @@ class RecordConverter {
           same != numbers.end()) {
         same->span.Add(span);
       } else if (const Status valid = ValidateNumberName(name); !valid.ok()) {
-        note_({valid.message() + "; other numbers are skipped", Finding::kLoss});
+        note_(
+            {valid.message() + "; other numbers are skipped", Finding::kLoss, kNumbersMember.name});
       } else if (numbers.size() == kItemNumbersMax) {
         note_(
             {StrCat("an item has at most ", kItemNumbersMax, " numbers; further ones are skipped"),
-             Finding::kLoss});
+             Finding::kLoss, kNumbersMember.name});
       } else {
         numbers.push_back({name, span});
       }
@@ -351,7 +352,7 @@ class RecordConverter {
       note_({StrCat('"', kDetailsMember.name, "\" has at most ",
                     fields_.names_details ? kDetailsMember.bytes_max : kEarlyDetailsBytesMax,
                     " bytes; longer texts are cut"),
-             Finding::kLoss});
+             Finding::kLoss, kDetailsMember.name});
     }
     return Status::Ok();
   }
@@ -436,7 +437,7 @@ class RecordConverter {
       if (!fields_.IsExact(tag) && (is_named || !HasMappedName(tag))) continue;
       note_({StrCat("tags named '", NameOfTag(tag), "' in '", field.name,
                     "' are skipped, because another field gives that name"),
-             Finding::kLoss});
+             Finding::kLoss, kTagsMember.name});
       tag.clear();
     }
     std::erase(*tags, "");
@@ -463,7 +464,7 @@ class RecordConverter {
       if (prunes && (aliases->size() == kItemAliasesMax || bytes > kItemTextBytesMax)) {
         note_({StrCat("an item has at most ", kItemAliasesMax, " aliases and ", kItemTextBytesMax,
                       " bytes of text; further aliases are skipped"),
-               Finding::kLoss});
+               Finding::kLoss, kAliasesMember.name});
         break;
       }
       aliases->push_back(std::move(alias));

@@ -141,7 +141,7 @@ void SkipSurplusTags(size_t count_max, size_t bytes_max, const NoteSink& note,
   tags->resize(count);
   note({StrCat("an item has at most ", count_max, " tags, of ", kTagBytesMax, " bytes each and ",
                bytes_max, " together; further tags are skipped"),
-        Finding::kLoss});
+        Finding::kLoss, kTagsMember.name});
 }
 
 }  // namespace trifecta

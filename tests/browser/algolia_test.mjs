@@ -195,7 +195,7 @@ for (const version of Object.keys(clients)) {
     for (const [apiKey, index, parameters, expected] of [
       [key, 'private', {}, /^ApiError 403: .*key/],
       [key + 'x', 'products', {}, /^ApiError 40[13]: .*key/],
-      [key, 'products', { numericFilters: ['price<5'] }, /^ApiError 400: .*numeric/],
+      [key, 'products', { numericFilters: ['price<5'] }, /^ApiError 400: .*is not a number/],
       [key, 'products', { filters: 'sale OR NOT vendor:acme' }, /^ApiError 400: .*filters/],
     ]) {
       await open(version, null, apiKey);

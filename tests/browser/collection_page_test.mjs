@@ -71,16 +71,19 @@ const tabTo = selector => until('the focus on ' + selector, async () => {
   return browser.run('return document.activeElement.matches(arguments[0])', selector);
 });
 
-async function open(name, token = TEAM) {
+const view = name => browser.click('#to-' + name);
+
+async function open(name, token = TEAM, first = 'tuning') {
   await browser.visit(node + '/version');
   await browser.run('sessionStorage.clear()');
-  await browser.visit(`${node}/#collection=${name}`);
+  await browser.visit(`${node}/#collection=${name}&view=${first}`);
   await shows('[for=token]', 'Access token');
   await browser.type('#token', token + ENTER);
   await says('#collection-size', name ? new RegExp(`in ${name}$`) : /choose a collection/);
 }
 
 async function choose(query) {
+  await view('search');
   await browser.type('#search', ESCAPE + ESCAPE + query);
   await browser.becomes("document.querySelector('#search-results mark')?.innerText.toLowerCase()", query);
   await browser.click('#search-results mark');
@@ -94,7 +97,7 @@ async function save(list, control = 'save') {
 test('by keyboard alone: a miss is logged, gets a synonym and finds headsets, and a pinned one comes first', async () => {
   await create('shop');
   await create('payroll');
-  await open('');
+  await open('', TEAM, 'search');
   await says('#state', /limited to some collections/);
   await shows('#collections th', 'shop');
   await shows('#whole-cluster, #search');
@@ -103,15 +106,21 @@ test('by keyboard alone: a miss is logged, gets a synonym and finds headsets, an
   await tabTo('#collections a');
   await press(ENTER);
   await focusIs('search');
+  await tabTo('#to-tuning');
+  await press(ENTER);
   await tabTo('#log-name');
   await browser.screenshot('collection page, new');
   await press(ENTER);
   await says('#log-state', /^Logged in shop-queries/);
   await focusIs('queries-title');
 
+  await tabTo('#to-search');
+  await press(ENTER);
   await tabTo('#search');
   await press('earphones');
   await shows('.trifecta-message', 'No results');
+  await tabTo('#to-tuning');
+  await press(ENTER);
   await shows('#missed-queries li', '1 | earphones | no results | Add synonym');
   await tabTo(button('Add synonym for “earphones”'));
   await press(ENTER + 'headset' + TAB + ENTER);
@@ -128,6 +137,7 @@ test('by keyboard alone: a miss is logged, gets a synonym and finds headsets, an
   await press(TAB + ENTER);
   await shows('.trifecta-text', 'Studio Headset', 'Wireless Headset', 'Gaming Headset');
   await shows('[role=option]:has(.trifecta-pinned) .trifecta-text', 'Studio Headset');
+  await view('tuning');
   await says('#missed-queries', /^None yet/);
   await shows('#top-queries .link', 'earphones');
 });
@@ -192,7 +202,7 @@ test('unsaved edits survive another collection and a reload, and still know whic
   assert.equal(await asksBeforeLeaving(), false);
   await browser.type('#synonym-lines', 'sofa, couch');
   await store(name, 'synonyms', [['a', 'b']]);
-  await browser.visit(`${node}/#collection=${other}`);
+  await browser.visit(`${node}/#collection=${other}&view=tuning`);
   await linesAre('x, y');
   await shows('#unsaved li', 'The synonyms of shop-draft have unsaved changes.');
   assert.equal(await asksBeforeLeaving(), true);
@@ -271,6 +281,8 @@ test('items and words are blocked and unblocked, also in a long list', async () 
   await open(await create('shop-blocks'));
   await choose('leather');
   await browser.click('#block-chosen');
+  await says('#record-status', /^Blocked/);
+  await view('tuning');
   await shows('#block-list .main', 'Leather <b>Couch</b> id c/1?&');
   assert.deepEqual((await call('GET', 'shop-blocks/search?q=leather')).results, []);
   await browser.type('#block-list button', ENTER);
@@ -356,13 +368,16 @@ test('a full page passes the WCAG checks and fits a phone, light and dark', asyn
     };
     await store(name, 'synonyms', [['earphones', 'headset']]);
     await browser.pretend({ width, scheme });
-    await open(name, token);
+    await open(name, token, 'search');
     await browser.type('#search', 'earphones');
     await browser.click('#explain');
     await shows('[data-pinned] .reasons', ...Array(2).fill('A pin puts it here, whatever its score'));
     await press(DOWN);
     await check('explained');
     await press(ENTER);
+    await check('chosen');
+    await view('tuning');
+    await linesAre('earphones, headset');
     await browser.type('#synonym-lines', ', earbuds');
     await store(name, 'synonyms', [['earphones', 'headset'], ['sofa', 'couch']]);
     await press(TAB + ENTER);

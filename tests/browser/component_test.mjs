@@ -654,6 +654,16 @@ test('pinned results are marked, with a label only if the page gives one, and no
   }
 });
 
+test('an expanded box shows its results without the focus, and again after Escape has cleared it', async () => {
+  await open({ expanded: '', 'min-length': 0, limit: 2 });
+  await browser.shows('.trifecta-text', ['東京都', 'New York City']);
+  await browser.type('trifecta-search input', 'munich' + TAB);
+  await browser.shows('.trifecta-text', ['Munich']);
+  await browser.type('trifecta-search input', ESCAPE);
+  await browser.shows('.trifecta-text', ['東京都', 'New York City']);
+  assert.deepEqual(await browser.accessibilityFaults(), []);
+});
+
 test('the served declarations make tsc accept correct uses and reject mistakes', async () => {
   const cwd = await reactProject(`const box = document.querySelector('trifecta-search')!;
     box.source = async query => ({ items: [{ id: query, text: query }] });

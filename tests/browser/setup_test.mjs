@@ -1,6 +1,6 @@
 // Tests the way from a file to a search box on another site in Chromium, as a catalog's owner goes it.
 import assert from 'node:assert/strict';
-import { copyFileSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { createServer, request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { after, afterEach, before, test } from 'node:test';
@@ -10,7 +10,7 @@ const directory = mkdtempSync(tmpdir() + '/trifecta-setup-');
 const [ADMIN, TEAM, READER] = ['admin', 'team', 'reader'].map(name => name.padEnd(32, '0'));
 const CATALOG = 'sku,name,brand,cost,designer\nL1,Desk Lamp,Lux,31.41,Okafor\nL2,Floor Lamp,Acme,27.18,Lindqvist\nT1,Torch,Acme,16.18,Moreau\n';
 const FIELDS = { id: 'sku', text: 'name', details: ['brand'] };
-let browser, node, openNode, site, sitePage = '', proxy, onBulk;
+let browser, node, openNode, site, sitePage = '', proxy, onBulk = (from, onward) => from.pipe(onward), onPreview;
 
 const listen = server => new Promise(resolve => server.listen(0, '127.0.0.1', () => resolve(server)));
 const addressOf = server => 'http://127.0.0.1:' + server.address().port;
@@ -28,6 +28,7 @@ before(async () => {
       response => response.pipe(to.writeHead(response.statusCode, response.headers))).on('error', () => to.destroy());
     to.on('close', () => onward.destroy());
     if (from.url.includes('/bulk')) onBulk(from, onward);
+    else if (from.url.includes('/preview') && onPreview) onPreview(() => from.pipe(onward));
     else from.pipe(onward);
   }));
   browser = await Browser.open();
@@ -66,7 +67,7 @@ const says = (selector, pattern) => browser.becomes(
   `(text => ${pattern}.test(text) || text)(document.querySelector('${selector}')?.innerText)`, true);
 const isShown = selector => browser.becomes(`Boolean(document.querySelector(${JSON.stringify(selector)})?.checkVisibility())`, true);
 const role = (label, editor = 'import') => `#${editor}-editor [aria-label='${label}']`;
-const results = (...titles) => browser.shows('.results[aria-busy=false] strong', titles);
+const results = (...titles) => browser.shows('.results[aria-busy=false] .trifecta-text', titles);
 const press = keys => browser.call('POST', '/actions', { actions: [{ type: 'key', id: 'keyboard',
   actions: [...keys].flatMap(value => [{ type: 'keyDown', value }, { type: 'keyUp', value }]) }] });
 const tabTo = selector => until('the focus on ' + selector, async () => {
@@ -75,20 +76,28 @@ const tabTo = selector => until('the focus on ' + selector, async () => {
 });
 
 async function click(selector) {
-  await isShown(selector);
+  await isShown(`:is(${selector}):not(:disabled)`);
   await browser.run("document.querySelector(arguments[0]).scrollIntoView({ block: 'center' })", selector);
   await browser.click(selector);
 }
 
-async function open(name, token = TEAM, address = node) {
+async function open(name, token = TEAM, address = node, view = 'data') {
   await browser.visit(address + '/version');
   await browser.run("sessionStorage.setItem('token', arguments[0])", token);
-  await browser.visit(`${address}/${name && '#collection=' + name}`);
-  await isShown(name ? '#open-settings' : '#open-import');
+  await browser.visit(`${address}/#collection=${name}&view=${view}`);
+  await (name ? says('#collection-size', new RegExp(`in ${name}$`)) : isShown('#drop'));
+}
+
+const htmlForSite = () => until('the HTML', () => browser.run("return (html => html.checkVisibility() && html.value)(document.getElementById('site-html'))"));
+
+async function saveColumns(name, ...roles) {
+  await open(name, ADMIN);
+  for (const label of roles) await click(role(label, 'settings'));
+  await click('#settings-save');
+  await says('#settings-status', /Saved\. All items are up to date/);
 }
 
 async function offer(file, mode) {
-  if (await browser.run("return document.getElementById('import').hidden")) await click('#open-import');
   await browser.choose('#file', file);
   if (!mode) return;
   await click('#mode-' + mode);
@@ -102,31 +111,195 @@ async function searchOnSite(query, ...titles) {
   await browser.becomes("[...document.querySelectorAll('[role=option]')].map(one => one.innerText.match(/^\\w+( Lamp)?/)[0])", titles);
 }
 
-test('five clicks lead from an empty node to a search box on another origin, and three more search another column', async () => {
-  await open('', ADMIN);
-  await isShown('#drop');
-  await browser.choose('#file', saved('Lamps 2026.csv', CATALOG));  // the first click
-  await results('Desk Lamp', 'Floor Lamp', 'Torch');
-  await browser.shows('#import .privacy', ['Visitors see it', 'Visitors see it', 'Visitors see it', 'Private', 'Private']);
-  assert.equal((await call('GET', 'lamps-2026')).code, 'collection_not_found');
-  await click('#import-confirm');
-  await says('#import-status', /Loaded into lamps-2026: 3 items added\./);
-  await click('#open-site');
-  await click('#site-key');
-  await click('#site-copy');
-  await says('#site-status', /Copied/);
-  await says('#no-https', /lacks HTTPS.*only on this computer[^]*reverse_proxy/);
-  sitePage = await browser.run("return document.getElementById('site-html').value");
-  await searchOnSite('lmap', 'Desk Lamp', 'Floor Lamp');
-  assert.deepEqual(await textsOf('lamps-2026', 'moreau'), []);
+for (const count of [1, 3]) {
+  test(`four clicks lead from ${count} empty nodes to a search box on another origin`, async () => {
+    const addresses = [];
+    for (let n = 0; n < count; ++n) {
+      addresses.push(await startNode(`${directory}/${count}-${n}`, '--token-file', directory + '/token',
+        '--search-key-file', directory + '/secret', ...n ? ['--seeds', addresses[0]] : []));
+    }
+    await browser.visit(`http://${addresses.at(-1)}/`);
+    await isShown('#token');
+    await browser.type('#token', ADMIN + ENTER);
+    await isShown('#drop');
+    await browser.shows('#notes li, #search, #whole-cluster', []);
+    await browser.choose('#file', saved('Lamps 2026.csv', CATALOG));  // the first click
+    await results('Desk Lamp', 'Floor Lamp', 'Torch');
+    await browser.shows('#import .privacy', ['See it', 'See it', 'See it', 'Private', 'See it']);
+    await click('#import-confirm');
+    await says('#notice', /Loaded into lamps-2026: 3 items added\./);
+    await browser.shows('#hits .link', ['Torch', 'Desk Lamp', 'Floor Lamp']);
+    await click('#to-install');
+    await click('#site-copy');
+    await says('#site-status', /Copied/);
+    await browser.shows('#site-box .trifecta-text', ['Torch', 'Desk Lamp', 'Floor Lamp']);
+    sitePage = await htmlForSite();
+    await searchOnSite('lmap', 'Desk Lamp', 'Floor Lamp');
+  });
+}
 
-  await open('lamps-2026', ADMIN);
-  await click('#open-settings');
-  await click(role('Search: designer', 'settings'));
-  await click('#settings-save');
-  await says('#settings-status', /Saved\. All items are up to date/);
-  await searchOnSite('moreau', 'Torch');
-  assert.doesNotMatch(JSON.stringify(await call('GET', 'lamps-2026/search?q=')), /31\.41/);
+test('another column is searched after two clicks, and private ones stay private', async () => {
+  await create('shop-later');
+  assert.deepEqual(await textsOf('shop-later', 'moreau'), []);
+  await saveColumns('shop-later', 'Search: designer');
+  assert.deepEqual(await textsOf('shop-later', 'moreau'), ['Torch']);
+  assert.doesNotMatch(JSON.stringify(await call('GET', 'shop-later/search?q=')), /31\.41/);
+});
+
+test('copied HTML keeps working while other columns are shown and hidden, and so does that of release 0.5.0', async () => {
+  await open(await create('shop-copied', { ...FIELDS, value: ['cost'] }), ADMIN, node, 'install');
+  const html = await htmlForSite(), torchShows = async (page, ...details) => {
+    sitePage = page;
+    await searchOnSite('torch', 'Torch');
+    await browser.shows('.trifecta-detail', details);
+  };
+  assert.match(html, /detail="\{value\.cost\}"/);
+  await torchShows(html, '16.18');
+  await saveColumns('shop-copied', 'Show: designer');
+  await torchShows(html, '16.18');
+  await torchShows(html.replace('{value.cost}', '{value}'), '16.18');
+  await open('shop-copied', ADMIN, node, 'install');
+  const both = await htmlForSite();
+  await torchShows(both, '16.18 \u00b7 Moreau');
+  await saveColumns('shop-copied', 'Show: cost');
+  await torchShows(html);
+  await torchShows(both, 'Moreau');
+});
+
+test('the advice on HTTPS is that of the manual', async () => {
+  await open(await create('shop-https'), ADMIN, node, 'install');
+  await click('#no-https summary');
+  await says('#no-https', /lacks HTTPS.*only on this computer/);
+  const manual = readFileSync(new URL('../../docs/web/https.md', import.meta.url), 'utf8');
+  const [settings, caddyfile] = await browser.run("return ['proxy-settings', 'caddyfile'].map(id => document.getElementById(id).textContent)");
+  assert.ok(manual.includes(settings));
+  assert.ok(manual.includes(caddyfile.replace('search.example.org', 'localhost:8443').replace(/:\d+\n/, ':8000\n')));
+});
+
+test('the button that loads a file is disabled until the preview is there', async () => {
+  let release;
+  onPreview = pass => { release = pass; };
+  await open('', ADMIN, addressOf(proxy));
+  await offer(saved('slow.csv', CATALOG));
+  await until('the request', () => release);
+  await says('#import-status', /Reading the file/);
+  assert.equal(await browser.run("return document.getElementById('import-confirm').disabled"), true);
+  release();
+  await results('Desk Lamp', 'Floor Lamp', 'Torch');
+  // A click during a change of roles waits for that change.
+  await click(role('Filter: brand'));
+  await click(role('Show: cost'));
+  await click('#import-confirm');
+  onPreview = null;
+  release();
+  await says('#notice', /Loaded into slow/);
+  assert.match(JSON.stringify(await call('GET', 'slow/search?q=torch')), /16\.18/);
+});
+
+test('a finding has a control that settles it, and a choice that the node has made is no warning', async () => {
+  await open('', ADMIN);
+  await offer(saved('films.csv', 'sku,title,genre\n1,Up,"Drama, Comedy"\n2,Heat,Crime\n'));
+  await results('Up', 'Heat');
+  await browser.run(`const json = document.querySelector('#import .json');
+    json.value = '{"id":"sku","text":"title","tags":["genre"]}';
+    json.dispatchEvent(new Event('change'))`);
+  await browser.shows('#import .notes li', ["'Genre' is not split | Split at \u201c,\u201d"]);
+  await browser.shows('#import .notes .warning', []);
+  await click('#import .notes button');
+  await browser.shows('#import .notes li', []);
+  await click('#import-confirm');
+  await browser.shows('#facets bdi', ['Comedy', 'Crime', 'Drama']);
+
+  await open('', ADMIN);
+  await offer(saved('lampy.csv', Buffer.from('sku,name\n1,\xcd\xe0\xf1\xf2\xee\xeb\xfc\xed\xe0\xff \xeb\xe0\xec\xef\xe0\n2,\xd2\xee\xf0\xf8\xe5\xf0\n', 'latin1')));
+  await says('#import-anyway', /Read it as WINDOWS-1251/);
+  await click('#import-anyway');
+  await results('Настольная лампа', 'Торшер');
+});
+
+test('a sync keeps clicks and deletes what the file lacks, but asks before it deletes most items', async () => {
+  await open(await create('shop-sync'));
+  await call('POST', 'shop-sync/items', { id: 'L2', increment: 5 });
+  await offer(saved('two.csv', 'sku,name,brand\nL2,Floor Lamp,Acme\nL1,Desk Lamp,Lux\nK1,Kettle,Lux\n'), 'sync');
+  await click('#import-confirm');
+  await says('#notice', /1 item added, 2 rows replaced an item with the same id, 1 item deleted/);
+  assert.equal((await call('GET', 'shop-sync/items/L2')).weight, 5);
+  await offer(saved('one.csv', 'sku,name,brand\nK1,Kettle,Lux\n'), 'sync');
+  await click('#import-confirm');
+  await says('#import-status', /the 2 items that the file lacks stayed, because that is more than half/);
+  assert.deepEqual(await textsOf('shop-sync'), ['Desk Lamp', 'Floor Lamp', 'Kettle']);
+  await click('#import-anyway');
+  await says('#notice', /2 items deleted/);
+  assert.deepEqual(await textsOf('shop-sync'), ['Kettle']);
+});
+
+const NUMBERED = 'sku,name,brand,price,photo\n' + Array.from({ length: 30 }, (_, n) =>
+  `${100 + n},Lamp ${100 + n},${['Acme', 'Lux', 'Volt'][n % 3]},${n + 1},"data:image/svg+xml,<svg xmlns='http://www.w3.org/2000/svg' style='background:hsl(${12 * n} 50% 60%)'/>"\n`).join('');
+const NUMBERED_FIELDS = { id: 'sku', text: 'name', tags: ['brand'], numbers: ['price'], value: ['photo', 'price'] };
+async function createNumbered(name) {
+  await call('PUT', name, { type: 'items', ranking: 'relevance', fields: NUMBERED_FIELDS });
+  assert.equal((await call('POST', name + '/bulk?records=true', NUMBERED)).added, 30);
+  return name;
+}
+const lamps = (...numbers) => numbers.map(n => 'Lamp ' + n);
+const from = (first, count) => Array.from({ length: count }, (_, n) => first + n);
+
+test('the page of results has pictures, the total, facets, ranges, a sort, pages and explanations', async () => {
+  await open(await createNumbered('shop-results'), TEAM, node, 'search');
+  await says('#total', /^30 results$/);
+  await browser.becomes("[...document.querySelectorAll('#hits img')].filter(one => one.naturalWidth).length", 12);
+  await click('#result-pages .next');
+  await browser.shows('#hits .link', lamps(...from(112, 12)));
+  await click('[data-key="brand=Lux"]');
+  await says('#total', /^10 results$/);
+  await browser.shows('#facets label', ['Acme | 10', 'Lux | 10', 'Volt | 10']);
+  await browser.type('[aria-label="price to"]', '9' + ENTER);
+  await browser.type('#sort', 'price, h');
+  await browser.shows('#hits .link', lamps(107, 104, 101));
+  await browser.type('#search', '104' + TAB);
+  await browser.shows('#hits mark', ['104']);
+  await browser.type('[aria-label="price from"]', 'x' + ENTER);
+  await says('#total', /Cannot show the results: range/);
+  await open('shop-results', TEAM, node, 'search');
+  await browser.type('#search', 'lmap 104');
+  await browser.shows('#search-results .trifecta-detail', ['5']);
+  await click('#explain');
+  await says('#hits .reasons', /lmap.*typo/);
+});
+
+test('the items are listed in pages, one shows its record, and the collection is dropped once its name is typed', async () => {
+  await open(await createNumbered('shop-data'));
+  await browser.shows('#item-rows th', lamps(...from(100, 10)));
+  await click('#item-pages .next');
+  await browser.shows('#item-rows th', lamps(...from(110, 10)));
+  await browser.type('#item-filter', '129');
+  await browser.shows('#item-rows tr', ['Lamp 129 | 129 | brand=Volt | 0']);
+  await click('#item-rows button');
+  await says('#chosen dd:last-child', /"brand": "Volt"/);
+  await click('#drop-collection summary');
+  await browser.type('#drop-name', 'shop' + ENTER);
+  await says('#drop-status', /Nothing was dropped/);
+  await browser.type('#drop-name', '-data' + ENTER);
+  await says('#notice', /^Dropped shop-data/);
+  assert.equal((await call('GET', 'shop-data')).code, 'collection_not_found');
+});
+
+test('each view has an address, Back returns to the last one, and a view sends few requests', async () => {
+  await open(await createNumbered('shop-views'), ADMIN, node, '');
+  const shownViews = () => browser.run("return [...document.querySelectorAll('.view')].filter(one => one.checkVisibility()).map(one => one.id)");
+  assert.deepEqual(await shownViews(), ['view-search']);
+  for (const [view, part] of [['data', '#settings .columns'], ['tuning', '#synonym-lines'], ['install', '#site-html'], ['cluster', '#rows svg']]) {
+    await browser.run('performance.clearResourceTimings()');
+    await click('#to-' + view);
+    await isShown(part);
+    assert.ok(await browser.run("return performance.getEntriesByType('resource').length") <= 10, view);
+    await browser.call('POST', '/refresh', {});
+    await isShown(part);
+    assert.deepEqual([await shownViews(), await browser.run('return location.hash')], [['view-' + view], '#collection=shop-views&view=' + view]);
+  }
+  await browser.call('POST', '/back', {});
+  await isShown('#site-html');
+  assert.match(await (await fetch(await browser.run("return document.querySelector('footer a').href"))).text(), /^# The console/);
 });
 
 test('by keyboard and with a team\'s token, a changed role shows in the preview and outlasts another name', async () => {
@@ -146,7 +319,7 @@ test('by keyboard and with a team\'s token, a changed role shows in the preview 
   await says('#import-status', /^$/);
   await tabTo('#import-confirm');
   await press(ENTER);
-  await says('#import-status', /Loaded into shop-keys/);
+  await says('#notice', /Loaded into shop-keys/);
   assert.deepEqual(await textsOf('shop-keys', 'torch'), ['Torch Acme']);
 });
 
@@ -157,16 +330,15 @@ test('a dropped file is previewed, and a role that cannot change says why', asyn
     document.body.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }))`);
   await results('Kettle');
   await click(role('Show: title'));
-  await browser.shows('.obstacle', ['Visitors always see titles, ids and other names.']);
+  await browser.shows('.obstacle', ['Show of title cannot change: visitors always see titles, ids and aliases.']);
 });
 
 test('hiding a searched column leaves the other searched ones visible', async () => {
   await open('', ADMIN);
   await offer(saved('hide.csv', CATALOG));
-  await click(role('Search: designer'));
   await click(role('Show: designer'));
   await browser.shows('#import .privacy',
-    ['Visitors see it', 'Visitors see it', 'Visitors see it', 'Private', 'Not shown, but visitors can guess it']);
+    ['See it', 'See it', 'See it', 'Private', 'Can guess it']);
 });
 
 test('rows are added to a collection, and the rejected ones are listed by line and cause', async () => {
@@ -186,7 +358,7 @@ test('a file with only some columns cannot be added, but merged', async () => {
   await says('#import-status', /nothing was sent/i);
   await offer(directory + '/brands.csv', 'merge');
   await click('#import-confirm');
-  await says('#import-status', /1 item changed, 1 row had an unknown id/);
+  await says('#notice', /1 item changed, 1 row had an unknown id/);
   assert.deepEqual(await textsOf('shop-merge', 'volt'), ['Torch']);
 });
 
@@ -210,7 +382,7 @@ test('a replacement that is cancelled, or whose connection breaks, leaves the it
   await offer(saved('large.csv', 'sku,name,brand,notes\n' + rows.join('')), 'replace');
   await says('#import .results', /Novelty 0/);
   await click(role('Filter: brand'));
-  await says('#import .results', /brand=Lux/);
+  await isShown('#import .results[aria-busy=false]');
   onBulk = (from, onward) => from.on('data', bytes => onward.write(bytes) && from.socket.bytesRead < 3e6 || from.pause());
   await click('#import-confirm');
   await browser.becomes("(bar => bar.checkVisibility() && bar.value > 0 && bar.value < 1)(document.getElementById('import-progress'))", true);
@@ -228,7 +400,7 @@ test('a workbook is read, and one past the limit is refused unsent, with a comma
   copyFileSync(new URL('../fuzz/seeds/import_workbook_fuzz/workbook', import.meta.url), workbook);
   await open('', ADMIN);
   await offer(workbook);
-  await isShown('#import .results li');
+  await isShown('#import .results [role=option]');
   truncateSync(workbook, (32 << 20) + 1);
   await browser.run('performance.clearResourceTimings()');
   await offer(workbook);
@@ -237,39 +409,39 @@ test('a workbook is read, and one past the limit is refused unsent, with a comma
 });
 
 test('settings are saved, but not over the columns that someone else has changed, nor by a reader', async () => {
-  await open(await create('shop-settings'));
-  await click('#open-settings');
+  await open(await create('shop-settings'), TEAM, node, 'tuning');
   await click('#clicks');
   await browser.type('#language', 'Russian');
   await browser.type('#tolerance', 'Fill');
-  await click('#settings-save');
-  await says('#settings-status', /^Saved\.$/);
+  await says('#options-status', /^Saved\.$/);
   const { clicks, language, tolerance = 'wide', fields } = await call('GET', 'shop-settings');
   assert.deepEqual({ clicks, language, tolerance, fields }, { clicks: true, language: 'ru', tolerance: 'wide', fields: FIELDS });
+  await click('#to-data');
+  await results('Desk Lamp', 'Floor Lamp', 'Torch');
   await call('PATCH', 'shop-settings', { fields: { ...FIELDS, hidden: ['cost'] } });
   await click(role('Filter: brand', 'settings'));
   await click('#settings-save');
   await says('#settings-status', /someone else has changed/);
   assert.deepEqual((await call('GET', 'shop-settings')).fields.hidden, ['cost']);
   await open('shop-settings', READER);
-  await click('#open-settings');
   await says('#settings-status', /Change token/);
 });
 
 test('cells, headers and file names stay text, also in the HTML for a site', async () => {
   const markup = '"><img src=x onerror=alert(1)>', cell = `"${markup.replaceAll('"', '""')}"`;
   await open('', ADMIN);
-  await offer(saved('<img src=x onerror=alert(1)>.csv', `sku,name,zone,${cell}\nL1,${cell},1,${cell}\nL2,Torch,2,Red\n`));
+  await offer(saved('<img src=x onerror=alert(1)>.csv', `sku,name,zone,${cell}\nL1,${cell},1,${cell.replace('1', '2')}\nL2,Torch,2,Red\n`));
   await results(markup, 'Torch');
-  await click('#import .columns > li:last-child label:last-of-type input');
+  await click('#import .rows > tr:last-child [value=value]');
   await click(role('Show: zone'));
   await says('#import .results[aria-busy=false]', /Red/);
   await click('#import-confirm');
-  await click('#open-site');
-  await click('#site-key');
-  await isShown('#site-html');
+  await browser.shows('#hits .link', ['Torch', markup]);
+  await click('#to-data');
+  await results(markup, 'Torch');
+  await click('#to-install');
+  sitePage = await htmlForSite();
   assert.equal(await browser.run('return document.images.length'), 0);
-  sitePage = await browser.run("return document.getElementById('site-html').value");
   await searchOnSite('torch', 'Torch');
   assert.deepEqual(await browser.run("return [document.images.length, document.querySelector('trifecta-search').getAttribute('detail')]"),
     [0, `{value.${markup}} \u00b7 {value.zone}`]);
@@ -280,8 +452,9 @@ test('a node without a secret says how to get one', async () => {
   await offer(saved('open.csv', CATALOG));
   await results('Desk Lamp', 'Floor Lamp', 'Torch');
   await click('#import-confirm');
-  await click('#open-site');
-  await click('#site-key');
+  await says('#notice', /Loaded/);
+  await click('#to-install');
+  await isShown('#no-secret');
   await says('#no-secret', /openssl rand[^]*search_key_file = /);
 });
 
@@ -298,25 +471,24 @@ test('another site can neither upload nor sign keys', async () => {
   assert.equal((await (await fetch(openNode + '/api/v1/collections/own')).json()).count, 0);
 });
 
-test('each panel is accessible and fits the window, in both color schemes and on a phone', async () => {
-  await create('shop-look');
+test('each view is accessible and fits the window, in both color schemes and on a phone', async () => {
+  await createNumbered('shop-look');
   for (const [width, scheme] of [[1200, 'light'], [1200, 'dark'], [360, 'light']]) {
-    const look = async panel => {
-      await browser.screenshot(`setup-${panel}-${width}-${scheme}`, { x: 0, y: 0, width, height: width < 500 ? 1900 : 1200, scale: 1 });
-      assert.deepEqual(await browser.accessibilityFaults(), []);
-      assert.ok(await browser.run('return document.documentElement.scrollWidth <= innerWidth'));
+    const look = async view => {
+      await browser.screenshot(`console-${view}-${width}-${scheme}`,
+        { x: 0, y: 0, width, height: await browser.run('return document.documentElement.scrollHeight'), scale: 1 });
+      assert.deepEqual(await browser.accessibilityFaults(), [], view);
+      assert.ok(await browser.run('return document.documentElement.scrollWidth <= innerWidth'), view);
     };
     await browser.pretend({ width, scheme });
-    await open('shop-look');
+    await open('shop-look', ADMIN);
+    for (const [view, part] of [['search', '#hits img'], ['tuning', '#options'], ['install', '#site-html'], ['cluster', '#rows svg'],
+      ['data', '#settings .results [role=option]']]) {
+      await click('#to-' + view);
+      await isShown(part);
+      await look(view);
+    }
     await offer(saved('look.csv', CATALOG), 'replace');
     await look('import');
-    await click('#import-close');
-    await click('#open-settings');
-    await results('Desk Lamp', 'Floor Lamp', 'Torch');
-    await look('settings');
-    await click('#open-site');
-    await click('#site-key');
-    await isShown('#site-html');
-    await look('site');
   }
 });

@@ -53,12 +53,12 @@ test('collections are listed in pages with type, size and settings, and a name o
     ...rowsOf(tenants.slice(0, 6))];
   await browser.visit(node);
   await browser.shows('#collections tr', first);
-  await browser.click('#catalog-next');
+  await browser.click('#catalog-pages .next');
   await browser.shows('#collections tr', rowsOf([...tenants.slice(6), longName]));
   await browser.shows('[aria-disabled=true]', ['Next']);
-  await browser.click('#catalog-previous');
+  await browser.click('#catalog-pages .previous');
   await browser.shows('#collections tr', first);
-  await browser.click('[href$=phrases]');
+  await browser.click('#collections [href$=phrases]');
   await browser.shows('#collection-size', ['2 words in phrases']);
   await browser.becomes('document.activeElement.id', 'search');
 });
@@ -72,7 +72,7 @@ test('under relevance, the exact name, the cost and the score account for the or
     `Cordless <b>Grill</b> | Cost 1: “drill” → Grill (typo +1) | A weak match | Score 57,664: (weight 900 + 1) × 4 phrase ${whole}`);
   await browser.shows('.trifecta-message', ['Sorted by exact name, lower cost, higher score, shorter text, then id']);
   await browser.click('#explain');
-  await browser.shows('.trifecta-detail', ['1', '5', '20', '900']);
+  await lists('Drill', 'Drill Bits', 'Cordless Drill', 'Cordless <b>Grill</b>');
 
   await explain('queries', 'drill');
   await lists(`Cordless Drill | ${found} | Score: decayed weight of about 20 × 4 phrase ${whole}`);
@@ -92,13 +92,15 @@ test('the explanations and the list pass the WCAG checks and fit a phone', async
   for (const [width, scheme] of [[1100, 'light'], [360, 'dark']]) {
     await browser.pretend({ width, scheme });
     await explain('products', 'drill cordless');
-    await browser.becomes("document.querySelectorAll('.reasons').length", 4);
+    await browser.becomes("document.querySelectorAll('#search-results .reasons').length", 4);
     await browser.type('#search', DOWN);
     assert.deepEqual(await browser.accessibilityFaults(), []);
     await browser.screenshot(`status page, explained, ${width}`);
-    await browser.run("document.getElementById('catalog-next').focus()");
+    await browser.click('h1 a');
+    await browser.shows('#catalog-pages .next', ['Next']);
+    await browser.run("document.querySelector('#catalog-pages .next').focus()");
     await browser.screenshot(`status page, list of collections, ${width}`);
-    await browser.click('#catalog-next');
+    await browser.click('#catalog-pages .next');
     await browser.shows('#collections tr:last-child th', [longName]);
     assert.ok(await browser.run('return document.documentElement.scrollWidth <= innerWidth'));
   }
@@ -109,7 +111,7 @@ test('choosing a result shows its other members until the text is edited', async
   await create('shirts', { type: 'items', ranking: 'relevance' },
     [{ text: 'Shirt', aliases: ['Tee'], tags: ['size=M', '<b>'], details: 'Acme TS-100', value: { price: 9 } }]);
   await explain('shirts', 'acme');
-  await browser.shows('.reasons > :first-child', ['Cost 0.125: “acme” → Acme (word in details)']);
+  await browser.shows('#search-results .reasons > :first-child', ['Cost 0.125: “acme” → Acme (word in details)']);
   await browser.type('#search', DOWN + ENTER);
   await browser.shows('#chosen dd', ['Shirt', '0', 'size=M · <b>', 'Tee', 'Acme TS-100', '{ |   "price": 9 | }']);
   assert.deepEqual(await browser.accessibilityFaults(), []);

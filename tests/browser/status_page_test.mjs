@@ -89,11 +89,13 @@ async function open(url = page) {
   await isWhole();
 }
 
+const showCluster = () => browser.click('#to-cluster');
+
 // For people: how the page looks now.
 const keepPicture = name => browser.screenshot('status page, ' + name);
 
 test('the page says of the whole cluster what cluster-status says', async () => {
-  await open();
+  await open(page + '#view=cluster');
   const cluster = JSON.parse(trifecta(nodes[1], 'cluster-status', '--json'));
   assert.equal((await textOf('#state')).toLowerCase(), cluster.verdict);
   assert.equal(await textOf('#fact-words'), cluster.words.toLocaleString('en'));
@@ -134,6 +136,8 @@ test('case and a typing error do not matter', async () => {
 test('the range that has the words is pointed out, and each can be reached by keyboard', async () => {
   await open();
   await browser.type('#search', 'web server');
+  await says('#found', /words/);
+  await showCluster();
   const owners = trifecta(nodes[0], 'cluster', 'owners', 'web server').trim().split('\t')[1].split(' ');
   await until('the range', async () => (await textOf('#range')).startsWith('Partition '));
   for (const owner of owners) assert.ok((await textOf('#range')).includes(owner));
@@ -170,13 +174,13 @@ test('a collection is found by a prefix of its name, and shows its size and only
   await says('#found', /^[\d,]{3,} words$/);
 });
 
-test('items are found by any word, with their tags, and a chosen one shows its id and partition', async () => {
+test('items are found by any word, as visitors see them, and a chosen one shows its id and partition', async () => {
   await open(page + '#collection=places');
   await says('#collection-size', /^3 items in places$/);
   await says('[for=search]', /^Items that match$/);
   await browser.type('#search', 'yrok');
   await lists('#search', ['New York City', 'York']);
-  assert.deepEqual(await textsOf('.trifecta-detail'), ['country=US \u00b7 8,175,133', 'country=GB']);
+  assert.deepEqual(await textsOf('.trifecta-detail'), []);
   await browser.type('#search', DOWN);
   assert.deepEqual(await browser.accessibilityFaults(), []);
   await keepPicture('items');
@@ -251,9 +255,10 @@ test('a map that cannot be drawn leaves the verdict, and one with boundaries bet
   try {
     for (const ring of [{ status: 503, detail: 'busy' }, ringOf('unheard of')]) {
       pretended = { '/api/v1/ring': ring };
-      await browser.visit(`http://127.0.0.1:${proxy.address().port}/some/path/`);
+      await browser.visit('about:blank');
+      await browser.visit(`http://127.0.0.1:${proxy.address().port}/some/path/#view=cluster`);
       await says('#map-error', /^Cannot draw the partition map: /);
-      assert.match(await textOf('#state'), /every word can be read and written/);
+      assert.match(await textOf('#state'), /all data can be read and written/);
     }
     pretended = { '/api/v1/ring': ringOf('[products ]', '[products]]', '[products_suggestions] a] b', '[synonyms] x') };
     await says('#ranges', /^5 partitions/);
@@ -278,7 +283,7 @@ test('during an upgrade it says why collections are unavailable, and searches th
       await browser.becomes("document.getElementById('catalog-error').textContent", shown);
       await browser.type('#search', 'web server');
       await until('web server', async () => (await textsOf('#search-results [role=option]'))[0]?.startsWith('web server'));
-      await says('#state', /every word can be read and written/);
+      await says('#state', /all data can be read and written/);
     }
   } finally {
     pretended = null;
@@ -289,8 +294,8 @@ test('during an upgrade it says why collections are unavailable, and searches th
 test('it works under any path of a proxy', async () => {
   for (const path of ['/some/path/', '/some/path']) {
     await open(`http://127.0.0.1:${proxy.address().port}${path}`);
-    await says('#state', /every word can be read and written/);
-    assert.equal(await browser.run(`return fetch(document.querySelector('footer a').href)
+    await says('#state', /all data can be read and written/);
+    assert.equal(await browser.run(`return fetch(document.getElementById('document').href)
                                       .then(answer => answer.status)`), 200);
   }
 });
@@ -309,7 +314,7 @@ test('a cluster of 300 nodes and 8,192 ranges is folded, those that are down fir
     owners: [n, n + 1, n + 2].map(owner => address(owner % 300)) }));
   pretended = { '/api/v1/cluster': cluster, '/api/v1/ring': { ring_epoch: 1e9, partitions } };
   try {
-    await open(`http://127.0.0.1:${port}/some/path/`);
+    await open(`http://127.0.0.1:${port}/some/path/#view=cluster`);
     let rows = await textsOf('#rows tr');
     assert.equal(rows.length, 12);
     assert.ok(rows.some(row => row.includes(address(250)) && row.includes('down')));
@@ -333,7 +338,7 @@ test('what is under way is shown, with the time that is left', async () => {
   cluster.notes = [detail];
   pretended = { '/api/v1/cluster': cluster };
   try {
-    await open(`http://127.0.0.1:${proxy.address().port}/some/path/`);
+    await open(`http://127.0.0.1:${proxy.address().port}/some/path/#view=cluster`);
     await says('#under-way', /about 2 min left/);
     assert.equal(await textOf('#notes'), '', 'it is said once');
     assert.equal(await browser.run("return document.getElementById('moved').value"), 0.75);
@@ -349,7 +354,7 @@ test('without JavaScript it shows the verdict and the nodes', async () => {
     const { root } = await browser.command('DOM.getDocument', {});
     const { nodeId } = await browser.command('DOM.querySelector', { nodeId: root.nodeId, selector: 'main' });
     const { outerHTML } = await browser.command('DOM.getOuterHTML', { nodeId });
-    assert.match(outerHTML, /id="state"[^>]*>healthy: every word can be read and written</);
+    assert.match(outerHTML, /id="state"[^>]*>healthy: all data can be read and written</);
     for (const node of nodes) assert.ok(outerHTML.includes(`>${node}</th>`));
     await keepPicture('without JavaScript');
   } finally {
@@ -367,20 +372,21 @@ test('it asks for the token where one is set, and keeps it out of every address'
   await browser.type('#token', 'wrong' + ENTER);
   await says('#notes', /rejected the token/);
   await browser.type('#token', 's3cret-of-the-cluster' + ENTER);
-  await says('#state', /every word can be read and written/);
+  await says('#state', /all data can be read and written/);
   await isWhole();
   await load(node, 'private', ['plan'], { Authorization: 'Bearer s3cret-of-the-cluster' });
   await browser.type('#collection', 'p');
   await lists('#collection', ['private']);
   await browser.type('#collection', DOWN + ENTER);
   await says('#collection-size', /^1 word in private$/);
+  await browser.click('#to-search');
   await browser.type('#search', 'p');
   await lists('#search', ['plan']);
   const addresses = await browser.run(`return [location.href,
     ...performance.getEntriesByType('resource').map(entry => entry.name)]`);
   assert.ok(addresses.length > 1 && addresses.every(address => !address.includes('s3cret')));
   await browser.call('POST', '/refresh', {});
-  await says('#state', /every word can be read and written/);
+  await says('#state', /all data can be read and written/);
   await isWhole();
   await browser.click('#document');
   await until('the document', () => browser.run("return location.protocol === 'blob:'"));
@@ -391,7 +397,7 @@ async function looksRight(name) {
   for (const scheme of ['light', 'dark']) {
     for (const width of [360, 800, 1400]) {
       await browser.pretend({ width, scheme });
-      await open();
+      await open(page + '#view=cluster');
       assert.deepEqual(await browser.accessibilityFaults(), [], `${width} pixels, ${scheme}`);
       assert.ok(await browser.run('return document.documentElement.scrollWidth <= innerWidth'),
         `nothing is wider than ${width} pixels`);
@@ -403,9 +409,9 @@ async function looksRight(name) {
 test('it can be read by everybody, at any width, light and dark', () => looksRight('healthy'));
 
 test('a node dies, and the page says so by itself', async () => {
-  await open();
+  await open(page + '#view=cluster');
   signal(nodes[4], 'SIGKILL');
-  await says('#state', /1 of 5 nodes down; every word can be read and written/);
+  await says('#state', /1 of 5 nodes down; all data can be read and written/);
   await says('#next', new RegExp(`start trifectad on ${nodes[4]}`));
   const row = (await textsOf('#rows tr')).find(text => text.includes(nodes[4]));
   assert.match(row, /\bdown\b/);
@@ -420,7 +426,7 @@ test('the node that the page asks hangs, comes back, and dies', async () => {
   signal(nodes[0], 'SIGSTOP');
   await says('#state', /is not responding/);
   signal(nodes[0], 'SIGCONT');
-  await says('#state', /every word can be read and written/);
+  await says('#state', /all data can be read and written/);
   signal(nodes[0], 'SIGKILL');
   await says('#state', /is not responding/);
   await says('#next', new RegExp(`another node: .*${nodes[1]}`));

@@ -13,7 +13,7 @@ using test::CannedServer;
 
 constexpr const char* kHealthy =
     R"({"cluster":"words","health":"healthy",)"
-    R"("verdict":"healthy: every word can be read and written","next_step":null,)"
+    R"("verdict":"healthy: all data can be read and written","next_step":null,)"
     R"("may_fail":{"detail":"tolerates no node failure"},)"
     R"("replication_factor":3,"read_quorum":1,"write_quorum":1,"ring_epoch":1,"words":12406113,)"
     R"("notes":["1 node for replication_factor 3"],"nodes":[{"id":"46a7c62a-ca8e","address":)"
@@ -55,7 +55,7 @@ TEST_CASE("cluster-status shows the nodes, and a verdict") {
         "replication 3, read quorum 1, write quorum 1, ring epoch 1, 12,406,113 entries\n"
         "tolerates no node failure\n"
         "note: 1 node for replication_factor 3\n"
-        "healthy: every word can be read and written\n");
+        "healthy: all data can be read and written\n");
   CHECK(RunAt(server, {"cluster", "status"}).output == result.output);
   CHECK(RunAt(server, {"cluster-status", "--json"}).output == std::string(kHealthy) + "\n");
 }

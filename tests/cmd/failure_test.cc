@@ -2,6 +2,7 @@
 // signals.
 #include <future>
 
+#include "cmd/cli/foreign_names.h"
 #include "cmd/cli/grammar.h"
 #include "net/client/client.h"
 #include "storage/json/json.h"

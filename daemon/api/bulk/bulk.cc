@@ -9,6 +9,7 @@
 #include "daemon/api/bulk/bulk_reader.h"
 #include "daemon/api/bulk/bulk_writer.h"
 #include "daemon/api/bulk/trial_fields.h"
+#include "daemon/api/bulk/unlisted_items.h"
 #include "daemon/api/bulk/upload_reader.h"
 #include "daemon/api/collection_request.h"
 #include "daemon/api/entry_pages.h"
@@ -34,6 +35,7 @@ struct BulkCall : WriteCall {
   CallOptions options;  // the deadline is that of the whole request
   CollectionRef collection;
   std::string_view fields{};  // in place of the collection's
+  enum Sync : uint8_t { kNoSync, kGuardedSync, kForcedSync } sync = kNoSync;
 };
 
 Result<BulkCall> ParseCall(const Request& request) {
@@ -63,6 +65,11 @@ Result<BulkCall> ParseCall(const Request& request) {
   if (!call.fields.empty() &&
       !(call.records && collection->generation && call.operation == WriteCall::kAdd))
     return InvalidArgument("fields requires records=true, op=add and a generation");
+  const Result<size_t> sync = ChoiceParameter(request, "sync", {"false", "true", "force"});
+  if (!sync.ok()) return sync.status();
+  call.sync = static_cast<BulkCall::Sync>(*sync);
+  if (call.sync != BulkCall::kNoSync && !(call.records && call.operation == WriteCall::kAdd))
+    return InvalidArgument("sync requires records=true and op=add");
   call.existing |= call.records && call.operation == WriteCall::kPatch;
   call.raw_weights = *raw == 1;
   // Whether a patch is valid shows only when it is applied.
@@ -103,7 +110,9 @@ class Bulk {
         request_(request),
         upload_(context, request),
         writer_(context.coordinator, context.bulk_window, context.clock, call.collection, call,
-                call.options, context.request_timeout) {}
+                call.options, context.request_timeout) {
+    if (call.sync != BulkCall::kNoSync) unlisted_.emplace(context, request, call.options);
+  }
 
   Response Run() {
     if (const Status usable = writer_.Begin(); !usable.ok()) return net::ResponseFor(usable);
@@ -152,6 +161,7 @@ class Bulk {
     }
     if (more.ok()) AdviseOnCurl();
     if (more.ok() && failure_.ok()) failure_ = Finish();
+    if (more.ok() && failure_.ok() && unlisted_ && !stopped_) failure_ = DeleteUnlisted();
     (void)writer_.Wait();  // so that the totals are final
     TakeRejectedPatches();
     writer_.AddTotalsTo(context_.metrics);
@@ -299,7 +309,7 @@ class Bulk {
       TRIFECTA_RETURN_IF_ERROR(upload_.Open(std::move(bytes), type_ != BodyType::kNdjson));
       if (type_ == BodyType::kFile)
         reader_.reserve = [this](size_t more) { return request_.Reserve(more); };
-      if (!upload_.note().empty()) reader_.Note(upload_.note());
+      if (!upload_.note().empty()) reader_.Note({upload_.note()});
     } else if (type_ == BodyType::kTable) {
       table_.emplace(Guarded(std::move(bytes)),
                      FileText::Options{.repairs = FileText::Options::kNone,
@@ -349,6 +359,17 @@ class Bulk {
     }
     if (!write.ok()) return Reject({reader_.line(), write.status()});
     writer_.Add(reader_.line(), reader_.word(), record_, *write);
+    if (unlisted_) failure_ = unlisted_->List(reader_.word());
+  }
+
+  // The item of a rejected line would seem to be unlisted, and so would most after a wrong file.
+  Status DeleteUnlisted() {
+    TRIFECTA_RETURN_IF_ERROR(unlisted_->Count(writer_.scope()));
+    const uint64_t added = writer_.totals().words - writer_.totals().existed;
+    const bool is_suspect =
+        rejected_ > 0 || 2 * unlisted_->unlisted() + added > unlisted_->stored();
+    if (is_suspect && call_.sync != BulkCall::kForcedSync) return Status::Ok();
+    return unlisted_->Delete(call_.collection, writer_.scope());
   }
 
   Result<CheckedWrite> CheckLine() const {
@@ -406,12 +427,17 @@ class Bulk {
       json.Key("added").Number(fresh - missing).Key("existing").Number(totals.existed);
       if (!call_.may_create() || missing > 0) json.Key("missing").Number(missing);
     }
+    if (unlisted_)
+      json.Key("unlisted")
+          .Number(unlisted_->unlisted())
+          .Key("deleted")
+          .Number(unlisted_->deleted());
     if (totals.blocked > 0) json.Key("blocked").Number(totals.blocked);
     WriteRejectedLines(rejected_, errors_, &json);
     if (!reader_.ignored_columns().empty()) {
       json.Key("ignored_columns").Strings(reader_.ignored_columns());
     }
-    if (!cut_short && !reader_.notes().empty()) json.Key("notes").Strings(reader_.notes());
+    if (!cut_short && !reader_.notes().empty()) WriteNotes(reader_.notes(), &json);
     if (!cut_short && is_new_ && has_items_ && writer_.settings())
       json.Key("ranking").String(RankingSettingOf(writer_.scope()));
     if (cut_short) json.Key("durable_through_line").Number(totals.through_line);
@@ -454,6 +480,7 @@ class Bulk {
       !HasJsonObjects(type_) && type_ != BodyType::kTable && type_ != BodyType::kFile;
   std::string sample_;  // the first lines
   BulkWriter writer_;
+  std::optional<UnlistedItems> unlisted_;       // of a sync
   std::optional<CollectionSettings> settings_;  // none until a line decides a new collection's type
   bool has_items_ = false;
   bool is_new_ = false;     // the collection did not exist
@@ -503,7 +530,8 @@ std::vector<ApiRoute> BulkRoutes() {
                 true};
   bulk.problem_of = TypeProblem;
   ApiRoute named = InCollection(bulk, "/api/v1/collections/*/bulk");
-  named.parameters.insert(named.parameters.end(), {"records", "sheet", "encoding", "fields"});
+  named.parameters.insert(named.parameters.end(),
+                          {"records", "sheet", "encoding", "fields", "sync"});
   return {bulk, named};
 }
 

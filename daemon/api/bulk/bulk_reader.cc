@@ -26,6 +26,12 @@ std::optional<Layout::Form> FormOf(BodyType type) {
 
 }  // namespace
 
+void WriteNotes(const FindingsBySentence& notes, JsonWriter* json) {
+  json->Key("notes").BeginArray();
+  for (const auto& [sentence, finding] : notes) json->String(sentence);
+  json->EndArray();
+}
+
 void WriteRejectedLines(uint64_t count, std::span<const RejectedLine> first, JsonWriter* json) {
   json->Key("rejected").Number(count).Key("errors").BeginArray();
   for (const RejectedLine& error : first) {
@@ -152,13 +158,14 @@ Result<ItemObject> BulkReader::ParseItem(std::string_view text) {
 
 void BulkReader::NoteFaults() {
   for (const RecordFault& fault : record_.faults) {
-    if (!fault.is_noted) Note(StrCat("line ", line_, ": ", DescribeFault(fault)));
+    if (!fault.is_noted) Note({StrCat("line ", line_, ": ", DescribeFault(fault)), Finding::kLoss});
   }
 }
 
-void BulkReader::Note(std::string_view sentence) {
-  if (notes_.size() < net::kBulkErrorsMax && !notes_.contains(sentence) && IsValidUtf8(sentence))
-    notes_.emplace(sentence);
+void BulkReader::Note(const Finding& finding) {
+  if (notes_.size() < net::kBulkErrorsMax && !notes_.contains(finding.sentence) &&
+      IsValidUtf8(finding.sentence))
+    notes_.emplace(finding.sentence, finding);
 }
 
 // For a merge, an increment or a deletion.

@@ -3,9 +3,9 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -19,6 +19,10 @@
 #include "storage/record/entry_json.h"
 
 namespace trifecta::daemon {
+
+using FindingsBySentence = std::map<std::string, Finding>;
+// The member "notes" of a response.
+void WriteNotes(const FindingsBySentence& notes, JsonWriter* json);
 
 struct RejectedLine {
   uint64_t line;
@@ -80,8 +84,8 @@ class BulkReader {
   // At any time: how records become items from now on. Without this, lines cannot be records.
   void SetFields(std::shared_ptr<const RecordRules> fields);
   // What the conversion of records has left out.
-  const std::set<std::string, std::less<>>& notes() const { return notes_; }
-  void Note(std::string_view sentence);
+  const FindingsBySentence& notes() const { return notes_; }
+  void Note(const Finding& finding);
   // The beginning of the first line, if that is too long.
   std::string_view overlong_start() const { return overlong_start_; }
   // Why the line holds no word: not JSON, a weight that is none, or too long.
@@ -117,8 +121,8 @@ class BulkReader {
   std::shared_ptr<const RecordRules> fields_;
   bool has_items_ = false, has_patches_ = false, has_records_ = false, adds_ = false;
   Leniency leniency_ = Leniency::kNone;
-  const NoteSink note_ = [this](const Finding& found) { Note(found.sentence); };
-  std::set<std::string, std::less<>> notes_;
+  const NoteSink note_ = [this](const Finding& found) { Note(found); };
+  FindingsBySentence notes_;
   std::string overlong_start_;
   std::vector<std::string> ignored_columns_;
 };

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "daemon/api/bulk/bulk_reader.h"
+#include "daemon/api/bulk/role_changes.h"
 #include "daemon/api/bulk/trial_fields.h"
 #include "daemon/api/bulk/upload_reader.h"
 #include "daemon/api/collection_request.h"
@@ -35,12 +36,13 @@ class Preview {
  public:
   // `given` is the checked parameter `fields`, or empty. `scope` may not exist.
   Preview(const ApiContext& context, const net::Request& request, const Scope& scope,
-          std::string_view given)
+          std::string_view given, std::vector<RoleChange> changes)
       : context_(context),
         request_(request),
         scope_(scope),
         stored_(scope.record.mapping()),
-        given_(given) {}
+        given_(given),
+        changes_(std::move(changes)) {}
 
   // The body may be only the beginning of the file.
   Status ReadFile(net::BodyReader* body, bool is_truncated) {
@@ -49,18 +51,32 @@ class Preview {
     FileText& text = upload.text();
     has_file_ = !WithoutJsonSpace(text.sample()).empty();
     if (!has_file_) return Status::Ok();
-    if (!upload.note().empty()) Note(upload.note());
+    if (!upload.note().empty()) Note({upload.note(), Finding::kOtherSheets});
+    if (const std::optional<OpenedSheet>& sheet = text.sheet()) {
+      AppendJsonString(&(file_members_ = R"("sheet":)"), sheet->name);
+      file_members_.append(R"(,"sheets":)").append(JsonWriter().Strings(sheet->names).Take());
+    }
     Result<ChosenImport> chosen = ChooseImport(&text, {Given(), History()});
-    if (!chosen.ok()) return chosen.status();
+    if (chosen.ok() && chosen->sample && !changes_.empty()) {
+      TRIFECTA_RETURN_IF_ERROR(ApplyRoleChanges(changes_, *chosen->sample, false, &given_));
+      chosen = ChooseImport(&text, {Given(), History()});
+    }
+    if (!chosen.ok()) {
+      if (const std::string_view guess = text.sheet() ? "" : text.GuessEncoding(); !guess.empty())
+        AppendJsonString(&(file_members_ = R"("encoding":)"), guess);
+      return chosen.status();
+    }
     sample_ = std::move(chosen->sample);
     TakeChoice(chosen->choice);
     if (Adopt()) TRIFECTA_RETURN_IF_ERROR(DeriveFile(&text));
     if (text.failure().code() != StatusCode::kDataDamaged) return text.failure();
-    if (!is_truncated) Note(text.failure().message());
+    if (!is_truncated) Note({text.failure().message(), Finding::kLoss});
     return Status::Ok();
   }
 
   bool has_file() const { return has_file_; }
+  // JSON members that tell how else the file can be read, without braces. They may be empty.
+  const std::string& file_members() const { return file_members_; }
 
   Status ReadStored() {
     if (!scope_.exists) return InvalidArgument("the body is empty; send a CSV, JSON or xlsx file");
@@ -74,12 +90,13 @@ class Preview {
       setting_ = WithMember(setting_, member.name, member.value);
     if (!CheckFieldsSetting(setting_).ok() && stored_.fields.empty())
       TakeChoice(ChooseFields(*sample_, Given(), History(), TableUse::kAdd));
+    TRIFECTA_RETURN_IF_ERROR(ApplyRoleChanges(changes_, *sample_, true, &setting_));
     if (!Adopt()) return Status::Ok();
     NoteAbsentPaths();
     for (size_t i = 0; i < items.size(); ++i) {
       const std::vector<RecordFault> faults = Rederive(*fields_, &items[i]);
       if (RecordOf(items[i].item).empty() && fields_->rederives && !fields_->discards_all())
-        notes_.emplace("some items keep no record, and so stay as they are; load them again");
+        Note({"some items keep no record, and so stay as they are; load them again"});
       if (!faults.empty())
         Reject(i + 1, faults[0].cause.WithContext(StrCat("item ", Shown(items[i].item.id))));
       Show(items[i].item, items[i].weight);
@@ -91,12 +108,19 @@ class Preview {
     JsonWriter json;
     json.BeginObject().Key("fields").Raw(setting_.empty() ? "{}" : setting_);
     json.Key("columns").BeginArray();
-    for (size_t i = 0; sample_ && i < sample_->columns().size(); ++i)
-      WriteColumn(sample_->columns()[i], &json);
+    if (sample_) WriteColumns(&json);
     json.EndArray().Key("items").Raw(StrCat('[', StrJoin(items_, ","), ']'));
+    if (const std::string name = fields_ == nullptr ? "" : ValueNameOf(*fields_); !name.empty())
+      json.Key("value_name").String(name);
+    const std::string of_file = StrCat('{', file_members_, '}');
+    for (const MemberText& member : MembersOf(of_file)) json.Key(member.name).Raw(member.value);
     WriteRejectedLines(rejected_, errors_, &json);
-    json.Key("notes").Strings(notes_).Key("doubt");
-    return (doubt_.empty() ? json.Raw("null") : json.String(doubt_)).EndObject().Take();
+    WriteNotes(notes_, &json);
+    json.Key("findings").BeginArray();
+    if (!doubt_.empty()) WriteFinding(doubt_, true, &json);
+    for (const auto& [sentence, note] : notes_) WriteFinding(note, false, &json);
+    json.EndArray().Key("doubt");
+    return (doubt_.empty() ? json.Raw("null") : json.String(doubt_.sentence)).EndObject().Take();
   }
 
  private:
@@ -141,18 +165,19 @@ class Preview {
     for (const MemberText& member : MembersOf(given_)) {
       if (member.name != "tags") setting_ = WithMember(setting_, member.name, member.value);
     }
-    for (const Finding& note : choice.notes) Note(note.sentence);
-    Doubt(choice.doubt.sentence);
+    for (const Finding& note : choice.notes) Note(note);
+    Doubt(choice.doubt);
   }
 
   // Takes the setting as a collection would store it. False if none would.
   bool Adopt() {
     Result<std::string> text = SettingIn(scope_, setting_);
-    if (!text.ok()) Doubt(text.status().message());
+    if (!text.ok()) Doubt({text.status().message()});
     if (!text.ok()) return false;
     setting_ = std::move(*text);
     for (const std::string& path : LiftedPaths(stored_.fields, setting_))
-      Note(StrCat('\'', path, "' is no longer hidden or discarded"));
+      Note({StrCat('\'', path, "' is no longer hidden or discarded"), Finding::kPublicValue,
+            "value", path});
     const Mapping mapping{setting_, WouldSplitTags(scope_), true, stored_.revision + 1};
     fields_ = mapping.Parse();
     veil_ = Veil(mapping, true);
@@ -165,7 +190,7 @@ class Preview {
       paths.insert(paths.end(), list->begin(), list->end());
     for (const std::string& path : paths) {
       if (sample_->size() > 0 && !sample_->HasAnyAt(path))
-        Note(StrCat("the first records lack '", path, "'; ", SpellingAdviceOn(path)));
+        Note({StrCat("the first records lack '", path, "'; ", SpellingAdviceOn(path))});
     }
   }
 
@@ -180,7 +205,7 @@ class Preview {
     Result<bool> more = reader.Begin(text, BodyType::kFile, TableUse::kAdd, true,
                                      [text] { return text->Reread(); });
     if (!more.ok()) return more.status();
-    Doubt(reader.problem().message());
+    Doubt({reader.problem().message()});
     size_t count = 0, record_bytes = 0;
     std::set<std::string> ids;
     std::vector<std::string> repeated;
@@ -193,16 +218,18 @@ class Preview {
     }
     // Otherwise, the text has failed, or only its beginning was read.
     if (!more.ok() && text->failure().ok() && more.status().code() != StatusCode::kCancelled)
-      Doubt(more.status().message());
-    for (const std::string& note : reader.notes()) Note(note);
+      Doubt({more.status().message()});
+    for (const auto& [sentence, note] : reader.notes()) Note(note);
     if (!repeated.empty()) {
-      Note(StrCat(repeated.size(), " of the first ", count,
-                  " rows would replace an earlier row with the same id, such as ",
-                  Shown(repeated[0]), "; to keep them, add a column to the id"));
+      Note({StrCat(repeated.size(), " of the first ", count,
+                   " rows would replace an earlier row with the same id, such as ",
+                   Shown(repeated[0]), "; to keep them, add a column to the id"),
+            Finding::kNoUniqueId, "id"});
     }
     if (record_bytes > count * kCostlyRecordBytes)
       Note(
-          R"(the records are large, which slows loads and clicks; list long members in "discard")");
+          {R"(the records are large, which slows loads and clicks; list long members in "discard")",
+           Finding::kOversizedRecord, "discard"});
     return Status::Ok();
   }
 
@@ -227,42 +254,66 @@ class Preview {
     errors_.push_back({line, reason});
   }
 
-  void Note(std::string_view sentence) { notes_.emplace(sentence); }
+  void Note(const Finding& finding) { notes_.emplace(finding.sentence, finding); }
 
-  void Doubt(std::string_view sentence) {
-    if (doubt_.empty()) doubt_ = sentence;
+  void Doubt(const Finding& finding) {
+    if (doubt_.empty()) doubt_ = finding;
   }
 
-  void WriteColumn(const SampledColumn& column, JsonWriter* json) const {
-    // A stray cell gives a sheet thousands of these.
-    if (column.name.empty() && column.filled == 0 && sample_->columns().size() > kPlainColumnsMax)
-      return;
-    json->BeginObject().Key("name").String(column.field).Key("filled").Number(column.filled);
-    json->Key("examples").Strings(sample_->ExamplesOf(column)).EndObject();
+  static void WriteFinding(const Finding& finding, bool refuses, JsonWriter* json) {
+    json->BeginObject()
+        .Key("kind")
+        .String(finding.kind_name())
+        .Key("detail")
+        .String(finding.sentence);
+    if (refuses) json->Key("refuses").Bool(true);
+    const std::pair<std::string_view, std::string_view> parts[] = {
+        {"role", finding.role}, {"column", finding.column}, {"value", finding.value}};
+    for (const auto& [name, text] : parts) {
+      if (!text.empty()) json->Key(name).String(text);
+    }
+    json->EndObject();
+  }
+
+  void WriteColumns(JsonWriter* json) const {
+    const ColumnRoles roles = RolesInSample(setting_, *sample_, !has_file_);
+    for (const SampledColumn& column : sample_->columns()) {
+      // A stray cell gives a sheet thousands of these.
+      if (column.name.empty() && column.filled == 0 && sample_->columns().size() > kPlainColumnsMax)
+        continue;
+      json->BeginObject().Key("name").String(column.field).Key("filled").Number(column.filled);
+      json->Key("examples").Strings(sample_->ExamplesOf(column));
+      WriteRolesOfColumn(roles, column.field, !has_file_, json);
+      json->EndObject();
+    }
   }
 
   const ApiContext& context_;
   const net::Request& request_;
   const Scope& scope_;
   const Mapping stored_;
-  const std::string_view given_;
+  std::string given_;
+  const std::vector<RoleChange> changes_;
   bool has_file_ = false;
   std::optional<RecordSample> sample_;
-  std::string setting_, doubt_;
+  std::string setting_, file_members_;
+  Finding doubt_;
   std::shared_ptr<const RecordRules> fields_;
   Veil veil_;
   std::vector<std::string> items_;
   uint64_t rejected_ = 0;
   std::vector<RejectedLine> errors_;
-  std::set<std::string, std::less<>> notes_;
+  FindingsBySentence notes_;
 };
 
 void RunPreview(const ApiContext& context, const net::Request& request, net::Response& response) {
   Result<CollectionRef> collection = CollectionOf(request);
   const std::string_view given = WithoutJsonSpace(request.Query("fields").value_or(""));
   const Result<size_t> truncated = ChoiceParameter(request, "truncated", {"false", "true"});
+  Result<std::vector<RoleChange>> changes =
+      ParseRoleChanges(request.Query("roles").value_or("[]"), given);
   if (Refuses(&response, collection.status(), CheckTrialFields(given), truncated.status(),
-              context.coordinator->CheckProtocol(kNeedOfOrigins)))
+              changes.status(), context.coordinator->CheckProtocol(kNeedOfOrigins)))
     return;
   collection->type = CollectionType::kItems;
   Result<Scope> scope = context.coordinator->collections().ResolveAndWait(
@@ -270,13 +321,13 @@ void RunPreview(const ApiContext& context, const net::Request& request, net::Res
       CallOptionsOf(request, Consistency::kQuorum).ForPart(context.request_timeout));
   if (scope.status().code() == StatusCode::kCollectionNotFound) scope = Scope{.exists = false};
   if (Refuses(&response, scope.status())) return;
-  Preview preview(context, request, *scope, given);
+  Preview preview(context, request, *scope, given, std::move(*changes));
   std::optional<DecompressingReader> plain;
   if (const BodyCoding coding = *BodyCodingOf(request); coding != BodyCoding::kNone)
     plain.emplace(request.body, coding);
   if (const Status read = preview.ReadFile(plain ? &*plain : request.body, *truncated == 1);
       !read.ok()) {
-    response = BodyProblem(read);
+    response = BodyProblem(read, preview.file_members());
   } else if (preview.has_file() || !Refuses(&response, preview.ReadStored())) {
     response.body = preview.Json();
   }
@@ -297,7 +348,7 @@ std::vector<ApiRoute> PreviewRoutes() {
   ApiRoute route{"POST",
                  "/api/v1/collections/*/preview",
                  RunPreview,
-                 {"fields", "sheet", "encoding", "truncated"},
+                 {"fields", "roles", "sheet", "encoding", "truncated"},
                  net::Lane::kStream,
                  true};
   route.problem_of = ProblemOfPreview;

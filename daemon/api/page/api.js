@@ -5,6 +5,7 @@
  * @property {string} name
  * @property {'words' | 'items'} type
  * @property {string} [ranking]
+ * @property {string} [half_life]
  * @property {string} [query_log]
  * @property {boolean} [is_query_log]
  * @property {number} [count]
@@ -25,6 +26,10 @@ export const root = location.pathname.replace(/\/?$/, '/');
 
 /** @param {string} name Empty for the default collection. */
 export const pathOf = name => name ? 'api/v1/collections/' + name : 'api/v1';
+
+/** @param {Record<string, string | undefined>} parameters Empty ones are left out. */
+export const queryOf = parameters =>
+  Object.entries(parameters).flatMap(([name, value]) => value ? [`${name}=${encodeURIComponent(value)}`] : []).join('&');
 
 export let token = sessionStorage.getItem('token') ?? '';
 
@@ -100,6 +105,29 @@ export const post = async (path, body, signal) => (await send(path, { method: 'P
 export async function change(method, path, body, headers) {
   const response = await send(path, { method, body: JSON.stringify(body), headers: { 'Content-Type': 'application/json', ...headers } });
   return response.json().catch(failRequest);
+}
+
+/**
+ * Reads no more of an export than it needs, since a collection may have millions of entries.
+ * @param {string} collection
+ * @param {Record<string, string>} parameters Empty ones are left out.
+ * @param {number} limit
+ * @returns {Promise<import('./trifecta-search.d.ts').Item[]>} A word is its own id and text.
+ */
+export async function readExport(collection, parameters, limit) {
+  const { body } = await send(`${pathOf(collection)}/export?${queryOf(parameters)}`, { headers: { Accept: 'application/x-ndjson' } });
+  const reader = body?.pipeThrough(new TextDecoderStream()).getReader(), found = [];
+  for (let rest = '', piece; (piece = (await reader?.read())?.value);) {
+    const lines = (rest + piece).split('\n');
+    rest = lines.pop() ?? '';
+    for (const line of lines) {
+      const { end, word, id = word, text = id, ...others } = JSON.parse(line);
+      if (!end && found.push({ id, text, ...others }) < limit) continue;
+      reader?.cancel();
+      return found;
+    }
+  }
+  throw new Error('the response was cut off');
 }
 
 /**

@@ -1,33 +1,9 @@
 // A collection's blocked items or words. Each block is a write of its own, so there is no draft.
-import { change, failure, pathOf, send } from './api.js';
+import { change, failure, pathOf, readExport } from './api.js';
 import { $, field, make, onSubmit, quoted, report, rowButton, showList, write } from './dom.js';
 /** @import { Collection } from './api.js' */
 
 const BLOCKS_SHOWN = 20;
-
-/**
- * Reads no more of the export than it needs, since a list may have millions of blocks.
- * @param {string} collection
- * @param {string} prefix
- * @param {number} limit
- * @returns {Promise<Record<'id' | 'text', string>[]>}
- */
-async function readBlocks(collection, prefix, limit) {
-  const { body } = await send(`${pathOf(collection)}/export?blocked=true&q=${encodeURIComponent(prefix)}`,
-    { headers: { Accept: 'application/x-ndjson' } });
-  const reader = body?.pipeThrough(new TextDecoderStream()).getReader(), found = [];
-  for (let rest = '', piece; (piece = (await reader?.read())?.value);) {
-    const lines = (rest + piece).split('\n');
-    rest = lines.pop() ?? '';
-    for (const line of lines) {
-      const { end, word, id = word, text = id } = JSON.parse(line);
-      if (!end && found.push({ id, text }) < limit) continue;
-      reader?.cancel();
-      return found;
-    }
-  }
-  throw new Error('the response was cut off');
-}
 
 export class BlocksPanel {
   /** @type {Collection} */
@@ -81,7 +57,7 @@ export class BlocksPanel {
 
   async #refresh() {
     const read = ++this.#reads, prefix = this.#filter.value;
-    const found = await readBlocks(this.#collection.name, prefix, BLOCKS_SHOWN + 1)
+    const found = await readExport(this.#collection.name, { blocked: 'true', q: prefix }, BLOCKS_SHOWN + 1)
       .catch(error => failure('cannot read the blocks', error));
     if (read !== this.#reads) return;
     if (found instanceof Error) return report($('block-count'), found);

@@ -79,7 +79,7 @@ export function showList(list, rows) {
   list.replaceChildren(...rows);
   if (place < 0) return;
   const twin = [...list.querySelectorAll('button')].find(button => button.ariaLabel === focused?.ariaLabel);
-  (twin ?? rows[place] ?? rows.at(-1) ?? list.closest('section')?.querySelector('h3'))?.focus({ preventScroll: true });
+  (twin ?? rows[place] ?? rows.at(-1) ?? list.closest('section')?.querySelector('h2, h3'))?.focus({ preventScroll: true });
 }
 
 /**

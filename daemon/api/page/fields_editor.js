@@ -1,72 +1,73 @@
-// The columns of a file or of stored records with their roles, beside the results that visitors would get.
-import { make, number, report, several, write } from './dom.js';
-import { furtherUsesOf, namesIn, obstacleTo, privacyOf, rolesOf, withRoleToggled } from './roles.js';
-/** @import { Column, Fields, Role } from './roles.js' */
-/** @import { Item } from './trifecta-search.d.ts' */
+// The columns of a file or of stored records as a table of roles, above the search box that visitors would get.
+// A click only records a wish. The node applies it, and its next preview says what each column has.
+import { make, several, write } from './dom.js';
+import { rowOfFinding } from './findings.js';
+import { dress, itemsIn, lookOf } from './look.js';
+/** @import { Fields } from './fields.js' */
+/** @import { Finding } from './findings.js' */
+/** @import { Item, TrifectaSearchElement } from './trifecta-search.d.ts' */
 
 /**
  * @typedef {Record<'line', number> & Record<'detail', string>} RejectedLine
+ * @typedef {Record<'role' | 'column', string> & Record<'granted', boolean>} RoleChange
+ * @typedef {object} Column
+ * @property {string} name
+ * @property {string[]} examples
+ * @property {string[]} roles
+ * @property {string[]} granted
+ * @property {Record<string, string | undefined>} fixed
+ * @property {keyof EXPOSURES} exposure
  * @typedef {object} Preview The response of POST preview.
  * @property {Fields} fields
  * @property {Column[]} columns
  * @property {Item[]} items
+ * @property {string} [value_name]
+ * @property {string} [sheet]
+ * @property {string[]} [sheets]
  * @property {number} rejected
  * @property {RejectedLine[]} errors
- * @property {string[]} notes
+ * @property {Finding[]} findings
  * @property {string | null} doubt
  */
 
-/** @type {[Role, string][]} */
-const ROLE_LABELS = [['text', 'Title'], ['id', 'Id'], ['search', 'Search'], ['filter', 'Filter'], ['number', 'Number'],
-  ['rank', 'Rank'], ['show', 'Show']];
-const EXAMPLE_CHARACTERS = 40, REJECTIONS_PREVIEWED = 3;
-
-/** @type {(text: string, length: number) => string} */
-const shortened = (text, length) => text.length > length ? [...text].slice(0, length).join('') + '\u2026' : text;
-
-/**
- * The node's messages name its parameters.
- * @param {string} message
- */
-export const inFormTerms = message => message.replace('the parameter sheet chooses from', 'under Sheet, you can enter')
-  .replace(/add encoding=(\S+)$/, 'enter $1 under Encoding');
-
-/**
- * @param {Item & {named_details?: Record<string, string | string[]>}} item
- * @param {string} valueName The column of a value that is no object.
- */
-function previewOfItem({ id, text, aliases = [], details, named_details: named, tags = [], location, numbers = {}, weight, value }, valueName) {
-  const shown = value !== null && typeof value === 'object' && !Array.isArray(value) ? Object.entries(value) : [[valueName, value]];
-  const parts = [['id', id === text ? undefined : id], ['also named', aliases.join(', ')], ['also found by', named ? Object.values(named).flat().join(' \u00b7 ') : details],
-    ['place', location && `${location.lat}, ${location.lon}`], ['rank', weight ? number(weight) : ''],
-    ...Object.entries(numbers).filter(([name]) => shown.every(([other]) => other !== name)), ...shown]
-    .filter(([, part]) => part !== undefined && part !== '')
-    .map(([name, part]) => `${name}: ${shortened(typeof part === 'string' ? part : JSON.stringify(part), 2 * EXAMPLE_CHARACTERS)}`);
-  return make('li', {}, make('strong', { dir: 'auto' }, text), ' ', ...tags.flatMap(tag => [make('span', { class: 'badge' }, tag), ' ']),
-    make('small', {}, parts.join(' \u00b7 ')));
-}
+const ROLE_LABELS = new Map([['text', 'Title'], ['id', 'Id'], ['details', 'Search'], ['tags', 'Filter'], ['numbers', 'Number'],
+  ['weight', 'Rank'], ['value', 'Show']]);
+// Roles without a checkbox that are worth a mention.
+const FURTHER_ROLES = ['aliases', 'location', 'expires'];
+const EXPOSURES = { shown: 'See it', partly_shown: 'See part of it', searched: 'Can guess it', filtered: 'Can guess it',
+  ordering: 'See its order', private: 'Private', discarded: 'Not stored' };
+const REJECTIONS_PREVIEWED = 3, ITEMS_PREVIEWED = 5;
 
 export class FieldsEditor {
   /** @type {Fields} */
   fields = {};
-  /** @type {Column[]} */
-  #columns = [];
-  /** @type {'free' | 'stored' | 'fixed'} What may change: all, all but the ids, or nothing. */
+  /** @type {RoleChange[]} Those that `fields` do not have yet. */
+  changes = [];
+  /** @type {Map<string, Column>} In the order of the rows. */
+  #columns = new Map();
+  /** @type {'free' | 'stored' | 'fixed'} Whose roles they are: a file's, the stored items', or the collection's for a file. */
   #freedom = 'free';
   #element;
   #onChange;
 
   /**
    * @param {HTMLElement} element Gets the editor.
-   * @param {() => void} onChange The fields have changed, and need a new preview.
+   * @param {() => void} onChange The fields or the changes need a new preview.
    */
   constructor(element, onChange) {
     this.#element = element;
     this.#onChange = onChange;
-    element.append(/** @type {HTMLTemplateElement} */ (document.getElementById('fields-editor')).content.cloneNode(true));
+    element.append(document.importNode(/** @type {HTMLTemplateElement} */ (document.getElementById('fields-editor')).content, true));
+    this.#part('exposure-header').before(...[...ROLE_LABELS].map(([role, label]) =>
+      make('th', { role: 'columnheader', scope: 'col', class: 'role' }, label, make('code', {}, role))));
     this.#part('json').addEventListener('change', () => this.#takeJson());
     this.close();
   }
+
+  /** @param {string} role */
+  labelOf(role) { return ROLE_LABELS.get(role); }
+  /** @param {string} name */
+  hasColumn(name) { return this.#columns.has(name); }
 
   close() { this.#element.hidden = true; }
 
@@ -76,93 +77,129 @@ export class FieldsEditor {
    * @param {'free' | 'stored' | 'fixed'} freedom
    */
   open(fields, columns, freedom) {
-    this.#columns = columns;
+    this.#columns = new Map(columns.map(column => [column.name, column]));
     this.#freedom = freedom;
-    this.#part('columns').replaceChildren(...columns.map(column => this.#rowOf(column)));
+    this.#part('rows').replaceChildren(...[...this.#columns.values()].map(column => this.#rowOf(column)));
+    this.#part('roles').hidden = !columns.length;
     this.#part('json').toggleAttribute('readonly', freedom === 'fixed');
+    write(this.#part('obstacle'), '');
     this.#element.hidden = false;
-    this.adopt(fields);
+    this.adopt(fields, columns);
   }
 
   /**
-   * Shows what the node made of the fields.
+   * Shows the roles that the node has reported, and forgets the changes.
+   * @param {Fields} fields
+   * @param {Column[]} columns
+   */
+  adopt(fields, columns) {
+    this.fields = fields;
+    this.changes = [];
+    for (const column of columns) if (this.hasColumn(column.name)) this.#columns.set(column.name, column);
+    const json = /** @type {HTMLTextAreaElement} */ (this.#part('json'));
+    if (json !== document.activeElement) json.value = JSON.stringify(fields);
+    [...this.#columns.values()].forEach(({ name, roles, granted, exposure }, i) => {
+      const row = this.#part('rows').children[i];
+      for (const box of row.querySelectorAll('input')) {
+        box.checked = granted.includes(box.value);
+        box.ariaDisabled = String(Boolean(this.#obstacleTo(name, box.value)));
+      }
+      row.classList.toggle('seen', granted.includes('value'));
+      for (const [part, text] of [['privacy', EXPOSURES[exposure]], ['uses', roles.filter(role => FURTHER_ROLES.includes(role)).join(', ')]])
+        write(/** @type {Element} */ (row.querySelector('.' + part)), text);
+    });
+  }
+
+  /**
+   * Shows what the node made of the fields. After an error, the changes are undone.
    * @param {Preview | Error} preview
-   * @param {string} [instead] Stands in place of the results.
+   * @param {string} [instead] Stands in place of the search box.
    */
   showPreview(preview, instead = '') {
-    const { items = [], notes = [], errors = [], rejected = 0, doubt = null } = preview instanceof Error ? {} : preview;
-    this.#part('results').ariaBusy = 'false';
-    this.#part('results').replaceChildren(...instead ? [make('li', { class: 'hint' }, instead)] : items.map(item => previewOfItem(item, namesIn(this.fields, 'value')[0] ?? 'value')));
-    report(this.#part('doubt'), preview instanceof Error ? preview : doubt ? new Error(doubt) : '');
+    if (preview instanceof Error) this.adopt(this.fields, []);
+    const { errors = [], rejected = 0, findings = [] } = preview instanceof Error
+      ? { findings: [{ kind: 'remark', detail: preview.message, refuses: true }] } : preview;
+    const items = preview instanceof Error || instead ? [] : itemsIn(preview), box = /** @type {TrifectaSearchElement} */ (this.#part('results'));
+    dress(box, lookOf(items));
+    box.source = async () => ({ items: items.slice(0, ITEMS_PREVIEWED), message: '' });
+    box.search();
+    box.ariaBusy = 'false';
+    this.#part('outlook').hidden = !items.length;
+    write(this.#part('instead'), instead);
     const faults = errors.slice(0, REJECTIONS_PREVIEWED).map(({ line, detail }) => this.#freedom === 'stored' ? detail : `line ${line}: ${detail}`);
-    const sentences = [...notes.map(inFormTerms), ...rejected ? [`${several(rejected, 'row')} among the first cannot be used: ${faults.join('; ')}`] : []];
-    this.#part('notes').replaceChildren(...sentences.map(sentence => make('li', { class: 'sentence' }, sentence)));
+    const all = [...findings.filter(({ kind }) => kind !== 'other_sheets'),  // the list of sheets is its control
+      ...rejected ? [{ kind: 'loss', role: 'text', detail: `${several(rejected, 'row')} among the first cannot be used: ${faults.join('; ')}` }] : []];
+    this.#part('notes').replaceChildren(...all.map(finding => rowOfFinding(finding, this.#freedom === 'fixed' ? null : this)));
+  }
+
+  /**
+   * @param {string} role
+   * @param {string} column
+   * @param {boolean} granted
+   */
+  change(role, column, granted) {
+    this.changes = [...this.changes, { role, column, granted }];
+    this.#askAgain();
+  }
+
+  /** @param {Fields} fields */
+  replace(fields) {
+    this.fields = fields;
+    this.#askAgain();
+  }
+
+  /** @param {string} role Its first checkbox that is set gets the focus; without a role, the JSON does. */
+  pointAt(role) {
+    if (!role) this.#part('json').closest('details')?.toggleAttribute('open', true);
+    const boxes = [...this.#part('rows').querySelectorAll('input')].filter(box => box.value === role);
+    (boxes.find(box => box.checked) ?? boxes[0] ?? this.#part('json')).focus();
   }
 
   /** @param {string} name */
   #part(name) { return /** @type {HTMLElement} */ (this.#element.querySelector('.' + name)); }
 
+  #askAgain() {
+    // The button of a finding is about to disappear.
+    if (this.#part('notes').contains(document.activeElement)) this.#part('notes').focus();
+    write(this.#part('obstacle'), '');
+    this.#part('results').ariaBusy = 'true';
+    this.#onChange();
+  }
+
   /** @param {Column} column */
   #rowOf({ name, examples }) {
-    const boxes = ROLE_LABELS.map(([role, label]) => {
-      const box = make('input', { type: 'checkbox', 'aria-label': `${label}: ${name}` });
+    const cells = [...ROLE_LABELS].map(([role, label]) => {
+      const box = /** @type {HTMLInputElement} */ (make('input', { type: 'checkbox', value: role, 'aria-label': `${label}: ${name}` }));
       box.addEventListener('click', event => {
         const obstacle = this.#obstacleTo(name, role);
-        if (obstacle) event.preventDefault();
-        else this.#change(withRoleToggled(this.fields, this.#columns, name, role));
-        write(/** @type {Element} */ (box.closest('li')?.querySelector('.obstacle')), obstacle);
+        if (!obstacle) return this.change(role, name, box.checked);
+        event.preventDefault();
+        write(this.#part('obstacle'), `${label} of ${name} cannot change: ${obstacle}.`);
       });
-      return make('label', {}, box, label);
+      return make('td', { role: 'cell', class: 'role' }, make('label', {}, box));
     });
-    return make('li', {},
-      make('strong', { dir: 'auto' }, name), make('span', { class: 'badge privacy' }),
-      make('small', { dir: 'auto' }, examples.map(example => shortened(example, EXAMPLE_CHARACTERS)).join(' \u00b7 ') || 'empty'),
-      make('div', { class: 'roles' }, ...boxes, make('span', { class: 'uses hint' })), make('p', { class: 'obstacle hint', role: 'status' }));
+    return make('tr', { role: 'row' }, make('th', { role: 'rowheader', scope: 'row' }, make('bdi', {}, name), ' ', make('small', { class: 'uses' })),
+      make('td', { role: 'cell', class: 'example', dir: 'auto' }, examples.join(' \u00b7 ') || 'empty'), ...cells,
+      make('td', { role: 'cell', class: 'exposure' }, make('span', { class: 'badge privacy' })));
   }
 
   /**
    * @param {string} name
-   * @param {Role} role
+   * @param {string} role
    */
   #obstacleTo(name, role) {
-    if (this.#freedom === 'fixed') return "These are the collection's roles. Change them under Columns and settings, or replace all items.";
-    const isObject = this.#columns.some(column => column.name.startsWith(name + '.'));
-    return isObject && role !== 'show' && !rolesOf(this.fields, name)[role] ? 'Choose among its parts.'
-      : obstacleTo(this.fields, name, role, this.#freedom === 'stored');
-  }
-
-  /** @param {Fields} fields */
-  adopt(fields) {
-    this.fields = fields;
-    const json = /** @type {HTMLTextAreaElement} */ (this.#part('json'));
-    if (json !== document.activeElement) json.value = JSON.stringify(fields);
-    this.#columns.forEach(({ name }, i) => {
-      const row = this.#part('columns').children[i], roles = rolesOf(fields, name), uses = furtherUsesOf(fields, name);
-      row.querySelectorAll('input').forEach((box, k) => {
-        box.checked = roles[ROLE_LABELS[k][0]];
-        box.ariaDisabled = String(Boolean(this.#obstacleTo(name, ROLE_LABELS[k][0])));
-      });
-      row.classList.toggle('seen', roles.show);
-      for (const [part, text] of [['privacy', privacyOf(fields, name)], ['uses', uses.length ? 'Also: ' + uses.join(', ') : '']])
-        write(/** @type {Element} */ (row.querySelector('.' + part)), text);
-    });
-  }
-
-  /** @param {Fields} fields */
-  #change(fields) {
-    this.adopt(fields);
-    for (const remark of this.#element.querySelectorAll('.obstacle')) write(remark, '');
-    this.#part('results').ariaBusy = 'true';
-    this.#onChange();
+    return this.#freedom === 'fixed' ? 'an added file follows the roles of the collection; change those first, or replace all items'
+      : this.#columns.get(name)?.fixed[role];
   }
 
   #takeJson() {
     try {
       const fields = JSON.parse(/** @type {HTMLTextAreaElement} */ (this.#part('json')).value);
       if (fields?.constructor !== Object) throw new Error('expected an object');
-      this.#change(fields);
+      this.changes = [];
+      this.replace(fields);
     } catch (error) {
-      report(this.#part('doubt'), new Error(`the JSON was not used: ${Object(error).message}`));
+      write(this.#part('obstacle'), `The JSON was not used: ${Object(error).message}`);
     }
   }
 }

@@ -1,15 +1,17 @@
 // Loads a file: the choice of the file and the collection, the preview, and the upload with its outcome.
-import { NAME, ask, codeOf, failure, pathOf } from './api.js';
+import { Gone, NAME, ask, codeOf, failure, pathOf } from './api.js';
 import { $, field, make, number, onSubmit, report, several, size, write } from './dom.js';
-import { FieldsEditor, inFormTerms } from './fields_editor.js';
-import { isSameName, namesIn } from './roles.js';
+import { namesIn } from './fields.js';
+import { FieldsEditor } from './fields_editor.js';
 import { Upload, pause } from './upload.js';
+import { go, place } from './views.js';
 /** @import { Collection } from './api.js' */
-/** @import { Fields } from './roles.js' */
+/** @import { Fields } from './fields.js' */
+/** @import { Preview, RoleChange } from './fields_editor.js' */
 /** @import { BulkSummary, UploadMode } from './upload.js' */
 
 const TYPING_PAUSE_MS = 300;
-const UPLOAD_ACTIONS = { create: 'Load into a new collection', add: 'Add the rows', merge: 'Merge the rows' };
+const UPLOAD_ACTIONS = { create: 'Load into a new collection', add: 'Add the rows', sync: 'Sync with the file', 'forced sync': '', merge: 'Merge the rows' };
 
 /** @param {string} fileName */
 const collectionNameOf = fileName => fileName.replace(/\.\w+$/, '').normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase()
@@ -20,10 +22,11 @@ const collectionNameOf = fileName => fileName.replace(/\.\w+$/, '').normalize('N
  * @param {UploadMode} mode
  * @param {number} before The collection's items.
  */
-const countsOf = ({ added, existing, missing = 0, rejected }, mode, before) => [
+const countsOf = ({ added, existing, missing = 0, deleted = 0, rejected }, mode, before) => [
   mode !== 'merge' && `${several(added, 'item')} ${mode === 'replace' ? 'in place of ' + number(before) : 'added'}`,
   mode === 'merge' ? `${several(existing, 'item')} changed`
-    : existing && `${several(existing, 'row')} replaced ${mode === 'add' ? 'an item' : 'an earlier row'} with the same id`,
+    : existing && `${several(existing, 'row')} replaced ${['create', 'replace'].includes(mode) ? 'an earlier row' : 'an item'} with the same id`,
+  deleted && `${several(deleted, 'item')} deleted`,
   missing && `${several(missing, 'row')} had an unknown id`, rejected && `${several(rejected, 'row')} rejected`].filter(Boolean).join(', ');
 
 export class ImportPanel {
@@ -36,27 +39,20 @@ export class ImportPanel {
   #verdict = Promise.resolve(false);
   /** @type {AbortController | null} */
   #sending = null;
-  /** @type {(() => void) | null} Publishes a replacement that lacks rejected rows. */
-  #replaceAnyway = null;
+  /** @type {(() => void) | null} Finishes a replacement or a sync that has stopped for the user's consent. */
+  #goOnAnyway = null;
   /** @type {Partial<Record<'abandon', () => void>> | null} That replacement, until the user publishes it or moves on. */
   #unpublished = null;
-  #wasInvited = false;
+  /** @type {string[]} What the preview has said already. */
+  #findings = [];
   /** @type {Map<string, Fields>} The user's roles for this file, which outlast another name or a failed upload. */
   #edits = new Map();
   /** @type {FieldsEditor} */
-  #editor = new FieldsEditor($('import-editor'), () => {
-    this.#edits.set(this.#circumstances, this.#editor.fields);
-    this.#preview(false);
-  });
-  #openName;
+  #editor = new FieldsEditor($('import-editor'), () => this.#preview(false));
   #onLoaded;
 
-  /**
-   * @param {() => string} openName The collection that the page shows.
-   * @param {(name: string) => void} onLoaded
-   */
-  constructor(openName, onLoaded) {
-    this.#openName = openName;
+  /** @param {(name: string, outcome: string) => void} onLoaded The outcome is empty if this panel has more to say. */
+  constructor(onLoaded) {
     this.#onLoaded = onLoaded;
     const chooser = /** @type {HTMLInputElement} */ ($('file'));
     chooser.addEventListener('change', () => {
@@ -64,21 +60,18 @@ export class ImportPanel {
       chooser.value = '';  // so that the same file can be chosen again, once it is corrected
     });
     for (const type of /** @type {const} */ (['dragover', 'dragleave', 'drop'])) document.addEventListener(type, event => this.#drag(event));
-    for (const id of ['import-name', 'import-sheet', 'import-encoding']) $(id).addEventListener('input', () => this.#preview(true, { delay: TYPING_PAUSE_MS }));
-    $('import-modes').addEventListener('change', () => this.#preview(true));
+    for (const id of ['import-name', 'import-encoding']) $(id).addEventListener('input', () => this.#preview(true, { delay: TYPING_PAUSE_MS }));
+    for (const id of ['import-modes', 'import-sheet']) $(id).addEventListener('change', () => this.#preview(true));
     onSubmit('import-form', () => this.#confirm());
     $('import-stop').addEventListener('click', () => this.#sending?.abort());
-    $('import-anyway').addEventListener('click', () => this.#replaceAnyway?.());
-    $('import-close').addEventListener('click', () => this.#show(false));
-    $('open-import').addEventListener('click', () => this.#show(Boolean($('import').hidden)));
+    $('import-anyway').addEventListener('click', () => this.#goOnAnyway?.());
+    $('import-close').addEventListener('click', () => {
+      this.#forgetFile();
+      this.#showOutcome('');
+      $('file').focus();
+    });
+    document.addEventListener('moved', () => { if (!this.#upload && !this.#sending && place.view !== 'data') this.#showOutcome(''); });
     window.addEventListener('beforeunload', event => { if (this.#sending) event.preventDefault(); });
-    $('tools').hidden = false;
-  }
-
-  // For a cluster without data, once.
-  invite() {
-    if (!this.#wasInvited) this.#show(true, false);
-    this.#wasInvited = true;
   }
 
   /** @returns {UploadMode} */
@@ -88,16 +81,6 @@ export class ImportPanel {
   }
 
   get #circumstances() { return JSON.stringify([this.#upload?.sheet, this.#upload?.encoding, this.#target.fields]); }
-
-  /** @param {boolean} shown */
-  #show(shown, takesFocus = true) {
-    if (this.#sending) return;
-    $('import').hidden = !shown;
-    $('open-import').ariaExpanded = String(shown);
-    if (!shown) this.#forgetFile();
-    this.#showOutcome('');
-    if (takesFocus) $(shown ? 'file' : 'open-import').focus();
-  }
 
   #forgetFile() {
     this.#previewing.abort();
@@ -116,9 +99,10 @@ export class ImportPanel {
 
   /** @param {File | undefined} file */
   async #take(file) {
-    if (!file || this.#sending) return;
+    if (!file) return;
+    go('data');
+    if (this.#sending) return report($('import-status'), new Error(`${file.name} was not read, because another file is being sent`));
     const keepsName = this.#upload !== null;  // such as for a corrected file
-    this.#show(true, false);
     this.#forgetFile();
     try {
       if (!file.size) throw new Error('it is empty');
@@ -127,10 +111,10 @@ export class ImportPanel {
       return this.#showOutcome(failure(`cannot read ${file.name}`, error));
     }
     write($('import-file'), `${file.name}, ${size(file.size)}`);
-    if (!keepsName) field('import-name').value = this.#openName() || collectionNameOf(file.name);
-    field('import-sheet').value = field('import-encoding').value = '';
+    if (!keepsName) field('import-name').value = place.collection || collectionNameOf(file.name);
+    field('import-encoding').value = '';
+    this.#showSheets({});
     if (!keepsName) /** @type {HTMLInputElement} */ ($('mode-add')).checked = true;
-    $('sheet-option').hidden = !this.#upload.isWorkbook;
     $('encoding-option').hidden = this.#upload.isWorkbook;
     $('import-form').hidden = false;
     $('import-name').focus();
@@ -145,30 +129,63 @@ export class ImportPanel {
     this.#previewing.abort();
     const { signal } = this.#previewing = new AbortController();
     if (!keepsOutcome) this.#showOutcome(startsOver ? 'Reading the file\u2026' : '');
+    // Nobody has seen yet what a click would confirm.
+    if (startsOver) $('import-confirm').toggleAttribute('disabled', true);
     this.#verdict = pause(delay).then(async () => {
       signal.throwIfAborted();
       const preview = await (startsOver ? this.#examine(signal) : this.#previewRoles(signal));
-      this.#editor.showPreview(preview, this.#mode === 'merge' ? 'Each row changes these columns of the item with its id.' : '');
+      if (!startsOver) this.#edits.set(this.#circumstances, this.#editor.fields);
+      this.#findings = preview.findings.map(({ detail }) => detail);
+      this.#editor.showPreview(preview, this.#mode === 'merge' ? `Each row changes these columns of the item with its id: ${preview.columns.map(({ name }) => name).join(', ')}.` : '');
       if (!keepsOutcome) this.#showOutcome('');
+      $('import-confirm').toggleAttribute('disabled', false);
       return !preview.doubt;
     }).catch(error => {
+      if (!signal.aborted && keepsOutcome) this.#offer('Read the file again', () => this.#preview(true));
       if (signal.aborted || keepsOutcome) return false;
       if (startsOver) this.#editor.close();
       else this.#editor.showPreview(error);
-      this.#showOutcome(startsOver ? new Error(inFormTerms(failure('cannot load the file', error).message)) : '');
-      write($('import-command'), Object(error).command ?? '');
+      const { encoding, command = '', sheets } = Object(error);
+      this.#showOutcome(!startsOver ? '' : encoding ? new Error(`the file is not UTF-8, but probably ${encoding}`) : failure('cannot load the file', error));
+      write($('import-command'), command);
+      if (sheets) this.#showSheets(error);
+      if (startsOver && (error instanceof Gone || Object(error).status >= 500)) this.#offer('Read the file again', () => this.#preview(true));
+      if (encoding) this.#offer(`Read it as ${encoding}`, () => {
+        field('import-encoding').value = encoding;
+        $('import-encoding').focus();
+        this.#preview(true);
+      });
       return false;
     });
   }
 
   /**
+   * @param {string} text
+   * @param {() => void} act
+   */
+  #offer(text, act) {
+    write($('import-anyway'), text);
+    $('import-anyway').hidden = false;
+    this.#goOnAnyway = act;
+  }
+
+  /** @param {Partial<Preview>} preview */
+  #showSheets({ sheet, sheets = [] }) {
+    $('sheet-option').hidden = sheets.length < 2;
+    $('import-sheet').replaceChildren(...sheets.map(name => make('option', { value: name, ...name === sheet && { selected: '' } }, name)));
+    if (this.#upload) this.#upload.sheet = sheet ?? '';
+  }
+
+  /**
    * @param {Fields | undefined} fields
+   * @param {RoleChange[]} changes
    * @param {boolean} isFirst
    * @param {AbortSignal} signal
    */
-  async #ask(fields, isFirst, signal) {
-    const preview = await /** @type {Upload} */ (this.#upload).preview(this.#target.name, fields, isFirst, signal);
+  async #ask(fields, changes, isFirst, signal) {
+    const preview = await /** @type {Upload} */ (this.#upload).preview(this.#target.name, fields, changes, isFirst, signal);
     signal.throwIfAborted();
+    if (isFirst) this.#showSheets(preview);
     return preview;
   }
 
@@ -181,7 +198,7 @@ export class ImportPanel {
     if (!NAME.test(name)) throw new Error(`a collection's name has only a to z, digits and hyphens, as in ${collectionNameOf(name + '.csv')}`);
     const command = upload.commandInstead(name);
     if (command) throw Object.assign(new Error('a workbook may have at most 32 MiB here; save its sheet as CSV, or run this command'), { command });
-    Object.assign(upload, { sheet: field('import-sheet').value.trim(), encoding: field('import-encoding').value.trim() });
+    Object.assign(upload, { sheet: field('import-sheet').value, encoding: field('import-encoding').value.trim() });
     const target = await ask(pathOf(name), signal).catch(error => {
       if (codeOf(error) !== 'collection_not_found') throw error;
       return { name, type: 'items' };
@@ -198,30 +215,32 @@ export class ImportPanel {
    * @param {AbortSignal} signal
    */
   async #examineByRoles(stored, signal) {
-    const isMerge = this.#mode === 'merge', preview = await this.#ask(isMerge ? { text: stored.id, id: stored.id } : stored, true, signal);
+    const isMerge = this.#mode === 'merge', preview = await this.#ask(isMerge ? { text: stored.id, id: stored.id } : stored, [], true, signal);
     /** @param {string} member */
-    const lackedOf = member => namesIn(stored, member).find(path => !preview.columns.some(({ name }) => isSameName(name, path)));
+    const lackedOf = member => namesIn(stored, member).find(path => !preview.columns.some(({ name }) => name.toLowerCase() === path.toLowerCase()));
+    /** @type {(doubt: string | null) => Preview} */
+    const only = doubt => ({ ...preview, rejected: 0, doubt, findings: doubt ? [{ kind: 'remark', detail: doubt, refuses: true }] : [] });
     const lacked = lackedOf('id'), misfit = preview.columns.length > 0 && (lacked ?? lackedOf('text'));
-    this.#editor.open(stored, preview.columns, 'fixed');
-    if (isMerge) return { ...preview, notes: [], rejected: 0, doubt: lacked ? `a merge needs the column ${lacked}, which has the ids` : null };
+    this.#editor.open(stored, isMerge ? [] : preview.columns, 'fixed');
+    if (isMerge) return only(lacked ? `a merge needs the column ${lacked}, which has the ids` : null);
     if (!misfit || (preview.items.length && !preview.doubt)) return preview;
-    return { ...preview, rejected: 0, doubt: `the file lacks the column ${misfit}, which ${this.#target.name} needs; ` +
-      `for a new collection, enter another name, or else choose ${lacked ? '' : 'Merge or '}Replace` };
+    return only(`the file lacks the column ${misfit}, which ${this.#target.name} needs; ` +
+      `for a new collection, enter another name, or else choose ${lacked ? '' : 'Merge or '}Replace`);
   }
 
   /** @param {AbortSignal} signal */
   async #chooseRoles(signal) {
-    const { hidden = [], discard = [] } = this.#target.fields ?? {}, guess = await this.#ask(undefined, true, signal);
+    const { hidden = [], discard = [] } = this.#target.fields ?? {}, guess = await this.#ask(undefined, [], true, signal);
     if (!guess.columns.length) throw new Error(guess.doubt ?? 'it has no rows');
     // The node guesses nothing for a file that does not fit the collection's roles.
     const open = guess.columns.map(({ name }) => name).filter(name => ![hidden, discard].flat().includes(name));
-    const fields = this.#edits.get(this.#circumstances)
-      ?? (namesIn(guess.fields, 'text').length ? guess.fields : { text: open.find(name => /name|title/i.test(name)) ?? open[0], hidden, discard });
+    const edited = this.#edits.get(this.#circumstances);
+    const fields = edited ?? (namesIn(guess.fields, 'text').length ? guess.fields : { text: open.find(name => /name|title/i.test(name)) ?? open[0], hidden, discard });
     this.#editor.open(fields, guess.columns, 'free');
     if (fields === guess.fields && !guess.doubt) return guess;
     // A doubtful guess is good enough once the user has seen it.
-    const preview = await this.#previewRoles(signal);
-    return { ...preview, notes: [...guess.doubt && !preview.doubt ? ['the title and the id are guesses; check them'] : [], ...preview.notes] };
+    const preview = await this.#previewRoles(signal), isGuessed = guess.doubt && !preview.doubt && !edited;
+    return { ...preview, findings: [...isGuessed ? [{ kind: 'guess', detail: 'the title and the id are guesses' }] : [], ...preview.findings] };
   }
 
   /**
@@ -229,8 +248,9 @@ export class ImportPanel {
    * @param {AbortSignal} signal
    */
   async #previewRoles(signal) {
-    const { id } = this.#editor.fields, preview = await this.#ask(this.#editor.fields, false, signal);
-    if (!preview.doubt) this.#editor.adopt({ ...preview.fields, id });
+    const preview = await this.#ask(this.#editor.fields, this.#editor.changes, false, signal), { id, ...others } = preview.fields;
+    // A request names the title as the id only so that the node guesses no other.
+    this.#editor.adopt(String(id) === String(others.text) ? others : preview.fields, preview.columns);
     return preview;
   }
 
@@ -247,16 +267,22 @@ export class ImportPanel {
   }
 
   async #confirm() {
-    const upload = this.#upload, verdict = this.#verdict, shown = $('import-confirm').textContent;
-    const wasShown = !$('import-editor').hidden && this.#target.name === field('import-name').value.trim().toLowerCase();
-    const isSound = await verdict;
+    const upload = this.#upload;
+    let verdict, isSound;
+    do isSound = await (verdict = this.#verdict); while (verdict !== this.#verdict && !$('import-confirm').matches(':disabled'));
     // Only what the user has seen is confirmed.
-    if (this.#sending || !upload || verdict !== this.#verdict || !wasShown || shown !== $('import-confirm').textContent) return;
-    if (!isSound) {
-      this.#showOutcome(new Error('nothing was sent; correct what the preview objects to'));
-      return $('import-status').focus();
-    }
-    const mode = this.#mode, { signal } = this.#sending = new AbortController();
+    if (this.#sending || !upload || $('import-confirm').matches(':disabled') || verdict !== this.#verdict) return;
+    if (isSound) return this.#store(upload, this.#mode);
+    this.#showOutcome(new Error('nothing was sent; correct what the preview objects to'));
+    $('import-status').focus();
+  }
+
+  /**
+   * @param {Upload} upload
+   * @param {UploadMode} mode
+   */
+  async #store(upload, mode) {
+    const { signal } = this.#sending = new AbortController();
     /** @param {number} sent */
     const showProgress = sent => {
       /** @type {HTMLProgressElement} */ ($('import-progress')).value = sent / upload.file.size;
@@ -267,16 +293,20 @@ export class ImportPanel {
     this.#showSending(true);
     try {
       const summary = await upload.store(mode, this.#target, this.#editor.fields, showProgress, signal);
-      const isEmpty = summary.added + summary.existing === 0;
-      if (!summary.publish || !(summary.rejected || isEmpty)) return await this.#finish(summary, mode);
-      this.#showOutcome(new Error(`the collection is unchanged, because ${isEmpty ? 'the file has no usable row' : several(summary.rejected, 'row') + ' cannot be stored'}; correct the file, and choose it again`), summary);
-      $('import-anyway').hidden = isEmpty;
+      const { added, existing, rejected, unlisted = 0, deleted = 0 } = summary, isEmpty = added + existing === 0;
+      if (mode === 'sync' && unlisted && !deleted) {
+        const cause = rejected ? `${several(rejected, 'row')} cannot be stored` : 'that is more than half of the items';
+        this.#showOutcome(new Error(`the rows are stored, but the ${several(unlisted, 'item')} that the file lacks stayed, because ${cause}`), summary);
+        return this.#offer(`Sync again, and delete ${several(unlisted, 'item')}`, () => this.#store(upload, 'forced sync'));
+      }
+      if (!summary.publish || !(rejected || isEmpty)) return await this.#finish(summary, mode);
+      this.#showOutcome(new Error(`the collection is unchanged, because ${isEmpty ? 'the file has no usable row' : several(rejected, 'row') + ' cannot be stored'}; correct the file, and choose it again`), summary);
+      if (isEmpty) return summary.abandon?.();
       this.#unpublished = summary;
-      this.#replaceAnyway = () => {
+      this.#offer('Replace anyway, without those rows', () => {
         this.#unpublished = null;
-        return this.#finish(summary, mode);
-      };
-      if (isEmpty) summary.abandon?.();
+        this.#finish(summary, mode);
+      });
     } catch (error) {
       const rest = mode === 'replace' ? 'the collection is unchanged' : 'rows that were sent may be stored; send the file again to complete them';
       const outcome = signal.aborted ? `Cancelled: ${rest}.` : new Error(`${failure('the upload failed', error).message}; ${rest}`);
@@ -304,17 +334,17 @@ export class ImportPanel {
       return this.#showOutcome(new Error(`${failure('cannot switch to the new items', error).message}; ${name} has either all old items or all new ones, so replace them again`));
     }
     this.#forgetFile();
-    this.#showOutcome(`Loaded into ${name}: ${countsOf(summary, mode, count)}.`, summary);
-    this.#onLoaded(name);
+    const outcome = `Loaded into ${name}: ${countsOf(summary, mode, count)}.`;
+    this.#showOutcome(outcome, summary);
+    this.#onLoaded(name, $('import-rejected').hidden ? outcome : '');
   }
 
   /** @param {boolean} isSending */
   #showSending(isSending) {
     if (!isSending) this.#sending = null;
     for (const id of ['import-choices', 'file']) $(id).toggleAttribute('disabled', isSending);
-    $('import-close').hidden = isSending;
     $('import-sending').hidden = $('import-stop').hidden = !isSending;
-    $(isSending ? 'import-stop' : 'import-status').focus();
+    if (place.view === 'data') $(isSending ? 'import-stop' : 'import-status').focus();
   }
 
   /**
@@ -325,11 +355,11 @@ export class ImportPanel {
     report($('import-status'), outcome);
     write($('import-command'), '');
     $('import-anyway').hidden = true;
-    this.#replaceAnyway = null;
+    this.#goOnAnyway = null;
     this.#unpublished?.abandon?.();
     this.#unpublished = null;
     const lines = [...errors.map(({ line, detail }) => `line ${line}: ${detail}`),
-      ...rejected > errors.length ? [`and ${number(rejected - errors.length)} more rejected rows`] : [], ...notes];
+      ...rejected > errors.length ? [`and ${number(rejected - errors.length)} more rejected rows`] : [], ...notes.filter(note => !this.#findings.includes(note))];
     $('import-rejected').replaceChildren(...lines.map(line => make('li', { class: 'sentence' }, line)));
     $('import-rejected').hidden = !lines.length;
   }

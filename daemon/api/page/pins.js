@@ -103,8 +103,9 @@ export class PinsPanel {
     this.#filter.value = pins.length > PINS_SHOWN ? query : '';
     this.#controls.query = query;
     draft.edit(pins);
-    this.#controls.focus();
   }
+
+  focus() { this.#controls.focus(); }
 
   /** @param {Draft<Pin>} draft */
   #show({ base, entries }) {

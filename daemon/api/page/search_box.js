@@ -2,21 +2,24 @@
 import { NAME, NAME_RULE, ask, credentials, pathOf, root } from './api.js';
 import { isScoped, pointTo, showRows } from './cluster.js';
 import { CollectionPage } from './collection_page.js';
-import { $, make, number, quoted, several, write } from './dom.js';
+import { $, make, number, several, write } from './dom.js';
+import { explanationOf, orderOf } from './explanation.js';
 import { ImportPanel } from './import_panel.js';
+import { Pager } from './pager.js';
+import { addressOf, followAddress, go, place } from './views.js';
 
 // --- Collections ---
 
 const NAMES_LISTED = 10;
 
-let collection = '';     // the one that is searched; '' is the default collection
-let holdsItems = false;  // known once its size is
-let halfLife = '';       // likewise
+let collection = null;   // the name of the one that is shown; '' is the default collection
+let described = null;    // that collection, once its size is known
+let holdsItems = false;  // likewise
 let sizing = null;       // the request for its size, while one is in progress
 
-const chooser = $('collection').parentElement, box = $('search').parentElement;
-const collectionPage = new CollectionPage(tryQuery, () => box.search());
-const importPanel = new ImportPanel(() => collection, showLoaded);
+const chooser = $('collection').parentElement, box = $('search-box');
+const collectionPage = new CollectionPage(tryQuery, showDropped);
+new ImportPanel(showLoaded);
 const typedName = () => $('collection').value.trim().toLowerCase();
 
 // The name is checked here because the browser would resolve ".." to the default collection's routes.
@@ -51,10 +54,9 @@ async function showSize() {
   sizing?.abort();
   const request = sizing = new AbortController();
   try {
-    const described = await inspect(collectionPath(), request.signal), { count, type, half_life } = described;
-    collectionPage.show(collection ? described : null);
-    halfLife = half_life;
-    $('by-numbers').hidden = !described.fields?.numbers;
+    described = { name: '', type: 'words', ...await inspect(collectionPath(), request.signal) };
+    const { count, type } = described;
+    showDescribed();
     showCount(collection, number(count));
     write($('collection-size'),
       `${several(count, type === 'items' ? 'item' : 'word')} in ${collection || 'the default collection'}`);
@@ -65,41 +67,58 @@ async function showSize() {
     }
   } catch (error) {
     if (error.name !== 'AbortError') write($('collection-size'), messageOf(error));
-    if (['collection_not_found', 'token_out_of_scope'].includes(error.code)) collectionPage.show(null);
+    if (['collection_not_found', 'token_out_of_scope'].includes(error.code)) {
+      described = null;
+      showDescribed();
+    }
   }
   if (sizing === request) sizing = null;
 }
 
-// Switches to the collection in the input, and keeps its name in the URL for reloads and links.
+function showDescribed() {
+  collectionPage.show(described);
+  $('search-form').hidden = !collection && (isScoped || described?.count === 0);
+  $('no-collection').hidden = Boolean(collection) || !['tuning', 'install'].includes(place.view);
+}
+
+// Switches to the collection in the input.
 function useCollection() {
   chooser.close();
   $('collection').value = typedName() === $('collection').placeholder ? '' : typedName();
-  if ($('collection').value === collection) return;
-  collection = $('collection').value;
-  history.replaceState(null, '', location.pathname + location.search +
-    (collection ? '#' + new URLSearchParams({ collection }) : ''));
-  write($('collection-size'), '');
-  write($('found'), '');
-  $('sort').value = $('range').value = '';
-  $('by-numbers').hidden = true;
+  go(place.view, $('collection').value);
+}
+
+function followPlace() {
+  write($('notice'), '');
   collectionPage.clearChoice();
-  collectionPage.show(null);
-  aimSearchBox();
+  if (place.collection !== collection) {
+    $('collection').value = collection = place.collection;
+    described = null;
+    catalogDue = 0;
+    write($('collection-size'), '');
+    write($('found'), '');
+    aimSearchBox();
+    box.search();
+  }
+  showDescribed();
   showSize();
-  box.search();
+  showCatalogIfDue();
 }
 
-function followUrl() {
-  $('collection').value = new URLSearchParams(location.hash.slice(1)).get('collection') ?? '';
-  useCollection();
+function showLoaded(name, outcome) {
+  described = null;
+  collectionPage.startOver();
+  if (outcome) $('search').value = '';
+  go(outcome ? 'search' : 'data', name);
+  followPlace();
+  write($('notice'), outcome && outcome + ' Try a search, and then choose Install.');
+  if (outcome) box.focus();
 }
 
-function showLoaded(name) {
-  $('collection').value = name;
-  useCollection();
-  collectionPage.closePanels();
-  showSize();
-  showCatalog();
+function showDropped(name) {
+  go('data', '');
+  write($('notice'), `Dropped ${name}.`);
+  $('file').focus();
 }
 
 // --- The list of collections ---
@@ -107,8 +126,7 @@ function showLoaded(name) {
 // Each row costs a count, so the list is refreshed less often than the nodes.
 const CATALOG_MS = 30_000;
 
-const cursors = [''];  // of each page up to the one that is shown
-let nextCursor = null;
+const catalogPages = new Pager($('catalog-pages'), showCatalog);
 let catalogRows = new Map();  // by name
 let catalogDue = 0;
 let listing = null;  // the requests for the page
@@ -116,9 +134,9 @@ let listing = null;  // the requests for the page
 function catalogRow({ name, type, ranking = 'weight', language, half_life, clicks, query_log }) {
   let row = catalogRows.get(name);
   if (!row) {
-    const link = make('a', { href: '#' + new URLSearchParams({ collection: name }) }, name || $('collection').placeholder);
+    const link = make('a', { href: addressOf(name) }, name || $('collection').placeholder);
     link.addEventListener('click', () => setTimeout(() => {  // following the link resets the focus
-      followUrl();
+      followAddress();
       box.focus();
     }));
     row = make('tr', { role: 'row' }, make('th', { role: 'rowheader', scope: 'row' }, link),
@@ -137,7 +155,7 @@ function showCount(name, text) {
 
 async function showCatalog() {
   listing?.abort();
-  const { signal } = listing = new AbortController(), after = cursors.at(-1);
+  const { signal } = listing = new AbortController(), { after } = catalogPages;
   catalogDue = performance.now() + CATALOG_MS;
   const { collections = [], next = null, problem = '' } = await ask(
     `api/v1/collections?limit=${NAMES_LISTED}&after=${after}`, signal).catch(error => ({ problem: messageOf(error) }));
@@ -146,64 +164,32 @@ async function showCatalog() {
   if (!after && !isScoped) collections.unshift({ name: '', type: 'words' });
   catalogRows = new Map(collections.map(one => [one.name, catalogRow(one)]));
   showRows($('collections'), [...catalogRows.values()]);
-  nextCursor = next;
   write($('catalog-error'), problem);
-  $('catalog-previous').ariaDisabled = String(!after);
-  $('catalog-next').ariaDisabled = String(!next);
-  $('catalog-pages').hidden = !after && !next;
-  $('catalog').hidden = false;
+  catalogPages.show(next);
+  $('catalog').hidden = !showsCatalog();
   for (const { name } of collections) {  // one at a time, which leaves the browser's connections to searches
     const text = await inspect(pathOf(name), signal).then(({ count }) => number(count), () => 'unknown');
     if (signal.aborted) return;
     showCount(name, text);
-    if (text === '0' && !name && collections.length === 1 && !problem) importPanel.invite();
+    if (text === '0' && !name && collections.length === 1 && !problem) invite();
   }
-  if (!collections.length && !after && !problem) importPanel.invite();
+  if (!collections.length && !after && !problem) invite();
 }
 
-$('catalog-previous').addEventListener('click', () => {
-  if (cursors.length > 1) cursors.pop();
-  nextCursor = null;
-  showCatalog();
-});
-$('catalog-next').addEventListener('click', () => {
-  if (nextCursor) cursors.push(nextCursor);
-  nextCursor = null;
-  showCatalog();
-});
+const showsCatalog = () => !collection && place.view !== 'cluster';
 
-// --- Why a result ranks where it does: the node's explanation, in the order in which it sorts ---
-
-// By tier: Closeness in storage/match/query.h.
-const WORD_MATCHES = ['equals the query', 'equals the query, ignoring case, accents and marks',
-  'begins with the query', 'begins with the query, ignoring case, accents and marks',
-  '1 typo from the query', 'begins 1 typo from the query', '2 typos from the query', 'begins 2 typos from the query'];
-
-function relevanceReasons({ cost, exact_cost = cost, strength, exact_name, exact_code, terms, factors }, weight) {
-  const matches = terms.map(({ term, match, text, in: part, field: member = part, cost, exact_cost = cost }) =>
-    `${quoted(term)}${text ? ' \u2192 ' + text : ''} (${match}${member ? ' in ' + member : ''}${cost ? ' +' + exact_cost : ''})`);
-  const product = Object.values(factors).reduce((a, b) => a * b, 1);
-  const named = Object.entries(factors).map(([name, factor]) => ` \u00d7\u00a0${+factor.toFixed(3)}\u00a0${name}`).join('');
-  // A decayed weight is reported rounded, so its product would not be what the node compares.
-  const score = halfLife ? `Score: decayed weight of about ${number(weight)}`
-    : `Score ${number((weight + 1) * product)}: (weight ${number(weight)} + 1)`;
-  return [...exact_name ? ['Exact name'] : [], ...exact_code ? ['Exact code, which follows only a cost of 0'] : [],
-          ...terms.length ? [`Cost ${exact_cost}: ${matches.join(', ')}`] : [],
-          ...strength && strength !== 'close' ? [`A ${strength} match`] : [], score + named];
+function showCatalogIfDue() {
+  $('catalog').hidden = !showsCatalog() || !catalogRows.size;
+  if (showsCatalog() && performance.now() >= catalogDue) showCatalog();
 }
 
-function explanationOf({ explain, tier, pinned, weight = 0 }) {
-  // A node of an older release reports no tier.
-  const match = tier === undefined ? '' : `Match: ${holdsItems ? several(tier, 'typo') : WORD_MATCHES[tier]}. `;
-  const reasons = pinned ? ['A pin puts it here, whatever its score']
-    : explain ? relevanceReasons(explain, weight) : [`${match}Weight ${number(weight)}`];
-  return make('span', { class: 'reasons' }, ...reasons.map(reason => make('span', {}, reason)));
+// For a cluster without data.
+function invite() {
+  catalogRows.clear();
+  catalogDue = 0;
+  $('catalog').hidden = true;
+  if (!collection && place.view === 'search') go('data', '', true);
 }
-
-const orderOf = ({ explain, pinned }) => (pinned ? 'Sorted by pins, ' : 'Sorted by ') + (
-  numberParameters().sort ? `${numberParameters().sort}, higher weight, shorter text, then id`
-  : explain || pinned ? 'exact name, lower cost, higher score, shorter text, then id'
-  : holdsItems ? 'fewer typos, higher weight, shorter text, then id' : 'closer match, higher weight, then byte order');
 
 // --- Words and items ---
 
@@ -211,21 +197,17 @@ let counting = null;  // the request for the number of matching words
 let listed = 0;       // results of the last search
 let lastQuery = '';   // a choice replaces it in the input
 
-const numberParameters = () => ({ sort: $('sort').value.trim(), range: $('range').value.trim() });
-
 function aimSearchBox() {
   box.headers = credentials();
-  $('search-form').hidden = isScoped && !collection;
   $('collection').placeholder = isScoped ? '' : '(default)';
-  const parameters = String(new URLSearchParams(Object.entries({ explain: $('explain').checked && 'true', ...numberParameters() })
-    .filter(([, value]) => value)));
+  const parameters = $('explain').checked ? 'explain=true' : '';
   const url = hasValidName() ? root + pathOf(collection) + (parameters && '?' + parameters) : '';
   if (box.getAttribute('url') !== url) box.setAttribute('url', url);
 }
 
 function tryQuery(query) {
+  go('search');
   $('search').value = query;
-  $('search-form').scrollIntoView({ block: 'nearest' });
   box.focus();
   $('search').dispatchEvent(new Event('input'));
   if (box.item) box.search();  // the chosen item's own text is no edit
@@ -237,7 +219,7 @@ async function describeSearch() {
   counting?.abort();
   const { signal } = counting = new AbortController(), text = $('search').value;
   const id = box.item?.text === text ? box.item.id : '';
-  if (!id) collectionPage.clearChoice();
+  if (!id && document.activeElement === $('search')) collectionPage.clearChoice();
   pointTo(holdsItems ? id : text, collection);
   if (holdsItems || !text) return write($('found'), holdsItems && id ? `id ${id}` : '');
   try {
@@ -249,22 +231,19 @@ async function describeSearch() {
 }
 
 box.setAttribute('pinned-text', 'Pinned');
-const searchNode = box.source;
+const searchNode = box.source, describeForVisitors = box.describe;
 box.source = async (query, signal) => {
   const { items } = await searchNode(query, signal);
-  return { items, message: $('explain').checked && items.length ? orderOf(items[0]) : undefined };
+  return { items, message: $('explain').checked && items.length ? orderOf(items[0], described ?? {}) : undefined };
 };
-box.describe = item => $('explain').checked ? explanationOf(item)
-  : [...item.tags ?? [], ...Object.entries(item.numbers ?? {}).map(([name, values]) => `${name} ${[values].flat().join('..')}`),
-     ...item.weight ? [number(item.weight)] : []].join(' \u00b7 ');
-for (const control of ['explain', 'sort', 'range']) {
-  $(control).addEventListener('change', () => {
-    aimSearchBox();
-    if (!$('search').value) return;
-    box.focus();
-    box.search();
-  });
-}
+box.describe = (item, items) => $('explain').checked ? explanationOf(item, described ?? {})
+  : holdsItems ? describeForVisitors(item, items) : item.weight ? number(item.weight) : '';
+$('explain').addEventListener('change', () => {
+  aimSearchBox();
+  if (!$('search').value) return;
+  box.focus();
+  box.search();
+});
 box.addEventListener('trifecta-results', ({ detail }) => {
   listed = detail.items.length;
   lastQuery = detail.query;
@@ -280,7 +259,7 @@ box.addEventListener('trifecta-select', ({ detail }) => collectionPage.choose(de
 box.addEventListener('change', describeSearch);
 $('search-form').addEventListener('submit', event => {
   event.preventDefault();
-  box.search();
+  if (!holdsItems) box.search();  // otherwise the page of results shows them
 });
 
 chooser.source = listCollections;
@@ -294,15 +273,15 @@ $('collection-form').addEventListener('submit', event => {
 
 function refreshed() {
   aimSearchBox();
+  if (!described) showDescribed();
   if (!sizing) showSize();
-  if (performance.now() >= catalogDue) showCatalog();
+  showCatalogIfDue();
 }
 document.addEventListener('refreshed', refreshed);
 $('token-form').addEventListener('submit', () => {
-  cursors.length = 1;
+  catalogPages.reset();
   catalogDue = 0;
 });
-window.addEventListener('hashchange', followUrl);
-$('collection-form').hidden = $('explain-label').hidden = false;
-aimSearchBox();
-followUrl();
+document.addEventListener('moved', followPlace);
+$('collection-form').hidden = $('explain-label').hidden = $('views').hidden = false;
+followAddress();

@@ -1,35 +1,21 @@
-// Makes a search key, and the HTML of a search box for another site.
-import { ask, change, codeOf, failure, pathOf, root } from './api.js';
-import { $, field, onSubmit, report, write } from './dom.js';
-import { namesIn } from './roles.js';
+// Makes a search key, and shows a search box for another site beside its HTML.
+import { ask, change, codeOf, credentials, failure, pathOf, root } from './api.js';
+import { $, field, make, onSubmit, report, write } from './dom.js';
+import { namesIn } from './fields.js';
+import { dress, templatesOf } from './look.js';
 /** @import { Collection } from './api.js' */
-
-const DETAILS_SHOWN = 3;
+/** @import { Look } from './look.js' */
+/** @import { TrifectaSearchElement } from './trifecta-search.d.ts' */
 
 /** @param {string} text */
 const attributeText = text => text.replace(/[&"<>\u00b7]/g, character => `&#${character.charCodeAt(0)};`);
 
-/**
- * The attributes that show an item's value: a picture, a link, and short texts beside the title.
- * @param {unknown} value
- */
-function templatesOf(value) {
-  const members = value !== null && typeof value === 'object'
-    ? Object.entries(value).filter(([name]) => !/[{}.]/.test(name)).map(([name, part]) => [`{value.${name}}`, part]) : [['{value}', value]];
-  /** @param {RegExp} pattern */
-  const matching = pattern => members.filter(([, part]) => ['string', 'number'].includes(typeof part) && pattern.test(String(part))).map(([template]) => template);
-  return {
-    image: matching(/^https?:\/\/.*\.(jpe?g|png|webp|gif|avif|svg)\b/i)[0],
-    href: matching(/^https?:\/\/(?!.*\.(jpe?g|png|webp|gif|avif|svg)\b)/i)[0],
-    detail: matching(/^(?!https?:\/\/).{0,60}$/i).slice(0, DETAILS_SHOWN).join(' \u00b7 ') || undefined,
-  };
-}
-
 export class SitePanel {
   /** @type {Collection} */
   #collection = { name: '', type: 'items' };
-  /** @type {Record<string, string | undefined> | null} Of the element, once it has a key. */
-  #attributes = null;
+  /** @type {Look} */
+  #look = { details: [] };
+  #key = '';
 
   constructor() {
     field('site-address').value = location.origin + root.slice(0, -1);
@@ -40,38 +26,47 @@ export class SitePanel {
     $('site-copy').addEventListener('click', () => this.#copy());
   }
 
-  /** @param {Collection} collection */
-  open(collection) {
+  /**
+   * @param {Collection} collection
+   * @param {Look} look
+   */
+  open(collection, look) {
     if (collection.name !== this.#collection.name) {
       field('site-tag').value = '';
-      this.#forgetKey();
+      this.#key = '';
     }
     this.#collection = collection;
+    this.#look = look;
     const exact = namesIn(collection.fields ?? {}, 'exact');
     $('site-tag-option').hidden = collection.type !== 'items';
     $('site-tenants').hidden = !exact.length;
     write($('site-exact'), exact.join(', '));
+    if (this.#key) this.#show();
+    // A key for all tenants needs a decision.
+    else if (exact.length) this.#forgetKey();
+    else this.#makeKey();
   }
 
   #forgetKey() {
-    this.#attributes = null;
+    this.#key = '';
     $('no-secret').hidden = true;
     report($('site-status'), '');
-    this.#showHtml();
+    this.#show();
   }
 
   async #makeKey() {
-    const { name, clicks } = this.#collection, tag = field('site-tag').value.trim();
+    const { name } = this.#collection, tag = field('site-tag').value.trim();
     const isCurrent = () => name === this.#collection.name && tag === field('site-tag').value.trim();
     this.#forgetKey();
     try {
       const { key } = await change('POST', pathOf(name) + '/keys', tag ? { tags: [tag] } : {});
-      const { items = [] } = await ask(`${pathOf(name)}/search?q=&limit=1&log=false&key=${key}`).catch(() => ({}));
+      const { items = [] } = tag ? await ask(`${pathOf(name)}/search?q=&limit=1&log=false&key=${key}`).catch(() => ({})) : {};
       if (!isCurrent()) return;
-      this.#attributes = { key, label: 'Search', ...templatesOf(items[0]?.value), clicks: clicks ? '' : undefined };
-      this.#showHtml();
+      const wasAsked = $('site-form').contains(document.activeElement);
+      this.#key = key;
+      this.#show();
       if (tag && !items.length) report($('site-status'), new Error('no item has this tag; write it as column=value, with a column that has the role Filter'));
-      $('site-copy').focus();
+      if (wasAsked) $('site-copy').focus();
     } catch (error) {
       if (!isCurrent()) return;
       $('no-secret').hidden = codeOf(error) !== 'no_search_secret';
@@ -79,14 +74,26 @@ export class SitePanel {
     }
   }
 
+  // Until there is a key, the box searches with the console's token. It counts no clicks, and logs no queries.
+  #show() {
+    const box = /** @type {TrifectaSearchElement} */ (make('trifecta-search', { url: root + pathOf(this.#collection.name), label: 'Search',
+      expanded: '', 'min-length': '0', limit: '5', 'no-log': '', ...this.#key && { key: this.#key } }));
+    box.headers = this.#key ? {} : credentials();
+    dress(box, this.#look);
+    $('site-box').replaceChildren(box);
+    $('site-key').hidden = Boolean(this.#key);
+    this.#showHtml();
+  }
+
   #showHtml() {
     const typed = field('site-address').value.trim(), address = /^https?:\/\//i.test(typed) && URL.canParse(typed) ? new URL(typed) : null;
     $('no-https').hidden = address?.protocol !== 'http:';
     $('only-local').hidden = !/^(localhost|127\.[\d.]+|\[::1\])$/.test(address?.hostname ?? '');
-    $('site-result').hidden = !address || !this.#attributes;
-    if (!address || !this.#attributes) return;
+    $('site-result').hidden = !address || !this.#key;
+    if (!address || !this.#key) return;
     const node = address.origin + address.pathname.replace(/\/?$/, '/');
-    const attributes = Object.entries({ url: node + pathOf(this.#collection.name), ...this.#attributes })
+    const attributes = Object.entries({ url: node + pathOf(this.#collection.name), key: this.#key, label: 'Search',
+      ...templatesOf(this.#look), clicks: this.#collection.clicks ? '' : undefined })
       .flatMap(([name, value]) => value === undefined ? [] : [value ? `${name}="${attributeText(value)}"` : name]);
     // This module stands in a script element, which a literal end tag would close.
     // eslint-disable-next-line no-useless-escape

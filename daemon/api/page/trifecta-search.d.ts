@@ -8,6 +8,8 @@ export interface Item {
   aliases?: string[];
   tags?: string[];
   value?: unknown;
+  /** The column that is the whole `value`, if a template needs it. */
+  value_name?: string;
   details?: string;
   location?: { lat: number; lon: number };
   /** Of several values, the least and the greatest. */
@@ -72,7 +74,7 @@ export interface TrifectaSearchElement extends HTMLElement {
   readonly validationMessage: string;
   checkValidity(): boolean;
   reportValidity(): boolean;
-  /** Searches for the input's text. The popup opens only if the input has the focus. */
+  /** Searches for the input's text. Without `expanded`, the popup opens only if the input has the focus. */
   search(): Promise<void>;
   /** Closes the popup, and keeps a pending response from opening it again. */
   close(): void;
@@ -84,7 +86,7 @@ export type TrifectaSearchProps = Partial<
   Record<'detail' | 'image' | 'href' | 'range' | 'near' | 'boost' | 'distinct-tag', string> &
   Record<`${'no-results' | 'error' | 'count' | 'missing' | 'pinned' | 'required'}-text`, string> &
   Record<'limit' | 'min-length' | 'within', number | `${number}`> &
-  Record<'clicks' | 'submit' | 'required' | 'disabled' | 'miles' | 'no-log' | 'distinct', boolean> &
+  Record<'clicks' | 'submit' | 'required' | 'disabled' | 'miles' | 'no-log' | 'distinct' | 'expanded', boolean> &
   Pick<TrifectaSearchElement, 'headers' | 'source' | 'describe'> &
   { [Name in keyof TrifectaSearchEventMap as `on${Name}`]: (event: TrifectaSearchEventMap[Name]) => void }
 >;

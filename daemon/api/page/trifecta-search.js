@@ -9,6 +9,7 @@
   /** @import { Item, Results, SearchError, TrifectaSearchElement } from './trifecta-search.d.ts' */
 
   const TIMEOUT_MS = 10_000;
+  const SEPARATOR = ' \u00b7 ';
   // The visitor's place is sent to about 100 m, and may be this old.
   const PLACE_DECIMALS = 3, PLACE_AGE_MS = 300_000;
   const METERS_PER_MILE = 1609.344;
@@ -32,6 +33,7 @@
       top: calc(100% + .25em); padding: .3em; text-align: start; border-radius: .45em;
       border: 1px solid var(--trifecta-border, GrayText); box-shadow: 0 .5em 1.5em #0004;
       background: var(--trifecta-background, Canvas); color: var(--trifecta-color, CanvasText); }
+    trifecta-search:where([expanded]) :where(.trifecta-popup) { position: static; margin-block-start: .25em; box-shadow: none; }
     trifecta-search :where([role=listbox]) { max-height: min(60vh, 28em); overflow-y: auto; }
     trifecta-search :where([role=option]) { display: flex; flex-wrap: wrap; align-items: baseline;
       justify-content: space-between; gap: 0 1em; padding: .4em .5em; border-radius: .3em; cursor: pointer;
@@ -89,18 +91,38 @@
   }
 
   /**
+   * The member at a path. A name may have dots itself.
+   * @param {unknown} parent
+   * @param {string} path
+   * @returns {unknown}
+   */
+  function memberAt(parent, path) {
+    if (parent === null || typeof parent !== 'object') return undefined;
+    if (Object.hasOwn(parent, path)) return Object(parent)[path];
+    const name = Object.keys(parent).find(name => path.startsWith(name + '.'));
+    return name === undefined ? undefined : memberAt(Object(parent)[name], path.slice(name.length + 1));
+  }
+
+  /**
+   * An object stands for its first member, which was the whole value before other columns were shown.
+   * @param {unknown} part
+   * @returns {string}
+   */
+  function textOf(part) {
+    if (Array.isArray(part)) return part.map(textOf).join(', ');
+    return part !== null && typeof part === 'object' ? textOf(Object.values(part)[0]) : String(part ?? '');
+  }
+
+  /**
    * Replaces {id}, {text}, {weight}, {details}, {tags.NAME}, {value} and {value.MEMBER}; missing ones become empty.
    * @param {string} template
    * @param {Omit<Item, 'distance'> & { distance?: number | string }} item
    * @param {(text: string) => string} encode
    */
   function fill(template, item, encode = text => text) {
-    return template.replace(/\{([^{}]+)\}/g, (_, /** @type {string} */ path) => {
-      const found = path.startsWith('tags.') ? tagValues(item, path.slice('tags.'.length))
-        : path.split('.').reduce((parent, name) =>
-          Object.hasOwn(Object(parent), name) ? Object(parent)[name] : '', /** @type {unknown} */ (item));
-      return encode([found].flat().join(', '));
-    });
+    const named = item.value_name ? { value: { [item.value_name]: item.value } } : {};
+    return template.replace(/\{([^{}]+)\}/g, (_, /** @type {string} */ path) => encode(textOf(
+      path.startsWith('tags.') ? tagValues(item, path.slice('tags.'.length)) : memberAt(item, path) ?? memberAt(named, path))));
   }
 
   /**
@@ -228,7 +250,7 @@
       const label = name === all[i - 1]?.name ? undefined : labels.get(name?.toLowerCase());
       const field = element('span', { class: 'trifecta-field', dir: 'auto', ...name && { 'data-field': name } },
         ...label ? [element('span', { class: 'trifecta-field-label' }, `${label}:`), ' '] : [], ...marked(excerpt(matched)));
-      return i > 0 ? [' \u00b7 ', field] : [field];
+      return i > 0 ? [SEPARATOR, field] : [field];
     });
   }
 
@@ -282,9 +304,10 @@
     /** @type {TrifectaSearchElement['describe']} */
     describe = (item, items) => {
       const template = this.getAttribute('detail'), distance = distanceText(this, item.distance);
-      const detail = template === null ? distinction(item, items) : fill(template, { ...item, distance });
+      const detail = template === null ? distinction(item, items)
+        : template.split(SEPARATOR).map(part => fill(part, { ...item, distance })).filter(Boolean).join(SEPARATOR);
       return template?.includes('{distance}') || template === '' ? detail
-        : [detail, distance].filter(Boolean).join(' \u00b7 ');
+        : [detail, distance].filter(Boolean).join(SEPARATOR);
     };
 
     #internals = this.attachInternals();
@@ -336,6 +359,7 @@
       const connect = () => {
         this.#build();
         this.#update();
+        if (this.hasAttribute('expanded')) this.search();
       };
       if (loading) document.addEventListener('DOMContentLoaded', connect);
       if (!loading || this.nextSibling) connect();
@@ -433,7 +457,8 @@
       if (response.ok && Array.isArray(body?.results)) {
         /** @type {Item[]} */
         const items = body.items ?? wordsAsItems(body, query);
-        return { items: body.tiers ? items.map((item, i) => ({ ...item, tier: body.tiers[i] })) : items };
+        const { tiers, value_name } = body;
+        return { items: items.map((item, i) => ({ ...item, ...tiers && { tier: tiers[i] }, ...value_name && { value_name } })) };
       }
       throw Object.assign(new Error(body?.detail ?? `unexpected response from ${url.host} (HTTP ${response.status})`),
         { status: response.status, code: body?.code });
@@ -467,6 +492,7 @@
       for (const [name, value] of Object.entries({ fold: 'true', typos: 'auto', weights: 'true', values: 'true' })) {
         if (!parameters.has(name)) parameters.set(name, value);
       }
+      if (['detail', 'image', 'href'].some(name => this.getAttribute(name)?.includes('{value.'))) parameters.set('value_name', 'true');
       if (this.hasAttribute('no-log')) parameters.set('log', 'false');
       const distinctTag = this.getAttribute('distinct-tag');
       if (distinctTag) parameters.set('distinct_tag', distinctTag);
@@ -592,7 +618,7 @@
         // A fast typist means the first result of the whole text, which may not have arrived.
         if (this.#active === this.#preselected() && this.#itemsQuery !== this.#query()) this.#searchThen(choose);
         else choose();
-      } else if (event.key === 'Escape' && !this.#popup.hidden) {
+      } else if (event.key === 'Escape' && !this.#popup.hidden && !this.hasAttribute('expanded')) {
         this.close();
       } else if (event.key === 'Escape' && this.#input.value && !this.#input.readOnly && !inline) {
         this.#replaceText(null);
@@ -622,15 +648,16 @@
      * @param {string} message
      */
     #show(items, message) {
-      if (/** @type {Document | ShadowRoot} */ (this.getRootNode()).activeElement !== this.#input) return this.#hide();
+      const hasFocus = /** @type {Document | ShadowRoot} */ (this.getRootNode()).activeElement === this.#input;
+      if (!hasFocus && !this.hasAttribute('expanded')) return this.#hide();
       const activeId = this.#active > this.#preselected() ? this.#items[this.#active].id : null;
       this.#render(items, message);
       this.#activate(Math.max(items.findIndex(item => item.id === activeId), this.#preselected()));
     }
 
     #hide() {
-      this.#wanted = false;
-      this.#render([], '');
+      this.#wanted = this.hasAttribute('expanded');
+      if (!this.#wanted || !this.#items.length) this.#render([], '');
       this.#activate(-1);
     }
 
@@ -741,6 +768,7 @@
       change(this.#input);
       this.#input.dispatchEvent(new Event('change', { bubbles: true }));
       this.#replacing = false;
+      if (this.hasAttribute('expanded')) this.search();
     }
 
     /** @param {Item | null} item */

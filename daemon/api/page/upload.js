@@ -1,16 +1,18 @@
-// Sends a file to a collection: as its first contents, as more rows, as a merge, or in place of all items.
-import { Gone, ask, change, credentials, pathOf, post, refusalOf, root, send } from './api.js';
-import { settingOf, spelledOut } from './roles.js';
+// Sends a file to a collection: as its first contents, as more rows, as a sync, as a merge, or in place of all items.
+import { Gone, ask, change, credentials, pathOf, post, queryOf, refusalOf, root, send } from './api.js';
+import { settingOf, spelledOut } from './fields.js';
 /** @import { Collection } from './api.js' */
-/** @import { Preview, RejectedLine } from './fields_editor.js' */
-/** @import { Fields } from './roles.js' */
+/** @import { Preview, RejectedLine, RoleChange } from './fields_editor.js' */
+/** @import { Fields } from './fields.js' */
 
 /**
- * @typedef {'create' | 'add' | 'merge' | 'replace'} UploadMode
+ * @typedef {'create' | 'add' | 'sync' | 'forced sync' | 'merge' | 'replace'} UploadMode
  * @typedef {object} BulkSummary The response of POST bulk.
  * @property {number} added
  * @property {number} existing
  * @property {number} [missing]
+ * @property {number} [unlisted]
+ * @property {number} [deleted]
  * @property {number} rejected
  * @property {RejectedLine[]} errors
  * @property {string[]} [notes]
@@ -44,6 +46,8 @@ export async function checkFieldsUnchanged(seen) {
 export class Upload {
   sheet = '';
   encoding = '';
+  #columns = 0;  // of the first preview
+  #hasLateColumns = false;
 
   /**
    * @param {File} file
@@ -69,15 +73,22 @@ export class Upload {
   /**
    * @param {string} name
    * @param {Fields | undefined} fields Without them, the node guesses.
+   * @param {RoleChange[]} changes
    * @param {boolean} isFirst
    * @param {AbortSignal} signal
    * @returns {Promise<Preview>}
    */
-  preview(name, fields, isFirst, signal) {
-    const bytes = this.isWorkbook ? this.file.size : isFirst ? GUESSED_BYTES : PREVIEWED_BYTES;
+  async preview(name, fields, changes, isFirst, signal) {
+    const bytes = this.isWorkbook ? this.file.size : isFirst || this.#hasLateColumns ? GUESSED_BYTES : PREVIEWED_BYTES;
     const given = fields && { ...spelledOut(fields), id: fields.id ?? fields.text };
-    return post(this.#target(name, 'preview', { fields: given && JSON.stringify(given), truncated: bytes < this.file.size ? 'true' : '' }),
-      this.file.slice(0, bytes), signal);
+    /** @type {Preview} */
+    const preview = await post(this.#target(name, 'preview', { fields: given && JSON.stringify(given), roles: changes.length ? JSON.stringify(changes) : '',
+      truncated: bytes < this.file.size ? 'true' : '' }), this.file.slice(0, bytes), signal);
+    if (isFirst) this.#columns = preview.columns.length;
+    // The node can keep a column hidden only if it sees that column.
+    if (this.#hasLateColumns || bytes >= this.file.size || preview.columns.length >= this.#columns) return preview;
+    this.#hasLateColumns = true;
+    return this.preview(name, fields, changes, isFirst, signal);
   }
 
   /**
@@ -93,8 +104,9 @@ export class Upload {
     const path = pathOf(collection.name), setting = settingOf(fields, false);
     if (mode === 'create') await change('PUT', path, { type: 'items', ranking: 'relevance', fields: setting });
     const unchanged = mode === 'create' ? {} : await checkFieldsUnchanged(collection);
-    if (mode === 'add' && !collection.fields) await change('PATCH', path, { fields: setting }, unchanged);
-    if (mode !== 'replace') return this.#fill(collection.name, { op: mode === 'merge' ? 'update' : '' }, onProgress, signal);
+    if (mode !== 'create' && mode !== 'replace' && !collection.fields) await change('PATCH', path, { fields: setting }, unchanged);
+    const sync = mode === 'sync' ? 'true' : mode === 'forced sync' ? 'force' : '';
+    if (mode !== 'replace') return this.#fill(collection.name, { op: mode === 'merge' ? 'update' : '', sync }, onProgress, signal);
     const { generation } = await change('POST', path + '/generations?temporary=true', { fields: setting });
     // If this fails, the next replacement frees the space.
     const abandon = () => void send(`${path}/generations/${generation}`, { method: 'DELETE', keepalive: true }).catch(() => {});
@@ -133,8 +145,7 @@ export class Upload {
    * @param {Record<string, string | undefined>} parameters Empty ones are left out.
    */
   #target(name, route, parameters) {
-    const given = Object.entries({ ...parameters, sheet: this.isWorkbook ? this.sheet : '', encoding: this.isWorkbook ? '' : this.encoding });
-    return `${pathOf(name)}/${route}?` + given.flatMap(([key, value]) => value ? [`${key}=${encodeURIComponent(value)}`] : []).join('&');
+    return `${pathOf(name)}/${route}?${queryOf({ ...parameters, ...this.isWorkbook ? { sheet: this.sheet } : { encoding: this.encoding } })}`;
   }
 
   /**

@@ -12,7 +12,7 @@ ClusterVerdict VerdictOn(const ClusterSnapshot& cluster) {
 
 TEST_CASE("a healthy cluster asks nobody to do anything, and says what may fail") {
   const ClusterVerdict verdict = VerdictOn(SnapshotOf(RingOf(3, 3)));
-  CHECK(verdict.state == "healthy: every word can be read and written");
+  CHECK(verdict.state == "healthy: all data can be read and written");
   CHECK(verdict.next_step.empty());
   CHECK(verdict.spare == "tolerates the failure of 1 node, or of one zone (z0, z1, z2)");
   CHECK(VerdictOn(SnapshotOf(RingOf(1, 3))).spare == "tolerates no node failure");
@@ -22,14 +22,14 @@ TEST_CASE("a node that is down is to be started, or given up") {
   ClusterSnapshot cluster = SnapshotOf(RingOf(3, 3));
   TakeDown(&cluster, 1);
   CHECK(VerdictOn(cluster).state ==
-        "degraded: 1 of 3 nodes down; every word can be read and written");
+        "degraded: 1 of 3 nodes down; all data can be read and written");
   CHECK(VerdictOn(cluster).next_step ==
         "start trifectad on 10.0.0.2:8000; if that machine is permanently lost, run 'trifecta "
         "cluster replace 10.0.0.2:8000' and start a new one, or 'trifecta cluster remove "
         "10.0.0.2:8000' to continue with fewer replicas");
   TakeDown(&cluster, 2);
   CHECK(VerdictOn(cluster).state ==
-        "degraded: 2 of 3 nodes down; no word can be read or written at quorum");
+        "degraded: 2 of 3 nodes down; no data can be read or written at quorum");
   CHECK(VerdictOn(cluster).next_step ==
         "start trifectad on 10.0.0.2:8000, 10.0.0.3:8000; if all of them are permanently lost, run "
         "'trifecta cluster recover'; if the nodes have moved to other addresses, add those to "
@@ -42,7 +42,7 @@ TEST_CASE("a cluster is degraded until its recovery ends, since reads need every
   ring.change = {net::RingChangeKind::kRecover, {}, {}, ring.epoch};
   ClusterSnapshot cluster = SnapshotOf(RingOf(3, 3));
   cluster.ring = std::make_shared<const net::Ring>(ring);
-  CHECK(VerdictOn(cluster).state == "degraded; every word can be read and written");
+  CHECK(VerdictOn(cluster).state == "degraded; all data can be read and written");
   CHECK(VerdictOn(cluster).spare == "tolerates no node failure");
 }
 
@@ -59,7 +59,7 @@ TEST_CASE("nobody is told to start a node that runs, but has lost its data folde
   TakeDown(&cluster, 1);
   cluster.newcomers = {{IdOf(11), AddressOf(1), "z1", "0.1.0"}};
   CHECK(VerdictOn(cluster).state ==
-        "degraded: 1 of 3 nodes without data; every word can be read and written");
+        "degraded: 1 of 3 nodes without data; all data can be read and written");
   CHECK(VerdictOn(cluster).next_step ==
         "wait until 10.0.0.2:8000, whose data directory is now empty, has been rebuilt from the "
         "other nodes");
@@ -68,7 +68,7 @@ TEST_CASE("nobody is told to start a node that runs, but has lost its data folde
   TakeDown(&cluster, 2, net::Liveness::kLeft);
   cluster.newcomers.push_back({IdOf(12), AddressOf(2), "z2", "0.1.0"});
   CHECK(VerdictOn(cluster).state ==
-        "degraded: 2 of 3 nodes without data; no word can be read or written at quorum");
+        "degraded: 2 of 3 nodes without data; no data can be read or written at quorum");
   CHECK(VerdictOn(cluster).next_step ==
         "trifectad is running on 10.0.0.2:8000, 10.0.0.3:8000, but with an empty data directory: "
         "restart it with its original directory; if that directory is permanently lost, stop "
@@ -186,7 +186,7 @@ TEST_CASE("nodes that were given up are told to be emptied, not to start those t
 TEST_CASE("the verdict names the node whose disk is full where the others take all writes") {
   ClusterSnapshot cluster = SnapshotOf(RingOf(4, 3));
   cluster.nodes[2].status->writes = false;
-  CHECK(VerdictOn(cluster).state == "degraded; every word can be read and written");
+  CHECK(VerdictOn(cluster).state == "degraded; all data can be read and written");
   CHECK(VerdictOn(cluster).next_step.starts_with("free space on the disk of 10.0.0.3:8000;"));
 }
 
@@ -216,9 +216,9 @@ TEST_CASE("the verdict says what still works") {
   CHECK(VerdictOn(cluster).next_step ==
         "free space on the disk of 10.0.0.1:8000; writes then resume automatically");
   cluster.nodes[0].status->reads = false;
-  CHECK(VerdictOn(cluster).state == "degraded; no word can be read or written at quorum");
+  CHECK(VerdictOn(cluster).state == "degraded; no data can be read or written at quorum");
   cluster.nodes[0].status->writes = true;
-  CHECK(VerdictOn(cluster).state == "degraded; some words cannot be read, incremented or updated");
+  CHECK(VerdictOn(cluster).state == "degraded; some data cannot be read, incremented or updated");
   CHECK(VerdictOn(cluster).next_step ==
         "check the node's log; stop the node and run 'trifecta check DIR' there");
 }

@@ -9,7 +9,7 @@ TEST_CASE("A cluster of one node is healthy and says that it keeps one copy") {
   const auto json = Json(api.Call("GET", "/api/v1/cluster"));
   CHECK(json["cluster"].string() == "words");
   CHECK(json["health"].string() == "healthy");
-  CHECK(json["verdict"].string() == "healthy: every word can be read and written");
+  CHECK(json["verdict"].string() == "healthy: all data can be read and written");
   CHECK(json["next_step"].is_null());
   CHECK(json["may_fail"]["detail"].string() == "tolerates no node failure");
   CHECK(json["can_read"].boolean());

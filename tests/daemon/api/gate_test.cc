@@ -13,7 +13,8 @@ const char* const kOpen[] = {"/live",
                              "/openapi.json",
                              "/",
                              "/trifecta-search.js",
-                             "/trifecta-search.d.ts"};
+                             "/trifecta-search.d.ts",
+                             "/console.md"};
 
 // An API whose store is not open yet.
 struct Recovering {
@@ -181,7 +182,7 @@ TEST_CASE("The status page is whole in itself, under a policy that lets nothing 
   CHECK(page.body.find("&lt;b&gt;&amp;&quot;x&quot;") != std::string::npos);
   CHECK(page.body.find("<b>&") == std::string::npos);
   CHECK(page.body.find("{{") == std::string::npos);
-  CHECK(page.body.find("healthy: every word can be read and written") != std::string::npos);
+  CHECK(page.body.find("healthy: all data can be read and written") != std::string::npos);
   CHECK(page.body.find("<trifecta-search>") != std::string::npos);
   CHECK(page.body.find(api.Call("GET", "/trifecta-search.js").body) != std::string::npos);
   for (const char* outside : {"src=\"http", "href=\"http", "url("}) {

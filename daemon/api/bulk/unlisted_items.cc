@@ -1,0 +1,74 @@
+#include "daemon/api/bulk/unlisted_items.h"
+
+#include <algorithm>
+#include <cassert>
+
+#include "daemon/api/entry_pages.h"
+#include "daemon/api/metrics.h"
+#include "storage/base/hash.h"
+#include "storage/base/key.h"
+
+namespace trifecta::daemon {
+
+Status UnlistedItems::List(std::string_view id) {
+  constexpr size_t kFirstIds = 4'096;
+  if (listed_.size() == listed_.capacity()) {
+    const size_t more = std::max(kFirstIds, listed_.size() / 2);
+    TRIFECTA_RETURN_IF_ERROR(request_.Reserve(more * sizeof(uint64_t)));
+    listed_.reserve(listed_.size() + more);
+  }
+  listed_.push_back(HashBytes(id));
+  return Status::Ok();
+}
+
+Status UnlistedItems::Visit(const Scope& scope, const auto& visit) const {
+  assert(std::ranges::is_sorted(listed_));
+  for (EntryPager pager(context_.coordinator, scope); !pager.has_ended();) {
+    const Result<storage::Page> page = pager.Next(true, options_.ForPart(context_.request_timeout));
+    if (!page.ok()) return page.status();
+    for (size_t i = 0; i < page->size(); ++i) {
+      const std::string_view id = TextOf(page->word(i));
+      TRIFECTA_RETURN_IF_ERROR(visit(id, page->state(i).version.milliseconds() <= began_ms_ &&
+                                             !std::ranges::binary_search(listed_, HashBytes(id))));
+    }
+  }
+  return Status::Ok();
+}
+
+Status UnlistedItems::Count(const Scope& scope) {
+  std::ranges::sort(listed_);
+  return Visit(scope, [this](std::string_view, bool is_unlisted) {
+    ++stored_;
+    unlisted_ += is_unlisted ? 1 : 0;
+    return Status::Ok();
+  });
+}
+
+Status UnlistedItems::Delete(const CollectionRef& collection, const Scope& scope) {
+  if (unlisted_ == 0) return Status::Ok();
+  const WriteCall call{WriteCall::kDelete};
+  BulkWriter writer(context_.coordinator, context_.bulk_window, context_.clock, collection, call,
+                    options_, context_.request_timeout);
+  TRIFECTA_RETURN_IF_ERROR(writer.Begin());
+  if (writer.scope().lead != scope.lead)
+    return {StatusCode::kUnavailable,
+            "the collection was replaced during the sync, so nothing was deleted"};
+  ItemObject entry;
+  uint64_t count = 0;
+  Status status = Visit(scope, [&](std::string_view id, bool is_unlisted) -> Status {
+    if (!is_unlisted) return Status::Ok();
+    if (writer.IsFull(context_.batch_words) || !writer.Takes(id))
+      TRIFECTA_RETURN_IF_ERROR(writer.Submit(count));
+    entry.item.id = id;
+    const Result<CheckedWrite> write = CheckWrite(entry, call, CollectionType::kItems);
+    if (write.ok()) writer.Add(++count, id, entry, *write);
+    return write.status();
+  });
+  if (status.ok()) status = writer.Submit(count);
+  const Status stored = writer.Wait();
+  writer.AddTotalsTo(context_.metrics);
+  deleted_ = writer.totals().existed;
+  return status.ok() ? stored : status;
+}
+
+}  // namespace trifecta::daemon

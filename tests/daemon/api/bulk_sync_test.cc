@@ -1,0 +1,62 @@
+// A bulk request with `sync`, which also deletes the items that its body lacks.
+#include <string>
+
+#include "tests/daemon/api/kept_fixture.h"
+
+namespace trifecta::test {
+namespace {
+
+struct SyncApi : KeptApi {
+  SyncApi() {
+    Post("team-a/bulk?records=true", "sku,name\n1,Lamp\n2,Desk\n3,Chair\n4,Rug\n");
+    Post("team-a/items", R"({"id":"1","increment":7})", "application/json");
+  }
+
+  // "unlisted deleted".
+  std::string Sync(std::string_view rows, std::string_view how = "true") {
+    const net::Response response =
+        Post(StrCat("team-a/bulk?records=true&sync=", how), StrCat("sku,name\n", rows));
+    return StrCat(Part(response, "unlisted"), ' ', Part(response, "deleted"));
+  }
+  std::string Texts() { return std::string(JsonMember(Get("team-a/search?q="), "results")); }
+};
+
+TEST_CASE_METHOD(SyncApi,
+                 "a sync adds its rows, deletes the other items, and keeps counted weights") {
+  context.batch_words = GENERATE(1, 100);
+  CHECK(Sync("1,Floor Lamp\n2,Desk\n5,Sofa\n") == "2 2");
+  CHECK(Texts() == R"(["Floor Lamp","Desk","Sofa"])");
+  CHECK(JsonMember(Get("team-a/items/1"), "weight") == "7");
+}
+
+TEST_CASE_METHOD(
+    SyncApi,
+    "a sync deletes nothing after a rejected row, or if most items would go, unless it is forced") {
+  const auto [rows, unlisted] = GENERATE(table<const char*, int>(
+      {{"1,Lamp\n2,Desk\n3,Chair\n4,\n", 1}, {"1,Lamp\n5,a\n6,b\n7,c\n8,d\n", 3}, {"", 4}}));
+  CHECK(Sync(rows) == StrCat(unlisted, " 0"));
+  CHECK_THAT(Texts(), Catch::Contains("Rug"));
+  CHECK(Sync(rows, "force") == StrCat(unlisted, ' ', unlisted));
+  CHECK_THAT(Texts(), !Catch::Contains("Rug"));
+}
+
+TEST_CASE_METHOD(SyncApi, "a sync whose body breaks off, or that stops at a row, deletes nothing") {
+  CHECK(Post("team-a/bulk?records=true&sync=force", R"([{"sku":1,"name":"Lamp"},{"sku")").status ==
+        400);
+  CHECK(
+      Post("team-a/bulk?records=true&sync=force&on_error=stop", "sku,name\n1,Lamp\n2,\n").status ==
+      422);
+  CHECK(Texts() == R"(["Lamp","Rug","Desk","Chair"])");
+}
+
+TEST_CASE_METHOD(SyncApi, "a sync is refused for anything but added records") {
+  const net::Response response =
+      Post(GENERATE("team-a/bulk?sync=true", "team-a/bulk?records=true&op=delete&sync=true",
+                    "team-a/bulk?records=true&sync=yes"),
+           "sku,name\n1,Lamp\n", "text/csv");
+  CHECK(response.status == 400);
+  CHECK_THAT(response.body, Catch::Contains("sync"));
+}
+
+}  // namespace
+}  // namespace trifecta::test
