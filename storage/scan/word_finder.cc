@@ -169,7 +169,13 @@ void WordFinder::FindSpellings(const Reading& reading, bool is_loose, Form::Side
   for (Piece& piece : wanted_) {
     if (IsOfNumber(piece.text[0]) && !IsTooShortForGaps(word)) piece.where |= kWithGaps;
   }
-  if (word.has_digits() || !reading.is_of_one_term()) AddForm(reading, side, forms);
+  if (word.has_digits() || !reading.is_of_one_term()) {
+    // Joined terms without digits are one word, which a row has or lacks.
+    if (Form* const form = AddForm(reading, side, forms)) {
+      form->is_certain = !word.has_digits() && wanted_.size() == 1 && side != Form::kProse &&
+                         !IsTooShortForGaps(word) && !MayBeCutWord(wanted_[0].text);
+    }
+  }
 
   if (side == Form::kDetails) side = Form::kShort;  // nothing in prose spans a space
   for (ptrdiff_t i = 0; reading.is_of_one_term() && i < std::ssize(wanted_); ++i) {

@@ -252,6 +252,9 @@ TEST_CASE("a count leaves out what has the tokens of the query, but does not mat
       {"t", "Oak ™"},
       {"oaksmith", "Oak℠ith"},
       {"elm", "e×lm"},
+      {"e lm", "el m"},
+      {"cor et", "cores"},
+      {"oak smith", "oaksmiths"},
       {"15", "1.5 l"},
       {"77", "3.77"},
       {"412", "4½"},
@@ -322,7 +325,7 @@ TEST_CASE_METHOD(CountedBrands,
     plan.deadline.budget = std::make_shared<WorkBudget>(40'000);
     return CountsIn(store, plan);
   };
-  for (const char* text : {"p", "phones mob", "1 phone", "phnoe", "mobile phone case"})
+  for (const char* text : {"p", "phones mob", "1 phone", "phnoe", "mobile phone case", "phone s"})
     CHECK(count(text) == "1000 brand=Samsung:500");
   CHECK(count("mobileph") == StatusCodeName(StatusCode::kTimeout));
 }
