@@ -188,6 +188,7 @@ constexpr Parameter kParameters[] = {
     {"sync", R"({"type":"string","enum":["false","true","force"]})",
      "Also delete the items that the body lacks."},
     {"roles", kString, "A JSON list of the roles that columns gain or lose."},
+    {"replace", kFlag, "The file is to take the place of all items."},
     {"truncated", kFlag, "The body is only the beginning of the file."},
     {"encoding", kString, "The encoding of a file, such as WINDOWS-1250."},
     {"generation", kString, "The generation of the collection to use instead of the current one."},
@@ -509,6 +510,8 @@ std::vector<ObjectSchema> Schemas() {
                  {"durable_through_line", "integer", false}, {"lines", "integer", false},
                  {"added", "integer", false}, {"existing", "integer", false},
                  {"deleted", "integer", false}, {"missing", "integer", false},
+                 {"unlisted", "integer", false}, {"encoding", "string", false},
+                 {"sheet", "string", false}, {"sheets", "string[]", false},
                  {"rejected", "integer", false}, {"errors", "LineError[]", false},
                  // True for a lookup of a blocked word; a counter for a bulk request.
                  {"blocked", R"({"oneOf":[{"type":"boolean"},{"type":"integer"}]})", false},

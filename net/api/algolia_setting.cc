@@ -126,7 +126,9 @@ Status CheckSetting(std::string_view name, const JsonValue& value) {
     TRIFECTA_RETURN_IF_ERROR(CollectionOfIndex(replica).status());
   if (name == "attributeForDistinct" && !std::holds_alternative<std::string>(value.value_))
     return InvalidArgument("expected the name of an attribute");
-  if (std::ranges::count(kListSettings, name) == 0) return Status::Ok();
+  const bool sorts = (name == "replicas" && !strings.empty()) ||
+                     (name == "ranking" && std::ranges::any_of(strings, IsSortKey));
+  if (!sorts && std::ranges::count(kListSettings, name) == 0) return Status::Ok();
   if (!std::holds_alternative<JsonValue::Array>(value.value_) ||
       strings.size() != value.array().size())
     return InvalidArgument("expected a list of attributes");

@@ -123,7 +123,7 @@ class FieldChooser : FieldDraft {
       if (fields_.joined.empty()) fields_.joined = stored_->joined;
     }
     if (!history_.starts_over) fields_.reserved = stored_->tags();
-    if (follows_) {
+    if (follows_ || history_.replaces) {
       RecallOptionalRoles();
     } else if (adds() && !history_.starts_over && !IsGiven(kExpiresMember)) {
       RecallMember(kExpiresMember);  // or what has expired would come back
@@ -162,12 +162,13 @@ class FieldChooser : FieldDraft {
   }
 
   void RecallOptionalRoles() {
-    if (fields_.word.empty()) NotePartialText();
+    if (fields_.word.empty() && follows_) NotePartialText();
     if (fields_.list_separator.empty()) fields_.list_separator = stored_->list_separator;
-    if (!IsGiven(kValueMember)) fields_.whole_record = stored_->whole_record;
+    if (!IsGiven(kValueMember) && follows_) fields_.whole_record = stored_->whole_record;
     if (given_.weight.empty()) fields_.weight = stored_->weight;
     if (given_.weight.empty() && fields_.has_weight() && sample_.Find(fields_.weight) == nullptr) {
-      if (adds()) NoteLack(fields_.weight, "the stored weights stay");
+      const auto* effect = history_.replaces ? "all weights become 0" : "the stored weights stay";
+      if (adds()) NoteLack(fields_.weight, effect, "weight");
       if (!MayComeLater()) fields_.weight = kNoWeightField;
     }
     for (const ItemMember& member : kItemMembers) {
@@ -219,7 +220,7 @@ class FieldChooser : FieldDraft {
     lacking.push_back(stored_->word);
     const auto is_there = [this](const auto& field) { return HasStoredColumn(sample_, field); };
     if (std::erase_if(lacking, is_there) > 0 && !lacking.empty())
-      NoteLack(lacking.back(), "the texts are not updated; add it to update them");
+      NoteLack(lacking.back(), "the texts are not updated; add it to update them", "text");
   }
 
   bool MayComeLater() const { return adds() && sample_.is_json(); }
@@ -235,17 +236,21 @@ class FieldChooser : FieldDraft {
       if (is_there) continue;
       lacking = FieldPath(member, field);
       if (!adds()) continue;
-      NoteLack(lacking, member == kLocationMember
-                            ? "the locations of these items are removed"
-                            : StrCat("it is removed from the ", member.name, " of these items"));
+      NoteLack(lacking,
+               member == kLocationMember
+                   ? "the locations of these items are removed"
+                   : StrCat("it is removed from the ", member.name, " of these items"),
+               member.name);
     }
     if (member == kValueMember) {
       fields_.is_object_value = stored_->values().size() > 1 || (given_.patches && list.empty());
     } else if (given_.patches && !lacking.empty() && !list.empty() && member != kNumbersMember) {
       // A patch replaces the whole member.
       if (list != std::vector{fields_.id} && !fields_.has_records())  // which would give it
-        NoteLack(lacking, StrCat("the ", member.name, member == kLocationMember ? " is" : " are",
-                                 " not updated"));
+        NoteLack(
+            lacking,
+            StrCat("the ", member.name, member == kLocationMember ? " is" : " are", " not updated"),
+            member.name);
       list.clear();
       fields_.only_named[member] = true;
     } else if (member == kLocationMember && list.size() < stored_->members[member].size()) {
@@ -253,10 +258,12 @@ class FieldChooser : FieldDraft {
     }
   }
 
-  void NoteLack(std::string_view field, std::string_view effect) {
-    choice_.notes.push_back({StrCat(
-        sample_.is_json() && sample_.is_partial ? "the first records lack '" : "the input lacks '",
-        field, "', so ", effect)});
+  void NoteLack(std::string_view field, std::string_view effect, std::string_view role = "") {
+    choice_.notes.push_back(
+        {StrCat(sample_.is_json() && sample_.is_partial ? "the first records lack '"
+                                                        : "the input lacks '",
+                field, "', so ", effect),
+         Finding::kRemark, role});
   }
 
   void Guess() {
@@ -280,6 +287,7 @@ class FieldChooser : FieldDraft {
       if (fields_.id.empty() && !choice_.doubt.empty()) SuggestId(*this, *text);
       if (!history_.keeps_ids) id_doubt_ = CheckId(*this, *text);
     }
+    if (history_.replaces && !id_doubt_.empty()) ChooseListedId(sample_, &fields_);
     GuessDetails();
     if (location_.empty() && !fields_.only_named[kLocationMember])
       GuessLocation(sample_, history_, &choice_);
@@ -310,7 +318,12 @@ class FieldChooser : FieldDraft {
       choice_.suggested = {};
       return;
     }
-    const bool is_told = merged > 0 && choice_.doubt.kind == Finding::kNoUniqueId;
+    const bool is_about_id = choice_.doubt.kind == Finding::kNoUniqueId;
+    const bool is_told = merged > 0 && is_about_id;
+    if (is_about_id && !fields_.id_parts.empty()) {
+      choice_.doubt.sentence += StrCat(", so the id is '", fields_.id, "' and '",
+                                       StrJoin(fields_.id_parts, "' and '"), "'");
+    }
     if (!is_told && (!choice_.lacks_text || !NamesTitle(fields_.word)))
       choice_.notes.emplace_back(choice_.doubt).kind = Finding::kGuess;
     choice_.doubt = {};

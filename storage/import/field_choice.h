@@ -23,6 +23,7 @@ struct LoadHistory {
   bool is_first = true;      // this load's choice will be stored
   bool starts_over = false;  // its flags replace all stored fields but the id, text and exact tags
   bool must_fit = false;     // an input without the stored id or text is refused
+  bool replaces = false;     // all items, so its columns keep their roles even if it does not fit
   bool creates = false;      // the collection, so the rule of public_columns.h may apply
   bool may_be_part = false;  // it has items, and nothing says that the input has them all
   Fields first{};            // as chosen for this load's first input

@@ -205,8 +205,16 @@ void ColumnRoles::Revoke(std::string_view role, const std::string& column) {
   if (role == "tags") Remove({"split"}, is_it);
 }
 
-void ColumnRoles::Change(std::string_view role, const std::string& column, bool grants) {
+void ColumnRoles::Change(std::string_view role, const std::string& column, bool grants,
+                         const ColumnRoles& former) {
   if (IsGranted(role, column) == grants) return;
+  // To hide a column that has affected searches would withhold all stale items from visitors.
+  const auto is_withdrawn = [&] {
+    return ExposureOf(column) == Exposure::kPrivate && former.IsVisible(column) &&
+           !former.IsGranted("details", column) && !former.IsGranted("weight", column);
+  };
+  if (grants && is_withdrawn() && RolesOf(column) == std::vector<std::string_view>{"hidden"})
+    Remove({"hidden"}, [&column](std::string_view path) { return path == column; });
   Names unseen;
   for (const Column& one : columns_) {
     if (!(grants && Overlap(one.name, column)) && !IsVisible(one.name)) unseen.push_back(one.name);
@@ -215,6 +223,7 @@ void ColumnRoles::Change(std::string_view role, const std::string& column, bool 
   for (const std::string& other : unseen) {
     if (IsVisible(other)) Conceal(other);
   }
+  if (is_withdrawn() && !IsReadBy({"hidden"}, column)) Add("hidden", column);
 }
 
 }  // namespace trifecta

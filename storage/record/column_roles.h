@@ -67,7 +67,10 @@ class ColumnRoles {
   // items are stored already.
   std::string ObstacleTo(std::string_view role, std::string_view column, bool keeps_ids) const;
   // Grants or revokes the role. None of the other columns becomes visible through that.
-  void Change(std::string_view role, const std::string& column, bool grants);
+  // Stored items follow the `former` roles until they are derived again. So a column that those
+  // show becomes hidden when it loses its last role, which takes effect at once.
+  void Change(std::string_view role, const std::string& column, bool grants,
+              const ColumnRoles& former);
 
  private:
   using Names = std::vector<std::string>;

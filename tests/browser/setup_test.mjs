@@ -375,6 +375,17 @@ test('a replacement with other columns keeps hidden ones hidden, and waits for c
   assert.deepEqual((await call('GET', 'shop-replace')).fields.hidden, ['cost']);
 });
 
+test('a file for a new collection does not overwrite one that was created after the preview', async () => {
+  await open('', ADMIN);
+  await offer(saved('shop-race.csv', 'sku,name\nL1,Kettle\nL2,Toaster\n'));
+  await results('Kettle', 'Toaster');
+  await create('shop-race', JSON.parse(await browser.run("return document.querySelector('#import-editor .json').value")));
+  await click('#import-confirm');
+  await says('#import-status', /someone else has just created shop-race/);
+  await isShown('#import-modes');
+  assert.deepEqual(await textsOf('shop-race'), ['Desk Lamp', 'Floor Lamp', 'Torch']);
+});
+
 test('a replacement that is cancelled, or whose connection breaks, leaves the items and their fields', async () => {
   const before = await call('GET', await create('shop-cancel'));
   const rows = Array.from({ length: 200_000 }, (_, i) => `N${i},Novelty ${i},Lux,${'x'.repeat(100)}\n`);

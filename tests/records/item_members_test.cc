@@ -70,7 +70,7 @@ TEST_CASE("Every item member needs a text, and is refused by name if it is too l
         R"({"id":7,"text":"a",)",
         is_name ? StrCat(R"("numbers":{")", text, R"(":1})") : test::MemberJson(member, text), "}");
     CHECK(ParseItemObject(json).status().message().starts_with(
-        StrCat(is_name ? "the name of " : "", member.one)));
+        StrCat(is_name ? R"("numbers": the name of )" : "", member.one)));
     CHECK(ParseItemPatch(json).status().ToString() == ParseItemObject(json).status().ToString());
   }
 }

@@ -44,8 +44,10 @@ class Preview {
         given_(given),
         changes_(std::move(changes)) {}
 
-  // The body may be only the beginning of the file.
-  Status ReadFile(net::BodyReader* body, bool is_truncated) {
+  // The body may be only the beginning of the file. `replaces` says that the file is to take the
+  // place of all items.
+  Status ReadFile(net::BodyReader* body, bool is_truncated, bool replaces) {
+    replaces_ = replaces;
     UploadReader upload(context_, request_);
     TRIFECTA_RETURN_IF_ERROR(upload.OpenWhole(SourceOfBody(body), is_truncated));
     FileText& text = upload.text();
@@ -58,7 +60,7 @@ class Preview {
     }
     Result<ChosenImport> chosen = ChooseImport(&text, {Given(), History()});
     if (chosen.ok() && chosen->sample && !changes_.empty()) {
-      TRIFECTA_RETURN_IF_ERROR(ApplyRoleChanges(changes_, *chosen->sample, false, &given_));
+      TRIFECTA_RETURN_IF_ERROR(ApplyRoleChanges(changes_, *chosen->sample, std::nullopt, &given_));
       chosen = ChooseImport(&text, {Given(), History()});
     }
     if (!chosen.ok()) {
@@ -90,7 +92,7 @@ class Preview {
       setting_ = WithMember(setting_, member.name, member.value);
     if (!CheckFieldsSetting(setting_).ok() && stored_.fields.empty())
       TakeChoice(ChooseFields(*sample_, Given(), History(), TableUse::kAdd));
-    TRIFECTA_RETURN_IF_ERROR(ApplyRoleChanges(changes_, *sample_, true, &setting_));
+    TRIFECTA_RETURN_IF_ERROR(ApplyRoleChanges(changes_, *sample_, stored_.fields, &setting_));
     if (!Adopt()) return Status::Ok();
     NoteAbsentPaths();
     for (size_t i = 0; i < items.size(); ++i) {
@@ -155,7 +157,8 @@ class Preview {
   LoadHistory History() const {
     LoadHistory history{.starts_over = CheckFieldsSetting(given_).ok(), .creates = !scope_.exists};
     if (!stored_.fields.empty()) history.stored = FieldsOfSetting(stored_.fields);
-    history.must_fit = history.stored && !history.starts_over;
+    history.replaces = replaces_ && history.stored && !history.starts_over;
+    history.must_fit = !replaces_ && history.stored && !history.starts_over;
     return history;
   }
 
@@ -294,7 +297,7 @@ class Preview {
   const Mapping stored_;
   std::string given_;
   const std::vector<RoleChange> changes_;
-  bool has_file_ = false;
+  bool has_file_ = false, replaces_ = false;
   std::optional<RecordSample> sample_;
   std::string setting_, file_members_;
   Finding doubt_;
@@ -310,10 +313,12 @@ void RunPreview(const ApiContext& context, const net::Request& request, net::Res
   Result<CollectionRef> collection = CollectionOf(request);
   const std::string_view given = WithoutJsonSpace(request.Query("fields").value_or(""));
   const Result<size_t> truncated = ChoiceParameter(request, "truncated", {"false", "true"});
+  const Result<size_t> replace = ChoiceParameter(request, "replace", {"false", "true"});
   Result<std::vector<RoleChange>> changes =
       ParseRoleChanges(request.Query("roles").value_or("[]"), given);
   if (Refuses(&response, collection.status(), CheckTrialFields(given), truncated.status(),
-              changes.status(), context.coordinator->CheckProtocol(kNeedOfOrigins)))
+              replace.status(), changes.status(),
+              context.coordinator->CheckProtocol(kNeedOfOrigins)))
     return;
   collection->type = CollectionType::kItems;
   Result<Scope> scope = context.coordinator->collections().ResolveAndWait(
@@ -325,7 +330,8 @@ void RunPreview(const ApiContext& context, const net::Request& request, net::Res
   std::optional<DecompressingReader> plain;
   if (const BodyCoding coding = *BodyCodingOf(request); coding != BodyCoding::kNone)
     plain.emplace(request.body, coding);
-  if (const Status read = preview.ReadFile(plain ? &*plain : request.body, *truncated == 1);
+  if (const Status read =
+          preview.ReadFile(plain ? &*plain : request.body, *truncated == 1, *replace == 1);
       !read.ok()) {
     response = BodyProblem(read, preview.file_members());
   } else if (preview.has_file() || !Refuses(&response, preview.ReadStored())) {
@@ -348,7 +354,7 @@ std::vector<ApiRoute> PreviewRoutes() {
   ApiRoute route{"POST",
                  "/api/v1/collections/*/preview",
                  RunPreview,
-                 {"fields", "roles", "sheet", "encoding", "truncated"},
+                 {"fields", "roles", "sheet", "encoding", "truncated", "replace"},
                  net::Lane::kStream,
                  true};
   route.problem_of = ProblemOfPreview;

@@ -57,8 +57,10 @@ ColumnRoles RolesInSample(std::string setting, const RecordSample& sample, bool 
 }
 
 Status ApplyRoleChanges(std::span<const RoleChange> changes, const RecordSample& sample,
-                        bool keeps_ids, std::string* setting) {
+                        std::optional<std::string_view> stored, std::string* setting) {
   if (changes.empty()) return Status::Ok();
+  const bool keeps_ids = stored.has_value();
+  const ColumnRoles former(std::string(stored.value_or("")));
   ColumnRoles roles = RolesInSample(*setting, sample, keeps_ids);
   for (const auto& [role, column, grants] : changes) {
     if (roles.IsGranted(role, column) == grants) continue;
@@ -69,7 +71,7 @@ Status ApplyRoleChanges(std::span<const RoleChange> changes, const RecordSample&
     if (!obstacle.empty())
       return InvalidArgument(
           StrCat("roles: cannot change ", role, " of ", Shown(column), ": ", obstacle));
-    roles.Change(role, column, grants);
+    roles.Change(role, column, grants, former);
   }
   *setting = roles.setting();
   // Otherwise, the preview of a file would guess an id.

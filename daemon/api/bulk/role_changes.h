@@ -1,6 +1,7 @@
 // The roles of columns in a preview: its parameter `roles`, and what it says of each column.
 #pragma once
 
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -26,8 +27,9 @@ Result<std::vector<RoleChange>> ParseRoleChanges(std::string_view json, std::str
 ColumnRoles RolesInSample(std::string setting, const RecordSample& sample, bool keeps_ids);
 
 // Applies `changes` to `setting` in order. Fails with kInvalidArgument at one that has an obstacle.
+// If the sample has stored records, `stored` is the setting that their items follow.
 Status ApplyRoleChanges(std::span<const RoleChange> changes, const RecordSample& sample,
-                        bool keeps_ids, std::string* setting);
+                        std::optional<std::string_view> stored, std::string* setting);
 
 // Writes the members `roles`, `granted`, `fixed` and `exposure` into an open object.
 void WriteRolesOfColumn(const ColumnRoles& roles, std::string_view column, bool keeps_ids,

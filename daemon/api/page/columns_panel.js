@@ -128,7 +128,7 @@ export class ColumnsPanel {
       const rest = [failed && `${several(failed, 'item')} could not follow in full.`,
         cut && `${several(cut, 'item')} had no room for all searched words.`,
         unrecorded && `${several(unrecorded, 'item')} kept no record, and stay as they are, with all that they show. Load them again.`].filter(Boolean).join(' ');
-      if (!this.#isEdited && (lead || rest || !done || wasBusy)) report($('settings-status'), !done ? `Updating the items: ${number(stale)} left. Searches go on meanwhile.`
+      if (!this.#isEdited && (lead || rest || !done || wasBusy)) report($('settings-status'), !done ? `Updating the items: ${number(stale)} left. Until then, searches find and rank those by their former roles.`
         : rest ? new Error(lead + rest) : lead && lead + 'All items are up to date.');
       if (done) return;
       wasBusy = true;

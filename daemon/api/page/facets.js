@@ -37,8 +37,9 @@ export class FacetsPanel {
   /**
    * @param {Record<string, Record<string, number>>} facets
    * @param {Record<string, Record<'min' | 'max', number>>} stats
+   * @param {boolean} isExhaustive Otherwise the counts are those of a part of the results.
    */
-  show(facets, stats) {
+  show(facets, stats, isExhaustive) {
     for (const [name, [low, high]] of this.#ends) {
       low.placeholder = String(stats[name]?.min ?? '');
       high.placeholder = String(stats[name]?.max ?? '');
@@ -52,10 +53,10 @@ export class FacetsPanel {
       const more = make('button', { type: 'button', class: 'link', 'data-key': name }, this.#unfolded.has(name) ? 'Show fewer' : 'Show more');
       more.addEventListener('click', () => {
         if (!this.#unfolded.delete(name)) this.#unfolded.add(name);
-        this.show(facets, stats);
+        this.show(facets, stats, isExhaustive);
       });
       return values.length ? [make('fieldset', {}, make('legend', { dir: 'auto' }, name),
-        ...shown.map(([value, count]) => this.#choice(name, value, count)), ...values.length > VALUES_FOLDED ? [more] : [])] : [];
+        ...shown.map(([value, count]) => this.#choice(name, value, number(count) + (isExhaustive ? '' : '+'))), ...values.length > VALUES_FOLDED ? [more] : [])] : [];
     }));
     [...$('facets').querySelectorAll('input, button')].map(one => /** @type {HTMLElement} */ (one))
       .find(one => one.dataset.key === focused)?.focus({ preventScroll: true });
@@ -64,7 +65,7 @@ export class FacetsPanel {
   /**
    * @param {string} name
    * @param {string} value
-   * @param {number} count
+   * @param {string} count
    */
   #choice(name, value, count) {
     const tag = `${name}=${value}`, box = make('input', { type: 'checkbox', 'data-key': tag, ...this.tags.has(tag) && { checked: '' } });
@@ -72,6 +73,6 @@ export class FacetsPanel {
       if (!this.tags.delete(tag)) this.tags.add(tag);
       this.#onChange();
     });
-    return make('label', {}, box, make('bdi', {}, value), make('small', {}, number(count)));
+    return make('label', {}, box, make('bdi', {}, value), make('small', {}, count));
   }
 }

@@ -128,7 +128,7 @@ export class FieldsEditor {
     write(this.#part('instead'), instead);
     const faults = errors.slice(0, REJECTIONS_PREVIEWED).map(({ line, detail }) => this.#freedom === 'stored' ? detail : `line ${line}: ${detail}`);
     const all = [...findings.filter(({ kind }) => kind !== 'other_sheets'),  // the list of sheets is its control
-      ...rejected ? [{ kind: 'loss', role: 'text', detail: `${several(rejected, 'row')} among the first cannot be used: ${faults.join('; ')}` }] : []];
+      ...rejected ? [{ kind: 'loss', role: this.#freedom === 'stored' ? 'text' : 'file', detail: `${several(rejected, 'row')} among the first cannot be used: ${faults.join('; ')}` }] : []];
     this.#part('notes').replaceChildren(...all.map(finding => rowOfFinding(finding, this.#freedom === 'fixed' ? null : this)));
   }
 

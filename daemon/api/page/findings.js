@@ -1,5 +1,5 @@
 // What the node has found in a file, each with the control that settles it.
-import { make, quoted } from './dom.js';
+import { $, make, quoted } from './dom.js';
 import { namesIn } from './fields.js';
 /** @import { FieldsEditor } from './fields_editor.js' */
 
@@ -23,6 +23,7 @@ const WARNING_KINDS = ['loss', 'unreadable_member', 'oversized_record', 'no_uniq
  */
 function remedyOf({ kind, role = '', column = '', value = '' }, editor) {
   const { fields } = editor, label = editor.labelOf(role), hasColumn = label && editor.hasColumn(column);
+  if (role === 'file') return ['Choose a corrected file', () => $('file').click()];
   if (kind === 'unsplit_list') return [`Split at ${quoted(value)}`, () => editor.replace({ ...fields, separator: value })];
   if (role === 'split' && column) return ['Split it', () => editor.replace({ ...fields, split: [...namesIn(fields, 'split'), column] })];
   if (hasColumn && ['mass', 'unpublished'].includes(kind)) return [`${label} by it`, () => editor.change(role, column, true)];

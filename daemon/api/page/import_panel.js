@@ -205,9 +205,10 @@ export class ImportPanel {
     });
     signal.throwIfAborted();
     this.#showTarget(target);
+    upload.replaces = this.#mode === 'replace';
     if (target.type !== 'items') throw new Error(`the collection ${name} holds words, which have no columns; choose another name`);
 
-    return target.fields && this.#mode !== 'replace' ? this.#examineByRoles(target.fields, signal) : this.#chooseRoles(signal);
+    return target.fields && !upload.replaces ? this.#examineByRoles(target.fields, signal) : this.#chooseRoles(signal);
   }
 
   /**
@@ -230,12 +231,10 @@ export class ImportPanel {
 
   /** @param {AbortSignal} signal */
   async #chooseRoles(signal) {
-    const { hidden = [], discard = [] } = this.#target.fields ?? {}, guess = await this.#ask(undefined, [], true, signal);
+    const guess = await this.#ask(undefined, [], true, signal), edited = this.#edits.get(this.#circumstances);
     if (!guess.columns.length) throw new Error(guess.doubt ?? 'it has no rows');
-    // The node guesses nothing for a file that does not fit the collection's roles.
-    const open = guess.columns.map(({ name }) => name).filter(name => ![hidden, discard].flat().includes(name));
-    const edited = this.#edits.get(this.#circumstances);
-    const fields = edited ?? (namesIn(guess.fields, 'text').length ? guess.fields : { text: open.find(name => /name|title/i.test(name)) ?? open[0], hidden, discard });
+    const open = guess.columns.find(({ roles }) => !roles.includes('hidden') && !roles.includes('discard'));
+    const fields = edited ?? (namesIn(guess.fields, 'text').length ? guess.fields : { ...guess.fields, text: open?.name });
     this.#editor.open(fields, guess.columns, 'free');
     if (fields === guess.fields && !guess.doubt) return guess;
     // A doubtful guess is good enough once the user has seen it.
@@ -308,7 +307,7 @@ export class ImportPanel {
         this.#finish(summary, mode);
       });
     } catch (error) {
-      const rest = mode === 'replace' ? 'the collection is unchanged' : 'rows that were sent may be stored; send the file again to complete them';
+      const rest = mode === 'replace' || Object(error).isBeforeUpload ? 'the collection is unchanged' : 'rows that were sent may be stored; send the file again to complete them';
       const outcome = signal.aborted ? `Cancelled: ${rest}.` : new Error(`${failure('the upload failed', error).message}; ${rest}`);
       this.#showOutcome(outcome, Object(error));
       this.#preview(true, { keepsOutcome: true });  // the collection may exist by now, or have other items
@@ -342,7 +341,7 @@ export class ImportPanel {
   /** @param {boolean} isSending */
   #showSending(isSending) {
     if (!isSending) this.#sending = null;
-    for (const id of ['import-choices', 'file']) $(id).toggleAttribute('disabled', isSending);
+    for (const id of ['import-choices', 'file', 'collection']) $(id).toggleAttribute('disabled', isSending);
     $('import-sending').hidden = $('import-stop').hidden = !isSending;
     if (place.view === 'data') $(isSending ? 'import-stop' : 'import-status').focus();
   }

@@ -96,7 +96,8 @@ export class ResultsPage {
           .map(name => find({ limit: '1', facet: name, tag: chosen.filter(tag => !tag.startsWith(name + '=')) }))]);
       signal.throwIfAborted();
       const items = itemsIn(page), through = RESULTS_PER_PAGE * this.#pager.pagesBefore + items.length;
-      this.#filters.show(Object.assign(page.facets ?? {}, ...widened.map(one => one.facets)), page.stats ?? {});
+      this.#filters.show(Object.assign(page.facets ?? {}, ...widened.map(one => one.facets)), page.stats ?? {},
+        [page, ...widened].every(one => one.exhaustive !== false));
       $('hits').replaceChildren(...items.map((item, i) => this.#hitOf(item, explains ? explanationOf({ ...item, tier: page.tiers?.[i] }, collection) : '')));
       this.#pager.show(page.next ?? null);
       report($('total'), !items.length ? 'No results' : several(page.total ?? through, 'result') + (through > page.total ? ', and similar ones' : '')

@@ -38,14 +38,26 @@ export const pause = milliseconds => new Promise(resolve => setTimeout(resolve, 
 export async function checkFieldsUnchanged(seen) {
   const response = await send(pathOf(seen.name), { cache: 'no-store' }), tag = response.headers.get('ETag')?.replace(/^W\//, '');
   if (JSON.stringify((await response.json()).fields) !== JSON.stringify(seen.fields))
-    throw Object.assign(new Error("someone else has changed the collection's columns; check them, and try again"), { code: 'conflict' });
+    throw Object.assign(new Error("someone else has changed the collection's columns; check them, and try again"), { code: 'conflict', isBeforeUpload: true });
   return tag ? { 'If-Match': tag } : {};
+}
+
+/**
+ * Fails if the collection exists by now, because the file would overwrite its items unseen.
+ * @param {string} name
+ * @param {unknown} fields
+ */
+async function create(name, fields) {
+  const { created } = await change('PUT', pathOf(name), { type: 'items', ranking: 'relevance', fields })
+    .catch(error => Object(error).status === 409 ? { created: false } : Promise.reject(error));
+  if (!created) throw Object.assign(new Error(`someone else has just created ${name}; choose what happens to its items, or enter another name`), { isBeforeUpload: true });
 }
 
 // A file on the user's disk. The browser reads it as it sends it, so the page never holds more than its first bytes.
 export class Upload {
   sheet = '';
   encoding = '';
+  replaces = false;
   #columns = 0;  // of the first preview
   #hasLateColumns = false;
 
@@ -83,7 +95,7 @@ export class Upload {
     const given = fields && { ...spelledOut(fields), id: fields.id ?? fields.text };
     /** @type {Preview} */
     const preview = await post(this.#target(name, 'preview', { fields: given && JSON.stringify(given), roles: changes.length ? JSON.stringify(changes) : '',
-      truncated: bytes < this.file.size ? 'true' : '' }), this.file.slice(0, bytes), signal);
+      replace: this.replaces ? 'true' : '', truncated: bytes < this.file.size ? 'true' : '' }), this.file.slice(0, bytes), signal);
     if (isFirst) this.#columns = preview.columns.length;
     // The node can keep a column hidden only if it sees that column.
     if (this.#hasLateColumns || bytes >= this.file.size || preview.columns.length >= this.#columns) return preview;
@@ -102,7 +114,7 @@ export class Upload {
    */
   async store(mode, collection, fields, onProgress, signal) {
     const path = pathOf(collection.name), setting = settingOf(fields, false);
-    if (mode === 'create') await change('PUT', path, { type: 'items', ranking: 'relevance', fields: setting });
+    if (mode === 'create') await create(collection.name, setting);
     const unchanged = mode === 'create' ? {} : await checkFieldsUnchanged(collection);
     if (mode !== 'create' && mode !== 'replace' && !collection.fields) await change('PATCH', path, { fields: setting }, unchanged);
     const sync = mode === 'sync' ? 'true' : mode === 'forced sync' ? 'force' : '';

@@ -56,7 +56,9 @@ TEST_CASE_METHOD(KeptApi, "a preview chooses fields, shows what visitors see, an
   const std::string table = "sku,name,brand,cost\n1,Drill,Acme,4\n2,,Lux,5\n3,Saw,Bolt,4\n";
   const net::Response guessed = Post("team-new/preview", table, "text/csv", "team");
   CHECK(Part(guessed, "fields") == R"({"details":["sku","brand"],"id":"sku","text":"name"})");
-  CHECK(Part(guessed, "columns").ends_with(R"({"name":"cost","filled":3,"examples":["4","5"]}])"));
+  CHECK(Part(guessed, "columns")
+            .ends_with(R"({"name":"cost","filled":3,"examples":["4","5"],)"
+                       R"("roles":[],"granted":[],"fixed":{},"exposure":"private"}])"));
   CHECK(Json(guessed)["errors"].array().at(0)["line"].number() == 3);
   CHECK(Part(guessed, "doubt") == "null");
   const net::Response fixed = Post(

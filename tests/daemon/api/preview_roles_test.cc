@@ -103,6 +103,35 @@ TEST_CASE_METHOD(RolesApi, "exact tags, and the ids of stored items, cannot be c
   CHECK(Part(Post("team-a/preview", ""), "fields").find("brand") != std::string::npos);
 }
 
+TEST_CASE_METHOD(RolesApi,
+                 "a stored column that loses its last role is hidden, until it gets one") {
+  const std::string fields = R"({"id":"sku","text":"name","tags":["brand"],"value":["cost"]})";
+  SetFields(fields);
+  Post("team-a/bulk?records=true", kMarkedRecord);
+  const auto [role, column] =
+      GENERATE(table<std::string, std::string>({{"tags", "brand"}, {"value", "cost"}}));
+  const std::string revoked = Part(Preview(fields, Change(role, column, false), ""), "fields");
+  CHECK(JsonMember(revoked, "hidden") == StrCat("[\"", column, "\"]"));
+  CHECK(Has(Preview(revoked, Change(role, column, true), ""), "value", column));
+}
+
+TEST_CASE_METHOD(RolesApi,
+                 "in a replacement, the columns keep their roles beside a renamed title") {
+  SetFields(R"({"id":["name","year"],"text":"name","tags":["kind"],"numbers":["year"],)"
+            R"("weight":"fans","hidden":["cost"]})");
+  const std::string file =
+      "title,year,kind,cost\nDune,1984,Saga,5\nDune,2021,Saga,7\nUp,2021,Tale,9\n";
+  CHECK_THAT(Part(Post("team-a/preview", file), "doubt"), Catch::Contains("lacks"));
+  const net::Response preview = Post("team-a/preview?replace=true", file);
+  CAPTURE(preview.body);
+  CHECK(Has(preview, "text", "title"));
+  CHECK(Has(preview, "id", "year"));
+  CHECK(Has(preview, "tags", "kind"));
+  CHECK(Has(preview, "numbers", "year"));
+  CHECK(ColumnOf(preview, "cost")["exposure"].string() == "private");
+  CHECK_THAT(Part(preview, "notes"), Catch::Contains("lacks 'fans', so all weights become 0"));
+}
+
 TEST_CASE_METHOD(RolesApi, "malformed changes of roles are refused by the parameter's name") {
   const std::string roles =
       GENERATE(as<std::string>(), "{}", "[", "[1]", R"([{"role":"tags","column":"brand"}])",
