@@ -9,7 +9,6 @@
 #include "storage/base/key.h"
 #include "storage/base/text.h"
 #include "storage/collect/item_results.h"
-#include "storage/index/inversion.h"
 #include "storage/scan/index_scan.h"
 #include "storage/scan/path_search.h"
 
@@ -110,34 +109,29 @@ bool ItemCount::GoesOn(size_t steps) {
   return deadline_.Spend(steps) && tally_.is_complete();
 }
 
-void ItemCount::LookUpSkippedRows(uint64_t matches) {
-  constexpr size_t kMatchesPerLookup = 16, kLookupSteps = 200;
+void ItemCount::LookUpSkippedRows(const SegmentPart& part, uint64_t matches) {
+  constexpr size_t kMatchesPerLookup = 16;
   matches = std::min<uint64_t>(tally_.total() + matches, request_.matches_max);
   if (matches < next_lookup_) return;
   next_lookup_ = 4 * matches;
   Page keys;
-  const bool are_few = !has_records_ || layers_.ListRecords(matches / kMatchesPerLookup, &keys);
+  const bool are_few = !has_records_ || layers_.ListRecords(matches, &keys);
+  const size_t records = keys.size();
   for (const Clause& clause : query_.parsed->clauses().list()) {
     for (size_t i = 0; clause.kind == Clause::kNoId && i < clause.strings.size(); ++i)
       keys.Add({StrCat(lead_, clause.strings[i]), WordState()});
   }
-  if (!deadline_.Spend(keys.size() * (are_few ? kLookupSteps : 1)) || !are_few) return;
+  if (!deadline_.Spend(keys.size() * Deadline::kEntrySteps / 2) || !are_few) return;
+  std::vector<uint64_t> hashes(keys.size());
+  for (size_t i = 0; i < keys.size(); ++i) hashes[i] = HashBytes(keys.word(i));
+  RowArena arena(&deadline_, cache_);
+  PartRows cache(&part, false, cache_, &arena);
+  std::optional<SkippedRows> skipped = FindSkippedRows(
+      view_, lead_, keys, hashes, matches / kMatchesPerLookup + keys.size() - records, &cache);
+  if (!skipped) return;  // the ids of the matches tell the same
   next_lookup_ = UINT64_MAX;
-  const Result<std::vector<Lookup>> states = ReadRowStates(view_, keys);
-  if (!states.ok()) return;  // the ids of the matches tell the same
-  const SegmentSet& index = *view_.index;
-  skipped_.resize(index.segments.size());
-  for (size_t i = 0; i < keys.size(); ++i) {
-    looked_up_.Insert(HashBytes(keys.word(i)));
-    const Lookup& state = (*states)[i];
-    if (!state.live() || !IsItemBody(state.value.bytes())) continue;
-    const SortKey row = RowOf(TextOf(keys.word(i)), state.weight, state.value.bytes());
-    if (const auto place = index.Find(lead_, row)) {
-      std::vector<uint64_t>& bits = skipped_[place->segment];
-      bits.resize(BlocksOf(index.segments[place->segment]->rows()));
-      bits[place->row / 64] |= uint64_t{1} << place->row % 64;
-    }
-  }
+  skipped_ = std::move(*skipped);
+  for (const uint64_t hash : hashes) looked_up_.Insert(hash);
 }
 
 std::string_view ItemCount::KeyOf(const IndexSource& source, uint32_t rank) {
@@ -320,12 +314,12 @@ Status ItemCount::MatchRows(const IndexSource& source, std::span<const uint32_t>
 
 void ItemCount::AddRows(const IndexSource& source, Rows rows) {
   if (source.segment != nullptr && (has_records_ || excludes_ids_) && next_lookup_ != UINT64_MAX)
-    LookUpSkippedRows(rows.count());
+    LookUpSkippedRows(source.part, rows.count());
   const bool are_all_current = source.segment != nullptr && source.segment->dead_rows() == 0 &&
-                               !has_records_ && !excludes_ids_ && !request_.has_numbers();
+                               !has_records_ && !excludes_ids_;
   while (!rows.empty() && GoesOn(std::min(rows.size(), kBlocksAtOnce) / 2)) {
     const Rows some = rows.TakeFront(kBlocksAtOnce);
-    if (are_all_current && tally_.AddCount(some.count())) continue;
+    if (are_all_current && tally_.AddAll(some)) continue;
     some.VisitBlocks([&](RowBlock block) {
       if (tally_.is_complete()) tally_.AddRows({block.index, CurrentBits(source, block)});
     });

@@ -18,6 +18,7 @@
 
 #include "storage/base/seen_hashes.h"
 #include "storage/collect/match_tally.h"
+#include "storage/collect/skipped_rows.h"
 #include "storage/query/item_matcher.h"
 #include "storage/query/search_plan.h"
 #include "storage/scan/item_layers.h"
@@ -60,7 +61,7 @@ class ItemCount {
   // Those of the rows that lie within the radius and the request's ranges of keys.
   Rows Narrow(const IndexSource& source, Rows rows, const ClauseRows* clauses, RowArena* arena);
   // Fills `skipped_` if that is the cheaper way for so many further matches.
-  void LookUpSkippedRows(uint64_t matches);
+  void LookUpSkippedRows(const SegmentPart& part, uint64_t matches);
   // The rows that are the newest state of an item that may be counted, and has not been yet.
   uint64_t CurrentBits(const IndexSource& source, RowBlock block);
   // The same for one live row, by its id.
@@ -95,8 +96,7 @@ class ItemCount {
   MatchTally tally_;
   SeenHashes seen_, looked_up_;  // of keys
   std::string key_;
-  // By segment, a bit for each superseded or excluded row. Empty until they are looked up.
-  std::vector<std::vector<uint64_t>> skipped_;
+  SkippedRows skipped_;  // empty until they are looked up
   uint64_t next_lookup_ = 1'024;
 };
 

@@ -42,10 +42,12 @@ void MatchTally::AddRows(RowBlock block) {
   if (request_.has_numbers()) blocks_.push_back(block);
 }
 
-bool MatchTally::AddCount(uint64_t rows) {
-  assert(!request_.has_numbers());
-  if (request_.Tallies(total()) || rows > request_.matches_max - total()) return false;
-  counts_.total += rows;
+bool MatchTally::AddAll(const Rows& rows) {
+  const uint64_t count = rows.count();
+  if (request_.Tallies(total()) || count > request_.matches_max - total()) return false;
+  counts_.total += count;
+  if (request_.has_numbers())
+    rows.VisitBlocks([this](RowBlock block) { blocks_.push_back(block); });
   return true;
 }
 

@@ -30,9 +30,9 @@ class MatchTally {
                const MemtableRecord* record);
   // The rows of one source ascend, and EndSource follows them.
   void AddRows(RowBlock block);
-  // Adds so many rows without knowing them. Returns false, and adds none, if their tags or a limit
-  // call for AddRows. The request has no numbers.
-  bool AddCount(uint64_t rows);
+  // The same for several blocks. Returns false, and adds none, if their tags or a limit call for
+  // AddRows.
+  bool AddAll(const Rows& rows);
   // Returns the ranks whose tags are cheaper to read from their items, which the caller passes to
   // tags().
   std::vector<uint32_t> EndSource(const IndexSource& source);

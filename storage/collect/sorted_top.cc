@@ -81,6 +81,9 @@ void SortedTop::AddRows(const IndexSource& source, std::span<const RowBlock> blo
     first = {sort_.after->numbers,
              source.is_sorted() ? source.part.RowsThrough(sort_.after->tie.view()) : 0};
 
+  const auto may_enter = [&](const RowBlock& block) {
+    return sort_.names[0].Orient(columns[0].OfBlock(block.index).span) <= best.bound().numbers[0];
+  };
   const auto add = [&](const RowBlock& block) {
     BestRows::Row row{{}, 64 * block.index};
     for (size_t i = 0; i < columns.size(); ++i)
@@ -103,7 +106,7 @@ void SortedTop::AddRows(const IndexSource& source, std::span<const RowBlock> blo
   constexpr size_t kStride = 64;
   for (size_t i = 0; i < blocks.size(); i += kStride) add(blocks[i]);
   for (size_t i = 0; i < blocks.size() && deadline_.Spend(1 + std::exchange(steps, 0)); ++i) {
-    if (i % kStride != 0) add(blocks[i]);
+    if (i % kStride != 0 && may_enter(blocks[i])) add(blocks[i]);
   }
   for (const auto& [numbers, rank] : best.Trim())
     Offer({{numbers, Cursor::At(source.Row(rank))}, source.Record(rank), source.part.segment});

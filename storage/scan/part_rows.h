@@ -32,7 +32,8 @@ class PartRows {
     kGrams,
     kAllTriples,
     kRange,
-    kKeyRanges
+    kKeyRanges,
+    kRowsOfKeys
   };
 
   // `part`, `cache` and `arena` must outlive this object. `simplifies_han` is the query's option.

@@ -225,6 +225,31 @@ TEST_CASE("large totals, statistics and sorts equal those of a scan, through edi
   }
 }
 
+TEST_CASE("repeated counts look up the keys of the memtable once, and stay exact under writes") {
+  ItemModel model(1, 4'000, 8 << 20);
+  model.Write(12'000);
+  REQUIRE(model.store().Checkpoint().ok());
+  model.Write(300);
+  SearchPlan plan = CountingPlan("", {.matches_max = CountRequest::kAllMatches});
+  const auto steps_of_count = [&] {
+    // Another request each time, so that no cached page serves it.
+    auto request = std::make_shared<CountRequest>(*plan.count);
+    --request->matches_max;
+    plan.count = request;
+    plan.deadline.budget = std::make_shared<WorkBudget>(WorkBudget::kUnlimited);
+    CHECK(CountsIn(model.store(), plan) == CountsByScan(EntriesToCount(model.store()), plan));
+    return plan.deadline.budget->spent();
+  };
+  const uint64_t first = steps_of_count();
+  for (int i = 0; i < 3; ++i) steps_of_count();
+  CHECK(2 * steps_of_count() < first);
+  for (int i = 0; i < 12; ++i) {
+    model.Write(20);
+    if (i == 5) REQUIRE(model.store().Checkpoint().ok());
+    steps_of_count();
+  }
+}
+
 TEST_CASE("beyond 10,000 matches, only the counts of tags are lower bounds") {
   ItemModel model(1, 4'000, 8 << 20);
   test::EntryMap entries;
