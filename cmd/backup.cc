@@ -380,7 +380,9 @@ class Backup {
       out_.Note(StrCat("backed up ",
                        ContentsText(words, writer.items(), writer.blocks(), writer.collections()),
                        " in ", Seconds(seconds), " (", Rounded(rate),
-                       words > 0 && writer.items() == words ? " items/s): " : " words/s): ",
+                       writer.items() == 0       ? " words/s): "
+                       : writer.items() == words ? " items/s): "
+                                                 : " entries/s): ",
                        Bytes(writer.bytes()), is_output() ? "" : StrCat(" in ", Escaped(path_))));
     }
   }

@@ -340,7 +340,8 @@ class FieldChooser : FieldDraft {
     choice_.notes.push_back({StrCat(sample_.is_partial ? "at least " : "", merged,
                                     merged == 1 ? " record has" : " records have",
                                     " the id of an earlier one, so such ids end in |2, |3 and so "
-                                    "on; later loads must sync or replace the whole file")});
+                                    "on; later loads must sync or replace the whole file"),
+                             Finding::kRemark, "id"});
     return fields_.numbers_repeats = true;
   }
 

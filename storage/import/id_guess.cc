@@ -55,7 +55,8 @@ class IdGuess : FieldDraft {
     const Column* better = FindUniqueId(text, is_usual ? NameMatch::kWhole : NameMatch::kLastWord);
     if (better != nullptr) {
       fields_.id = better->field;
-      choice_.notes.push_back({StrCat(fault, ", so the id is ", Label(better))});
+      choice_.notes.push_back(
+          {StrCat(fault, ", so the id is ", Label(better)), Finding::kRemark, "id"});
       return;
     }
     if (faults.merged == 0) return;
@@ -67,7 +68,8 @@ class IdGuess : FieldDraft {
     const bool text_serves =
         least == NameMatch::kNone && id != nullptr && CheckKey({&text}, text).merged == 0;
     if (id != nullptr && !text_serves && FindUniqueId(text, least) == nullptr)
-      return choice_.notes.push_back({reason + "; the last of each counts"});
+      return choice_.notes.push_back(
+          {reason + "; the last of each counts", Finding::kRemark, "id"});
     better = FindUniqueId(text, least, true);
     if (better == nullptr && text_serves) better = &text;
     if (better == nullptr)

@@ -272,7 +272,13 @@ class RecordConverter {
         span = SpanOfJson(field.content, decimal);
       } else if (const auto number = NumberOfText(Trim(field.content), decimal)) {
         span = {*number, *number};
-      } else if (!Trim(field.content).empty()) {
+      }
+      // Algolia's routes read each facet as a number too, although most facets are texts.
+      const bool is_text = IsJson(field)
+                               ? field.content.starts_with('"') && field.content.size() > 2 &&
+                                     FindName(fields_.tags(), name).empty()
+                               : !Trim(field.content).empty();
+      if (span.empty() && is_text) {
         note_({StrCat('\'', name, "' gives no number where it is not written like 1299", decimal,
                       "5, true or 2027-01-31")});
       }

@@ -286,10 +286,10 @@ def headlines_of(data: str, typed: str, outputs: Outputs) -> list[Row]:
             ("In the top 5 despite an extra word", quality, "Extra word, in top 5, %", "%"),
             ("In the top 5 by a misspelled author", columns,
              "Misspelled surname, in top 5, %", "%"),
-            ("Rows that lack the typed word, among 300 items", sample,
+            ("Unrelated results in a catalog of 300 items", sample,
              "Present word, rows that lack it, %", "%"),
             ("Server CPU per keystroke", costs, "Mean, µs", " µs"),
-            ("The same for the costliest 1%", costs, "Costliest 1%, µs", " µs"),
+            ("Server CPU for the costliest 1% of keystrokes", costs, "Costliest 1%, µs", " µs"),
             ("Server CPU of a load, until indexed", sizes, "CPU until indexed, s", " s"),
             ("Disk space", sizes, "Disk, MiB", " MiB")):
         peers = sorted((row[measure] for row in rows if PEER.search(title(row))), key=number,
@@ -302,7 +302,7 @@ def headlines_of(data: str, typed: str, outputs: Outputs) -> list[Row]:
 def search_node_gain(outputs: Outputs) -> str:
     ratios = read(outputs, "nodes", "Ratio")
     rows = []
-    for name, mode in (("Results up to 1 s old", "bounded"), ("Exact results", "exact")):
+    for name, mode in (("Results up to 1 s old", "bounded"), ("Up-to-date results", "exact")):
         found = select(ratios, {rf"Busiest node, (\d+ search nodes) / none: {mode}": r"With \1"})
         rows.append({"": name} | {title(row): f"{1 / number(row['Measured']):.1f} times"
                                   for row in found})

@@ -85,8 +85,10 @@ TEST_CASE("A record gives the least and the greatest value of a path, and none f
       DerivedNumbers(
           R"(["Price","variants.size","brand","absent"])",
           {R"({"name":"a","price":"9.5","brand":"Acme","variants":[{"size":44},{"size":[38,"x"]}]})"},
-          &notes) == R"({"Price":9.5,"variants.size":[38,44]})");
+          &notes, R"(,"tags":["brand"])") == R"({"Price":9.5,"variants.size":[38,44]})");
   CHECK(notes.empty());
+  CHECK(DerivedNumbers(R"(["price"])", {R"({"name":"a","price":"$19"})"}, &notes) == "{}");
+  CHECK_THAT(notes, Catch::Contains("'price' gives no number"));
 }
 
 TEST_CASE("A cell follows the decimal mark, and gets a note if it is no number") {

@@ -64,6 +64,7 @@ export class FieldsEditor {
     this.close();
   }
 
+  get isForFile() { return this.#freedom !== 'stored'; }
   /** @param {string} role */
   labelOf(role) { return ROLE_LABELS.get(role); }
   /** @param {string} name */
@@ -126,9 +127,9 @@ export class FieldsEditor {
     box.ariaBusy = 'false';
     this.#part('outlook').hidden = !items.length;
     write(this.#part('instead'), instead);
-    const faults = errors.slice(0, REJECTIONS_PREVIEWED).map(({ line, detail }) => this.#freedom === 'stored' ? detail : `line ${line}: ${detail}`);
+    const faults = errors.slice(0, REJECTIONS_PREVIEWED).map(({ line, detail }) => this.isForFile ? `line ${line}: ${detail}` : detail);
     const all = [...findings.filter(({ kind }) => kind !== 'other_sheets'),  // the list of sheets is its control
-      ...rejected ? [{ kind: 'loss', role: this.#freedom === 'stored' ? 'text' : 'file', detail: `${several(rejected, 'row')} among the first cannot be used: ${faults.join('; ')}` }] : []];
+      ...rejected ? [{ kind: 'loss', role: this.isForFile ? '' : 'text', detail: `${several(rejected, 'row')} among the first cannot be used: ${faults.join('; ')}` }] : []];
     this.#part('notes').replaceChildren(...all.map(finding => rowOfFinding(finding, this.#freedom === 'fixed' ? null : this)));
   }
 

@@ -21,14 +21,14 @@ const WARNING_KINDS = ['loss', 'unreadable_member', 'oversized_record', 'no_uniq
  * @param {FieldsEditor} editor
  * @returns {[string, () => void]} The label of a button, and what it does.
  */
-function remedyOf({ kind, role = '', column = '', value = '' }, editor) {
+function remedyOf({ kind, refuses, role = '', column = '', value = '' }, editor) {
   const { fields } = editor, label = editor.labelOf(role), hasColumn = label && editor.hasColumn(column);
-  if (role === 'file') return ['Choose a corrected file', () => $('file').click()];
   if (kind === 'unsplit_list') return [`Split at ${quoted(value)}`, () => editor.replace({ ...fields, separator: value })];
   if (role === 'split' && column) return ['Split it', () => editor.replace({ ...fields, split: [...namesIn(fields, 'split'), column] })];
   if (hasColumn && ['mass', 'unpublished'].includes(kind)) return [`${label} by it`, () => editor.change(role, column, true)];
   if (hasColumn && ['unreadable_member', 'invalid_weights', 'public_value'].includes(kind)) return [`Clear ${label}`, () => editor.change(role, column, false)];
   if (label || kind === 'guess') return [label ? `Go to ${label}` : 'Check the columns', () => editor.pointAt(role || 'text')];
+  if (editor.isForFile && !role && !refuses) return ['Choose a corrected file', () => $('file').click()];
   return ['Edit the roles as JSON', () => editor.pointAt('')];
 }
 
