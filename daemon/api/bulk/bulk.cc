@@ -248,14 +248,16 @@ class Bulk {
 
   // A part of a file would be numbered differently, and overwrite other items.
   Status CheckNumberedIdsStay() const {
-    if (!fields_->numbers_repeats || call_.operation != WriteCall::kAdd) return Status::Ok();
+    if (!fields_->numbers_repeats || call_.operation != WriteCall::kAdd || unlisted_)
+      return Status::Ok();
     const Result<storage::Page> first =
         ReadEntryPage(context_.coordinator, writer_.scope(), {}, "", 1, false,
                       call_.options.ForPart(context_.request_timeout));
     if (!first.ok() || first->empty()) return first.status();
     return InvalidArgument(
         StrCat(kNumberedIdsCause,
-               "; replace all items through a new generation, or use 'trifecta load --sync'"));
+               "; sync with the whole file (sync=true, or 'trifecta load --sync'), or "
+               "replace all items through a new generation"));
   }
 
   // Each line follows the fields that were in force when it arrived, however long the body lasts.

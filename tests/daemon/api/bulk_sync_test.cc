@@ -49,6 +49,17 @@ TEST_CASE_METHOD(SyncApi, "a sync whose body breaks off, or that stops at a row,
   CHECK(Texts() == R"(["Lamp","Rug","Desk","Chair"])");
 }
 
+TEST_CASE_METHOD(SyncApi, "items with numbered ids take a sync, but no further rows") {
+  Admin("PUT", "bolts",
+        R"({"type":"items","fields":{"id":"name","text":"name","number_repeats":true}})");
+  const std::string file = "name,size\nBolt,4\nBolt,5\nNut,4\n";
+  CHECK(Part(Post("bolts/bulk?records=true", file + "Bolt,6\n"), "added") == "4");
+  CHECK(Post("bolts/bulk?records=true", file).status == 400);
+  const net::Response synced = Post("bolts/bulk?records=true&sync=true", file);
+  CHECK(Part(synced, "existing") == "3");
+  CHECK(Part(synced, "deleted") == "1");
+}
+
 TEST_CASE_METHOD(SyncApi, "a sync is refused for anything but added records") {
   const net::Response response =
       Post(GENERATE("team-a/bulk?sync=true", "team-a/bulk?records=true&op=delete&sync=true",
