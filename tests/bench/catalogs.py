@@ -96,7 +96,7 @@ def typed_places(items: Source) -> Iterator[list[str]]:
         yield random.sample(words, min(len(words), random.randint(1, 3)))
 
 
-def sometimes_mistyped(text: str, share: float) -> str:
+def sometimes_mistyped(text: str, share: float = TYPO_SHARE) -> str:
     if len(text) < 3 or random.random() >= share:
         return text
     at, wrong = random.randrange(1, len(text) - 1), random.choice(string.ascii_lowercase)

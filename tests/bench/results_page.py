@@ -229,7 +229,8 @@ def main() -> None:
         earlier = peer = None
         if options.beside:
             earlier, before = loaded_node(stack.enter_context(Node(options.beside)), lines, False)
-            print(f"A load with three numbers / the earlier release without: {seconds / before:.2f}")
+            print("A load with three numbers / the earlier release without: "
+                  f"{seconds / before:.2f}")
         if options.meilisearch:
             peer = stack.enter_context(loaded_meilisearch(options.meilisearch, lines))
 
@@ -243,7 +244,8 @@ def main() -> None:
                     [searches[i * count:(i + 1) * count] for i in range(ROUNDS + 1)],
                     node, earlier, peer)
         # The memtable then supersedes rows all over the index.
-        changes = [json.dumps(one) + "\n" for one in products(options.items) if one["id"] % 200 == 0]
+        changes = [json.dumps(one) + "\n"
+                   for one in products(options.items) if one["id"] % 200 == 0]
         for server in filter(None, (node, earlier)):
             server.send([("POST", "/api/v1/collections/c/bulk?records=true", "".join(changes))],
                         "application/x-ndjson")

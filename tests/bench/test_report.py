@@ -48,7 +48,8 @@ class Comparisons(unittest.TestCase):
         gain = tables.search_node_gain({"nodes": tables.table("Ratio", [
             {"": f"Busiest node, 6 search nodes / none: {mode}", "Measured": ratio}
             for mode, ratio in (("bounded", "0.50"), ("exact", "0.67"))])})
-        self.assertIn("| Results up to 1 s old | 2.0 times |\n| Up-to-date results | 1.5 times |", gain)
+        self.assertIn("| Results up to 1 s old | 2.0 times |\n"
+                      "| Up-to-date results | 1.5 times |", gain)
 
 
 class Pages(unittest.TestCase):
