@@ -190,11 +190,12 @@ class RestoreJob {
                   "To use the backup's lists alone, use --replace --replace-policy."};
       return false;
     }
-    std::string note = Escaped(StrCat(
-        subject, "lacks ", StrJoin(LastingPathsBeyond(present, own), ", "),
-        mode_ == RestoreMode::kReplacePolicy
-            ? ", which --replace-policy removes"
-            : ", which the collection keeps; --replace --replace-policy uses the backup's alone"));
+    const std::string paths = StrJoin(LastingPathsBeyond(present, own), ", ");
+    std::string note =
+        Escaped(mode_ == RestoreMode::kReplacePolicy
+                    ? StrCat(subject, "lacks ", paths, ", which --replace-policy removes")
+                    : StrCat("the collection keeps ", paths, ", which ", subject,
+                             "does not have; to remove them, use --replace --replace-policy"));
     if (mode_ != RestoreMode::kReplacePolicy) note += Escaped(UsesOfHiddenPaths(own, *both));
     if (!out_.json()) out_.Warn(note);
     totals_.notes.push_back(note);
