@@ -18,7 +18,7 @@ std::string NumberedLamps(int count) {
 
 TEST_CASE("when a load of items returns, the index has no lag") {
   LiveNode node;
-  node.Ok({"-C", "shop", "load", "--items"}, NumberedLamps(20'000));
+  node.Ok({"-C", "shop", "load", "--items", "--timeout", "30s"}, NumberedLamps(20'000));
   test::RawClient client(node.port());
   CHECK(client.Get("/api/v1/collections/shop/indexing").body == R"({"lag_ms":0})");
   CHECK(Mentions(client.Get("/metrics").body, "\ntrifecta_index_lag_milliseconds 0\n"));

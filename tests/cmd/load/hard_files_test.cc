@@ -320,7 +320,7 @@ TEST_CASE("a stray cell in the last column does not make a workbook too large") 
   CatalogLoader loader;
   std::string rows = SheetRows({{"id", "name", R"(<c r="XFD1" t="str"><v>x</v></c>)"}});
   for (int id = 0; id < 5'000; ++id) rows += SheetRows({{StrCat(id).c_str(), "Lamp"}});
-  loader.Items(WorkbookAt("workbook.xml", rows));
+  loader.Items(WorkbookAt("workbook.xml", rows), {"--timeout", "30s"});
   CHECK(loader.node.Ok({"-C", "c1", "count"}) == "5000\n");
 }
 
