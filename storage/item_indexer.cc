@@ -22,14 +22,14 @@ bool HasFrozenBacklog(const Layers& layers) {
          view.frozen->items()->unindexed() > kShortTail;
 }
 
-// When the oldest record that is still deferred was set aside; the greatest time if there is none.
+// When the oldest record that is still deferred was written; the greatest time if there is none.
 RecentItems::Time DeferredSince(const Layers& layers) {
   const Epoch::Guard guard(layers.epoch());
   const View& view = layers.view();
   auto since = RecentItems::Time::max();
   const auto note = [&since](const Memtable* memtable) {
     if (memtable != nullptr && memtable->items() != nullptr)
-      since = std::min(since, memtable->items()->snapshot().deferred.first_at);
+      since = std::min(since, memtable->items()->snapshot().deferred.written_at);
   };
   for (const MemtableSet::Part& part : view.active.parts()) note(part.memtable);
   if (!view.frozen_indexed) note(view.frozen);
@@ -91,7 +91,8 @@ void ItemIndexer::Index(RecentItems* items, bool defers) const {
     const Epoch::Guard guard(layers_->epoch());
     return layers_->view().index;
   }();
-  items->Index(*segments, find, defers ? std::optional(Clock::now()) : std::nullopt);
+  items->Index(*segments, find, defers ? std::optional(Clock::now()) : std::nullopt,
+               working_since_);
 }
 
 void ItemIndexer::IndexTails(bool may_defer) {

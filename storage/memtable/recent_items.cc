@@ -91,7 +91,8 @@ void AddToOverlays(const RecentItems::KnownBodies& known, Records* records,
 }
 
 // Moves the records of the collections that are being loaded. Each key keeps its order.
-void Defer(RecentItems::Time now, Records* records, RecentItems::Deferred* deferred) {
+void Defer(RecentItems::Time now, RecentItems::Time written_at, Records* records,
+           RecentItems::Deferred* deferred) {
   constexpr size_t kBulkRecordsMin = 1'000;
   if (deferred->batches.empty() && records->size() < kBulkRecordsMin) return;
   std::map<std::string_view, Records> by_lead;
@@ -100,6 +101,7 @@ void Defer(RecentItems::Time now, Records* records, RecentItems::Deferred* defer
   for (auto& [lead, own] : by_lead) {
     if (own.size() >= kBulkRecordsMin) {
       deferred->first_at = std::min(deferred->first_at, deferred->last_at = now);
+      deferred->written_at = std::min({deferred->written_at, written_at, now});
     } else if (std::ranges::count(deferred->batches, lead, &RecentItems::Deferred::Batch::lead) ==
                0) {
       records->insert(records->end(), own.begin(), own.end());
@@ -154,7 +156,7 @@ Records RecentItems::TakeOutdated(const SegmentSet& index, Snapshot* snapshot) c
 }
 
 void RecentItems::Index(const SegmentSet& index, const FindBodies& find,
-                        std::optional<Time> defer_at) {
+                        std::optional<Time> defer_at, Time written_at) {
   // An overlay is copied whole, so a large one waits for several records.
   constexpr size_t kRowsCopiedPerRecord = 2'048;
   const Snapshot* const before = &snapshot();
@@ -176,7 +178,7 @@ void RecentItems::Index(const SegmentSet& index, const FindBodies& find,
     ++next->indexed;
     return true;
   });
-  if (defers) Defer(*defer_at, &records, &next->deferred);
+  if (defers) Defer(*defer_at, written_at, &records, &next->deferred);
   std::stable_sort(records.begin(), records.end(), HasLesserKey);
   KeepNewest(&records);
   AddToOverlays(find(records), &records, &next->overlays);

@@ -55,6 +55,7 @@ class RecentItems : public std::enable_shared_from_this<RecentItems> {
     std::vector<Batch> batches;  // likewise
     uint64_t records = 0;
     Time first_at = Time::max(), last_at{};  // of the large batches
+    Time written_at = Time::max();  // of the oldest record, which may have waited to be deferred
   };
   struct Snapshot {
     std::vector<std::shared_ptr<const Run>> runs;  // the oldest and largest first
@@ -82,8 +83,10 @@ class RecentItems : public std::enable_shared_from_this<RecentItems> {
 
   // Indexes the tail, unless it is too short to be worth the work. With the time `defer_at`, it
   // defers the records of each collection that has many in the tail, or has deferred ones. Without
-  // it, it indexes the deferred records too. One thread at a time.
-  void Index(const SegmentSet& index, const FindBodies& find, std::optional<Time> defer_at = {});
+  // it, it indexes the deferred records too. The tail began at `written_at`, if that is known.
+  // One thread at a time.
+  void Index(const SegmentSet& index, const FindBodies& find, std::optional<Time> defer_at = {},
+             Time written_at = Time::max());
 
   // The rest: any thread, inside a guard of the epoch.
 

@@ -119,6 +119,19 @@ TEST_CASE_METHOD(OverlaidSegment,
   }
 }
 
+TEST_CASE_METHOD(OverlaidSegment, "Deferred records are as old as their writes") {
+  const RecentItems::Time written{}, deferred = written + std::chrono::seconds(3);
+  for (const auto& [key, state] : NumberedItems(2'000, 2)) memtable.Apply({key, state}, Lookup());
+  memtable.items()->Index(
+      *index,
+      [this](const RecentItems::Records& records) {
+        return RecentItems::KnownBodies{index, {records.size(), std::nullopt}};
+      },
+      deferred, written);
+  CHECK((memtable.items()->snapshot().deferred.written_at == written));
+  CHECK((memtable.items()->snapshot().deferred.first_at == deferred));
+}
+
 TEST_CASE("A large load ends with a checkpoint, and a small or overdue one with a run") {
   using namespace std::chrono_literals;
   using enum DeferredLoad::Step;
