@@ -26,7 +26,13 @@ size_t AnonymousBytes() {
 
 // By default the first free of a large block has glibc keep all later ones of that size: after 40
 // requests with bodies of 8 MiB 210 MB stayed resident, and 23 MB do with this.
-void ReturnLargeBlocks() { mallopt(M_MMAP_THRESHOLD, 1 << 20); }
+void ReturnLargeBlocks() {
+  constexpr int kLargeBytes = 1 << 20;
+  mallopt(M_MMAP_THRESHOLD, kLargeBytes);
+  // Left at 128 KiB, this limit on an arena's free end would make each search that needs more
+  // scratch space fault its pages in again.
+  mallopt(M_TRIM_THRESHOLD, 2 * kLargeBytes);
+}
 
 void LimitHeapArenas(unsigned arenas) {
   if (arenas == 0 || std::getenv("MALLOC_ARENA_MAX") != nullptr) return;
