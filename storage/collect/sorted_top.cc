@@ -82,13 +82,13 @@ void SortedTop::AddRows(const IndexSource& source, std::span<const RowBlock> blo
              source.is_sorted() ? source.part.RowsThrough(sort_.after->tie.view()) : 0};
 
   const auto may_enter = [&](const RowBlock& block) {
-    return sort_.names[0].Orient(columns[0].OfBlock(block.index).span) <= best.bound().numbers[0];
+    for (size_t i = 0; i < columns.size(); ++i) {
+      const double least = sort_.names[i].Orient(columns[i].SpanOfBlock(block.index));
+      if (least != best.bound().numbers[i]) return least < best.bound().numbers[i];
+    }
+    return 64 * block.index < best.bound().rank;
   };
   const auto add = [&](const RowBlock& block) {
-    BestRows::Row row{{}, 64 * block.index};
-    for (size_t i = 0; i < columns.size(); ++i)
-      row.numbers[i] = sort_.names[i].Orient(columns[i].OfBlock(block.index).span);
-    if (!(row < best.bound())) return;
     steps += std::popcount(uint64_t{block.bits}) * columns.size() / kSortedRowsPerStep;
     constexpr double kGreatest = std::numeric_limits<double>::max();
     const double worst = best.bound().numbers[0];
@@ -96,7 +96,7 @@ void SortedTop::AddRows(const IndexSource& source, std::span<const RowBlock> blo
                     : sort_.names[0].descends ? columns[0].Within(block, -worst, kGreatest)
                                               : columns[0].Within(block, -kGreatest, worst);
     for (; rest != 0; rest &= rest - 1) {
-      row.rank = 64 * block.index + std::countr_zero(rest);
+      BestRows::Row row{{}, 64 * block.index + std::countr_zero(rest)};
       for (size_t i = 0; i < columns.size(); ++i)
         row.numbers[i] = sort_.names[i].Orient(columns[i].At(row.rank));
       if (row < best.bound() && !(row < first)) best.Add(row);
@@ -104,10 +104,17 @@ void SortedTop::AddRows(const IndexSource& source, std::span<const RowBlock> blo
   };
   // Numbers may improve from rank to rank. A sample of the blocks keeps most rows out even then.
   constexpr size_t kStride = 64;
-  for (size_t i = 0; i < blocks.size(); i += kStride) add(blocks[i]);
-  for (size_t i = 0; i < blocks.size() && deadline_.Spend(1 + std::exchange(steps, 0)); ++i) {
-    if (i % kStride != 0 && may_enter(blocks[i])) add(blocks[i]);
+  for (size_t i = 0; i < blocks.size(); i += kStride) {
+    if (may_enter(blocks[i])) add(blocks[i]);
   }
+  for (size_t i = 0; i < blocks.size(); i += kStride) {
+    const auto some = blocks.subspan(i, std::min(kStride, blocks.size() - i));
+    if (!deadline_.Spend(some.size() + std::exchange(steps, 0))) break;
+    for (const RowBlock& block : some.subspan(1)) {
+      if (may_enter(block)) add(block);
+    }
+  }
+  deadline_.Spend(steps);
   for (const auto& [numbers, rank] : best.Trim())
     Offer({{numbers, Cursor::At(source.Row(rank))}, source.Record(rank), source.part.segment});
   Trim();
