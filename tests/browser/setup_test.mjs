@@ -438,6 +438,25 @@ test('settings are saved, but not over the columns that someone else has changed
   await says('#settings-status', /Change token/);
 });
 
+test('unsaved roles stay while another collection is open, and apply only to their own', async () => {
+  await create('shop-other', { id: 'sku', text: 'designer' });
+  await open(await create('shop-draft'), TEAM);
+  await results('Desk Lamp', 'Floor Lamp', 'Torch');
+  await click(role('Filter: brand', 'settings'));
+  await says('#settings-status', /Not saved yet/);
+  const goTo = name => browser.run('location.hash = location.hash.replace(/shop-\\w+/, arguments[0])', name);
+  await goTo('shop-other');
+  await results('Okafor', 'Lindqvist', 'Moreau');
+  await click('#settings-save');
+  await says('#settings-status', /Nothing has changed/);
+  await goTo('shop-draft');
+  await says('#settings-status', /Not saved yet/);
+  await click('#settings-save');
+  await says('#settings-status', /Saved\./);
+  assert.deepEqual((await call('GET', 'shop-draft')).fields.tags, ['brand']);
+  assert.equal((await call('GET', 'shop-other')).fields.tags, undefined);
+});
+
 test('cells, headers and file names stay text, also in the HTML for a site', async () => {
   const markup = '"><img src=x onerror=alert(1)>', cell = `"${markup.replaceAll('"', '""')}"`;
   await open('', ADMIN);

@@ -16,11 +16,9 @@ export class ColumnsPanel {
   #previewing = new AbortController();
   #previewed = Promise.resolve();
   #isSaving = false;
-  #editor = new FieldsEditor($('settings-editor'), () => {
-    this.#isEdited = true;
-    report($('settings-status'), 'Not saved yet.');
-    this.#previewed = this.#preview(false);
-  });
+  #editor = new FieldsEditor($('settings-editor'), () => this.#edited());
+  /** @type {Map<string, [Collection, FieldsEditor['fields'], FieldsEditor['changes']]>} The unsaved edits of other collections. */
+  #drafts = new Map();
 
   constructor() { onSubmit('settings-form', () => this.#save()); }
 
@@ -29,12 +27,19 @@ export class ColumnsPanel {
 
   forget() { this.#isEdited = false; }
 
+  #edited() {
+    this.#isEdited = true;
+    report($('settings-status'), 'Not saved yet.');
+    this.#previewed = this.#preview(false);
+  }
+
   /**
-   * Edits of that collection that are not saved yet stay.
+   * Edits that are not saved yet stay with their collection.
    * @param {string} name
    */
   async open(name) {
     if (name === this.#collection.name && this.#isEdited) return;
+    if (this.#isEdited && !this.#isSaving) this.#drafts.set(this.#collection.name, [this.#collection, this.#editor.fields, this.#editor.changes]);
     this.#opened.abort();
     this.#previewing.abort();
     const { signal } = this.#opened = new AbortController();
@@ -50,7 +55,12 @@ export class ColumnsPanel {
       signal.throwIfAborted();
       $('settings-form').hidden = $('settings-editor').hidden;
       if (!fields || !$('settings-editor').hidden) report($('settings-status'), '');
-      if (fields?.rederive && !$('settings-editor').hidden) this.#watch(signal, '');
+      const draft = this.#drafts.get(name);
+      if (draft && !$('settings-editor').hidden) {
+        this.#drafts.delete(name);
+        [this.#collection, this.#editor.fields, this.#editor.changes] = draft;
+        this.#edited();
+      } else if (fields?.rederive && !$('settings-editor').hidden) this.#watch(signal, '');
     } catch (error) {
       if (!signal.aborted) report($('settings-status'), failure('cannot read the collection', error));
     }
