@@ -135,7 +135,7 @@ std::optional<ListKind> RecogniseTable(std::string_view lines, std::string_view 
   TableHints hints{.names = fields.Names(), .items = fields.items};
   hints.fears_lines =
       fields.items || (options.target.collection && options.target.collection->has_items());
-  hints.guesses_header = fields.items && options.target.history.LeavesAllOpen(fields);
+  hints.guesses_header = options.target.history.GuessesHeader(fields);
   // UTF-16 is what Excel writes for "Unicode Text".
   if (IsNamedTable(file_name) || origin.encoding == "UTF-16") {
     hints.evidence = TableHints::kFileName;

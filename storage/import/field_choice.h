@@ -34,6 +34,8 @@ struct LoadHistory {
   bool LeavesAllOpen(const RecordRules& given) const {
     return creates && !given.has_column_flags();
   }
+  // For TableHints::guesses_header.
+  bool GuessesHeader(const RecordRules& given) const { return given.items && LeavesAllOpen(given); }
 };
 
 struct FieldChoice {

@@ -41,7 +41,7 @@ std::optional<TableShape> DetectKnownTable(const TableText& text, const RecordRu
   TableHints hints{TableHints::kCertain, text.sheet != nullptr ? ',' : '\0', given.Names(),
                    given.items};
   hints.fears_lines = given.items || history.stored;
-  hints.guesses_header = given.items && history.LeavesAllOpen(given);
+  hints.guesses_header = history.GuessesHeader(given);
   std::optional<TableShape> shape = DetectStoredTable(plain, hints, given, history, use);
   if (is_stored != nullptr) *is_stored = shape.has_value();
   if (history.stored && !history.starts_over) hints.names = history.stored->Names();

@@ -36,6 +36,16 @@ struct OverlaidSegment {
     });
   }
 
+  RecentItems::Snapshot IndexTail(auto... times) {
+    memtable.items()->Index(
+        *index,
+        [this](const RecentItems::Records& records) {
+          return RecentItems::KnownBodies{index, {records.size(), std::nullopt}};
+        },
+        times...);
+    return memtable.items()->snapshot();
+  }
+
   std::string Best(std::string_view typed, bool by_relevance) {
     View view;
     view.active = MemtableSet(&memtable);
@@ -89,19 +99,10 @@ TEST_CASE_METHOD(OverlaidSegment, "Items that a load has left unindexed use up n
 TEST_CASE_METHOD(OverlaidSegment,
                  "A load is deferred and searched, while other collections are indexed") {
   const bool by_relevance = GENERATE(false, true);
-  const auto index_tail = [this](std::optional<RecentItems::Time> defer_at) {
-    memtable.items()->Index(
-        *index,
-        [this](const RecentItems::Records& records) {
-          return RecentItems::KnownBodies{index, {records.size(), std::nullopt}};
-        },
-        defer_at);
-    return memtable.items()->snapshot();
-  };
   const std::string other = ItemLead(1) + "1";
   for (const auto& [key, state] : NumberedItems(2'000, 2)) memtable.Apply({key, state}, Lookup());
   memtable.Apply({other, ItemState(2, 0, {"1", "kettle"})}, Lookup());
-  const RecentItems::Snapshot loading = index_tail(RecentItems::Time());
+  const RecentItems::Snapshot loading = IndexTail(RecentItems::Time());
   CHECK(loading.deferred.records == 2'000);
   REQUIRE(loading.runs.size() == 1);
   CHECK(loading.runs[0]->records.size() == 1);
@@ -109,27 +110,22 @@ TEST_CASE_METHOD(OverlaidSegment,
 
   // A later write of the collection waits behind the load.
   memtable.Apply({ItemLead() + "1999", ItemState(3, 5, {"1999", "lamp"})}, Lookup());
-  CHECK(index_tail(RecentItems::Time()).deferred.records == 2'001);
+  CHECK(IndexTail(RecentItems::Time()).deferred.records == 2'001);
   CHECK_FALSE(memtable.items()->is_wanted());
   for (const bool is_deferred : {true, false}) {
     CHECK(Best("item", by_relevance) == "1998");
     CHECK(Best("lamp", by_relevance) == "1999");
     CHECK(memtable.items()->is_wanted() == is_deferred);
-    CHECK(index_tail(std::nullopt).deferred.records == 0);
+    CHECK(IndexTail(std::nullopt).deferred.records == 0);
   }
 }
 
 TEST_CASE_METHOD(OverlaidSegment, "Deferred records are as old as their writes") {
   const RecentItems::Time written{}, deferred = written + std::chrono::seconds(3);
   for (const auto& [key, state] : NumberedItems(2'000, 2)) memtable.Apply({key, state}, Lookup());
-  memtable.items()->Index(
-      *index,
-      [this](const RecentItems::Records& records) {
-        return RecentItems::KnownBodies{index, {records.size(), std::nullopt}};
-      },
-      deferred, written);
-  CHECK((memtable.items()->snapshot().deferred.written_at == written));
-  CHECK((memtable.items()->snapshot().deferred.first_at == deferred));
+  const RecentItems::Snapshot snapshot = IndexTail(deferred, written);
+  CHECK((snapshot.deferred.written_at == written));
+  CHECK((snapshot.deferred.first_at == deferred));
 }
 
 TEST_CASE("A large load ends with a checkpoint, and a small or overdue one with a run") {
