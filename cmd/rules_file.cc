@@ -183,9 +183,9 @@ Status CheckSynonymNotation(const RuleRow& row, std::string_view separators, std
   return Status::Ok();
 }
 
-Status ValidateSynonyms(const std::vector<std::string>& group) {
-  if (group.size() < 2) return InvalidArgument("expected two or more members");
-  for (const std::string& member : WithoutId(group)) TRIFECTA_RETURN_IF_ERROR(ValidateWord(member));
+Status ValidateSynonyms(std::span<const std::string> members) {
+  if (members.size() < 2) return InvalidArgument("expected two or more members");
+  for (const std::string& member : members) TRIFECTA_RETURN_IF_ERROR(ValidateWord(member));
   return Status::Ok();
 }
 
@@ -316,9 +316,9 @@ Result<net::RuleGroups> ParseRuleJson(const net::RuleList& list, std::string_vie
         StrCat("looks like JSON, but is not of the form {\"", list.name, "\":", list.example, '}'));
   for (size_t i = 0; i < groups->size(); ++i) {
     const bool is_pin = list == net::kPinList;
-    if (const Status valid = (is_pin ? ValidatePinRow : ValidateSynonyms)((*groups)[i]);
-        !valid.ok())
-      return valid.WithContext(StrCat(is_pin ? "pin " : "group ", i + 1));
+    const std::vector<std::string>& group = (*groups)[i];
+    const Status valid = is_pin ? ValidatePinRow(group) : ValidateSynonyms(WithoutId(group));
+    if (!valid.ok()) return valid.WithContext(StrCat(is_pin ? "pin " : "group ", i + 1));
   }
   return groups;
 }

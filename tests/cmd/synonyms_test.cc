@@ -67,6 +67,13 @@ TEST_CASE("an invalid line of synonyms is named") {
   }
 }
 
+TEST_CASE("only JSON gives a group of synonyms an id, which does not count as a member") {
+  CHECK(ReprintedSynonyms("a, b, \037c").starts_with("text: line 1: control character U+001F"));
+  CHECK(ReprintedSynonyms(R"({"synonyms":[["a","b"]],"ids":["c"]})") == "a, b\n");
+  CHECK(ReprintedSynonyms(R"({"synonyms":[["a"]],"ids":["c"]})") ==
+        "text: group 1: expected two or more members");
+}
+
 TEST_CASE("an ambiguous line of synonyms is read as in 0.3.0, with a warning") {
   for (const auto& [text, members] : {std::pair("p->x, arrow", "p->x/arrow"),
                                       {"a → b, c", "a → b/c"},
