@@ -119,7 +119,7 @@ size_t ItemMatcher::MatchedBytes(size_t term, unsigned errors, std::string_view 
 unsigned ItemMatcher::FindMatches(std::string_view text, unsigned typos,
                                   std::vector<Extent>* extents) {
   extents->clear();
-  located_terms_.Assign(text);
+  if (!query_->terms().empty()) located_terms_.Assign(text);
   steps_ += text.size() + query_->terms().size() / 2;
   least_.assign(query_->terms().size(), kNoMatch);
   unsigned sum = 0;
