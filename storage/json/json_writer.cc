@@ -1,35 +1,27 @@
 // The writing half of json.h.
+#include <bit>
 #include <charconv>
 #include <cmath>
-#include <cstring>
 
 #include "storage/base/text.h"
+#include "storage/base/word_head.h"
 #include "storage/json/json.h"
 
 namespace trifecta {
 namespace {
 
-// Eight bytes at a time: false only when none of them is a quote, a backslash or below a space.
-bool MayNeedEscape(uint64_t bytes) {
-  constexpr uint64_t kOnes = 0x0101010101010101;
-  const uint64_t quote = bytes ^ (kOnes * '"');
-  const uint64_t backslash = bytes ^ (kOnes * '\\');
-  return ((((quote - kOnes) & ~quote) | ((backslash - kOnes) & ~backslash) |
-           ((bytes - kOnes * 0x20) & ~bytes)) &
-          (kOnes * 0x80)) != 0;
-}
-
-bool NeedsEscape(char c) { return static_cast<uint8_t>(c) < 0x20 || c == '"' || c == '\\'; }
-
-// The length of the run at the front of `text` that goes out as it is.
+// The length of the run at the front of `text` that goes out as it is: up to the first quote,
+// backslash or byte below a space. The zeros that pad the last eight bytes end the run too.
 size_t PlainLength(std::string_view text) {
-  size_t i = 0;
-  for (uint64_t bytes; i + 8 <= text.size(); i += 8) {
-    std::memcpy(&bytes, text.data() + i, 8);
-    if (MayNeedEscape(bytes)) break;
+  constexpr uint64_t kOnes = 0x0101010101010101;
+  for (size_t i = 0;; i += 8) {
+    const uint64_t bytes = LoadAtMost8(text.data() + i, text.size() - i);
+    // A borrow can mark further bytes, but only after one that is rightly marked.
+    const uint64_t marks = (((bytes ^ (kOnes * '"')) - kOnes) | ((bytes ^ (kOnes * '\\')) - kOnes) |
+                            (bytes - kOnes * 0x20)) &
+                           ~bytes & (kOnes * 0x80);
+    if (marks != 0) return i + std::countr_zero(marks) / 8;
   }
-  while (i < text.size() && !NeedsEscape(text[i])) ++i;
-  return i;
 }
 
 void AppendEscaped(std::string* to, char c) {

@@ -51,6 +51,20 @@ TEST_CASE("Every byte that needs an escape gets it wherever it stands in a long 
   }
 }
 
+TEST_CASE("Each byte is written the same at any place in a string of any length") {
+  for (int code = 0; code < 256; ++code) {
+    const std::string byte(1, static_cast<char>(code)), alone = Quoted(byte);
+    CHECK((alone.size() > 3) == (code < ' ' || code == '"' || code == '\\'));
+    for (size_t before = 0; before < 10; ++before) {
+      for (size_t after = 0; after < 10; ++after) {
+        const std::string head(before, '#'), tail(after, '#');
+        REQUIRE(Quoted(head + byte + tail) ==
+                '"' + head + alone.substr(1, alone.size() - 2) + tail + '"');
+      }
+    }
+  }
+}
+
 TEST_CASE("The writer puts commas between values at every level") {
   JsonWriter json;
   json.BeginObject();
