@@ -83,7 +83,7 @@ void SortedTop::AddRows(const IndexSource& source, std::span<const RowBlock> blo
 
   const auto may_enter = [&](const RowBlock& block) {
     for (size_t i = 0; i < columns.size(); ++i) {
-      const double least = sort_.names[i].Orient(columns[i].SpanOfBlock(block.index));
+      const double least = sort_.names[i].Orient(columns[i].OfBlock(block.index).span);
       if (least != best.bound().numbers[i]) return least < best.bound().numbers[i];
     }
     return 64 * block.index < best.bound().rank;

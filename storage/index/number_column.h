@@ -69,12 +69,6 @@ class NumberColumn {
     return width_ == 0 ? OfListedBlock(index)
                        : LoadFixed<NumberStats>(blocks_ + index * sizeof(NumberStats));
   }
-  NumberSpan SpanOfBlock(uint32_t index) const {
-    assert(index < BlocksOf(rows_));
-    if (width_ == 0) return OfListedBlock(index).span;
-    const char* const at = blocks_ + index * sizeof(NumberStats);
-    return {LoadFixed<double>(at), LoadFixed<double>(at + sizeof(double))};
-  }
   // The bits of the rows whose spans overlap the range; see NumberSpan::Overlaps.
   uint64_t Within(RowBlock block, double low, double high) const;
 
