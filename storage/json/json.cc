@@ -231,9 +231,9 @@ const JsonValue::Object& JsonValue::object() const {
 }
 
 Result<JsonValue> ParseJson(std::string_view text) {
-  JsonValue value;
+  Result<JsonValue> value = JsonValue();
   TRIFECTA_RETURN_IF_ERROR(
-      WithDocument(text, [&value](dom::element root) { return CopyValue(root, &value); }));
+      WithDocument(text, [&value](dom::element root) { return CopyValue(root, &*value); }));
   return value;
 }
 
