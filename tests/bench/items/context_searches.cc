@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "storage/query/match_counts.h"
 #include "tests/bench/items/item_client.h"
 
 namespace trifecta::bench {
@@ -67,13 +68,16 @@ bool IsUnseen(Key key, Json, Json item) {
   return std::ranges::count(key.seen_ids, item["id"].string()) == 0;
 }
 
-// Every item has one country, so the counts add up unless the list of values was cut.
+// Every item has one country, so the counts add up to the tallied matches, unless the list of
+// values was cut.
 bool HasFacets(Key, Json response, Json) {
   constexpr size_t kValuesMax = 100;
   const auto& counts = response["facets"]["country"].object();
   uint64_t sum = 0;
   for (const auto& [value, count] : counts) sum += count.number();
-  return sum > 0 && (sum == response["total"].number() || counts.size() == kValuesMax);
+  const uint64_t tallied =
+      std::min<uint64_t>(response["total"].number(), storage::CountRequest::kUsualMatches);
+  return sum > 0 && (sum == tallied || counts.size() == kValuesMax);
 }
 
 bool HasCount(Key, Json, Json tag) { return tag["count"].number() > 0; }
