@@ -58,8 +58,8 @@ TEST_CASE("Each byte is written the same at any place in a string of any length"
     for (size_t before = 0; before < 10; ++before) {
       for (size_t after = 0; after < 10; ++after) {
         const std::string head(before, '#'), tail(after, '#');
-        REQUIRE(Quoted(head + byte + tail) ==
-                '"' + head + alone.substr(1, alone.size() - 2) + tail + '"');
+        REQUIRE(Quoted(StrCat(head, byte, tail)) ==
+                StrCat('"', head, alone.substr(1, alone.size() - 2), tail, '"'));
       }
     }
   }
