@@ -20,13 +20,21 @@ namespace {
 
 constexpr int kWords = 20'000;
 
-void Load(DaemonProcess& node, const std::string& target = "/api/v1/bulk") {
+void Load(DaemonProcess& node, const std::string& target) {
   std::string words;
   for (int i = 0; i < kWords; ++i) words += StrCat("word", i * 7919 % kWords, "x", i, "\n");
   RawClient client(node.port());
   REQUIRE(
       client.Ask("POST", target, StrCat("Content-Length: ", words.size(), "\r\n"), words).status ==
       200);
+}
+
+// A stop alone gives up its checkpoint after some seconds, which a drain does not.
+void StopWithAllInBaseFiles(DaemonProcess& node) {
+  RawClient client(node.port());
+  REQUIRE(client.Ask("POST", "/api/v1/cluster/drain", "Content-Length: 2\r\n", "{}").status == 202);
+  REQUIRE_FALSE(node.process().WaitForError("drained: checkpoint complete").empty());
+  REQUIRE(node.Stop().status == 0);
 }
 
 // Flips one byte in the middle of each base file.
@@ -57,7 +65,8 @@ Nodes LoadedCluster() {
   REQUIRE(nodes.second->running());
   nodes.third = StartNode("c", StrCat(nodes.first->address(), ",", nodes.second->address()));
   REQUIRE(nodes.third->running());
-  Load(*nodes.first);
+  // With a quorum, the third node could be stopped before it has a word, and so a base file.
+  Load(*nodes.first, "/api/v1/bulk?consistency=all&timeout=25s");
   return nodes;
 }
 
@@ -66,8 +75,7 @@ TEST_CASE("a node whose file is damaged is rebuilt from the others, while the cl
   const std::string count = StrCat("\"count\":", kWords, "}");
   CHECK(Has(Get(*third, "/api/v1/count?q=&consistency=all"), count));
 
-  // A stop checkpoints, so that all is in the base files.
-  REQUIRE(third->Stop().status == 0);
+  StopWithAllInBaseFiles(*third);
   SECTION("whose log has nothing more") {}
   SECTION("that was killed, so that it meets the damage in its log") {
     third->Start();
@@ -99,7 +107,7 @@ TEST_CASE("a node whose file is damaged is rebuilt from the others, while the cl
 TEST_CASE("a rebuild that lacks an owner waits for it, over a restart, and gives no wrong answer") {
   auto [first, second, third] = LoadedCluster();
   const std::string count = StrCat("\"count\":", kWords, "}");
-  REQUIRE(third->Stop().status == 0);
+  StopWithAllInBaseFiles(*third);
   REQUIRE(FlipBytes(third->data_dir()) > 0);
   second->Kill();
   third->Start();
