@@ -16,6 +16,7 @@ ResourceBudget BudgetFor(const ResourceLimits& limits, unsigned machine_cpus) {
     return static_cast<unsigned>(std::clamp<uint64_t>(mebibytes / per, least, most));
   };
   const bool ample = mebibytes >= kAmpleMemoryBytes / kMiB;
+  const uint64_t eighth = limits.memory_bytes.value_or(kAmpleMemoryBytes) / 8;
 
   ResourceBudget budget{};
   budget.memtable_size = share(16, 4, 128) * kMiB;
@@ -30,8 +31,7 @@ ResourceBudget BudgetFor(const ResourceLimits& limits, unsigned machine_cpus) {
   // A restart replays up to twelve segments into memory.
   budget.log_segment_bytes = std::bit_floor(share(128, 1, 16)) * kMiB;
   budget.cache_bytes = share(25, 5, 40) * kMiB;
-  budget.row_cache_bytes_max =
-      ample ? limits.memory_bytes.value_or(kAmpleMemoryBytes) / 8 : budget.cache_bytes;
+  budget.row_cache_bytes_max = ample ? eighth : budget.cache_bytes;
   // Merging leaves most CPUs to requests; a stop, which has ten seconds, need not.
   budget.close_threads = std::min(cpus, share(512, 1, 4));
   budget.merge_threads = std::min(cpus >= 4 ? 2u : 1u, budget.close_threads);
@@ -41,7 +41,8 @@ ResourceBudget BudgetFor(const ResourceLimits& limits, unsigned machine_cpus) {
   budget.window_words = budget.batch_words * std::max(4u, cpus);
   // The lower bounds leave room for a few of the largest messages between nodes.
   budget.connection_buffer_bytes = share(8, 24, net::kLoopBytesMax / kMiB) * kMiB;
-  budget.request_bytes = share(8, 16, 256) * kMiB;
+  // The sets of rows of an ordinary search grow with its collection, so this has no upper bound.
+  budget.request_bytes = ample ? eighth : share(8, 16, 256) * kMiB;
   budget.handshakes = share(2, 64, net::kHandshakesMax);
   budget.peer_queue_bytes = share(32, 12, 32) * kMiB;
   budget.peer_held_bytes = share(8, 40, 256) * kMiB;

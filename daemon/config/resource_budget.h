@@ -8,8 +8,8 @@
 
 namespace trifecta::daemon {
 
-// With this much memory, every bound has its full size, except that the cache of rows goes on
-// growing.
+// With this much memory, every bound has its full size, except that the cache of rows and the pool
+// of large requests go on growing.
 inline constexpr uint64_t kAmpleMemoryBytes = uint64_t{2} << 30;
 // With less than this, the smallest bounds may not fit.
 inline constexpr uint64_t kLeastMemoryBytes = uint64_t{192} << 20;

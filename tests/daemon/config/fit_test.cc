@@ -56,6 +56,11 @@ TEST_CASE("with ample memory the cache of terms may take an eighth of it") {
   CHECK(BudgetFor({uint64_t{32} << 30, 1}, 64).row_cache_bytes_max == uint64_t{4} << 30);
 }
 
+TEST_CASE("large requests share an eighth of the memory, however much the node has") {
+  const uint64_t mebibytes = GENERATE(256, 1024, 2048, 24 << 10, 1024 << 10);
+  CHECK(BudgetFor({mebibytes << 20, 1}, 64).request_bytes == (mebibytes << 20) / 8);
+}
+
 TEST_CASE("threads follow the CPU limit, not the machine") {
   const ResourceBudget budget = BudgetFor({{}, 2}, 64);
   CHECK(budget.workers == 32);
