@@ -29,21 +29,24 @@ declare -gA stage_processes=()
 # Usage: start_stage NAME COMMAND...
 # Starts a command in the background. The last line of its log will be the seconds that it took.
 start_stage() {
-  local name=$1
+  local name=$1 log=build/test/${1//: /-}.log
   shift
   mkdir -p build/test
+  rm -f "$log.passed"
   {
     trap - INT  # the shell would shield it from Ctrl-C
     TIMEFORMAT=$'\n%0R'
     time ("$@") || exit
-  } >"build/test/${name//: /-}.log" 2>&1 </dev/null &
+    : >"$log.passed"
+  } >"$log" 2>&1 </dev/null &
   stage_processes[$name]=$!
 }
 
 # Waits for a stage, which counts as one test. Its output is shown only if it fails.
 await_stage() {
   local name=$1 log=build/test/${1//: /-}.log
-  if with_progress "$name" "$log" wait "${stage_processes[$name]}"; then
+  # Bash forgets the exit status of a stage when a later child gets the same process ID.
+  if [[ -e $log.passed ]] || with_progress "$name" "$log" wait "${stage_processes[$name]}"; then
     count 1 0
     report "$name" "$(tail -n 1 "$log")" ok
     return 0
