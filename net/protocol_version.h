@@ -19,7 +19,7 @@ using ProtocolVersion = uint8_t;  // from 1 on
 
 // That of this program. The first change after a release that nodes of that release could not read
 // raises it.
-inline constexpr ProtocolVersion kProtocolVersion = 6;
+inline constexpr ProtocolVersion kProtocolVersion = 7;
 // The first version with named collections, values, blocks, conditional inserts and base files of
 // format 4.
 inline constexpr ProtocolVersion kCollectionsProtocol = 2;
@@ -55,6 +55,8 @@ inline constexpr ProtocolVersion kPolicyProtocol = 6;
 inline constexpr ProtocolVersion kDetailsProtocol = 6;
 // The first version with the numbers of items, ranges, sorting, statistics and totals of any size.
 inline constexpr ProtocolVersion kNumbersProtocol = 6;
+// The first version with the setting `max_loss`, and whose nodes report that they are catching up.
+inline constexpr ProtocolVersion kReloadProtocol = 7;
 
 // Whether a node whose version is `node` can read a ring of version `ring` and serve under it.
 constexpr bool Speaks(ProtocolVersion node, ProtocolVersion ring) { return ring <= node; }
