@@ -46,7 +46,7 @@ def anonymous_mib(node: "Node") -> int:
 class Node:
     def __init__(self, programs: Path, *flags: str) -> None:
         self.directory = tempfile.TemporaryDirectory()
-        self.programs, self.flags = programs, flags
+        self.programs, self.flags, self.port = programs, flags, 0
         self.start()
 
     def start(self) -> None:
@@ -55,7 +55,7 @@ class Node:
         secret.write_text(SECRET)
         with log.open("w") as stream:
             self.process = subprocess.Popen(
-                [programs / "trifectad", "--config=/dev/null", "--listen=127.0.0.1:0",
+                [programs / "trifectad", "--config=/dev/null", f"--listen=127.0.0.1:{self.port}",
                  f"--data-dir={self.directory.name}/data", f"--token-file={secret}",
                  f"--search-key-file={secret}", *flags], stderr=stream)
         while not (ready := re.search(r"ready on \S*:(\d+):", log.read_text())):

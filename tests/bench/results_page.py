@@ -93,8 +93,17 @@ def loaded_node(node: Node, lines: Path, numbers: bool) -> tuple[Server, float]:
     return server, sum(os.times()[2:4]) - before + server.cpu_seconds()
 
 
+def write_documents(meilisearch: Server, method: str, lines: Path) -> None:
+    """Returns once the documents are indexed. POST replaces them, and PUT updates them."""
+    meilisearch.send([(method, "/indexes/c/documents?primaryKey=id", lines.read_bytes())],
+                     "application/x-ndjson")
+    while json.loads(meilisearch.send([("GET", "/tasks?statuses=enqueued,processing", None)]))[
+            "results"]:
+        time.sleep(0.5)
+
+
 @contextlib.contextmanager
-def loaded_meilisearch(program: Path, lines: Path) -> Iterator[Server]:
+def loaded_meilisearch(program: Path, lines: Path, *last_rules: str) -> Iterator[Server]:
     with socket.create_server(("127.0.0.1", 0)) as probe:
         port = probe.getsockname()[1]
     process = subprocess.Popen(
@@ -107,12 +116,9 @@ def loaded_meilisearch(program: Path, lines: Path) -> Iterator[Server]:
         server.send([("PATCH", "/indexes/c/settings", {
             "searchableAttributes": ["name"], "filterableAttributes": TAGS + NUMBERS,
             "sortableAttributes": NUMBERS, "pagination": {"maxTotalHits": 10**7},
-            "rankingRules": ["sort", "words", "typo", "proximity", "attribute", "exactness"]})])
-        server.send([("POST", "/indexes/c/documents?primaryKey=id", lines.read_bytes())],
-                    "application/x-ndjson")
-        while json.loads(server.send([("GET", "/tasks?statuses=enqueued,processing", None)]))[
-                "results"]:
-            time.sleep(1)
+            "rankingRules": ["sort", "words", "typo", "proximity", "attribute", "exactness",
+                             *last_rules]})])
+        write_documents(server, "POST", lines)
         yield server
     finally:
         process.kill()
