@@ -1,5 +1,6 @@
 #include "storage/background_task.h"
 
+#include <pthread.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -9,8 +10,8 @@
 
 namespace trifecta::storage {
 
-BackgroundTask::BackgroundTask(std::function<bool()> run)
-    : run_(std::move(run)), thread_([this] { Loop(); }) {}
+BackgroundTask::BackgroundTask(std::function<bool()> run, Priority priority)
+    : run_(std::move(run)), thread_([this, priority] { Loop(priority); }) {}
 
 BackgroundTask::~BackgroundTask() {
   {
@@ -28,10 +29,12 @@ void BackgroundTask::Request() {
   changed_.NotifyAll();
 }
 
-void BackgroundTask::Loop() {
+void BackgroundTask::Loop(Priority priority) {
   constexpr int kNice = 5;
   constexpr std::chrono::seconds kRetryAfter{1};
-  (void)setpriority(PRIO_PROCESS, static_cast<id_t>(syscall(SYS_gettid)), kNice);
+  pthread_setname_np(pthread_self(), "storage");
+  if (priority == Priority::kLow)
+    (void)setpriority(PRIO_PROCESS, static_cast<id_t>(syscall(SYS_gettid)), kNice);
   MutexLock lock(&mutex_);
   while (!stopping_) {
     if (!requested_) {

@@ -11,9 +11,13 @@ namespace trifecta::storage {
 
 class BackgroundTask {
  public:
-  // `run` is called in the task's thread, which has a lower priority than those that serve. When it
-  // gives false (a full disk, mostly), it is called again a second later.
-  explicit BackgroundTask(std::function<bool()> run);
+  // A task for which requests wait keeps their priority. With a lower one, other programs could
+  // starve it, and so stall those requests.
+  enum class Priority { kOfRequests, kLow };
+
+  // `run` is called in the task's thread. When it gives false (a full disk, mostly), it is called
+  // again a second later.
+  explicit BackgroundTask(std::function<bool()> run, Priority priority = Priority::kOfRequests);
   // Waits for a run under way; another one that was asked for does not begin.
   ~BackgroundTask();
   BackgroundTask(const BackgroundTask&) = delete;
@@ -23,7 +27,7 @@ class BackgroundTask {
   void Request();
 
  private:
-  void Loop();
+  void Loop(Priority priority);
 
   const std::function<bool()> run_;
   Mutex mutex_;

@@ -165,7 +165,9 @@ void IndexKeeper::Maintain() {
   MutexLock lock(&task_mutex_);
   if (stopping_) return;
   if (!options_.background) return void(Work());
-  if (task_ == nullptr) task_ = std::make_unique<BackgroundTask>([this] { return Work(); });
+  if (task_ == nullptr)
+    task_ =
+        std::make_unique<BackgroundTask>([this] { return Work(); }, BackgroundTask::Priority::kLow);
   task_->Request();
 }
 
