@@ -187,6 +187,7 @@ Status Checkpointer::FreezeAndMerge(Next next, unsigned threads) {
   // One tablet after the other needs the least room.
   if (status.code() == StatusCode::kDiskFull) status = health_->Note(MergeFrozen(1, 1));
 
+  is_failing_.store(!status.ok(), std::memory_order_relaxed);
   disk_full_.store(status.code() == StatusCode::kDiskFull, std::memory_order_relaxed);
   if (status.ok()) {
     index_->Save();

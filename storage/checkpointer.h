@@ -93,6 +93,8 @@ class Checkpointer {
   uint64_t last_checkpoint() const { return last_checkpoint_.load(std::memory_order_relaxed); }
   // The log calls for a checkpoint when it has more bytes.
   uint64_t LogLimit() const;
+  // The last one failed.
+  bool is_failing() const { return is_failing_.load(std::memory_order_relaxed); }
   // The last one found no room.
   bool disk_full() const { return disk_full_.load(std::memory_order_relaxed); }
 
@@ -132,6 +134,7 @@ class Checkpointer {
   std::atomic<uint64_t> checkpoints_{0}, failures_{0}, last_checkpoint_{0}, wasted_steps_{0};
   std::atomic<uint64_t> backlog_bytes_{0}, mergeable_bytes_{UINT64_MAX};
   std::atomic<unsigned> purges_{0};
+  std::atomic<bool> is_failing_{false};
   std::atomic<bool> disk_full_{false}, is_short_of_room_{false}, requested_{false}, hurries_{false};
 
   Mutex mutex_;

@@ -9,6 +9,7 @@
 #include "storage/base/text.h"
 #include "storage/index/segment_list.h"
 #include "storage/view/index_update.h"
+#include "storage/view/superseded_rows.h"
 
 namespace trifecta::storage {
 namespace {
@@ -97,6 +98,9 @@ void IndexKeeper::Publish(SegmentSet set, bool adds_frozen) {
   next->frozen_indexed |= adds_frozen;
   next->index = Settled(std::move(set));
   layers_->Swap(std::move(next));
+  // Otherwise the next large counts would do this.
+  const Epoch::Guard guard(layers_->epoch());
+  RefreshPlaces(layers_->view());
 }
 
 Status IndexKeeper::IndexFrozen() {

@@ -2,17 +2,18 @@
 
 #include <algorithm>
 #include <chrono>
-#include <thread>
+#include <optional>
+#include <string_view>
 #include <vector>
 
 #include "storage/memtable/deferred_load.h"
 #include "storage/view/index_update.h"
+#include "storage/view/superseded_rows.h"
 
 namespace trifecta::storage {
 namespace {
 
-// A search scans so many records in less than a millisecond.
-constexpr uint64_t kShortTail = 64;
+constexpr uint64_t kShortTail = RecentItems::kShortTail;
 
 // Its checkpoint indexes it.
 bool HasFrozenBacklog(const Layers& layers) {
@@ -20,6 +21,25 @@ bool HasFrozenBacklog(const Layers& layers) {
   const View& view = layers.view();
   return view.frozen != nullptr && !view.frozen_indexed && view.frozen->items() != nullptr &&
          view.frozen->items()->unindexed() > kShortTail;
+}
+
+// Whether a search of the collection would match so many items one by one that it had better wait.
+bool HasLongBacklog(const Layers& layers, std::string_view lead) {
+  constexpr uint64_t kRecordsMax = 4'096;
+  const Epoch::Guard guard(layers.epoch());
+  const View& view = layers.view();
+  uint64_t records = 0;
+  const auto count = [&](const Memtable* memtable) {
+    const RecentItems* const items = memtable == nullptr ? nullptr : memtable->items();
+    if (items == nullptr || items->unindexed() <= kRecordsMax / (view.active.size() + 1)) return;
+    items->VisitUnindexed(items->snapshot(), lead, [&](const ItemSlot& slot) {
+      records += slot.record->word().starts_with(lead) ? 1 : 0;
+      return records <= kRecordsMax;
+    });
+  };
+  for (const MemtableSet::Part& part : view.active.parts()) count(part.memtable);
+  count(UnindexedFrozen(view));
+  return records > kRecordsMax;
 }
 
 // When the oldest record that is still deferred was written; the greatest time if there is none.
@@ -38,18 +58,61 @@ RecentItems::Time DeferredSince(const Layers& layers) {
 
 }  // namespace
 
+bool ItemIndexer::IsCrowded() const {
+  const Epoch::Guard guard(layers_->epoch());
+  return std::ranges::any_of(layers_->view().active.parts(), [](const MemtableSet::Part& part) {
+    return part.memtable->items() != nullptr && part.memtable->items()->is_crowded();
+  });
+}
+
+void ItemIndexer::OnSearch(const SearchPlan& plan, bool may_wait) {
+  constexpr std::chrono::seconds kPatience{5}, kTurn{1};
+  // Listings, and probes for a single item, come from the node's own tasks.
+  const auto* const terms = std::get_if<TermQuery>(&plan.query);
+  if (terms == nullptr || terms->parsed->is_listing() || (plan.limit <= 1 && plan.count == nullptr))
+    return;
+  const Clock::time_point now = Clock::now();
+  searched_.Note(plan.prefix, now);
+  const auto is_behind = [&] { return HasLongBacklog(*layers_, plan.prefix); };
+  if (!background_ || !may_wait || !is_behind()) return;
+  // If the index takes longer, the searches match the items in turns, which leaves it the CPUs.
+  IndexProgress& progress = *layers_->index_progress();
+  progress.Await(now + std::min<Clock::duration>(kPatience, (plan.deadline.at - now) / 2),
+                 is_behind);
+  while (is_behind() && Clock::now() < plan.deadline.at) {
+    Clock::time_point turn = next_turn_;
+    if (turn <= Clock::now() && next_turn_.compare_exchange_strong(turn, Clock::now() + kTurn))
+      return;
+    progress.Await(std::min(turn, plan.deadline.at), is_behind);
+  }
+}
+
+void ItemIndexer::Prepare(BatchRuns* runs, uint64_t run_bytes) {
+  constexpr uint64_t kLargeWriteBytes = 256 << 10;
+  constexpr std::chrono::milliseconds kPatiencePerItem{2}, kPatienceMax{500};
+  if (runs->count() < 2) return;
+  if (background_ && IsCrowded()) {
+    const auto patience =
+        std::min(kPatienceMax, kPatiencePerItem * static_cast<int64_t>(runs->count()));
+    layers_->index_progress()->Await(Clock::now() + patience, [this] { return IsCrowded(); });
+  }
+  if (runs->bytes() < kLargeWriteBytes) return runs->Build(run_bytes);
+  const MutexLock turn(&building_);
+  runs->Build(run_bytes);
+}
+
 void ItemIndexer::OnApplied(const MemtableSet& active) {
   constexpr uint64_t kForegroundTailMax = 32;
   for (const MemtableSet::Part& part : active.parts()) {
     RecentItems* const items = part.memtable->items();
     if (items == nullptr) continue;
-    const uint64_t tail = [&] {
+    const auto [tail, has_runs_to_merge] = [&] {
       const Epoch::Guard guard(layers_->epoch());
-      return items->tail_size();
+      return std::pair(items->tail_size(), items->has_runs_to_merge());
     }();
     if (!background_) {
-      if (tail >= kForegroundTailMax) Index(items, false);
-    } else if (tail > 0) {
+      if (tail >= kForegroundTailMax || has_runs_to_merge) Index(items, false);
+    } else if (tail > 0 || has_runs_to_merge) {
       if (task_ == nullptr) {
         task_ = std::make_unique<BackgroundTask>([this] {
           do {
@@ -82,7 +145,7 @@ uint64_t ItemIndexer::LagMillis() const {
   return 1 + std::chrono::floor<std::chrono::milliseconds>(now - std::min(now, since)).count();
 }
 
-void ItemIndexer::Index(RecentItems* items, bool defers) const {
+bool ItemIndexer::Index(RecentItems* items, bool defers) const {
   const auto find = [this](const RecentItems::Records& records) {
     const Epoch::Guard guard(layers_->epoch());
     return FindKnownBodies(layers_->view(), records);
@@ -91,11 +154,16 @@ void ItemIndexer::Index(RecentItems* items, bool defers) const {
     const Epoch::Guard guard(layers_->epoch());
     return layers_->view().index;
   }();
-  items->Index(*segments, find, defers ? std::optional(Clock::now()) : std::nullopt,
-               working_since_);
+  const auto is_searched = [this](std::string_view lead) {
+    constexpr std::chrono::seconds kVisitorsPauseMax{10};
+    return searched_.HasSince(lead, Clock::now() - kVisitorsPauseMax);
+  };
+  std::optional<RecentItems::Deferral> deferral;
+  if (defers) deferral = {Clock::now(), working_since_, is_searched};
+  return items->Index(*segments, find, deferral);
 }
 
-void ItemIndexer::IndexTails(bool may_defer) {
+bool ItemIndexer::IndexTails(bool may_defer) {
   using enum DeferredLoad::Step;
   std::vector<std::pair<std::shared_ptr<RecentItems>, DeferredLoad::Step>> all;
   {
@@ -116,22 +184,27 @@ void ItemIndexer::IndexTails(bool may_defer) {
       all.emplace_back(items->shared_from_this(), step);
     }
   }
+  bool has_indexed = false;
   for (const auto& [items, step] : all) {
-    Index(items.get(), step != kIndex);
+    has_indexed |= Index(items.get(), step != kIndex);
     if (step == kCheckpoint) request_checkpoint_();
   }
+  return has_indexed;
 }
 
-// The pause lets writes accumulate, so that a bulk load makes few runs and keeps its CPUs.
+// The pause lets writes accumulate, so that they make few runs and keep their CPUs. It ends when
+// somebody waits for the next round.
 void ItemIndexer::IndexAndPause() {
   constexpr Clock::duration kPauseMin = std::chrono::milliseconds(5);
   constexpr Clock::duration kPauseMax = std::chrono::milliseconds(250);
   const Clock::time_point began = Clock::now();
   working_since_ = std::min(working_since_.load(), waiting_since_.load());
   waiting_since_ = kNever;
-  IndexTails(true);
+  if (IndexTails(true)) layers_->index_progress()->Notify();
   if (!HasFrozenBacklog(*layers_)) working_since_ = kNever;
-  std::this_thread::sleep_for(std::clamp(3 * (Clock::now() - began), kPauseMin, kPauseMax));
+  const Clock::time_point until =
+      Clock::now() + std::clamp(3 * (Clock::now() - began), kPauseMin, kPauseMax);
+  layers_->index_progress()->Pause(until, [this] { return IsCrowded(); });
 }
 
 }  // namespace trifecta::storage

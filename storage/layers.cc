@@ -22,6 +22,7 @@ Layers::~Layers() {
 void Layers::Swap(std::unique_ptr<View> next) {
   const View* before = view_.exchange(next.release());
   if (before != nullptr) epoch_.Retire([before] { delete before; });
+  index_progress_.Notify();
 }
 
 void Layers::CheckInvariant() const {

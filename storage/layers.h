@@ -13,6 +13,7 @@
 #include <memory>
 
 #include "storage/base/mutex.h"
+#include "storage/index_progress.h"
 #include "storage/memtable/epoch.h"
 #include "storage/search/result_cache.h"
 #include "storage/view/view.h"
@@ -39,6 +40,8 @@ class Layers {
 
   // Must be told of every group of writes.
   ResultCache* cache() const { return &cache_; }
+  // Told of every swap.
+  IndexProgress* index_progress() { return &index_progress_; }
 
   // The number of the last log frame whose entries are in the memtables. The log itself may be
   // ahead: the next group can be durable before it is applied.
@@ -52,6 +55,7 @@ class Layers {
 
   mutable Epoch epoch_;
   mutable ResultCache cache_;
+  IndexProgress index_progress_;
   std::atomic<const View*> view_{nullptr};
   mutable Mutex mutex_;
   uint64_t applied_sequence_ TRIFECTA_GUARDED_BY(mutex_) = 0;

@@ -22,12 +22,17 @@ uint64_t MemtableBudget::Limit(const TabletMap& tablets, size_t parts) const {
 }
 
 bool MemtableBudget::IsExceeded(const View& view) const {
+  // Each run costs a search about as much as a segment does, and large ones are never merged.
+  constexpr uint64_t kLargeRunsMax = 8;
   const uint64_t limit = Limit(view.tablets, view.active.size());
-  uint64_t sum = 0, most = 0;
+  uint64_t sum = 0, most = 0, large_runs = 0;
   for (const MemtableSet::Part& part : view.active.parts()) {
     sum += part.memtable->bytes();
     most = std::max(most, part.memtable->bytes());
+    if (const RecentItems* items = part.memtable->items())
+      large_runs += items->snapshot().large_runs();
   }
+  if (large_runs > kLargeRunsMax) return true;
   // Where writes go to few parts, these need not wait until all memory is full: their tablets are
   // few, too.
   return sum > limit || most > 4 * limit / (view.active.size() + 1);

@@ -18,7 +18,8 @@ class MemtableBudget {
   // `memtable_bytes` as StoreOptions has it.
   explicit MemtableBudget(uint64_t memtable_bytes) : memtable_bytes_(memtable_bytes) {}
 
-  // Whether the active memtables hold so much that one of them should be merged.
+  // Whether the active memtables hold so much that one of them should be merged. Inside a guard of
+  // the epoch.
   bool IsExceeded(const View& view) const;
 
   // How far writers are ahead of the merge of the frozen memtable: 0 where they need not wait, 1

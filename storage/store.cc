@@ -49,6 +49,7 @@ class StoreOnDisk : public Store {
   }
   Result<Lookup> Get(std::string_view word) const override { return reads_.Get(word); }
   Status Search(const SearchPlan& plan, Page* page) const override {
+    writes_->indexer().OnSearch(plan, !checkpointer_->is_failing());
     return reads_.Search(plan, page);
   }
   Result<uint64_t> CountWithin(const WordRange& range) const override {

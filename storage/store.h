@@ -3,7 +3,8 @@
 // What it promises: Write returns only when its entries are durable (one fdatasync, shared by all
 // writers that wait) and visible; what was acknowledged survives kill -9 and power loss; entries
 // merge by version, so writing one twice, or an older one later, changes nothing. Readers take no
-// lock and never wait for writers or checkpoints. Damage is found when touched and reported with
+// lock and never wait for writers or checkpoints, except that the first searches of a large load of
+// items wait for its index (storage/item_indexer.h). Damage is found when touched and reported with
 // file and offset (kDataDamaged), never served.
 //
 // How: a log for the node (storage/log/log.h), a memtable for what is newer than the base

@@ -113,7 +113,9 @@ Status WritePath::Write(std::span<const Entry> entries, std::span<WriteOutcome> 
     const View& now = layers_->view();
     write.freezes = now.freezes;
     TRIFECTA_RETURN_IF_ERROR(health_->Note(OlderLookup(now).Find(entries, write.older)));
+    if (entries.size() > 1) write.runs.Choose(now, indexer_.searched(), entries, write.older);
   }
+  indexer_.Prepare(&write.runs, 2 * options_.tablet_bytes);
   for (;;) {
     Status status = queue_.Run(&write);
     // Where additions in the same frame found no room, deletions alone may.
@@ -173,8 +175,10 @@ void WritePath::Apply(Queue::Group group) {
       const Status status = OlderLookup(layers_->view()).Find(write->entries, write->older);
       if (!health_->Note(status).ok()) health_->SetUnsure();
     }
+    write->runs.Open(active, freezes);
     ApplyEntries(active, write->entries, write->older, write->outcomes,
-                 observer_ == nullptr ? nullptr : &applied_);
+                 observer_ == nullptr ? nullptr : &applied_, &write->runs);
+    write->runs.Close();
     layers_->cache()->Touch(write->entries);
   }
   layers_->cache()->EndGroup();
@@ -198,7 +202,7 @@ void WritePath::Apply(Queue::Group group) {
 
 void ApplyEntries(const MemtableSet& active, std::span<const Entry> entries,
                   std::span<const Lookup> older, std::span<WriteOutcome> outcomes,
-                  std::vector<AppliedEntry>* applied) {
+                  std::vector<AppliedEntry>* applied, const BatchRuns* runs) {
   std::array<Memtable::Route, Memtable::kRoutesMax> routes;
   for (size_t i = 0; i < entries.size(); ++i) {
     if (i % routes.size() == 0) {
@@ -208,7 +212,8 @@ void ApplyEntries(const MemtableSet& active, std::span<const Entry> entries,
     }
     const Entry& entry = entries[i];
     const Memtable::Route& route = routes[i % routes.size()];
-    const auto [took_effect, newest, before] = route.memtable->Apply(entry, older[i], route);
+    const PreparedRow* const row = runs == nullptr ? nullptr : runs->RowFor(i, route.memtable);
+    const auto [took_effect, newest, before] = route.memtable->Apply(entry, older[i], route, row);
     if (!outcomes.empty()) outcomes[i] = {before.live(), took_effect, newest, before};
     if (applied != nullptr && took_effect) applied->push_back({{entry.word, newest}, before});
   }

@@ -1,5 +1,5 @@
-// The way of a write: look up what is older, commit to the log together with the other writers that
-// wait, enter the memtables, tell the observer.
+// The way of a write: look up what is older, index a batch of searched items, commit to the log
+// together with the other writers that wait, enter the memtables, tell the observer.
 //
 // Locks: the log's frames are written by one leader at a time (storage/log/commit_queue.h); a group
 // is applied under Layers::mutex().
@@ -15,6 +15,7 @@
 #include "storage/background_task.h"
 #include "storage/base/entry.h"
 #include "storage/base/status.h"
+#include "storage/batch_runs.h"
 #include "storage/checkpointer.h"
 #include "storage/folder_lock.h"
 #include "storage/item_indexer.h"
@@ -29,10 +30,11 @@ namespace trifecta::storage {
 
 // Enters entries into the memtables of their ranges, in order. `older` is what the layers below
 // hold of each word. Fills `outcomes` if there are any, and adds what took effect to `applied`, if
-// that is not null. Under Layers::mutex(), or before there are readers and writers.
+// that is not null. `runs` are open, or null. Under Layers::mutex(), or before there are readers
+// and writers.
 void ApplyEntries(const MemtableSet& active, std::span<const Entry> entries,
                   std::span<const Lookup> older, std::span<WriteOutcome> outcomes,
-                  std::vector<AppliedEntry>* applied);
+                  std::vector<AppliedEntry>* applied, const BatchRuns* runs = nullptr);
 
 class WritePath {
  public:
@@ -46,7 +48,7 @@ class WritePath {
   void Observe(EntryObserver* observer);
   void BetweenWrites(const std::function<void()>& read) const;
 
-  const ItemIndexer& indexer() const { return indexer_; }
+  ItemIndexer& indexer() { return indexer_; }
 
   // Ends the background thread.
   void Stop() { prepare_.reset(); }
@@ -57,7 +59,8 @@ class WritePath {
  private:
   struct StoreWrite : PendingWrite {
     std::span<WriteOutcome> outcomes;
-    std::vector<Lookup> older;      // what the layers below the active memtables held
+    std::vector<Lookup> older;  // what the layers below the active memtables held
+    BatchRuns runs;
     uint64_t freezes = 0;           // View::freezes when that was looked up
     bool beside_additions = false;  // its group makes words live
     uint64_t sequence = 0;          // the number of the group's log frame; in its first write alone

@@ -1,13 +1,11 @@
 #include "storage/collect/item_count.h"
 
 #include <algorithm>
-#include <cassert>
+#include <bit>
 #include <functional>
 #include <utility>
 
-#include "storage/base/hash.h"
 #include "storage/base/key.h"
-#include "storage/base/text.h"
 #include "storage/collect/item_results.h"
 #include "storage/scan/index_scan.h"
 #include "storage/scan/path_search.h"
@@ -69,17 +67,14 @@ MatchCounts CountPage(const SearchPlan& plan, const Page& page) {
   return counts;
 }
 
-ItemCount::ItemCount(const View& view, const SearchPlan& plan, unsigned cost, RowCache* cache)
-    : view_(view),
+ItemCount::ItemCount(ItemLayers* layers, const SearchPlan& plan, unsigned cost, RowCache* cache)
+    : layers_(*layers),
       lead_(plan.prefix),
       query_(std::get<TermQuery>(plan.query)),
       request_(*plan.count),
       cost_(cost),
       cache_(cache),
-      layers_(view, lead_),
-      has_records_(layers_.HasRecords()),
-      excludes_ids_(
-          std::ranges::count(query_.parsed->clauses().list(), Clause::kNoId, &Clause::kind) > 0),
+      excluded_ids_(CountExcludedIds(query_.parsed->clauses())),
       budget_(plan.deadline.budget.get()),
       deadline_(plan.deadline),
       matcher_(query_.parsed.get(), std::min(query_.typos.allowed, cost)),
@@ -87,15 +82,17 @@ ItemCount::ItemCount(const View& view, const SearchPlan& plan, unsigned cost, Ro
       key_(lead_) {}
 
 Result<MatchCounts> ItemCount::Run() {
+  layers_.SettleIfUnwritten();
   TRIFECTA_RETURN_IF_ERROR(query_.parsed->relevance() != nullptr ? ScanWithRelevance()
                            : query_.parsed->terms().empty()      ? ScanAll()
                                                                  : ScanByWeight());
-  if (has_records_ && tally_.is_complete()) {
-    TRIFECTA_RETURN_IF_ERROR(
-        layers_.VisitTails(query_.parsed->text(), &deadline_,
-                           [this](const MemtableRecord* record) { Judge(record); }));
-  }
-  Result<MatchCounts> counts = tally_.Take(view_, lead_);
+  const auto judge = [this](const MemtableRecord* record) {
+    if (tally_.is_complete() && request_.Covers(record->word()))
+      Match(record->word(), record->weight(), record->value(), record);
+  };
+  if (tally_.is_complete())
+    TRIFECTA_RETURN_IF_ERROR(layers_.VisitTails(query_.parsed->text(), &deadline_, judge));
+  Result<MatchCounts> counts = tally_.Take(layers_.view(), lead_);
   if (!deadline_.Spend(0)) return Deadline::Exceeded();
   TRIFECTA_RETURN_IF_ERROR(layers_.Check());
   if (counts.ok()) counts->cost = cost_;
@@ -109,33 +106,7 @@ bool ItemCount::GoesOn(size_t steps) {
   return deadline_.Spend(steps) && tally_.is_complete();
 }
 
-void ItemCount::LookUpSkippedRows(const SegmentPart& part, uint64_t matches) {
-  constexpr size_t kMatchesPerLookup = 16;
-  matches = std::min<uint64_t>(tally_.total() + matches, request_.matches_max);
-  if (matches < next_lookup_) return;
-  next_lookup_ = 4 * matches;
-  Page keys;
-  const bool are_few = !has_records_ || layers_.ListRecords(matches, &keys);
-  const size_t records = keys.size();
-  for (const Clause& clause : query_.parsed->clauses().list()) {
-    for (size_t i = 0; clause.kind == Clause::kNoId && i < clause.strings.size(); ++i)
-      keys.Add({StrCat(lead_, clause.strings[i]), WordState()});
-  }
-  if (!deadline_.Spend(keys.size() * Deadline::kEntrySteps / 2) || !are_few) return;
-  std::vector<uint64_t> hashes(keys.size());
-  for (size_t i = 0; i < keys.size(); ++i) hashes[i] = HashBytes(keys.word(i));
-  RowArena arena(&deadline_, cache_);
-  PartRows cache(&part, false, cache_, &arena);
-  std::optional<SkippedRows> skipped = FindSkippedRows(
-      view_, lead_, keys, hashes, matches / kMatchesPerLookup + keys.size() - records, &cache);
-  if (!skipped) return;  // the ids of the matches tell the same
-  next_lookup_ = UINT64_MAX;
-  skipped_ = std::move(*skipped);
-  for (const uint64_t hash : hashes) looked_up_.Insert(hash);
-}
-
 std::string_view ItemCount::KeyOf(const IndexSource& source, uint32_t rank) {
-  if (source.segment == nullptr) return source.Record(rank)->word();
   return key_.erase(lead_.size()).append(source.Row(rank).key);
 }
 
@@ -150,7 +121,7 @@ Status ItemCount::ReadRows(const IndexSource& source, std::span<const uint32_t> 
     }
     keys.Add({KeyOf(source, ranks[i]), WordState()});
     if (keys.size() < kRowsAtOnce && i + 1 < ranks.size()) continue;
-    const Result<std::vector<Lookup>> states = ReadRowStates(view_, keys);
+    const Result<std::vector<Lookup>> states = ReadRowStates(layers_.view(), keys);
     if (!states.ok()) return states.status();
     for (size_t k = 0; k < keys.size(); ++k) {
       const std::string_view body = (*states)[k].value.bytes();
@@ -165,7 +136,6 @@ Status ItemCount::ReadRows(const IndexSource& source, std::span<const uint32_t> 
 Status ItemCount::ScanIndexes(const auto& scan) {
   for (const IndexSource& source : layers_.indexes()) {
     if (!GoesOn(0)) break;
-    if (source.segment == nullptr && !has_records_) continue;
     FeaturePtr tagged;
     if (tally_.tags().is_selective() && source.band == nullptr) {
       tagged = tally_.tags().TaggedRows(source.part);
@@ -284,7 +254,7 @@ Rows ItemCount::Narrow(const IndexSource& source, Rows rows, const ClauseRows* c
   const auto is_covered = [&](uint32_t rank) { return request_.Covers(KeyOf(source, rank)); };
   constexpr size_t kRowsPerMatch = 64;
   if (const size_t count = rows.count();
-      source.segment == nullptr || count * kRowsPerMatch < source.part.rows)
+      source.band != nullptr || count * kRowsPerMatch < source.part.rows)
     return arena->Spend(count * Deadline::kEntrySteps) ? arena->Filter(rows, is_covered) : Rows();
   // Only the ring decides these ranges, so the cache keeps their rows for all searches.
   std::string key;
@@ -298,6 +268,7 @@ Rows ItemCount::Narrow(const IndexSource& source, Rows rows, const ClauseRows* c
 }
 
 Status ItemCount::MatchRows(const IndexSource& source, std::span<const uint32_t> ranks) {
+  ExpectRows(source, ranks.size());
   std::vector<uint32_t> unread;
   for (size_t i = 0; i < ranks.size() && GoesOn(0); unread.clear()) {
     constexpr size_t kUnreadMax = 256;
@@ -312,11 +283,24 @@ Status ItemCount::MatchRows(const IndexSource& source, std::span<const uint32_t>
   return Status::Ok();
 }
 
+void ItemCount::ExpectRows(const IndexSource& source, size_t rows) {
+  constexpr size_t kIdsPerLookup = 32, kLookupSteps = 200;
+  rows = std::min<uint64_t>(rows, request_.matches_max - tally_.total());
+  if (!source.is_settled) layers_.ExpectLookups(rows, &deadline_);
+  if (source.segment == nullptr || excluded_ids_ == 0 || !excluded_.empty() ||
+      (read_ids_ += rows) < kIdsPerLookup * excluded_ids_ ||
+      !deadline_.Spend(kLookupSteps * excluded_ids_))
+    return;
+  // After a failure, the ids of the matches tell the same.
+  Result<ExcludedRows> found = FindExcludedRows(layers_.view(), lead_, query_.parsed->clauses());
+  if (found.ok()) excluded_ = std::move(*found);
+  read_ids_ = 0;
+}
+
 void ItemCount::AddRows(const IndexSource& source, Rows rows) {
-  if (source.segment != nullptr && (has_records_ || excludes_ids_) && next_lookup_ != UINT64_MAX)
-    LookUpSkippedRows(source.part, rows.count());
+  if (!source.is_settled || excluded_ids_ > 0) ExpectRows(source, rows.count());
   const bool are_all_current = source.segment != nullptr && source.segment->dead_rows() == 0 &&
-                               !has_records_ && !excludes_ids_;
+                               source.is_settled && source.superseded.empty() && excluded_ids_ == 0;
   while (!rows.empty() && GoesOn(std::min(rows.size(), kBlocksAtOnce) / 2)) {
     const Rows some = rows.TakeFront(kBlocksAtOnce);
     if (are_all_current && tally_.AddAll(some)) continue;
@@ -327,47 +311,28 @@ void ItemCount::AddRows(const IndexSource& source, Rows rows) {
 }
 
 uint64_t ItemCount::CurrentBits(const IndexSource& source, RowBlock block) {
-  if (source.segment != nullptr) {
-    const uint32_t row = source.part.first_row + 64 * block.index;
-    block.bits &= ~BitsFrom(source.segment->dead(), row);
-    if (!skipped_.empty()) {
-      const size_t segment = source.segment - view_.index->segments.data();
-      assert(segment < skipped_.size() && row < (*source.segment)->rows());
-      return block.bits & ~BitsFrom(skipped_[segment], row);
-    }
+  constexpr size_t kSlotsPerStep = 4;
+  if (source.segment == nullptr)
+    deadline_.Spend(std::popcount(uint64_t{block.bits}) / kSlotsPerStep);
+  block.bits = source.LiveBits(block);
+  const bool knows_excluded = source.segment != nullptr && !excluded_.empty();
+  if (knows_excluded) {
+    block.bits &= ~BitsFrom(excluded_[source.segment - layers_.view().index->segments.data()],
+                            source.part.first_row + 64 * block.index);
   }
-  if (!has_records_ && !excludes_ids_) return block.bits;
+  if (block.bits == 0 || (source.is_settled && (knows_excluded || excluded_ids_ == 0)))
+    return block.bits;
   const Rows rows({&block, 1});
-  if (source.segment != nullptr) rows.Visit([&](uint32_t rank) { source.part.Prefetch(rank); });
+  rows.Visit([&](uint32_t rank) { source.part.Prefetch(rank); });
   uint64_t current = 0;
-  rows.Visit([&](uint32_t rank) { current |= uint64_t{IsCurrent(source, rank)} << rank % 64; });
+  rows.Visit([&](uint32_t rank) {
+    const std::string_view key = KeyOf(source, rank);
+    if (deadline_.Spend(Deadline::kEntrySteps) &&
+        !query_.parsed->clauses().Excludes(key.substr(lead_.size())) &&
+        layers_.IsCurrent(source, rank, key))
+      current |= uint64_t{1} << rank % 64;
+  });
   return current;
-}
-
-bool ItemCount::IsCurrent(const IndexSource& source, uint32_t rank) {
-  const std::string_view key = KeyOf(source, rank);
-  if (!deadline_.Spend(Deadline::kEntrySteps) ||
-      query_.parsed->clauses().Excludes(key.substr(lead_.size())))
-    return false;
-  if (!has_records_) return true;
-  const uint64_t hash = HashBytes(key);
-  const MemtableRecord* const own = source.Record(rank);
-  if (own != UnindexedRecord(view_, key, hash)) {
-    if (own != nullptr) Judge(own);
-    return false;
-  }
-  // Only a write during the count brings up the item of a segment's row again. A large count takes
-  // that chance to bound its memory.
-  if (own == nullptr) return tally_.total() > CountRequest::kUsualMatches || seen_.Insert(hash);
-  return !IsLate(hash) && seen_.Insert(hash);
-}
-
-void ItemCount::Judge(const MemtableRecord* record) {
-  if (!tally_.is_complete() || !request_.Covers(record->word())) return;
-  const uint64_t hash = HashBytes(record->word());
-  if (const MemtableRecord* newest = view_.FindRecord(record->word(), hash)) record = newest;
-  if (!IsLate(hash) && seen_.Insert(hash))
-    Match(record->word(), record->weight(), record->value(), record);
 }
 
 void ItemCount::Match(std::string_view key, uint64_t weight, std::string_view body,

@@ -3,10 +3,6 @@
 // The page tells the cost of the best match, and often holds all matches of that cost. Otherwise
 // the indexes are scanned for them, without regard to their order. An item is read only if the
 // index cannot prove its match, or if that is the cheaper way to learn its tags.
-//
-// A memtable may supersede a row. A count first checks the id of each match for that, and looks up
-// the rows of the memtables' keys instead once the matches far outnumber those. From then on it
-// takes 64 rows at a time.
 #pragma once
 
 #include <cstddef>
@@ -16,9 +12,8 @@
 #include <string_view>
 #include <vector>
 
-#include "storage/base/seen_hashes.h"
+#include "storage/collect/excluded_rows.h"
 #include "storage/collect/match_tally.h"
-#include "storage/collect/skipped_rows.h"
 #include "storage/query/item_matcher.h"
 #include "storage/query/search_plan.h"
 #include "storage/scan/item_layers.h"
@@ -43,7 +38,7 @@ class ItemCount {
  public:
   // Of the matches up to this MatchCounts::cost. The plan has a TermQuery and a `count`. All
   // outlive it.
-  ItemCount(const View& view, const SearchPlan& plan, unsigned cost, RowCache* cache);
+  ItemCount(ItemLayers* layers, const SearchPlan& plan, unsigned cost, RowCache* cache);
 
   // kUnavailable: the index of the collection is incomplete or corrupt.
   Result<MatchCounts> Run();
@@ -60,44 +55,35 @@ class ItemCount {
   Status ScanWithRelevance(const QueryEdges& graph, const IndexSource& source, const Feature* rows);
   // Those of the rows that lie within the radius and the request's ranges of keys.
   Rows Narrow(const IndexSource& source, Rows rows, const ClauseRows* clauses, RowArena* arena);
-  // Fills `skipped_` if that is the cheaper way for so many further matches.
-  void LookUpSkippedRows(const SegmentPart& part, uint64_t matches);
-  // The rows that are the newest state of an item that may be counted, and has not been yet.
+  // Prepares CurrentBits for so many further rows of `source`.
+  void ExpectRows(const IndexSource& source, size_t rows);
+  // Returns the rows of `block` that are the current state of an item that may be counted.
   uint64_t CurrentBits(const IndexSource& source, RowBlock block);
-  // The same for one live row, by its id.
-  bool IsCurrent(const IndexSource& source, uint32_t rank);
   // These rows match.
   void AddRows(const IndexSource& source, Rows rows);
   // These may match.
   Status MatchRows(const IndexSource& source, std::span<const uint32_t> ranks);
   // Calls `use(key, weight, body, record)` for current rows.
   Status ReadRows(const IndexSource& source, std::span<const uint32_t> ranks, const auto& use);
-  // Whether the key has come into a memtable since `skipped_` was filled. Its row then still
-  // counts.
-  bool IsLate(uint64_t hash) const { return !skipped_.empty() && !looked_up_.Contains(hash); }
-  // Matches the newest record of the key of `record`.
-  void Judge(const MemtableRecord* record);
   void Match(std::string_view key, uint64_t weight, std::string_view body,
              const MemtableRecord* record);
-  // Valid until the next call.
+  // Of any row, also a dead one. Valid until the next call.
   std::string_view KeyOf(const IndexSource& source, uint32_t rank);
 
-  const View& view_;
+  ItemLayers& layers_;
   const std::string_view lead_;
   const TermQuery& query_;
   const CountRequest& request_;
   const unsigned cost_;
   RowCache* const cache_;
-  const ItemLayers layers_;
-  const bool has_records_, excludes_ids_;
+  const size_t excluded_ids_;
   const WorkBudget* const budget_;  // may be null
   Deadline deadline_;
   ItemMatcher matcher_;
   MatchTally tally_;
-  SeenHashes seen_, looked_up_;  // of keys
   std::string key_;
-  SkippedRows skipped_;  // empty until they are looked up
-  uint64_t next_lookup_ = 1'024;
+  ExcludedRows excluded_;  // empty until they are looked up
+  uint64_t read_ids_ = 0;  // to compare them with the excluded ones
 };
 
 }  // namespace trifecta::storage

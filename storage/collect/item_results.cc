@@ -19,8 +19,10 @@ Result<std::vector<Lookup>> ReadRowStates(const View& view, const Page& keys) {
   return states;
 }
 
-ItemResults::ItemResults(const View& view, const SearchPlan& plan, size_t limit, Deadline* deadline)
-    : view_(view),
+ItemResults::ItemResults(ItemLayers* layers, const SearchPlan& plan, size_t limit,
+                         Deadline* deadline)
+    : layers_(*layers),
+      view_(layers->view()),
       lead_(plan.prefix),
       limit_(limit),
       query_(std::get<TermQuery>(plan.query)),
@@ -43,27 +45,20 @@ std::string_view ItemResults::KeyOf(std::string_view id) {
   return key_.erase(lead_.size()).append(id);
 }
 
-bool ItemResults::IsNewest(const Hit& hit, std::string_view key, uint64_t hash) {
-  const MemtableRecord* const newest = UnindexedRecord(view_, key, hash);
-  superseded_ += newest == hit.record ? 0 : 1;
-  return newest == hit.record;
-}
-
 bool ItemResults::IsSuperseded(const Candidate& row) {
-  if (row.source->segment == nullptr) return false;
-  const std::string_view key = KeyOf(row.bound.key);
-  return !IsNewest({}, key, HashBytes(key));
+  if (!row.source->is_settled) layers_.ExpectLookups(1, &deadline_);
+  const bool is_current = layers_.IsCurrent(*row.source, row.rank, KeyOf(row.bound.key));
+  superseded_ += is_current ? 0 : 1;
+  return !is_current;
 }
 
 void ItemResults::Offer(const Candidate& row) {
   if (query_.parsed->clauses().Excludes(row.bound.key)) return;
   deadline_.Spend(top_.size() / 4 + query_.parsed->clauses().list().size());
+  if (IsSuperseded(row)) return;
   Hit hit = HitOf(row);
   hit.grading = row.bound.ToGrading();
-  const std::string_view key = KeyOf(row.bound.key);
-  const uint64_t hash = HashBytes(key);
-  if (IsNewest(hit, key, hash)) return top_.Offer(row.bound, hash, hit);
-  if (hit.record != nullptr) Judge(hit.record);
+  top_.Offer(row.bound, HashBytes(row.bound.key), hit);
 }
 
 Status ItemResults::Verify(std::span<const Candidate> candidates) {
@@ -89,14 +84,6 @@ Status ItemResults::Verify(std::span<const Candidate> candidates) {
   return deadline_.Spend(0) ? Status::Ok() : Deadline::Exceeded();
 }
 
-void ItemResults::Judge(const MemtableRecord* record) {
-  const uint64_t hash = HashBytes(record->word());
-  // A record that is not in the tree yet is already durable.
-  if (const MemtableRecord* newest = view_.FindRecord(record->word(), hash)) record = newest;
-  if (!top_.Has(record->word().substr(lead_.size()), hash))
-    Match(record->word(), record->weight(), record->value(), {.record = record});
-}
-
 SortKey ItemResults::Match(std::string_view key, uint64_t weight, std::string_view body, Hit hit) {
   if (!deadline_.SpendOnItem(body)) return {SortKey::kNoMatch};
   SortKey rank = matcher_.KeyOf(key, weight, body);
@@ -109,7 +96,7 @@ SortKey ItemResults::Match(std::string_view key, uint64_t weight, std::string_vi
   hit.first_mark = marks_.size();
   hit.grading = matcher_.Describe(rank, &marks_);
   hit.marks = marks_.size() - hit.first_mark;
-  top_.Offer(rank, HashBytes(key), std::move(hit));
+  top_.Offer(rank, HashBytes(rank.key), std::move(hit));
   return rank;
 }
 
@@ -134,13 +121,13 @@ Status ItemResults::Fetch(size_t begin, size_t end, Page* page) {
   for (size_t i = begin; i < end; ++i) {
     const Hit& hit = top_.payload(i);
     const std::string_view key = KeyOf(top_.key(i).key);
-    if (hit.segment == nullptr) {
-      page->Add({key, hit.record == nullptr ? hit.state : hit.record->state()});
-    } else {
-      if (!IsItemBody(next->value.bytes())) hit.segment->MarkCorrupt();
-      deadline_.SpendOnItem(next->value.bytes());
-      page->Add({key, *next++});
+    WordState state = hit.record == nullptr ? hit.state : hit.record->state();
+    if (hit.segment != nullptr) {
+      state = *next++;
+      if (!IsItemBody(state.value.bytes())) hit.segment->MarkCorrupt();
+      deadline_.SpendOnItem(state.value.bytes());
     }
+    page->Add({key, WithNewestVersion(view_, key, std::move(state))});
     page->SetGrading(page->size() - 1, hit.grading,
                      std::span(marks_).subspan(hit.first_mark, hit.marks));
   }

@@ -1,5 +1,5 @@
 // The best items that a search has met so far, in any layer of a view. A row of an index counts
-// only if no memtable supersedes it.
+// only if it is current (storage/scan/item_layers.h).
 #pragma once
 
 #include <algorithm>
@@ -20,18 +20,12 @@ namespace trifecta::storage {
 // The states of rows of segments.
 Result<std::vector<Lookup>> ReadRowStates(const View& view, const Page& keys);
 
-// The newest record of a key, unless the segments reflect it already.
-inline const MemtableRecord* UnindexedRecord(const View& view, std::string_view key,
-                                             uint64_t hash) {
-  return view.frozen_indexed ? view.active.For(key)->Find(key, hash) : view.FindRecord(key, hash);
-}
-
 // One search, inside a guard of the epoch. Once the deadline has passed it ignores items, and the
 // caller's next check fails.
 class ItemResults {
  public:
   // All outlive it. The plan has a TermQuery, and `limit` is not 0.
-  ItemResults(const View& view, const SearchPlan& plan, size_t limit, Deadline* deadline);
+  ItemResults(ItemLayers* layers, const SearchPlan& plan, size_t limit, Deadline* deadline);
 
   const ItemMatcher& matcher() const { return matcher_; }
   // The key of the last result. While there is room for more, one that does not match.
@@ -41,7 +35,7 @@ class ItemResults {
   bool WouldEnter(const SortKey& row) const { return top_.WouldEnter(row); }
   uint64_t superseded() const { return superseded_; }
 
-  // Whether it is a row of a segment whose key a memtable has.
+  // Whether the row is not the current state of its item.
   bool IsSuperseded(const Candidate& row);
   // Offers a row whose bound is its key.
   void Offer(const Candidate& row);
@@ -49,8 +43,10 @@ class ItemResults {
   // memory together, so it is best called with about batch_size() of them.
   Status Verify(std::span<const Candidate> candidates);
   size_t batch_size() const { return std::max<size_t>(1, limit_ - top_.size()); }
-  // Matches the newest record of the key of `record`.
-  void Judge(const MemtableRecord* record);
+  // Matches a current record.
+  void Judge(const MemtableRecord* record) {
+    Match(record->word(), record->weight(), record->value(), {.record = record});
+  }
 
   // Adds the results with their gradings to an empty page.
   Status Fetch(Page* page);
@@ -68,11 +64,11 @@ class ItemResults {
   static Hit HitOf(const Candidate& row);
   // Valid until the next call.
   std::string_view KeyOf(std::string_view id);
-  bool IsNewest(const Hit& hit, std::string_view key, uint64_t hash);
   // Returns the item's sort key, which does not match if the deadline has passed.
   SortKey Match(std::string_view key, uint64_t weight, std::string_view body, Hit hit);
   Status Fetch(size_t begin, size_t end, Page* page);
 
+  ItemLayers& layers_;
   const View& view_;
   const std::string_view lead_;
   const size_t limit_;

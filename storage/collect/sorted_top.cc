@@ -5,7 +5,6 @@
 #include <cassert>
 #include <limits>
 #include <string>
-#include <unordered_set>
 #include <utility>
 
 #include "storage/base/text.h"
@@ -130,10 +129,7 @@ void SortedTop::Offer(Hit hit) {
 
 void SortedTop::Trim() {
   std::ranges::sort(hits_, [](const Hit& a, const Hit& b) { return a.place < b.place; });
-  std::unordered_set<std::string> ids;
-  std::erase_if(hits_, [&](const Hit& hit) {
-    return ids.size() == sort_.limit || !ids.insert(hit.place.tie.key).second;
-  });
+  if (hits_.size() > sort_.limit) hits_.resize(sort_.limit);
   is_full_ = hits_.size() == sort_.limit;
 }
 
@@ -152,12 +148,10 @@ Status SortedTop::Fetch(const View& view, std::string_view lead, Page* page) {
     if (!states.ok()) return states.status();
     size_t next = 0;
     for (const Hit& hit : some) {
-      if (hit.record != nullptr) {
-        page->Add({hit.record->word(), hit.record->state()});
-      } else {
-        page->Add({unread.word(next), (*states)[next]});
-        ++next;
-      }
+      const bool is_read = hit.record == nullptr;
+      const std::string_view key = is_read ? unread.word(next) : hit.record->word();
+      WordState state = is_read ? WordState((*states)[next++]) : hit.record->state();
+      page->Add({key, WithNewestVersion(view, key, std::move(state))});
       const std::string_view body = page->state(page->size() - 1).value.bytes();
       if (!IsItemBody(body) && hit.segment != nullptr) hit.segment->MarkCorrupt();
       if (!deadline_.SpendOnItem(body) || !deadline_.Hold(bytes += body.size()))

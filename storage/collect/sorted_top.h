@@ -38,7 +38,7 @@ class SortedTop {
   // No match with greater numbers can enter.
   SortedNumbers Worst() const;
   void Offer(Hit hit);
-  // Keeps the best, in order, and each id once: a write may bring up an item again.
+  // Keeps the best, in order.
   void Trim();
 
   const NumberSort& sort_;

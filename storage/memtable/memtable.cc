@@ -204,13 +204,16 @@ const char* Memtable::StoreValue(std::string_view value, const MemtableRecord* r
 
 // `replaced` is the record that the word has here so far, or null.
 const MemtableRecord* Memtable::MakeRecord(const Entry& entry, int live_change,
-                                           const MemtableRecord* replaced) {
+                                           const MemtableRecord* replaced, const Lookup& older,
+                                           const PreparedRow* row) {
   const size_t word_end = offsetof(MemtableRecord, text) + entry.word.size();
   const size_t bytes = word_end + (entry.value.empty() ? 0 : sizeof(const char*));
   const uint8_t flags = FlagsOf(entry);
   const size_t before = MemtableRecord::NumbersBefore(flags);
-  auto* const numbers = static_cast<uint64_t*>(
-      arena_->Allocate(before * sizeof(uint64_t) + std::max(bytes, sizeof(MemtableRecord))));
+  const size_t slots = GetsSlot(entry, replaced, older) ? 1 : 0;
+  auto* const numbers =
+      slots + static_cast<uint64_t*>(arena_->Allocate((slots + before) * sizeof(uint64_t) +
+                                                      std::max(bytes, sizeof(MemtableRecord))));
   auto* record = reinterpret_cast<MemtableRecord*>(numbers + before);
   if ((flags & kHasWeight) != 0) numbers[before - 1] = entry.weight;
   if ((flags & kHasWeightVersion) != 0) {
@@ -222,25 +225,42 @@ const MemtableRecord* Memtable::MakeRecord(const Entry& entry, int live_change,
   record->node = entry.version.node;
   record->flags = flags;
   record->live_change = static_cast<int8_t>(live_change);
+  record->has_slot = slots > 0;
   record->length = static_cast<uint16_t>(entry.word.size());
   std::memcpy(record->text, entry.word.data(), entry.word.size());
   if (!entry.value.empty()) {
     StoreFixed(reinterpret_cast<char*>(record) + word_end,
                StoreValue(entry.value.bytes(), replaced));
   }
-  if (!entry.value.empty() || owned_items_ != nullptr) [[unlikely]]
-    NoteItem(record, replaced);
+  if (slots > 0) [[unlikely]]
+    MakeItems()->Add(record, replaced, older, row);
   return record;
 }
 
-void Memtable::NoteItem(const MemtableRecord* record, const MemtableRecord* replaced) {
-  const auto is_item = [](const MemtableRecord* one) { return IsItem(one->word(), one->value()); };
-  if (!is_item(record) && (replaced == nullptr || !is_item(replaced))) return;
+bool Memtable::GetsSlot(const Entry& entry, const MemtableRecord* replaced, const Lookup& older) {
+  if (replaced != nullptr && replaced->has_slot) return true;
+  const std::string_view body = entry.value.bytes(), older_body = older.value.bytes();
+  if (!IsItemBody(body) && !IsItemBody(older_body)) return false;
+  return (entry.weight != older.weight || body != older_body) &&
+         (IsItem(entry.word, body) || IsItem(entry.word, older_body));
+}
+
+RecentItems* Memtable::MakeItems() {
   if (owned_items_ == nullptr) {
     owned_items_ = std::make_shared<RecentItems>(epoch_, arena_);
     items_.store(owned_items_.get(), std::memory_order_release);
   }
-  owned_items_->Append(record);
+  return owned_items_.get();
+}
+
+uint32_t Memtable::ItemPositions() const {
+  const ItemSlot* const last = items()->last();
+  const uint32_t entered = items()->entered();
+  if (last == nullptr || last->position < entered) return entered;
+  // The writer is entering that record.
+  const MemtableRecord* const found = Find(last->record->word());
+  const bool is_there = found != nullptr && found->has_slot && found->slot()->position >= entered;
+  return is_there ? entered + 1 : entered;
 }
 
 // Once the record is in the tree, where the reader of its row will look it up.
@@ -252,7 +272,8 @@ void Memtable::NoteExpiry(const MemtableRecord* record, const MemtableRecord* re
   if (!has_row) expiring_.Append(expiry, record, arena_.get());
 }
 
-Memtable::Applied Memtable::Apply(const Entry& entry, const Lookup& older, const Route& route) {
+Memtable::Applied Memtable::Apply(const Entry& entry, const Lookup& older, const Route& route,
+                                  const PreparedRow* row) {
   const bool is_append = IsAppend(entry.word);
   if (!is_append) Descend(entry.word, route);
   Leaf* const leaf = leaf_;
@@ -276,7 +297,8 @@ Memtable::Applied Memtable::Apply(const Entry& entry, const Lookup& older, const
   if (merged.weight > weight_max()) weight_max_.store(merged.weight, std::memory_order_release);
   const uint8_t weight_class = WeightClassOf(merged.weight);
   if (weight_class > 0) RaiseTops(weight_class);
-  const MemtableRecord* record = MakeRecord(merged, !merged.tombstone - live_below, here);
+  const MemtableRecord* record =
+      MakeRecord(merged, !merged.tombstone - live_below, here, older, row);
   // Here `before` is all that was known, so this is the change of the sums in either case.
   AddLiveChange(!merged.tombstone - before.live());
   if (here != nullptr) {
@@ -289,6 +311,7 @@ Memtable::Applied Memtable::Apply(const Entry& entry, const Lookup& older, const
     entries_.store(entries() + 1, std::memory_order_relaxed);
     if (empty()) empty_.store(false, std::memory_order_release);
   }
+  if (record->has_slot) owned_items_->Entered();
   if (!merged.value.empty()) NoteExpiry(record, here);
   bytes_.store(arena_->bytes(), std::memory_order_relaxed);
   return {true, merged, before};
@@ -309,7 +332,10 @@ void Memtable::Rebase(std::string_view word, const Lookup& older) {
   const bool older_adds = older.known && Adds(older, newest);
   if (older_adds) newest = {newest.word, Merged(newest, older)};
   const int live_change = !newest.tombstone - older.live();
-  if (!older_adds && live_change == here->live_change) return;
+  const bool slot_holds = here->has_slot ? !IsItem(word, older.value.bytes()) ||
+                                               IsShadowOf(here->slot()->shadow, word, older)
+                                         : !GetsSlot(newest, here, older);
+  if (!older_adds && live_change == here->live_change && slot_holds) return;
   if (newest.weight > weight_max()) weight_max_.store(newest.weight, std::memory_order_release);
   const uint8_t weight_class = WeightClassOf(newest.weight);
   RaiseTops(weight_class);
@@ -317,7 +343,9 @@ void Memtable::Rebase(std::string_view word, const Lookup& older) {
   leaf->live_change.fetch_add(live_change - here->live_change, std::memory_order_relaxed);
   leaf->live_changes[order.slot(position)].store(static_cast<int8_t>(live_change),
                                                  std::memory_order_relaxed);
-  ReplaceRecord(leaf, order.slot(position), MakeRecord(newest, live_change, here), weight_class);
+  const MemtableRecord* const record = MakeRecord(newest, live_change, here, older, nullptr);
+  ReplaceRecord(leaf, order.slot(position), record, weight_class);
+  if (record->has_slot) owned_items_->Entered();
   bytes_.store(arena_->bytes(), std::memory_order_relaxed);
 }
 

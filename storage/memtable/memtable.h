@@ -43,12 +43,14 @@ namespace trifecta::storage {
 // An entry in memory. Immutable once published. What its flags say of a weight lies in front of it,
 // so that an entry without one is no larger: the weight, then its version's node and time, then its
 // stamp. With kHasValue, a pointer follows the word. It leads to a 2-byte length and the value,
-// which the records of one word share, so that an increment does not copy it.
+// which the records of one word share, so that an increment does not copy it. With `has_slot`, a
+// pointer to the slot (storage/memtable/item_slot.h) lies in front of all that.
 struct MemtableRecord {
   uint64_t time;
   uint16_t node;
   uint8_t flags;
-  int8_t live_change;  // live words this adds to what older layers hold: -1, 0 or 1
+  int8_t live_change : 4;  // live words this adds to what older layers hold: -1, 0 or 1
+  bool has_slot : 1;
   uint16_t length;
   char text[2];  // and on
 
@@ -80,6 +82,10 @@ struct MemtableRecord {
     return {version, tombstone(), weight(), {Before(3), static_cast<uint16_t>(Before(2))}};
   }
 
+  // Null unless the record, or an earlier one of its key in its memtable, has changed an item.
+  ItemSlot* slot() const { return has_slot ? LoadFixed<ItemSlot*>(Number(SlotIndex())) : nullptr; }
+  void set_slot(ItemSlot* slot) { StoreFixed(const_cast<char*>(Number(SlotIndex())), slot); }
+
   // Numbers of 8 bytes in front of a record with these flags.
   static size_t NumbersBefore(uint8_t flags) {
     const size_t of_weight = (flags & kHasWeightVersion) != 0 ? 3
@@ -91,6 +97,10 @@ struct MemtableRecord {
  private:
   friend class Memtable;
   uint64_t Before(size_t i) const { return *(reinterpret_cast<const uint64_t*>(this) - i); }
+  const char* Number(size_t i) const {
+    return reinterpret_cast<const char*>(this) - i * sizeof(uint64_t);
+  }
+  size_t SlotIndex() const { return NumbersBefore(flags) + 1; }
   const char* StoredValue() const { return LoadFixed<const char*>(word().data() + length); }
 };
 
@@ -130,7 +140,14 @@ class Memtable {
   // Completes the routes of 1 to kRoutesMax entries, whose `memtable` is set, and prefetches what
   // Apply will read. By Apply's thread.
   static void FindRoutes(std::span<const Entry> entries, std::span<Route> routes);
-  Applied Apply(const Entry& entry, const Lookup& older, const Route& route);
+  // `row` was prepared for the entry in a run of this memtable, or is null.
+  Applied Apply(const Entry& entry, const Lookup& older, const Route& route,
+                const PreparedRow* row = nullptr);
+  // Returns whether the record of `entry`, the key's whole state, gets a slot. `replaced` is the
+  // key's record in the memtable so far, or null.
+  static bool GetsSlot(const Entry& entry, const MemtableRecord* replaced, const Lookup& older);
+  // As items(), but never null. Like Apply.
+  RecentItems* MakeItems();
 
   // Says that the layers below have changed and hold `older` of `word` now: how the entry here
   // changes the count of live words follows. Does nothing where the word is not here. Like Apply.
@@ -149,8 +166,11 @@ class Memtable {
     const RecentItems* const indexed = items();
     return bytes_.load(std::memory_order_relaxed) + (indexed == nullptr ? 0 : indexed->bytes());
   }
-  // Null until an item is written.
+  // Null until an item is changed.
   RecentItems* items() const { return items_.load(std::memory_order_acquire); }
+  // Returns the count of the positions of items(), which is not null. It includes each record that
+  // any reader has found in the tree, and no record that the tree lacks.
+  uint32_t ItemPositions() const;
   const ExpiringRecords& expiring() const { return expiring_; }
   // No entry weighs more.
   uint64_t weight_max() const { return weight_max_.load(std::memory_order_acquire); }
@@ -221,8 +241,8 @@ class Memtable {
   void AddLiveChange(int change);
 
   const MemtableRecord* MakeRecord(const Entry& entry, int live_change,
-                                   const MemtableRecord* replaced);
-  void NoteItem(const MemtableRecord* record, const MemtableRecord* replaced);
+                                   const MemtableRecord* replaced, const Lookup& older,
+                                   const PreparedRow* row);
   void NoteExpiry(const MemtableRecord* record, const MemtableRecord* replaced);
   const char* StoreValue(std::string_view value, const MemtableRecord* replaced);
   void Descend(std::string_view word, const Route& route);

@@ -1,10 +1,11 @@
 #include "storage/memtable/recent_items.h"
 
 #include <algorithm>
+#include <cassert>
 #include <map>
+#include <memory>
 #include <new>
 #include <string_view>
-#include <unordered_set>
 #include <utility>
 
 #include "storage/base/item.h"
@@ -16,49 +17,48 @@ namespace trifecta::storage {
 namespace {
 
 using Records = RecentItems::Records;
+using Runs = RecentItems::Runs;
+using Slots = RecentItems::Slots;
 
-bool HasLesserKey(const MemtableRecord* a, const MemtableRecord* b) {
-  return a->word() < b->word();
-}
-
-// Of records that are sorted by key and then by age, keeps the newest of each key.
-void KeepNewest(Records* records) {
-  const auto same_key = [](const auto* a, const auto* b) { return a->word() == b->word(); };
-  records->erase(records->begin(),
-                 std::unique(records->rbegin(), records->rend(), same_key).base());
-}
-
-std::shared_ptr<const RecentItems::Run> MakeRun(const Records& records) {
-  auto run = std::make_shared<RecentItems::Run>();
-  std::vector<IndexedItem> items;
-  for (const MemtableRecord* record : records) {
-    if (!IsItemBody(record->value())) continue;
-    items.push_back({record->word(), record->value(), record->weight(), run->records.size()});
-    run->records.push_back(record);
+void AppendCurrent(const Slots& slots, uint32_t now, Records* records) {
+  for (const ItemSlot* slot : slots) {
+    if (slot->IsCurrent(now)) records->push_back(slot->record);
   }
-  run->index = *BuildSegment(items, nullptr, &run->places);
-  run->places.shrink_to_fit();
-  run->records.shrink_to_fit();
+}
+
+// The records are items with distinct keys.
+std::shared_ptr<const RecentItems::Run> MakeRun(const Records& records) {
+  std::vector<IndexedItem> items;
+  items.reserve(records.size());
+  for (const MemtableRecord* record : records)
+    items.push_back({record->word(), record->value(), record->weight(), items.size()});
+  std::ranges::sort(items, {}, &IndexedItem::key);
+  assert(std::ranges::adjacent_find(items, {}, &IndexedItem::key) == items.end());
+  auto run = std::make_shared<RecentItems::Run>();
+  std::vector<uint32_t> places;
+  run->index = *BuildSegment(items, nullptr, &places);
+  run->slots.reserve(places.size());
+  for (const uint32_t place : places) run->slots.push_back(records[place]->slot());
   return run;
 }
 
-void AddRun(Records records, std::vector<std::shared_ptr<const RecentItems::Run>>* runs) {
-  // Each run is more than this many times the size of the next, which bounds their number.
+// Adds a run of `records`, which may be empty, and of the smallest runs. A merge indexes records
+// again, so the runs that writers have brought are merged only if more than `small_max` are small.
+void AddRun(Records records, uint32_t now, size_t small_max, Runs* runs) {
+  // A run is merged with records that are at least half as many, which bounds the number of runs.
   constexpr size_t kRunGrowth = 2, kRunMin = 16;
-  // A merge indexes its records again, so a load makes a few runs of like size first.
-  constexpr size_t kLoadRecordsMin = 2'000, kLoadRunsMax = 8;
-  const bool merges = records.size() < kLoadRecordsMin || runs->size() >= kLoadRunsMax;
-  while (merges && !runs->empty() &&
-         runs->back()->records.size() <= std::max(kRunMin, kRunGrowth * records.size())) {
-    const Records& older = runs->back()->records;
-    Records merged(older.size() + records.size());
-    std::merge(older.begin(), older.end(), records.begin(), records.end(), merged.begin(),
-               HasLesserKey);
-    records.swap(merged);
+  std::ranges::stable_sort(*runs, std::greater(),
+                           [](const auto& run) { return run->slots.size(); });
+  const auto take_last = [&] {
+    AppendCurrent(runs->back()->slots, now, &records);
     runs->pop_back();
-  }
-  KeepNewest(&records);
-  runs->push_back(MakeRun(records));
+  };
+  const size_t small = std::ranges::count(*runs, false, &RecentItems::Run::is_large);
+  for (size_t i = 0; small > small_max && i < 2; ++i) take_last();
+  while (!records.empty() && !runs->empty() && !runs->back()->is_large() &&
+         runs->back()->slots.size() <= std::max(kRunMin, kRunGrowth * records.size()))
+    take_last();
+  if (!records.empty()) runs->push_back(MakeRun(records));
 }
 
 // Moves the records whose bodies are known into the overlays.
@@ -90,108 +90,181 @@ void AddToOverlays(const RecentItems::KnownBodies& known, Records* records,
   }
 }
 
-// Moves the records of the collections that are being loaded. Each key keeps its order.
-void Defer(RecentItems::Time now, RecentItems::Time written_at, Records* records,
-           RecentItems::Deferred* deferred) {
-  constexpr size_t kBulkRecordsMin = 1'000;
-  if (deferred->batches.empty() && records->size() < kBulkRecordsMin) return;
-  std::map<std::string_view, Records> by_lead;
-  for (const MemtableRecord* record : std::exchange(*records, {}))
-    by_lead[LeadOf(record->word())].push_back(record);
-  for (auto& [lead, own] : by_lead) {
-    if (own.size() >= kBulkRecordsMin) {
-      deferred->first_at = std::min(deferred->first_at, deferred->last_at = now);
-      deferred->written_at = std::min({deferred->written_at, written_at, now});
-    } else if (std::ranges::count(deferred->batches, lead, &RecentItems::Deferred::Batch::lead) ==
-               0) {
-      records->insert(records->end(), own.begin(), own.end());
-      continue;
-    }
-    deferred->records += own.size();
-    deferred->batches.push_back({lead, std::make_shared<const Records>(std::move(own))});
-  }
-}
-
-}  // namespace
-
-RecentItems::RecentItems(Epoch* epoch, std::shared_ptr<Arena> arena)
-    : epoch_(epoch),
-      arena_(std::move(arena)),
-      last_(NewChunk()),
-      origin_{{}, {}, 0, last_},
-      snapshot_(new Snapshot(origin_)) {}
-
-RecentItems::Chunk* RecentItems::NewChunk() {
-  return new (arena_->Allocate(sizeof(Chunk))) Chunk();
-}
-
-void RecentItems::Append(const MemtableRecord* record) {
-  const uint64_t count = appended_.load(std::memory_order_relaxed);
-  last_->records[count % Chunk::kRecords] = record;
-  if ((count + 1) % Chunk::kRecords == 0) {
-    last_->next = NewChunk();
-    last_ = last_->next;
-  }
-  appended_.store(count + 1, std::memory_order_release);
-}
-
-Records RecentItems::TakeOutdated(const SegmentSet& index, Snapshot* snapshot) const {
-  std::unordered_set<std::string_view> keys;
-  std::erase_if(snapshot->overlays, [&](const auto& overlay) {
+// Removes the overlays of segments that are gone, and returns their current records.
+Records TakeOutdated(const SegmentSet& index, uint32_t now, RecentItems::Overlays* overlays) {
+  Records records;
+  std::erase_if(*overlays, [&](const auto& overlay) {
     const auto is_its = [&](const LiveSegment& one) {
       return one.segment().get() == overlay->part().segment;
     };
     if (std::ranges::any_of(index.segments, is_its)) return false;
-    for (const WeightOverlay::Row& row : overlay->rows()) keys.insert(row.record->word());
-    return true;
-  });
-  Records records;
-  uint64_t left = keys.empty() ? 0 : snapshot->indexed;
-  VisitTail(origin_, [&](const MemtableRecord* record) {
-    if (left-- == 0) return false;
-    if (keys.contains(record->word())) records.push_back(record);
+    for (const WeightOverlay::Row& row : overlay->rows()) {
+      if (row.record->slot()->IsCurrent(now)) records.push_back(row.record);
+    }
     return true;
   });
   return records;
 }
 
-void RecentItems::Index(const SegmentSet& index, const FindBodies& find,
-                        std::optional<Time> defer_at, Time written_at) {
+// Moves the slots of the collections that are being loaded.
+void Defer(const RecentItems::Deferral& deferral, Slots* slots, RecentItems::Deferred* deferred) {
+  constexpr size_t kBulkRecordsMin = 1'000;
+  if (deferred->batches.empty() && slots->size() < kBulkRecordsMin) return;
+  std::map<std::string_view, Slots> by_lead;
+  for (const ItemSlot* slot : std::exchange(*slots, {}))
+    by_lead[LeadOf(slot->record->word())].push_back(slot);
+  for (auto& [lead, own] : by_lead) {
+    const bool is_bulk = own.size() >= kBulkRecordsMin;
+    if ((deferral.is_searched && deferral.is_searched(lead)) ||
+        (!is_bulk &&
+         std::ranges::count(deferred->batches, lead, &RecentItems::Deferred::Batch::lead) == 0)) {
+      slots->insert(slots->end(), own.begin(), own.end());
+      continue;
+    }
+    if (is_bulk) {
+      deferred->first_at = std::min(deferred->first_at, deferred->last_at = deferral.now);
+      deferred->written_at = std::min({deferred->written_at, deferral.written_at, deferral.now});
+    }
+    deferred->records += own.size();
+    deferred->batches.push_back({lead, std::make_shared<const Slots>(std::move(own))});
+  }
+}
+
+}  // namespace
+
+bool IsShadowOf(const Shadow* shadow, std::string_view key, const Lookup& older) {
+  return shadow != nullptr && shadow->weight == older.weight &&
+         shadow->length == TextLengthOf(TextOf(key), older.value.bytes());
+}
+
+RecentItems::RecentItems(Epoch* epoch, std::shared_ptr<Arena> arena)
+    : epoch_(epoch),
+      arena_(std::move(arena)),
+      list_(arena_.get()),
+      shadows_(arena_.get()),
+      snapshot_(new Snapshot{{}, {}, list_.begin()}) {}
+
+const Shadow* RecentItems::ShadowFor(const MemtableRecord* record, const MemtableRecord* replaced,
+                                     const Lookup& older, const PreparedRow* row) {
+  const std::string_view key = record->word();
+  const ItemSlot* const before = replaced == nullptr ? nullptr : replaced->slot();
+  const Shadow* const known = before == nullptr ? nullptr : before->shadow;
+  if (!IsItem(key, older.value.bytes()) || IsShadowOf(known, key, older)) return known;
+  return shadows_.Append(key, [&](Shadow* shadow) {
+    shadow->record = replaced == nullptr ? record : replaced;
+    shadow->weight = older.weight;
+    shadow->length = TextLengthOf(TextOf(key), older.value.bytes());
+    // If the key had a slot before, the item below was unreadable then, or has changed since.
+    shadow->position = before == nullptr ? positions_ : 0;
+    shadow->place.store(row == nullptr ? Shadow::kUnknownPlace : row->superseded_place,
+                        std::memory_order_relaxed);
+  });
+}
+
+void RecentItems::Add(MemtableRecord* record, const MemtableRecord* replaced, const Lookup& older,
+                      const PreparedRow* row) {
+  assert(entered() == positions_ && positions_ < ItemSlot::kNoPosition);
+  const Shadow* const shadow = ShadowFor(record, replaced, older, row);
+  const auto fill = [&](ItemSlot* slot) {
+    assert(slot->record == nullptr);
+    slot->record = record;
+    slot->shadow = shadow;
+    slot->position.store(positions_, std::memory_order_relaxed);
+    record->set_slot(slot);
+    return slot;
+  };
+  const ItemSlot* slot = nullptr;
+  if (!IsItemBody(record->value())) {
+    slot = fill(new (arena_->Allocate(sizeof(ItemSlot))) ItemSlot());
+  } else if (row != nullptr && row->weight == record->weight() && row->body == record->value()) {
+    slot = fill(row->slot);
+  } else {
+    slot = list_.Append(record->word(), fill);
+  }
+  if (replaced != nullptr && replaced->slot() != nullptr)
+    replaced->slot()->successor.store(positions_, std::memory_order_relaxed);
+  ++positions_;
+  last_.store(slot, std::memory_order_release);
+}
+
+std::span<ItemSlot> RecentItems::OpenRun(SegmentPtr index) {
+  const std::span slots(static_cast<ItemSlot*>(arena_->Allocate(index->rows() * sizeof(ItemSlot))),
+                        index->rows());
+  std::ranges::uninitialized_value_construct(slots);
+  auto run = std::make_shared<Run>(Run{std::move(index), Slots(slots.size())});
+  std::ranges::transform(slots, run->slots.begin(), [](const ItemSlot& slot) { return &slot; });
+  const MutexLock lock(&publishing_);
+  auto next = std::make_unique<Snapshot>(snapshot());
+  next->runs.push_back(std::move(run));
+  ++open_runs_;
+  Publish(std::move(next));
+  return slots;
+}
+
+void RecentItems::CloseRuns() {
+  const MutexLock lock(&publishing_);
+  open_runs_ = 0;
+}
+
+bool RecentItems::is_crowded() const {
+  const Snapshot& now = snapshot();
+  return list_.size() - now.tail.index > std::max(kShortTail, now.idle_tail) ||
+         now.small_runs() > 2 * kSmallRunsMax;
+}
+
+void RecentItems::Publish(std::unique_ptr<Snapshot> next) {
   // An overlay is copied whole, so a large one waits for several records.
   constexpr size_t kRowsCopiedPerRecord = 2'048;
-  const Snapshot* const before = &snapshot();
-  size_t largest = 0;
-  for (const auto& overlay : before->overlays) largest = std::max(largest, overlay->rows().size());
-  if (tail_size() <= largest / kRowsCopiedPerRecord && (defer_at || before->deferred.records == 0))
-    return;
-
-  auto next = std::make_unique<Snapshot>(*before);
-  Records records = TakeOutdated(index, next.get());
-  // Those may include deferred records, and no record may get two rows.
-  const bool defers = defer_at && records.empty();
-  if (!defers) {
-    for (const Deferred::Batch& batch : std::exchange(next->deferred, {}).batches)
-      records.insert(records.end(), batch.records->begin(), batch.records->end());
-  }
-  next->tail = VisitTail(*before, [&](const MemtableRecord* record) {
-    records.push_back(record);
-    ++next->indexed;
-    return true;
-  });
-  if (defers) Defer(*defer_at, written_at, &records, &next->deferred);
-  std::stable_sort(records.begin(), records.end(), HasLesserKey);
-  KeepNewest(&records);
-  AddToOverlays(find(records), &records, &next->overlays);
-  if (!records.empty()) AddRun(std::move(records), &next->runs);
-
   uint64_t bytes = next->deferred.records * sizeof(void*);
   for (const auto& run : next->runs)
-    bytes += run->index->file().size() + run->records.size() * (sizeof(void*) + sizeof(uint32_t));
-  for (const auto& overlay : next->overlays) bytes += overlay->bytes();
+    bytes += run->index->file().size() + run->slots.size() * sizeof(void*);
+  next->idle_tail = 0;
+  for (const auto& overlay : next->overlays) {
+    bytes += overlay->bytes();
+    next->idle_tail = std::max(next->idle_tail, overlay->rows().size() / kRowsCopiedPerRecord);
+  }
   bytes_.store(bytes, std::memory_order_relaxed);
-  snapshot_.store(next.release());
-  if (!defers) is_wanted_ = false;
+  const Snapshot* const before = snapshot_.exchange(next.release());
   epoch_->Retire([before] { delete before; });
+}
+
+bool RecentItems::Index(const SegmentSet& index, const FindBodies& find,
+                        const std::optional<Deferral>& deferral) {
+  MutexLock lock(&publishing_);
+  if (tail_size() <= snapshot().idle_tail && !has_runs_to_merge() &&
+      (deferral || snapshot().deferred.records == 0))
+    return false;
+  auto next = std::make_unique<Snapshot>(snapshot());
+  // The writer only appends runs, so those that are closed now stay the first ones.
+  const size_t closed = next->runs.size() - open_runs_;
+  next->runs.resize(closed);
+  // Any search that reads the next snapshot begins later, and needs no record that is superseded.
+  const uint32_t now = entered();
+  lock.Unlock();
+
+  Slots tail;
+  next->tail = list_.Visit(next->tail, {}, [&](const ItemSlot& slot) {
+    if (slot.IsCurrent(now)) tail.push_back(&slot);
+    return slot.position.load(std::memory_order_relaxed) < now;
+  });
+  Records records = TakeOutdated(index, now, &next->overlays);
+  if (deferral) {
+    Defer(*deferral, &tail, &next->deferred);
+  } else {
+    for (const Deferred::Batch& batch : std::exchange(next->deferred, {}).batches)
+      AppendCurrent(*batch.slots, now, &records);
+  }
+  AppendCurrent(tail, now, &records);
+  std::ranges::sort(records, {}, &MemtableRecord::word);
+  AddToOverlays(find(records), &records, &next->overlays);
+  AddRun(std::move(records), now, kSmallRunsMax, &next->runs);
+
+  lock.Lock();
+  const std::span<const Runs::value_type> opened = std::span(snapshot().runs).subspan(closed);
+  next->runs.insert(next->runs.end(), opened.begin(), opened.end());
+  Publish(std::move(next));
+  if (!deferral) is_wanted_ = false;
+  return true;
 }
 
 }  // namespace trifecta::storage

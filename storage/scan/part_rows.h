@@ -32,8 +32,7 @@ class PartRows {
     kGrams,
     kAllTriples,
     kRange,
-    kKeyRanges,
-    kRowsOfKeys
+    kKeyRanges
   };
 
   // `part`, `cache` and `arena` must outlive this object. `simplifies_han` is the query's option.

@@ -10,7 +10,7 @@ namespace trifecta::storage {
 size_t CachedRows::bytes() const {
   return sizeof(CachedRows) + sets.capacity() * sizeof(Rows) + memory_bytes +
          (near.begun.capacity() + near.whole.capacity()) * sizeof(WordSpan) +
-         near.branches.capacity() + places.capacity() * sizeof(places[0]);
+         near.branches.capacity();
 }
 
 void RowCache::Fit(uint64_t index_rows) {

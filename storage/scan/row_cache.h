@@ -29,8 +29,6 @@ struct CachedRows {
   size_t memory_bytes = 0;
   bool is_exact = true;
   TokenTrie::NearWords near{};
-  std::vector<std::pair<uint32_t, uint32_t>>
-      places{};  // a segment's position in its set, and a row
 
   size_t bytes() const;
 };

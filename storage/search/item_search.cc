@@ -8,14 +8,13 @@
 
 namespace trifecta::storage {
 
-ItemSearch::ItemSearch(const View& view, const SearchPlan& plan, size_t limit, RowCache* cache)
-    : view_(view),
+ItemSearch::ItemSearch(ItemLayers* layers, const SearchPlan& plan, size_t limit, RowCache* cache)
+    : layers_(*layers),
       plan_(plan),
       limit_(limit),
       cache_(cache),
-      layers_(view, plan.prefix),
       deadline_(plan.deadline),
-      results_(view, plan, limit, &deadline_) {}
+      results_(layers, plan, limit, &deadline_) {}
 
 // Whoever keeps the page accounts for it.
 ItemSearch::~ItemSearch() { deadline_.Release(); }
@@ -30,7 +29,7 @@ Status ItemSearch::Fill(Page* page) {
 }
 
 Status ItemSearch::List(Page* page) {
-  ItemListing listing(view_, plan_, limit_, &deadline_, page);
+  ItemListing listing(layers_.view(), plan_, limit_, &deadline_, page);
   for (const IndexSource& source : layers_.indexes()) listing.Measure(source);
   TRIFECTA_RETURN_IF_ERROR(listing.Walk());
   const auto collect = [&](const MemtableRecord* record) { listing.Collect(record); };
@@ -58,8 +57,14 @@ Status ItemSearch::SearchByRelevance(const TermQuery& query) {
 Status ItemSearch::SearchByWeight(const TermQuery& query) {
   const auto search = [this](const ItemMatcher& matcher, unsigned errors_min) {
     IndexScan scan(&matcher);
-    for (const IndexSource& source : layers_.indexes())
-      TRIFECTA_RETURN_IF_ERROR(Scan(source, &scan, errors_min));
+    // A load may have superseded all older rows, and only a full page ends their scan.
+    for (const bool of_load : {true, false}) {
+      for (const IndexSource& source : layers_.indexes()) {
+        constexpr uint32_t kLoadedRowsMin = 256;
+        if (of_load == (source.run != nullptr && source.part.rows >= kLoadedRowsMin))
+          TRIFECTA_RETURN_IF_ERROR(Scan(source, &scan, errors_min));
+      }
+    }
     return layers_.VisitTails(matcher.query().text(), &deadline_,
                               [&](const MemtableRecord* record) {
                                 if (results_.WouldEnter({errors_min, record->weight()}))

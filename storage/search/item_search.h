@@ -22,7 +22,7 @@ namespace trifecta::storage {
 class ItemSearch {
  public:
   // The plan has a TermQuery. All outlive the search. `limit` is not 0.
-  ItemSearch(const View& view, const SearchPlan& plan, size_t limit, RowCache* cache);
+  ItemSearch(ItemLayers* layers, const SearchPlan& plan, size_t limit, RowCache* cache);
   ~ItemSearch();
 
   // kUnavailable: the index of the collection is incomplete or corrupt.
@@ -43,11 +43,10 @@ class ItemSearch {
   // Adds the results with at least `errors_min` errors.
   Status Scan(const IndexSource& source, IndexScan* scan, unsigned errors_min);
 
-  const View& view_;
+  const ItemLayers& layers_;
   const SearchPlan& plan_;
   const size_t limit_;
   RowCache* const cache_;
-  const ItemLayers layers_;
   Deadline deadline_;
   ItemResults results_;
 };

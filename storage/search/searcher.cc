@@ -27,7 +27,7 @@ Status Searcher::Search(const View& view, bool counts_hold, const SearchPlan& pl
   const auto* const words = std::get_if<PrefixQuery>(&plan.query);
   if (words != nullptr && RankedSearch::IsByBytes(view, plan)) {
     TRIFECTA_RETURN_IF_ERROR(SearchRange(view, counts_hold, plan, {}, limit, page));
-    return plan.count == nullptr ? Status::Ok() : Count(view, counts_hold, plan, page);
+    return plan.count == nullptr ? Status::Ok() : Count(view, counts_hold, nullptr, plan, page);
   }
 
   PageCache& cache = plan.count == nullptr || plan.count->is_mere_total() ? pages_ : faceted_pages_;
@@ -49,16 +49,19 @@ Status Searcher::Search(const View& view, bool counts_hold, const SearchPlan& pl
   }
 
   Status status;
+  std::optional<ItemLayers> items;
+  if (words == nullptr) items.emplace(view, plan.prefix, counts_hold);
   if (words != nullptr) {
     status = RankedSearch(view, results_, plan, counts_hold).Fill(limit, page);
   } else if (IsLeadOfNamedWords(plan.prefix)) {
     rows_.Fit(view.index->rows());
-    ItemSearch search(view, plan, limit, &rows_);
+    ItemSearch search(&*items, plan, limit, &rows_);
     status = search.Fill(page);
     if (search.wasted_steps() > 0) upkeep_.suggest_checkpoint(view, search.wasted_steps());
     if (status.code() == StatusCode::kUnavailable) upkeep_.repair_index();
   }
-  if (status.ok() && plan.count != nullptr) status = Count(view, counts_hold, plan, page);
+  if (status.ok() && plan.count != nullptr)
+    status = Count(view, counts_hold, items ? &*items : nullptr, plan, page);
   // A count that one budget has cut short is no result for another request.
   const bool may_be_cut = plan.count != nullptr && plan.deadline.budget != nullptr &&
                           plan.deadline.budget->is_half_spent();
@@ -66,8 +69,9 @@ Status Searcher::Search(const View& view, bool counts_hold, const SearchPlan& pl
   return status;
 }
 
-Status Searcher::Count(const View& view, bool counts_hold, const SearchPlan& plan, Page* page) {
-  const bool has_items = std::holds_alternative<TermQuery>(plan.query);
+Status Searcher::Count(const View& view, bool counts_hold, ItemLayers* items,
+                       const SearchPlan& plan, Page* page) {
+  const bool has_items = items != nullptr;
   Result<MatchCounts> counts = CountPage(plan, *page);
   // Only the first page tells the lowest cost. Words are counted by finding them.
   if (!plan.after.empty() || (!has_items && !counts->is_total_exact())) {
@@ -81,7 +85,7 @@ Status Searcher::Count(const View& view, bool counts_hold, const SearchPlan& pla
     counts = CountPage(first, best);
   }
   if (has_items && !counts->is_total_exact())
-    counts = ItemCount(view, plan, counts->cost, &rows_).Run();
+    counts = ItemCount(items, plan, counts->cost, &rows_).Run();
   // A coordinator of an earlier protocol knows no other value.
   if (counts.ok() && !counts->is_exhaustive() &&
       plan.count->matches_max < CountRequest::kAllMatches)

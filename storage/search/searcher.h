@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "storage/query/search_plan.h"
+#include "storage/scan/item_layers.h"
 #include "storage/scan/row_cache.h"
 #include "storage/search/page_cache.h"
 #include "storage/search/result_cache.h"
@@ -41,8 +42,9 @@ class Searcher {
  private:
   static constexpr size_t kFacetedPageBytesMax = 16 << 10;
 
-  // Sets the counts of the plan's page.
-  Status Count(const View& view, bool counts_hold, const SearchPlan& plan, Page* page);
+  // Sets the counts of the plan's page. `items` are those of the page, or null if it has words.
+  Status Count(const View& view, bool counts_hold, ItemLayers* items, const SearchPlan& plan,
+               Page* page);
 
   ResultCache* const results_;
   PageCache pages_, faceted_pages_;

@@ -56,7 +56,10 @@ Status IndexUpdate::Replace(const MemtableRecord& record, const Lookup& older) {
   if (older.known) {
     // As the tablet will have it: the record lacks what was unreadable when it was written.
     const WordState merged = Merged(record.state(), older);
-    if (merged.weight == older.weight && merged.value == older.value) return Status::Ok();
+    // A record with a slot gets a new row in any case. A search of an earlier view could otherwise
+    // take the old row's place for that of the record (storage/view/superseded_rows.h).
+    if (!record.has_slot && merged.weight == older.weight && merged.value == older.value)
+      return Status::Ok();
     item.weight = merged.weight;
     if (merged.value.bytes() != item.body) item.body = copies_.emplace_back(merged.value.bytes());
   }

@@ -1,12 +1,15 @@
 // The counts of a store against those of a full scan.
 #include <algorithm>
 #include <array>
+#include <atomic>
 #include <map>
 #include <memory>
 #include <optional>
 #include <set>
 #include <string>
+#include <thread>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 #include "storage/collect/tag_tally.h"
@@ -248,6 +251,47 @@ TEST_CASE("repeated counts look up the keys of the memtable once, and stay exact
     if (i == 5) REQUIRE(model.store().Checkpoint().ok());
     steps_of_count();
   }
+}
+
+TEST_CASE("totals and sorts stay exact during loads, checkpoints and merges", "[threads]") {
+  constexpr size_t kItems = 2'500;
+  const test::TempDir dir;
+  const auto store = test::MustOpen(
+      {.folder = dir.path(), .memtable_bytes = 1 << 20, .log_segment_bytes = 1 << 20});
+  // Each round changes two thirds of the items, but neither their number nor their order by it.
+  const auto load = [&](uint64_t round, size_t batch) {
+    test::EntryMap entries;
+    for (size_t i = 0; i < kItems; ++i) {
+      const uint64_t change = (round + i) - (round + i) % 3 / 2;
+      Item item{StrCat(i), StrCat("lamp ", i % 5 == 0 ? 0 : change)};
+      item.Set(kNumbersMember, {StrCat("n=", i)});
+      entries[ItemLead() + item.id] = ItemState(round, change % 7, item);
+      if (entries.size() < batch && i + 1 < kItems) continue;
+      if (!test::WriteAll(store.get(), std::exchange(entries, {})).ok()) return false;
+    }
+    return true;
+  };
+  REQUIRE(load(1, kItems));
+  std::atomic<bool> is_done = false, has_failed = false;
+  std::thread owner([&] {
+    for (uint64_t round = 2; round < 2 + 3 * test::Seeds(5); ++round) {
+      if (!load(round, std::array<size_t, 4>{kItems, 10, 60, 400}[round % 4]) ||
+          (round % 3 == 0 && !store->Checkpoint().ok()))
+        has_failed = true;
+    }
+    is_done = true;
+  });
+  std::set<std::string> seen;
+  for (size_t turn = 0; !is_done || turn < 2; ++turn) {
+    const std::string counts = CountsIn(
+        *store, CountingPlan(turn % 2 == 0 ? "" : "lamp", {.matches_max = CountRequest::kAllMatches,
+                                                           .stats = {"n"},
+                                                           .sort = {{{"n", true}}, 1}}));
+    seen.insert(counts.substr(0, counts.find('/')));
+  }
+  owner.join();
+  CHECK_FALSE(has_failed);
+  CHECK(seen == std::set<std::string>{"2500 [0 2499 3123750 2500] #2499"});
 }
 
 TEST_CASE("beyond 10,000 matches, only the counts of tags are lower bounds") {

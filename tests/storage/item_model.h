@@ -220,6 +220,18 @@ class ItemModel {
     Apply(batch);
   }
 
+  // Writes some items again as they are, with new versions.
+  void Reload(size_t count) {
+    test::EntryMap batch;
+    for (auto next = model_.lower_bound(StrCat(ItemLead(), test::Below(&random_, ids_)));
+         next != model_.end() && batch.size() < count; ++next) {
+      const WordState& state = next->second;
+      if (!state.tombstone)
+        batch[next->first] = WordState::Added({++time_, 1}, state.weight, state.value);
+    }
+    Apply(batch);
+  }
+
   // Reads the first pages at each of the first keystrokes of a random query.
   void CheckRandomKeystrokes() {
     const std::string text = RandomQueryText();

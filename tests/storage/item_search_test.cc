@@ -52,6 +52,24 @@ TEST_CASE("item searches find what a full scan finds, through memtables, merges 
   CHECK(model.Faults().empty());
 }
 
+TEST_CASE("item searches find the newest versions of items that were written again unchanged") {
+  const auto seed = GENERATE(range(uint64_t{0}, test::Seeds(4)));
+  INFO("seed " << seed);
+  ItemModel model(seed, 600, seed % 2 == 0 ? 8 << 20 : 10'000);
+  for (int step = 0; step < 9; ++step) {
+    model.Write(step == 0 ? 1'500 : 80);
+    if (step % 2 == 0) REQUIRE(model.store().Checkpoint().ok());
+    model.Reload(300);
+    if (step == 5) model.Purge();
+    model.Click(30);
+    model.Write(20);
+    model.Reload(100);
+    if (step % 4 == 3) model.Restart();
+    for (int query = 0; query < 12; ++query) model.CheckRandomQuery();
+  }
+  CHECK(model.Faults().empty());
+}
+
 TEST_CASE("item searches find what a full scan finds after thousands of clicks") {
   const auto seed = GENERATE(range(uint64_t{0}, test::Seeds(3)));
   INFO("seed " << seed);
@@ -163,6 +181,24 @@ TEST_CASE("an item that is being rewritten and merged is found exactly once", "[
   writer.join();
   CHECK_FALSE(has_failed);
   CHECK(wrong == 0);
+}
+
+TEST_CASE("the first search of a large load waits for its index, and later batches bring theirs",
+          "[threads]") {
+  const test::TempDir dir;
+  const auto store = test::MustOpen({.folder = dir.path(), .log_segment_bytes = 1 << 20});
+  REQUIRE(test::WriteAll(store.get(), NumberedItems(6'000)).ok());
+  CHECK(FoundIds(*store, "item") == "5999 5998 5997");
+  CHECK(store->UnindexedItems() <= 4'096);
+  REQUIRE(test::Await([&] { return store->UnindexedItems() == 0; }, std::chrono::seconds(30)));
+
+  EntryMap renamed;
+  for (size_t i = 0; i < 6'000; ++i)
+    renamed[StrCat(ItemLead(), i)] = ItemState(2, i, {StrCat(i), "lamp"});
+  REQUIRE(test::WriteAll(store.get(), renamed).ok());
+  CHECK(store->UnindexedItems() == 0);
+  CHECK(FoundIds(*store, "lamp") == "5999 5998 5997");
+  CHECK(FoundIds(*store, "item").empty());
 }
 
 TEST_CASE("a search that passes thousands of deleted items starts a checkpoint") {

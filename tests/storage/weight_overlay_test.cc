@@ -1,5 +1,6 @@
 // What a memtable indexes when only weights change, and searches of it as its index changes.
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -14,7 +15,10 @@ namespace {
 
 // A memtable above a segment of "item 0" to "item 9".
 struct OverlaidSegment {
-  OverlaidSegment() { ReplaceSegment(); }
+  OverlaidSegment() {
+    for (const auto& [key, state] : stored) below.Apply({key, state}, Lookup());
+    ReplaceSegment();
+  }
 
   // As a merge does.
   void ReplaceSegment() {
@@ -36,13 +40,13 @@ struct OverlaidSegment {
     });
   }
 
-  RecentItems::Snapshot IndexTail(auto... times) {
+  RecentItems::Snapshot IndexTail(const std::optional<RecentItems::Deferral>& deferral) {
     memtable.items()->Index(
         *index,
         [this](const RecentItems::Records& records) {
           return RecentItems::KnownBodies{index, {records.size(), std::nullopt}};
         },
-        times...);
+        deferral);
     return memtable.items()->snapshot();
   }
 
@@ -50,12 +54,15 @@ struct OverlaidSegment {
     View view;
     view.active = MemtableSet(&memtable);
     view.index = index;
+    view.frozen = &below;
+    view.frozen_indexed = true;
     const auto query = *ItemQuery::Parse(
         typed, {}, by_relevance ? std::optional(RelevanceOptions()) : std::nullopt);
     const SearchPlan plan{.prefix = ItemLead(), .query = TermQuery{query}, .deadline = deadline};
     const Epoch::Guard guard(&epoch);
     Page page;
-    const Status status = ItemSearch(view, plan, 1, &cache).Fill(&page);
+    ItemLayers layers(view, plan.prefix);
+    const Status status = ItemSearch(&layers, plan, 1, &cache).Fill(&page);
     if (status.code() == StatusCode::kTimeout) return "stopped";
     REQUIRE(status.ok());
     return page.empty() ? "" : std::string(TextOf(page.word(0)));
@@ -65,6 +72,7 @@ struct OverlaidSegment {
   std::shared_ptr<const SegmentSet> index;
   Epoch epoch;
   Memtable memtable{&epoch, 1 << 20};
+  Memtable below{&epoch, 1 << 20};  // has the items of the segment, in place of base files
   RowCache cache{1 << 20};
   Deadline::Limits deadline;
   uint64_t time = 1;
@@ -102,15 +110,15 @@ TEST_CASE_METHOD(OverlaidSegment,
   const std::string other = ItemLead(1) + "1";
   for (const auto& [key, state] : NumberedItems(2'000, 2)) memtable.Apply({key, state}, Lookup());
   memtable.Apply({other, ItemState(2, 0, {"1", "kettle"})}, Lookup());
-  const RecentItems::Snapshot loading = IndexTail(RecentItems::Time());
+  const RecentItems::Snapshot loading = IndexTail(RecentItems::Deferral());
   CHECK(loading.deferred.records == 2'000);
   REQUIRE(loading.runs.size() == 1);
-  CHECK(loading.runs[0]->records.size() == 1);
+  CHECK(loading.runs[0]->slots.size() == 1);
   CHECK(memtable.items()->tail_size() == 0);
 
   // A later write of the collection waits behind the load.
   memtable.Apply({ItemLead() + "1999", ItemState(3, 5, {"1999", "lamp"})}, Lookup());
-  CHECK(IndexTail(RecentItems::Time()).deferred.records == 2'001);
+  CHECK(IndexTail(RecentItems::Deferral()).deferred.records == 2'001);
   CHECK_FALSE(memtable.items()->is_wanted());
   for (const bool is_deferred : {true, false}) {
     CHECK(Best("item", by_relevance) == "1998");
@@ -120,10 +128,16 @@ TEST_CASE_METHOD(OverlaidSegment,
   }
 }
 
+TEST_CASE_METHOD(OverlaidSegment, "The load of a collection that has visitors is not deferred") {
+  for (const auto& [key, state] : NumberedItems(2'000, 2)) memtable.Apply({key, state}, Lookup());
+  IndexTail(RecentItems::Deferral{.is_searched = [](auto lead) { return lead == ItemLead(); }});
+  CHECK(memtable.items()->unindexed() == 0);
+}
+
 TEST_CASE_METHOD(OverlaidSegment, "Deferred records are as old as their writes") {
   const RecentItems::Time written{}, deferred = written + std::chrono::seconds(3);
   for (const auto& [key, state] : NumberedItems(2'000, 2)) memtable.Apply({key, state}, Lookup());
-  const RecentItems::Snapshot snapshot = IndexTail(deferred, written);
+  const RecentItems::Snapshot snapshot = IndexTail(RecentItems::Deferral{deferred, written});
   CHECK((snapshot.deferred.written_at == written));
   CHECK((snapshot.deferred.first_at == deferred));
 }
