@@ -140,11 +140,15 @@ if(TRIFECTA_TESTS AND NOT TRIFECTA_SANITIZE)
   trifecta_add_script_test("the commands of the manual" manual_test.sh)
   add_test(NAME "the tables of the benchmark report"
            COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/bench/test_report.py)
-  set(name "a collection keeps what is acknowledged and hides what is hidden")
-  add_test(NAME ${name}
-           COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/collection_model/run_model.py)
-  set_tests_properties(${name} PROPERTIES TIMEOUT ${crash_timeout_seconds} COST 100
-    LABELS collection_model ENVIRONMENT "TRIFECTA_BIN=${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
+  function(trifecta_add_model_test name)
+    add_test(NAME ${name}
+             COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/collection_model/run_model.py ${ARGN})
+    set_tests_properties(${name} PROPERTIES TIMEOUT ${crash_timeout_seconds} COST 100
+      LABELS collection_model ENVIRONMENT "TRIFECTA_BIN=${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
+  endfunction()
+  trifecta_add_model_test("a collection keeps what is acknowledged and hides what is hidden")
+  trifecta_add_model_test("counts and sorts are exact during loads, checkpoints and kills"
+                          --busy --seeds=2)
   trifecta_add_script_test("the demo, with and without a terminal" demo_test.sh)
   trifecta_add_script_test("real word lists and a million URLs survive the loss of a node"
                            demo_checks.sh ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})

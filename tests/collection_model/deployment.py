@@ -18,13 +18,15 @@ SEARCH_SECRET = "s" * 32
 class Deployment:
     """One node or a cluster. It is safe to use from several threads."""
 
-    def __init__(self, programs: Path, directory: Path, size: int) -> None:
+    def __init__(self, programs: Path, directory: Path, size: int, *flags: str) -> None:
         directory.mkdir()
         self.programs = Programs("tested", programs)
         self.directory = directory
         self.size = size
         self.kills = 0
         self.nodes = Cluster(directory, [0] * size).nodes
+        for node in self.nodes:
+            node.flags += flags
         self._killer = threading.Lock()
         self._restarts = [threading.Lock() for _ in self.nodes]
         (directory / "cli-token").write_text(SCOPED_TOKEN)

@@ -18,6 +18,7 @@ from collections.abc import Callable, Collection
 from concurrent.futures import ThreadPoolExecutor, as_completed
 from pathlib import Path
 
+import busy_catalog
 import invariants
 import replacements  # noqa: F401 (it registers its operations)
 from deployment import Deployment, Failure
@@ -53,6 +54,8 @@ def parse_arguments() -> argparse.Namespace:
                         f"or checks ({', '.join(invariants.CHECKS)})")
     parser.add_argument("--no-new-requests", action="store_true",
                         help="use only requests that release 0.5.0 accepts")
+    parser.add_argument("--busy", action="store_true",
+                        help="instead, count and sort a large catalog while it is reloaded")
     parser.add_argument("--verbose", action="store_true", help="also print the steps that pass")
     arguments = parser.parse_args()
     if "TRIFECTA_BIN" not in os.environ:
@@ -126,6 +129,25 @@ def run_seeds(arguments: argparse.Namespace, directory: Path) -> bool:
     return not failures
 
 
+def run_busy_seeds(arguments: argparse.Namespace, directory: Path) -> bool:
+    """Seeds run in turn, each on nodes of its own, since only large loads cause checkpoints."""
+    for seed in range(arguments.first, arguments.first + arguments.seeds):
+        size = arguments.nodes or (1 if seed % 2 else 3)
+        with contextlib.closing(Deployment(Path(os.environ["TRIFECTA_BIN"]).resolve(),
+                                           directory / f"seed{seed}", size,
+                                           *busy_catalog.FLAGS)) as deployment:
+            deployment.start()
+            catalog = busy_catalog.BusyCatalog(seed, deployment)
+            try:
+                catalog.run(STEPS[size])
+            except Failure as failure:
+                print(f"seed {seed}:", *catalog.log, f"FAILED {failure}",
+                      f"Repeat: --busy --first={seed} --seeds=1 --nodes={size}", sep="\n  ")
+                return False
+    print(f"{arguments.seeds} seeds passed")
+    return True
+
+
 def main() -> None:
     arguments = parse_arguments()
     invariants.skipped_checks.update(arguments.skip)
@@ -135,7 +157,7 @@ def main() -> None:
         signal.signal(number, lambda number, _: sys.exit(128 + number))
     directory = Path(tempfile.mkdtemp(prefix="trifecta-model-"))
     try:
-        if not run_seeds(arguments, directory):
+        if not (run_busy_seeds if arguments.busy else run_seeds)(arguments, directory):
             raise Failure("some seeds have failed")
     except Failure as failure:
         sys.exit(f"FAILED: {failure}; the data directories and logs are in {directory}")
