@@ -120,6 +120,7 @@ Response ResponseFor(const Status& status, std::string_view extra) {
       {StatusCode::kWrongCollectionType, 409, "wrong_collection_type"},
       {StatusCode::kStaleGeneration, 409, "stale_generation"},
       {StatusCode::kConflict, 409, "conflict"},
+      {StatusCode::kTooMuchLoss, 409, "too_much_loss"},
       {StatusCode::kAlreadyExists, 412, "already_exists"},
       {StatusCode::kPreconditionFailed, 412, "precondition_failed"},
       {StatusCode::kNotFound, 404, "not_found"},

@@ -61,6 +61,8 @@ std::string_view StatusCodeName(StatusCode code) {
       return "already exists";
     case StatusCode::kPreconditionFailed:
       return "precondition failed";
+    case StatusCode::kTooMuchLoss:
+      return "too much loss";
   }
   return "unknown status";
 }

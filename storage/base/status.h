@@ -41,6 +41,7 @@ enum class StatusCode {
   kConflict,             // the collection has other settings, or another count (HTTP 409)
   kAlreadyExists,        // a conditional insert found the word (HTTP 412)
   kPreconditionFailed,   // the settings have changed since they were read (HTTP 412)
+  kTooMuchLoss,          // the collection would shrink by more than its max_loss (HTTP 409)
 };
 
 // "data damaged" and so on: the code in words.
