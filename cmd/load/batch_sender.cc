@@ -44,6 +44,30 @@ bool MayComeRight(const net::Problem& problem) {
          (problem.http_status >= 500 && problem.retryable);
 }
 
+// Whether the node lacked the time for the request, as opposed to being unable to store it.
+bool IsSlow(const net::Client& client) {
+  const net::Problem& problem = client.problem();
+  if (!MayComeRight(problem)) return false;
+  if (problem.http_status != 0) return problem.http_status == 504;
+  // A node that waits for its store may miss its own deadline, but still responds to a ping.
+  return client.unsure() && net::Client(client.options()).Ping().ok();
+}
+
+// `part` is the response to a request that began after `lines_before` lines of the batch.
+void AddSummary(const net::BulkSummary& part, uint64_t lines_before, net::BulkSummary* all) {
+  // The errors must remain the first ones, without a gap.
+  if (all->rejected == all->errors.size()) {
+    for (const net::BulkError& error : part.errors)
+      all->errors.push_back({lines_before + error.line, error.code, error.detail});
+  }
+  for (const auto counter :
+       {&net::BulkSummary::lines, &net::BulkSummary::changed, &net::BulkSummary::unchanged,
+        &net::BulkSummary::missing, &net::BulkSummary::blocked, &net::BulkSummary::rejected})
+    all->*counter += part.*counter;
+  all->stopped |= part.stopped;
+  all->repeated |= part.repeated;
+}
+
 bool ShareKey(const std::vector<size_t>& sorted, const std::vector<size_t>& other) {
   for (size_t i = 0, j = 0; i < sorted.size() && j < other.size();) {
     if (sorted[i] == other[j]) return true;
@@ -175,18 +199,8 @@ BatchSender::Sent BatchSender::Send(net::Client* client, bool alone, Batch* batc
                                     net::BulkSummary* summary) {
   if (batch->words == 0) return Sent::kStored;
   if (batch->scope) client->Use(*batch->scope);
-  const uint64_t stored_before = stored_;
-  auto answer = client->Bulk(options_.op, batch->body, batch->ndjson, options_.stop,
-                             alone ? options_.patience : std::chrono::milliseconds(0));
-  if (!answer.ok()) {
-    batch->begun |= client->unsure();
-    const bool others_stored = stored_ != stored_before;
-    const bool again = MayComeRight(client->problem()) && (!alone || others_stored) &&
-                       client->AwaitRetryAfter(options_.patience);
-    return again ? Sent::kTurnedAway : Sent::kFailed;
-  }
-  ++stored_;
-  *summary = std::move(*answer);
+  if (const Sent sent = SendInParts(client, alone, batch, summary); sent != Sent::kStored)
+    return sent;
   summary->repeated |= batch->begun;
   AddRejects(batch, 0, batch->body, summary->errors);
   const bool unlisted = summary->rejected > summary->errors.size();
@@ -195,6 +209,48 @@ BatchSender::Sent BatchSender::Send(net::Client* client, bool alone, Batch* batc
   }
   SortRejects(batch);
   return Sent::kStored;
+}
+
+BatchSender::Sent BatchSender::SendInParts(net::Client* client, bool alone, Batch* batch,
+                                           net::BulkSummary* summary) {
+  using std::chrono::steady_clock;
+  const std::string_view body = batch->body;
+  auto progress_at = steady_clock::now();
+  size_t begin = 0;
+  for (uint64_t sent = 0; sent < batch->words && !summary->stopped;) {
+    const uint64_t lines = std::min(batch->words - sent, size_.lines_max());
+    size_t end = sent + lines == batch->words ? body.size() : begin;
+    for (uint64_t i = 0; i < lines && end < body.size(); ++i) NextLine(body, &end);
+    const uint64_t stored_before = stored_;
+    const auto began = steady_clock::now();
+    const auto answer =
+        client->Bulk(options_.op, body.substr(begin, end - begin), batch->ndjson, options_.stop,
+                     alone ? options_.patience : std::chrono::milliseconds(0));
+    if (answer.ok()) {
+      ++stored_;
+      progress_at = steady_clock::now();
+      if (progress_at - began < client->options().timeout / 4) size_.WasQuick();
+      AddSummary(*answer, sent, summary);
+      sent += lines;
+      begin = end;
+      continue;
+    }
+    batch->begun |= client->unsure();
+    if (SlowsDown(client, lines, steady_clock::now() - progress_at) && alone) continue;
+    batch->begun |= sent > 0;
+    const bool again = MayComeRight(client->problem()) && (!alone || stored_ != stored_before) &&
+                       client->AwaitRetryAfter(options_.patience);
+    return again ? Sent::kTurnedAway : Sent::kFailed;
+  }
+  return Sent::kStored;
+}
+
+bool BatchSender::SlowsDown(net::Client* client, uint64_t lines,
+                            std::chrono::steady_clock::duration stalled) {
+  if (!IsSlow(*client)) return false;
+  // A load resumes at the beginning of a batch, so increments are counted by whole batches.
+  const bool shrinks = options_.op < net::BulkOp::kIncrement && size_.TimedOut(lines);
+  return shrinks || (stored_ > 0 && stalled < kSlowNodeFactor * options_.patience);
 }
 
 // Sends what follows the last line that was named once more, in parts so small that every rejected

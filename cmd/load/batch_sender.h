@@ -15,6 +15,7 @@
 
 #include "cmd/load/batch.h"
 #include "cmd/load/parallelism.h"
+#include "cmd/load/request_size.h"
 #include "net/client/client.h"
 #include "storage/base/mutex.h"
 
@@ -23,6 +24,8 @@ namespace trifecta::cmd {
 // A batch that cannot be stored is repeated for this many times --timeout: long enough for a node
 // to restart, not much longer.
 inline constexpr int kPatienceTimeouts = 2;
+// A node that is slow, but has stored earlier requests, gets this many times as long.
+inline constexpr int kSlowNodeFactor = 6;
 
 struct SendOptions {
   net::BulkOp op = net::BulkOp::kAdd;
@@ -76,6 +79,10 @@ class BatchSender {
   void Work(net::Client* client) TRIFECTA_EXCLUDES(mutex_);
   // Sends a batch. `alone`: no other one is under way.
   Sent Send(net::Client* client, bool alone, Batch* batch, net::BulkSummary* summary);
+  // Sends it in as many requests as `size_` requires, and adds up their results.
+  Sent SendInParts(net::Client* client, bool alone, Batch* batch, net::BulkSummary* summary);
+  // Whether a request of `lines` has failed only for lack of time, and is worth sending again.
+  bool SlowsDown(net::Client* client, uint64_t lines, std::chrono::steady_clock::duration stalled);
   bool FindAllRejects(net::Client* client, Batch* batch, const net::BulkSummary& summary);
   Result<net::BulkSummary> SendPart(net::Client* client, std::string_view part, bool ndjson);
   // Calls `done` for each finished batch that no earlier one is missing before.
@@ -88,6 +95,7 @@ class BatchSender {
   std::vector<std::thread> workers_;
   std::deque<std::vector<size_t>> recent_keys_;  // the submitter's: sorted, the latest batch first
   std::atomic<uint64_t> stored_ = 0;  // requests that went well: whether there is any progress
+  RequestSize size_;
 
   // Held while `done_` runs, which may take the lock of a Progress.
   mutable Mutex mutex_;
