@@ -1,7 +1,10 @@
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <chrono>
+#include <filesystem>
 
 #include "cmd/backup/backup_writer.h"
 #include "cmd/backup/collection_export.h"
@@ -9,8 +12,10 @@
 #include "cmd/cli/client_pool.h"
 #include "cmd/cli/command.h"
 #include "cmd/cluster_document.h"
+#include "cmd/load/begun_input.h"
 #include "cmd/load/load_summary.h"
 #include "cmd/load/progress.h"
+#include "cmd/load/spool.h"
 #include "net/protocol_version.h"
 #include "storage/base/clock.h"
 #include "storage/base/origin.h"
@@ -27,7 +32,7 @@ constexpr size_t kPrefetchThreads = 8;
 constexpr uint64_t kPrefetchCollections = 64;
 constexpr size_t kPrefetchBytes = size_t{1024} * 1024;
 
-constexpr int kCollectionAttemptsMax = 3;
+constexpr int kCollectionAttemptsMax = 5;
 
 class Backup {
  public:
@@ -41,13 +46,18 @@ class Backup {
               ? "'-' and --json both need standard output"
               : "cannot write a backup to a terminal; name a file or redirect standard output"));
     }
+    if (const Status valid = CheckMetricsFile(); !valid.ok()) return context_.FailUsage(valid);
     if (const auto failed = InspectCluster()) return *failed;
     if (!FindFormatOfDefault().ok()) return FailRead(0);
     if (needed_format_ > 1 && has_synonyms_ && !RaiseFormatForCollections().ok())
       return FailRead(0);
     int status = Attempt();
-    while (outgrown() && !is_output()) status = Attempt();
-    return status;
+    while (starts_over()) status = Attempt();
+    if (status != kExitDone || !context_.arguments().Has("metrics-file")) return status;
+    const Status noted = WriteMetricsFile();
+    if (noted.ok()) return kExitDone;
+    return out_.Fail({kExitPartial, "output", Escaped(noted.message()),
+                      "The backup is complete, but --metrics-file was not written."});
   }
 
  private:
@@ -56,6 +66,32 @@ class Backup {
     std::vector<WordObject> entries;
     bool complete = false;  // false: it is large, or a request failed
   };
+
+  Status CheckMetricsFile() const {
+    if (!context_.arguments().Has("metrics-file")) return Status::Ok();
+    const auto resolved = [](const std::string& path) {
+      std::error_code error;
+      return std::filesystem::weakly_canonical(std::filesystem::absolute(path, error), error);
+    };
+    const std::string path = context_.arguments().Value("metrics-file");
+    if (path.empty() || path == "-" ||
+        (!resolved(path).empty() && resolved(path) == resolved(path_)))
+      return InvalidArgument("--metrics-file must name a file other than the backup");
+    return Status::Ok();
+  }
+
+  // For the textfile collector of Prometheus's node exporter, which runs as another user.
+  Status WriteMetricsFile() const {
+    constexpr std::string_view kName = "trifecta_backup_time_seconds";
+    const std::string path = context_.arguments().Value("metrics-file");
+    const auto file = WholeFile::Create(PosixFileSystem(), path);
+    if (!file.ok()) return file.status();
+    TRIFECTA_RETURN_IF_ERROR((*file)->Append(
+        StrCat("# HELP ", kName, " Unix time at which the last complete backup ended.\n# TYPE ",
+               kName, " gauge\n", kName, ' ', SystemClock()->WallMilliseconds() / 1000, '\n')));
+    TRIFECTA_RETURN_IF_ERROR((*file)->Publish());
+    return chmod(path.c_str(), 0644) == 0 ? Status::Ok() : ErrnoStatus(errno, path);
+  }
 
   // The backup names its cluster; the progress line shows a share of its number of words. Returns
   // the exit status of a failure.
@@ -127,7 +163,13 @@ class Backup {
       if (!page.ok()) return page.status();
       for (const net::CollectionInfo& listed : page->collections) {
         if (!selected.empty() && listed.name != selected) return Status::Ok();
-        const Status read = RaiseFormatFor(listed);
+        Status read = RaiseFormatFor(listed);
+        for (int attempt = 1; attempt < kCollectionAttemptsMax && !read.ok() &&
+                              context_.client().problem().code == "stale_generation";
+             ++attempt) {
+          const auto shown = context_.client().ShowCollection(listed.name);
+          read = shown.ok() ? RaiseFormatFor(*shown) : shown.status();
+        }
         if (!read.ok() && !IsCollectionGone(context_.client().problem())) return read;
       }
       after = page->next;
@@ -165,6 +207,7 @@ class Backup {
                             " during the backup; run it again")};
   }
   bool outgrown() const { return needed_format_ > head_.format; }
+  bool starts_over() const { return !is_output() && (outgrown() || holds_ != held_at_start_); }
 
   Result<BackupCollection> WithRules(const net::CollectionInfo& info) {
     net::PerRuleList<net::RuleGroups> rules;
@@ -196,6 +239,7 @@ class Backup {
   int Attempt() {
     head_.format = needed_format_;
     taken_ = Status::Ok();
+    held_at_start_ = holds_;
     if (!is_output()) {
       file_.reset();
       auto file = WholeFile::Create(PosixFileSystem(), path_);
@@ -217,11 +261,11 @@ class Backup {
     if (read.ok()) taken_ = writer.Finish(Now());
     if (read.ok() && taken_.ok() && file_) written_ = file_->Publish();
     progress.Stop();
-    if (outgrown() && !is_output()) return kExitServerError;  // the caller begins again
+    if (starts_over()) return kExitServerError;  // the caller begins again
     if (is_output() && written_.ok() && !out_.Flush()) written_ = out_.status();
     if (!written_.ok()) return FailWrite();
     if (!taken_.ok()) return FailAnswer(taken_);
-    if (!read.ok()) return FailRead(writer.words());
+    if (!read.ok()) return FailRead(std::max(words_read_, writer.words()));
     Report(writer, seconds());
     return kExitDone;
   }
@@ -237,10 +281,8 @@ class Backup {
   // what was acknowledged when it began, or something newer.
   Status WriteAll(BackupWriter* writer) {
     net::Client& client = context_.client();
-    if (const std::string& selected = context_.settings().collection; !selected.empty()) {
-      const auto shown = client.ShowCollection(selected);
-      return shown.ok() ? StreamCollection(writer, *shown) : shown.status();
-    }
+    if (const std::string& selected = context_.settings().collection; !selected.empty())
+      return WriteLatest(writer, selected);
     const auto write = [&](const WordObject& entry) { return WriteEntry(writer, entry); };
     if (!has_features_) return client.ExportAll("", true, write);
     TRIFECTA_RETURN_IF_ERROR(ExportCollection(&client, "", write));
@@ -283,16 +325,61 @@ class Backup {
       for (const auto& entry : fetched.entries) TRIFECTA_RETURN_IF_ERROR(WriteEntry(writer, entry));
       return Status::Ok();
     }
-    // Until its first line is written, a collection may still be replaced, or dropped and omitted.
-    net::Client& client = context_.client();
     const uint64_t before = writer->collections();
+    Status read = WriteLatest(writer, listed.name);
+    const bool is_dropped = !read.ok() && taken_.ok() && writer->collections() == before &&
+                            context_.client().problem().code == "collection_not_found";
+    return is_dropped ? Status::Ok() : read;
+  }
+
+  // Reads the collection again if it is replaced meanwhile. What has been written cannot be taken
+  // back, so the text waits in a temporary file. A file spares that space until a collection is
+  // replaced, and then starts over.
+  Status WriteLatest(BackupWriter* writer, const std::string& name) {
+    const uint64_t before = writer->collections();
+    bool holds = holds_;
     for (int attempt = 1;; ++attempt) {
-      const auto shown = client.ShowCollection(listed.name);
-      const Status read = shown.ok() ? StreamCollection(writer, *shown) : shown.status();
-      if (read.ok() || !taken_.ok() || writer->collections() > before) return read;
-      if (client.problem().code == "collection_not_found") return Status::Ok();
-      if (!IsCollectionGone(client.problem()) || attempt == kCollectionAttemptsMax) return read;
+      Spool spool(TemporaryDirectory(context_.process()));
+      Status spooled;
+      const auto aside = [&](std::string_view piece) {
+        return context_.interrupted() ? written_ = Write({}) : spooled = spool.Append(piece);
+      };
+      if (holds) TRIFECTA_RETURN_IF_ERROR(writer->Hold(aside));
+      bool is_outdated = false;
+      const Status read = ReadOnce(writer, name, &is_outdated);
+      const bool is_last = attempt >= kCollectionAttemptsMax;
+      if (read.ok() && (!is_outdated || is_last))
+        return taken_ = writer->Commit([&spool] { return spool.Next(); });
+      words_read_ = std::max(words_read_, writer->words());
+      writer->Undo();
+      if (!spooled.ok()) {
+        // Without temporary space, only a collection that stays as it is can be written.
+        holds = false;
+        taken_ = Status::Ok();
+        continue;
+      }
+      if (!is_outdated || is_last) return read;
+      if (writer->collections() == before) continue;
+      if (holds_) return read;
+      holds_ = true;
+      return {StatusCode::kCancelled, "the backup starts over"};
     }
+  }
+
+  // Sets `*is_outdated` if the collection was replaced or dropped meanwhile, or got other fields.
+  Status ReadOnce(BackupWriter* writer, const std::string& name, bool* is_outdated) {
+    net::Client& client = context_.client();
+    const auto shown = client.ShowCollection(name);
+    if (!shown.ok()) return shown.status();
+    Status read = StreamCollection(writer, *shown);
+    if (!read.ok()) {
+      *is_outdated = taken_.ok() && IsCollectionGone(client.problem());
+    } else if (shown->has_items()) {
+      // A publish just before the export would pair its items with the former hidden paths.
+      const auto now = client.FindCollection(name);
+      *is_outdated = now.ok() && *now && (*now)->fields() != shown->fields();
+    }
+    return read;
   }
 
   Status StreamCollection(BackupWriter* writer, const net::CollectionInfo& info) {
@@ -393,10 +480,13 @@ class Backup {
   const steady_clock::time_point start_ = steady_clock::now();
   BackupHead head_;
   uint64_t words_in_all_ = 0;
+  uint64_t words_read_ = 0;           // the most before a collection was taken back
   std::optional<uint64_t> protocol_;  // of the cluster, if the token may read it
   bool has_features_ = false;         // the cluster supports collections, values and blocks
   bool has_synonyms_ = false;         // and also synonyms, and settings that can change
   bool has_expiry_ = false;
+  bool holds_ = is_output();         // each collection back until it is complete; see WriteLatest
+  bool held_at_start_ = false;       // of the current attempt
   uint64_t needed_format_ = 1;       // the lowest that holds all that was read
   std::unique_ptr<WholeFile> file_;  // null: standard output
   Status written_, taken_;           // by the file, and by the writer

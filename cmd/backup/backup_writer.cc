@@ -2,6 +2,7 @@
 
 #include <zstd.h>
 
+#include <cassert>
 #include <new>
 #include <utility>
 
@@ -18,12 +19,24 @@ constexpr size_t kFlushBytes = size_t{128} * 1024;
 // from a node takes 0.6 s.
 constexpr int kZstdLevel = 1;
 
+// Far more than the text of one flush, which may end with all the rules of a collection.
+constexpr size_t kPieceBytesMax = size_t{64} << 20;
+
+Status StatusOfZstd(size_t result) {
+  if (ZSTD_isError(result) == 0) return Status::Ok();
+  return {StatusCode::kInternal, StrCat("zstd: ", ZSTD_getErrorName(result))};
+}
+
 }  // namespace
 
 struct BackupWriter::Zstd {
   ZSTD_CCtx* const context = ZSTD_createCCtx();
+  ZSTD_CCtx* const aside = ZSTD_createCCtx();
   std::string out = std::string(ZSTD_CStreamOutSize(), '\0');
-  ~Zstd() { ZSTD_freeCCtx(context); }
+  ~Zstd() {
+    ZSTD_freeCCtx(context);
+    ZSTD_freeCCtx(aside);
+  }
 };
 
 BackupWriter::BackupWriter(const BackupHead& head, Sink sink)
@@ -31,10 +44,12 @@ BackupWriter::BackupWriter(const BackupHead& head, Sink sink)
       sink_(std::move(sink)),
       zstd_(std::make_unique<Zstd>()),
       text_(HeadLine(head)) {
-  if (zstd_->context == nullptr) throw std::bad_alloc();
-  ZSTD_CCtx_setParameter(zstd_->context, ZSTD_c_compressionLevel, kZstdLevel);
-  // So that `zstd -t` finds damage, too.
-  ZSTD_CCtx_setParameter(zstd_->context, ZSTD_c_checksumFlag, 1);
+  for (ZSTD_CCtx* const context : {zstd_->context, zstd_->aside}) {
+    if (context == nullptr) throw std::bad_alloc();
+    ZSTD_CCtx_setParameter(context, ZSTD_c_compressionLevel, kZstdLevel);
+    // So that `zstd -t` finds damage, too.
+    ZSTD_CCtx_setParameter(context, ZSTD_c_checksumFlag, 1);
+  }
 }
 
 BackupWriter::~BackupWriter() = default;
@@ -76,25 +91,70 @@ Status BackupWriter::BeginCollection(const BackupCollection& collection) {
   return text_.size() < kFlushBytes ? Status::Ok() : Flush(false);
 }
 
+Status BackupWriter::Hold(Sink aside) {
+  assert(!held_);
+  TRIFECTA_RETURN_IF_ERROR(Flush(false));
+  held_ = Held{std::move(aside), collection_, words_, items_, blocks_, collections_};
+  return Status::Ok();
+}
+
+Status BackupWriter::Commit(const std::function<Result<std::string_view>()>& next) {
+  held_.reset();
+  for (std::string text;;) {
+    const Result<std::string_view> piece = next();
+    if (!piece.ok() || piece->empty()) return piece.status();
+    // The size is missing only from a piece that the disk has corrupted.
+    const uint64_t size = ZSTD_getFrameContentSize(piece->data(), piece->size());
+    text.resize(size < kPieceBytesMax ? size : 0);
+    if (ZSTD_decompress(text.data(), text.size(), piece->data(), piece->size()) != size ||
+        text.empty())
+      return {StatusCode::kDataDamaged, "a temporary file is corrupt; check the disk of TMPDIR"};
+    TRIFECTA_RETURN_IF_ERROR(Compress(text, false));
+  }
+}
+
+void BackupWriter::Undo() {
+  if (!held_) return;
+  text_.clear();
+  collection_ = held_->collection;
+  words_ = held_->words;
+  items_ = held_->items;
+  blocks_ = held_->blocks;
+  collections_ = held_->collections;
+  held_.reset();
+}
+
 Status BackupWriter::Finish(std::string finished) {
+  assert(!held_);
   text_ +=
       EndLine({words_, std::move(finished), blocks_, collections_}, Crc32c(text_, crc_), format_);
   return Flush(true);
 }
 
 Status BackupWriter::Flush(bool end) {
-  crc_ = Crc32c(text_, crc_);
-  ZSTD_inBuffer in{text_.data(), text_.size(), 0};
+  if (held_) {
+    std::string piece(ZSTD_compressBound(text_.size()), '\0');
+    const size_t size =
+        ZSTD_compress2(zstd_->aside, piece.data(), piece.size(), text_.data(), text_.size());
+    TRIFECTA_RETURN_IF_ERROR(StatusOfZstd(size));
+    TRIFECTA_RETURN_IF_ERROR(held_->aside({piece.data(), size}));
+  } else {
+    TRIFECTA_RETURN_IF_ERROR(Compress(text_, end));
+  }
+  text_.clear();
+  return Status::Ok();
+}
+
+Status BackupWriter::Compress(std::string_view text, bool end) {
+  crc_ = Crc32c(text, crc_);
+  ZSTD_inBuffer in{text.data(), text.size(), 0};
   for (size_t left = 1; end ? left > 0 : in.pos < in.size;) {
     ZSTD_outBuffer out{zstd_->out.data(), zstd_->out.size(), 0};
     left = ZSTD_compressStream2(zstd_->context, &out, &in, end ? ZSTD_e_end : ZSTD_e_continue);
-    if (ZSTD_isError(left) != 0) {
-      return {StatusCode::kInternal, StrCat("zstd: ", ZSTD_getErrorName(left))};
-    }
+    TRIFECTA_RETURN_IF_ERROR(StatusOfZstd(left));
     bytes_ += out.pos;
     if (out.pos > 0) TRIFECTA_RETURN_IF_ERROR(sink_({zstd_->out.data(), out.pos}));
   }
-  text_.clear();
   return Status::Ok();
 }
 

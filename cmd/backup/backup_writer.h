@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -29,6 +30,15 @@ class BackupWriter {
              bool blocked = false, uint64_t expiry = 0);
   // The following entries belong to this collection. Names come in byte order.
   Status BeginCollection(const BackupCollection& collection);
+
+  // Until Commit or Undo, the text that follows goes to `aside`, in compressed pieces, unless it is
+  // short. It must begin with a collection.
+  Status Hold(Sink aside);
+  // Makes that text part of the backup. `next` returns the pieces in order, and then an empty one.
+  Status Commit(const std::function<Result<std::string_view>()>& next);
+  // Forgets that text, even after a failure of `aside`.
+  void Undo();
+
   // Writes the last line, without which a backup is not whole, and all that was not written yet.
   Status Finish(std::string finished);
 
@@ -41,8 +51,16 @@ class BackupWriter {
  private:
   struct Zstd;
 
-  // Compresses `text_`; with `end` the compressed data ends with it.
+  // The state at the call of Hold.
+  struct Held {
+    Sink aside;
+    std::string collection;
+    uint64_t words, items, blocks, collections;
+  };
+
+  // Passes `text_` on, to the backup or aside. With `end`, the compressed data ends with it.
   Status Flush(bool end);
+  Status Compress(std::string_view text, bool end);
 
   const uint64_t format_;
   const Sink sink_;
@@ -50,6 +68,7 @@ class BackupWriter {
   std::string text_;  // not compressed yet
   std::string last_;  // word
   std::string collection_;
+  std::optional<Held> held_;
   bool in_blocks_ = false, in_items_ = false;
   uint32_t crc_ = 0;  // of all text before text_
   std::atomic<uint64_t> words_ = 0, items_ = 0, blocks_ = 0, collections_ = 0, bytes_ = 0;
