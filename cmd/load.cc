@@ -89,13 +89,15 @@ Status CheckReplace(const Arguments& arguments) {
 
 Status ReadSyncOptions(const Arguments& arguments, LoadOptions* options) {
   options->syncs = arguments.Has("sync");
-  for (const char* key : {"keep-weights", "tag", "expect"}) {
+  for (const char* key : {"keep-weights", "tag"}) {
     if (arguments.Has(key) && !options->syncs) return Usage(StrCat("--", key, " requires --sync"));
   }
   if (arguments.Values("tag").size() > 1) return Usage("--sync takes only one --tag");
   options->sync.keep_weights = arguments.Has("keep-weights");
   options->sync.tag = arguments.Value("tag");
   if (!arguments.Has("expect")) return Status::Ok();
+  if (!options->syncs && !arguments.Has("replace"))
+    return Usage("--expect requires --sync or --replace");
   const auto rows = arguments.Number("expect", 0, 0, UINT64_MAX);
   if (rows.ok()) options->sync.expect = *rows;
   return rows.status();

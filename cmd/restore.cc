@@ -35,6 +35,8 @@ class Restore {
     const bool replace_policy = context_.arguments().Has("replace-policy");
     if (replace_policy && !replace)
       return context_.FailUsage(InvalidArgument("--replace-policy requires --replace"));
+    if (context_.arguments().Has("yes") && !replace)
+      return context_.FailUsage(InvalidArgument("--yes requires --replace"));
     const RestoreMode mode = merge            ? RestoreMode::kMerge
                              : replace_policy ? RestoreMode::kReplacePolicy
                              : replace        ? RestoreMode::kReplace

@@ -15,7 +15,7 @@ namespace trifecta::cmd {
 // The first format with words that expire.
 inline constexpr uint64_t kExpiryBackupFormat = 6;
 inline constexpr uint64_t kPinsBackupFormat = 7;
-inline constexpr uint64_t kBackupFormatMax = 9;
+inline constexpr uint64_t kBackupFormatMax = 10;
 
 // The first format that holds the settings and item members that came with `protocol`.
 constexpr uint64_t BackupFormatOf(net::ProtocolVersion protocol) {

@@ -75,6 +75,7 @@ std::string AnswerHint(const net::Problem& problem) {
            "NAME "
            "--type items' creates one.";
   }
+  if (problem.code == "too_much_loss") return "If the input is right, add --yes.";
   if (problem.code == "stale_generation") {
     return "Another client dropped or replaced the collection while this command ran.";
   }
@@ -204,12 +205,17 @@ std::optional<int> Context::Confirm(std::string_view act) {
                       StrCat("confirmation is required to ", act,
                              ", but standard input is not a terminal; add --yes")});
   }
+  if (!Declines(act)) return std::nullopt;
+  out_.Note("nothing was changed");
+  return kExitNo;
+}
+
+bool Context::Declines(std::string_view act) {
+  if (arguments_.Has("yes") || isatty(process_.in_fd) == 0) return false;
   std::string question = StrCat(act, "? [yes/no] ");
   question[0] = static_cast<char>(std::toupper(question[0]));
   out_.RawError(question);
-  if (SaysYes(process_)) return std::nullopt;
-  out_.Note("nothing was changed");
-  return kExitNo;
+  return !SaysYes(process_);
 }
 
 int Context::Fail(const net::Client& client) {

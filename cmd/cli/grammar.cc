@@ -211,8 +211,9 @@ constexpr OptionSpec kOwnLoadOptions[] = {
      ""},
     {"--keep-weights", "", "with --sync: use the listed weights for new entries only", ""},
     {"--tag", "TAG", "with --sync: sync only the items with this tag, and add it to each row", ""},
-    {"--expect", "N", "with --sync: change nothing unless the input has N rows", ""},
-    {"--yes", "", "accept an empty input, and let --sync delete more than half", ""},
+    {"--expect", "N", "with --sync or --replace: fail unless the input has N rows", ""},
+    {"--yes", "", "accept an empty input, and a loss of more than half or of more than max_loss",
+     ""},
     {"--format", "FORMAT",
      "auto, lines, counts (a number and a word, in either order), csv, tsv, xlsx, json, or ndjson "
      "(one {\"word\":\"...\"} per line) (default: auto)",
@@ -245,13 +246,18 @@ constexpr OptionSpec kOwnLoadOptions[] = {
 constexpr auto kLoadOptions =
     WithMembers(kOwnLoadOptions, "--id-field", std::span(kItemMembers), &ItemMember::load_option);
 
-constexpr OptionSpec kBackupOptions[] = {kProgressOption};
+constexpr OptionSpec kBackupOptions[] = {
+    {"--metrics-file", "FILE", "once the backup is complete, write its time there for Prometheus",
+     ""},
+    kProgressOption,
+};
 
 constexpr OptionSpec kRestoreOptions[] = {
     {"--merge", "", "add only the missing words to non-empty collections", ""},
     {"--replace", "", "replace named collections, each in one step, with their settings", ""},
     {"--replace-policy", "",
      "with --replace: forget hidden, discard and exact paths that the backup lacks", ""},
+    {"--yes", "", "with --replace: accept a loss of more than half or of more than max_loss", ""},
     {"--dry-run", "", "verify and describe the backup without contacting a node", ""},
     kProgressOption,
 };

@@ -43,6 +43,8 @@ constexpr HelpGroup kOptionGroups[] = {
      "whole-record,search-all,hide-field,discard-field,no-records",
      "load"},
     {"The form of the input", "format,list-separator,sheet,encoding,null", "load"},
+    {"Usual options", "type,half-life,ranking,clicks,fields,language,query-log,key-reach,max-loss",
+     "collection create"},
     {"Usual options", "limit,all,fold,typos,tag,facet,sort,explain,ids,weights", "search"},
     {"Other filters", "and-tag,not-tag,not-id,range,within,distinct,distinct-tag", "search"},
     {"Ranking", "order,desc,ranking,match,tolerance,near,boost", "search"},

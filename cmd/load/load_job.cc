@@ -8,11 +8,13 @@
 #include "cmd/load/batch.h"
 #include "cmd/load/batch_sender.h"
 #include "cmd/load/field_notes.h"
+#include "cmd/load/index_wait.h"
 #include "cmd/load/inputs.h"
 #include "cmd/load/json_kind.h"
 #include "cmd/load/load_failure.h"
 #include "cmd/load/load_fields.h"
 #include "cmd/load/load_summary.h"
+#include "cmd/load/loss_guard.h"
 #include "cmd/load/publication.h"
 #include "cmd/load/record_parser.h"
 #include "cmd/load/rejects.h"
@@ -106,8 +108,9 @@ class LoadJob final : RecordParser::Sink {
     ReadAll();
     sender_->Drain();
     if (sync_ && IsStored()) not_replaced_ = FinishSync();
-    if (replacement_ && IsStored()) Replace();
-    if (IsStored() && totals_.of_items && options_.awaits_index && !options_.dry_run) AwaitIndex();
+    if (replacement_ && IsStored()) not_replaced_ = Replace();
+    if (IsStored() && totals_.of_items && options_.awaits_index && !options_.dry_run)
+      AwaitIndex(&context_, context_.settings().collection);
     if (publication_ && IsStored()) not_replaced_ = Publish();
     if (IsStored() && !not_replaced_) fields_.Describe(first_item_);
     progress_->Stop();
@@ -183,24 +186,15 @@ class LoadJob final : RecordParser::Sink {
     return true;
   }
 
-  // The items are stored whatever comes of this, and an earlier release lacks the route. Each
-  // report asks every node, so the pauses grow with the wait.
-  void AwaitIndex() {
-    constexpr std::chrono::milliseconds kPause{50}, kPatience{60'000};
-    const auto stored_at = steady_clock::now();
-    for (std::chrono::milliseconds age{0}; age < kPatience;) {
-      const Result<std::string> report = context_.client().Indexing(context_.settings().collection);
-      if (!report.ok() ||
-          ParseDecimal<int64_t>(JsonMember(*report, "lag_ms")).value_or(0) <= age.count() ||
-          !context_.Pause(std::max(kPause, age / 10)))
-        return;
-      age = std::chrono::floor<std::chrono::milliseconds>(steady_clock::now() - stored_at);
-    }
-  }
-
   // After an atomic load.
   std::optional<Error> Publish() {
+    constexpr std::string_view kUnchanged = "The collection is unchanged.";
+    if (auto refusal = CheckExpectedRows(options_.sync.expect, parser_.rows(), kUnchanged))
+      return refusal;
     if (auto refusal = publication_->Refusal(rejected_)) return refusal;
+    if (auto refusal = ConfirmReplacement(&context_, publication_->Measure(), kUnchanged,
+                                          &*progress_, &totals_.notes))
+      return refusal;
     return publication_->Publish(&totals_, [this](std::string_view line) { Note(line); });
   }
 
@@ -500,17 +494,44 @@ class LoadJob final : RecordParser::Sink {
   // Whether every input was read to its end, and all that was sent is stored.
   bool IsStored() const { return complete_ && !sender_->problem() && !sender_->stopped(); }
 
-  void Replace() {
+  std::optional<Error> Replace() {
+    const std::string_view consequence =
+        options_.dry_run ? "Nothing was sent." : "The list is stored, but no word was deleted.";
+    if (auto refusal = CheckExpectedRows(options_.sync.expect, parser_.rows(), consequence))
+      return refusal;
+    if (auto refusal = replacement_->Refusal(rejected_)) return refusal;
+    // The count includes the list. Without a count, the load goes on as it does in a script.
+    if (const auto count = options_.dry_run ? uint64_t{0} : context_.client().Count("");
+        count.ok()) {
+      const SizeChange change{"", "", *count - std::min(*count, totals_.changed), words_};
+      if (auto refusal =
+              ConfirmReplacement(&context_, change, consequence, &*progress_, &totals_.notes))
+        return refusal;
+    }
     replacing_ = true;
-    not_replaced_ = replacement_->DeleteOthers(rejected_);
-    if (!not_replaced_) totals_.replaced = replacement_->replaced();
+    if (auto failure = replacement_->DeleteOthers()) return failure;
+    const Replaced& replaced = totals_.replaced.emplace(replacement_->replaced());
+    totals_.former = totals_.kept() + replaced.deleted;
+    NoteMaxLoss(*totals_.former, replaced.both + replaced.listed);
+    return std::nullopt;
+  }
+
+  // For a dry run.
+  void NoteMaxLoss(uint64_t before, uint64_t after) {
+    const SizeChange change{context_.settings().collection, options_.target.max_loss(), before,
+                            after};
+    if (const std::optional<Error> refusal = CheckMaxLoss(context_, change, ""))
+      NoteObjection(refusal->message);
+  }
+
+  void NoteObjection(const std::string& objection) {
+    Note("note: " + totals_.notes.emplace_back("a real run needs --yes, because " + objection));
   }
 
   std::optional<Error> FinishSync() {
     if (auto refusal = sync_->Plan(parser_.rows(), rejected_)) return refusal;
-    if (const std::string objection = sync_->Objection(); !objection.empty()) {
-      Note("note: " + totals_.notes.emplace_back("a real run needs --yes, because " + objection));
-    }
+    if (const std::optional<Error> objection = sync_->Objection())
+      NoteObjection(objection->message);
     if ((sync_->adds() || (options_.fields.has_policy() && !sync_creates_)) &&
         !(sync_creates_ ? CreateItems(context_.settings().collection) : fields_.Store())) {
       return ExplainProblem(context_.client().problem(), context_.settings().nodes_named);
@@ -539,6 +560,7 @@ class LoadJob final : RecordParser::Sink {
       if (faults_ > 0)
         out_.Note(StrCat("note: ", Thousands(faults_), " invalid optional ",
                          faults_ == 1 ? "cell was" : "cells were", " left out"));
+      if (totals_.published && totals_.former) out_.Note(ReplacedText(*totals_.former));
       out_.Note(SummaryText(totals_, options_));
     }
     const Status written = rejects_.Finish();

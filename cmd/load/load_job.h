@@ -36,7 +36,7 @@ enum class LoadFormat {
 struct SyncOptions {
   bool keep_weights = false;
   std::string tag;                 // empty: all entries are in scope
-  std::optional<uint64_t> expect;  // rows
+  std::optional<uint64_t> expect;  // rows; a replacement obeys it too
   bool rewrites_all = false;       // equal entries too
 };
 

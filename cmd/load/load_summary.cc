@@ -102,6 +102,10 @@ std::string SummaryText(const LoadTotals& totals, const LoadOptions& options) {
                 only_items ? " items/s): " : " words/s): ", Outcome(totals, options));
 }
 
+std::string ReplacedText(uint64_t former) {
+  return "replaced " + Plural(former, "entry", "entries");
+}
+
 std::string SummaryJson(const LoadTotals& totals, const LoadOptions& options,
                         const LoadPosition& position, const Rejects& rejects, bool complete,
                         const std::vector<ShownWord>& first_words) {
@@ -129,6 +133,7 @@ std::string SummaryJson(const LoadTotals& totals, const LoadOptions& options,
   json.Key("exact").Bool(!totals.repeated);
   json.Key("rejected").Number(totals.rejected).Key("empty").Number(totals.empty);
   json.Key("seconds").Number(totals.seconds, 3).Key("words_per_second").Number(rate, 0);
+  if (totals.former) json.Key("replaced").Number(*totals.former);
   json.Key("dry_run").Bool(options.dry_run).Key("complete").Bool(complete);
   if (!complete && !options.deletes_unlisted() && options.format != LoadFormat::kBackup) {
     json.Key("file").String(Escaped(options.files[position.input]));

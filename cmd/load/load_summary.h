@@ -47,6 +47,7 @@ struct LoadTotals {
   bool repeated = false;
   double seconds = 0;
   std::optional<Replaced> replaced;  // once the list is all that there is
+  std::optional<uint64_t> former;    // entries before a replacement, once that is done
   std::optional<Synced> synced;      // once a sync has passed its guards
 
   // Words of the list that were there before, of a replacement.
@@ -59,6 +60,9 @@ std::string ContentsText(uint64_t words, uint64_t items, uint64_t blocks, uint64
 // "loaded 676,000 words in 1.21 s (558 k words/s): 675,000 added, 1,000 already present"; "added 3"
 // and the like when terse.
 std::string SummaryText(const LoadTotals& totals, const LoadOptions& options);
+
+// The line that precedes it after a publish: "replaced 5,000 entries".
+std::string ReplacedText(uint64_t former);
 
 // A word as a dry run would store it; kNoWeight: its weight would stay as it is.
 struct ShownWord {

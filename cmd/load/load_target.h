@@ -22,6 +22,10 @@ struct LoadTarget {
   bool names_details = true;                      // likewise
   LoadHistory history;
   ValueShape values;  // with --update
+
+  std::string max_loss() const {
+    return std::string(collection ? net::kMaxLossSetting.In(collection->settings) : "");
+  }
 };
 
 // Changes nothing.

@@ -43,12 +43,18 @@ std::optional<Error> Publication::Refusal(uint64_t rejected) const {
   return std::nullopt;
 }
 
+SizeChange Publication::Measure() {
+  SizeChange change = generation_.Measure(&context_.client());
+  change.after -= std::min(change.after, listed_blocks_);
+  return change;
+}
+
 std::optional<Error> Publication::Publish(LoadTotals* totals,
                                           const std::function<void(std::string_view)>& note) {
   net::Client& client = context_.client();
   const auto patience = context_.switch_patience();
   const auto on_retry = [&] { note(RetryNote("publication", client.problem(), patience)); };
-  if (!generation_.Publish(&client, patience, on_retry)) {
+  if (!generation_.Publish(&client, options_.yes, patience, on_retry)) {
     Error error = ExplainProblem(client.problem(), context_.settings().nodes_named);
     error.hint += StrCat(error.hint.empty() ? "" : "\n",
                          client.unsure() ? "The list may or may not have been published."
@@ -61,6 +67,7 @@ std::optional<Error> Publication::Publish(LoadTotals* totals,
   totals->unchanged += blocked;
   totals->blocked += blocked;
   totals->published = true;
+  totals->former = generation_.replaced();
   return std::nullopt;
 }
 

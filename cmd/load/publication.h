@@ -36,6 +36,8 @@ class Publication {
 
   // Why the stored list must not be published: it is empty, or lines were rejected.
   std::optional<Error> Refusal(uint64_t rejected) const;
+  // See StagedGeneration::Measure.
+  SizeChange Measure();
   // Publishes it, and completes `totals`. `note` prints a line for the user.
   std::optional<Error> Publish(LoadTotals* totals,
                                const std::function<void(std::string_view)>& note);

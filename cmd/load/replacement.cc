@@ -37,8 +37,7 @@ std::optional<Error> Replacement::Refusal(uint64_t rejected) const {
   return std::nullopt;
 }
 
-std::optional<Error> Replacement::DeleteOthers(uint64_t rejected) {
-  if (auto refusal = Refusal(rejected)) return refusal;
+std::optional<Error> Replacement::DeleteOthers() {
   deletions_ =
       std::make_unique<BulkQueue>(context_.client().options(), send_, options_.batch_lines, false,
                                   [this](const Batch& batch, const net::BulkSummary& summary) {

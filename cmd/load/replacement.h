@@ -28,15 +28,15 @@ class Replacement {
   // Each word of the list, in any order.
   Status Keep(std::string_view word);
 
-  // Deletes what is not in the list, of which `rejected` lines were rejected; a dry run only counts
-  // it. Why it did not, or not to the end.
-  std::optional<Error> DeleteOthers(uint64_t rejected);
+  // Why nothing must be deleted: the list is empty, or lines were rejected.
+  std::optional<Error> Refusal(uint64_t rejected) const;
+  // Deletes what is not in the list; a dry run only counts it. Returns why that is incomplete.
+  std::optional<Error> DeleteOthers();
 
   // After DeleteOthers.
   const Replaced& replaced() const { return replaced_; }
 
  private:
-  std::optional<Error> Refusal(uint64_t rejected) const;
   // Each is false when it cannot go on.
   bool Compare();
   bool TakeStored(std::string_view word);

@@ -11,9 +11,11 @@
 #include "cmd/cli/client_pool.h"
 #include "cmd/load/backup_reader.h"
 #include "cmd/load/batch_sender.h"
+#include "cmd/load/index_wait.h"
 #include "cmd/load/load_failure.h"
 #include "cmd/load/load_summary.h"
 #include "cmd/load/load_target.h"
+#include "cmd/load/loss_guard.h"
 #include "cmd/load/rejects.h"
 #include "cmd/load/stored_words.h"
 #include "net/api/lasting_lists.h"
@@ -377,6 +379,25 @@ class RestoreJob {
     totals_.repeated |= summary.repeated;
   }
 
+  // All replacements pass their guards before the first is published.
+  bool PreparePublishes() {
+    const auto indexed = std::ranges::find_if(
+        pending_, [](const Pending& one) { return one.generation && one.collection.has_items(); });
+    if (indexed != pending_.end()) AwaitIndex(&context_, indexed->collection.name);
+    std::vector<SizeChange> changes(replace_ ? pending_.size() : 0);
+    ClientPool(&context_, kPublishersMax)
+        .ForEach(changes.size(), [&](net::Client& client, size_t i) {
+          if (auto& generation = pending_[i].generation) changes[i] = generation->Measure(&client);
+          return true;
+        });
+    for (const SizeChange& change : changes) {
+      if (refusal_) break;
+      refusal_ = ConfirmReplacement(&context_, change, "No collection was replaced.",
+                                    progress_.get(), &totals_.notes);
+    }
+    return !refusal_;
+  }
+
   void Finish() {
     if (!selected_.empty() && collections_ == 0) refusal_ = NotInBackup(context_);
     if (replace_ && rejected_ > 0) {
@@ -384,12 +405,18 @@ class RestoreJob {
                   ""};
       return;
     }
-    const auto finish = [this](net::Client& client, size_t index) {
+    if (!PreparePublishes()) return;
+    const bool force = context_.arguments().Has("yes");
+    const auto finish = [this, force](net::Client& client, size_t index) {
       auto& [collection, generation] = pending_[index];
-      return generation ? generation->Publish(&client, context_.switch_patience())
+      return generation ? generation->Publish(&client, force, context_.switch_patience())
                         : client.CreateCollection(SettingsToCreate(collection)).ok();
     };
     problem_ = ClientPool(&context_, kPublishersMax).ForEach(pending_.size(), finish);
+    for (const auto& [collection, generation] : pending_) {
+      if (replace_ && !problem_ && generation && generation->replaced())
+        totals_.former = totals_.former.value_or(0) + generation->replaced().value_or(0);
+    }
     const auto configure = [this](net::Client& client, size_t index) {
       const auto& [collection, has_settings] = configured_[index];
       return (has_settings || RestoreSettings(&client, collection, mode_)) &&
@@ -413,6 +440,7 @@ class RestoreJob {
     if (out_.json()) {
       out_.Data(SummaryJson(totals_, options_, stored_, rejects_, complete, {}));
     } else {
+      if (totals_.former) out_.Note(ReplacedText(*totals_.former));
       out_.Note(SummaryText(totals_, options_));
     }
     if (complete) return totals_.rejected > 0 ? kExitPartial : kExitDone;

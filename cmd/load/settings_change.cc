@@ -89,10 +89,28 @@ bool StagedGeneration::Begin(net::Client* client) {
   return scope.ok();
 }
 
-bool StagedGeneration::Publish(net::Client* client, std::chrono::milliseconds patience,
+SizeChange StagedGeneration::Measure(net::Client* client) {
+  const Result<net::CollectionInfo> present = client->ShowCollection(scope_.collection);
+  if (!present.ok()) return {};
+  replaced_ = present->count;
+  const net::Scope former = client->scope();
+  client->Use(scope_);
+  const Result<uint64_t> count = client->Count("");
+  client->Use(former);
+  if (!count.ok()) return {};
+  return {scope_.collection, std::string(net::kMaxLossSetting.In(present->settings)),
+          present->count, *count};
+}
+
+bool StagedGeneration::Publish(net::Client* client, bool force, std::chrono::milliseconds patience,
                                const std::function<void()>& on_retry) {
   const auto publish = [&](const net::SettingValues& values = {}, std::string_view etag = {}) {
-    return client->Publish(scope_, values, etag, patience, on_retry).ok();
+    // A node of release 0.6.0 would refuse the parameter, so it is sent only if it is needed.
+    auto former = client->Publish(scope_, values, etag, false, patience, on_retry);
+    if (!former.ok() && force && client->problem().code == "too_much_loss")
+      former = client->Publish(scope_, values, etag, true, patience, on_retry);
+    if (former.ok() && *former) replaced_ = *former;
+    return former.ok();
   };
   bool was_read = false;
   const auto send = [&](const Present& present) {

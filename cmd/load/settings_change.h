@@ -3,11 +3,14 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 
+#include "cmd/load/loss_guard.h"
 #include "net/client/client.h"
 
 namespace trifecta::cmd {
@@ -41,9 +44,13 @@ class StagedGeneration {
 
   bool Begin(net::Client* client);
   const net::Scope& scope() const { return scope_; }
-  // `patience` and `on_retry` are as for net::Client::Publish.
-  bool Publish(net::Client* client, std::chrono::milliseconds patience,
+  // What a publish would do now. If the entries cannot be counted, both numbers are 0.
+  SizeChange Measure(net::Client* client);
+  // The last three are as for net::Client::Publish.
+  bool Publish(net::Client* client, bool force, std::chrono::milliseconds patience,
                const std::function<void()>& on_retry = {});
+  // After Publish: the former number of entries, if it is known.
+  std::optional<uint64_t> replaced() const { return replaced_; }
   // Frees its space unless it is published, even after an interrupt. If that fails, the next
   // replacement does it.
   void Abandon(net::ClientOptions options) const;
@@ -57,6 +64,7 @@ class StagedGeneration {
   SettingsFor settings_for_;
   bool changes_settings_ = false;  // as Begin found them
   bool may_abandon_ = false;
+  std::optional<uint64_t> replaced_;
 };
 
 }  // namespace trifecta::cmd

@@ -6,6 +6,7 @@
 #include "cmd/load/begun_input.h"
 #include "cmd/load/bulk_queue.h"
 #include "cmd/load/load_failure.h"
+#include "cmd/load/loss_guard.h"
 #include "storage/base/text.h"
 #include "storage/record/entry_json.h"
 
@@ -46,6 +47,7 @@ Status Sync::Export() {
     Status kept;
     const auto keep = [&](const net::ExportedEntry& entry) {
       ++done_;
+      stored_ += blocks ? 0 : 1;
       return kept = abandoned_ ? Status(StatusCode::kCancelled, "")
                                : plan_.AddStored(entry.word, entry.line, blocks);
     };
@@ -75,12 +77,8 @@ Status Sync::Add(size_t input, const Line& line, const LoadEntry& entry) {
 
 std::optional<Error> Sync::Plan(uint64_t rows, uint64_t rejected) {
   rejected_ = rejected;
-  if (const uint64_t expected = options_.sync.expect.value_or(rows); rows != expected) {
-    return Error{kExitUsage, "unexpected_rows",
-                 StrCat("the input has ", Thousands(rows), rows == 1 ? " row" : " rows",
-                        ", but --expect is ", Thousands(expected)),
-                 "Nothing was changed. Check that the input is complete."};
-  }
+  if (auto refusal = CheckExpectedRows(options_.sync.expect, rows, "Nothing was changed."))
+    return refusal;
   phase_ = "reading the collection";
   Status status = export_.get();
   BeginPhase("comparing", std::max<uint64_t>(rows, done_));
@@ -93,17 +91,23 @@ std::optional<Error> Sync::Plan(uint64_t rows, uint64_t rejected) {
   }
   if (!status.ok()) return ExplainIncomplete(context_, problem_, status, "Nothing was changed.");
   // This also holds if rejected lines prevent the deletions: a wrong file must not be added.
-  if (!options_.dry_run && !Objection().empty()) {
-    return Error{kExitUsage, "too_many_deletions", Objection(),
-                 "Nothing was changed. If the input is right, add --yes."};
-  }
+  if (auto objection = Objection(); objection && !options_.dry_run) return objection;
   if (options_.stop && rejected_ > 0) {
     return Error{kExitPartial, "stopped", "stopped at a rejected line", "Nothing was changed."};
   }
   return std::nullopt;
 }
 
-std::string Sync::Objection() const {
+std::optional<Error> Sync::Objection() const {
+  const SizeChange change{context_.settings().collection, options_.target.max_loss(), stored_,
+                          stored_ + plan_.additions.count() - plan_.deletions.count()};
+  if (auto refusal = CheckMaxLoss(context_, change, "Nothing was changed.")) return refusal;
+  if (Suspicion().empty()) return std::nullopt;
+  return Error{kExitUsage, "too_many_deletions", Suspicion(),
+               "Nothing was changed. If the input is right, add --yes."};
+}
+
+std::string Sync::Suspicion() const {
   const uint64_t deletions = plan_.deletions.count();
   if (options_.yes || deletions == 0) return "";
   const std::string scope =

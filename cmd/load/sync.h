@@ -37,8 +37,8 @@ class Sync {
   // After the whole input, which had `rows`, of which `rejected` were rejected. Writes nothing, and
   // returns why the sync must not go on.
   std::optional<Error> Plan(uint64_t rows, uint64_t rejected);
-  // After Plan: why the deletions need --yes; empty if they do not.
-  std::string Objection() const;
+  // After Plan: why the deletions need --yes, if they do.
+  std::optional<Error> Objection() const;
   bool adds() const { return plan_.additions.count() > 0; }
   // Writes the plan, or in a dry run counts it. Returns why that is incomplete.
   std::optional<Error> Apply(const SendOptions& send);
@@ -49,6 +49,8 @@ class Sync {
 
  private:
   Status Export();
+  // The objection that needs no setting; empty if there is none.
+  std::string Suspicion() const;
   void BeginPhase(const char* name, uint64_t entries);
   Status RejectForeign(const SyncRow& row);
   void TakeRejected(RejectedLine line);
@@ -65,6 +67,7 @@ class Sync {
   std::optional<net::Problem> problem_;  // if a request failed
   std::optional<size_t> empty_input_;
   uint64_t rejected_ = 0;
+  uint64_t stored_ = 0;  // entries of the whole collection, once the export has ended
   Synced result_;
 
   std::atomic<const char*> phase_ = nullptr;

@@ -12,6 +12,7 @@
 #include "daemon/api/bulk/bulk_writer.h"
 #include "daemon/api/current_weight.h"
 #include "daemon/api/entry_pages.h"
+#include "daemon/api/publishing.h"
 #include "daemon/catalog/unpublished.h"
 #include "storage/base/crc32c.h"
 #include "storage/base/text.h"
@@ -140,6 +141,10 @@ class IndexCopy {
     if (progress_.generation == 0) return Status::Ok();
     TRIFECTA_RETURN_IF_ERROR(call_.collections().CopyBlocks(source_, destination_.collection,
                                                             progress_.generation, call_.Part()));
+    const PublishRequest publish{destination_.collection, progress_.generation,
+                                 call_.Flag("force").value_or(false),
+                                 [this] { return call_.CheckGoesOn(); }};
+    TRIFECTA_RETURN_IF_ERROR(PreparePublish(call_.context, publish, QuorumOptions()).status());
     return call_.collections().Publish(
         destination_.collection, progress_.generation,
         progress_.may_expire ? std::nullopt : std::optional(progress_.items), call_.Part(), {},
@@ -147,6 +152,13 @@ class IndexCopy {
   }
 
  private:
+  // Unlike IndexCall::Part, these have the time of the whole request.
+  CallOptions QuorumOptions() const {
+    CallOptions quorum = call_.options;
+    quorum.consistency = Consistency::kQuorum;
+    return quorum;
+  }
+
   Result<net::SettingValues> SettingsFor(const Result<CatalogRecord>& record) const {
     auto changes =
         record.ok() ? SettingsFrom(call_, source_.record, destination_, *record) : record.status();
@@ -190,11 +202,9 @@ class IndexCopy {
     record.ChangeForGeneration(progress_.settings, progress_.revision);
     RecordRules fields = *record.mapping(call_.collections().protocol()).Parse();
     fields.keeps_records = true;
-    CallOptions quorum = call_.options;
-    quorum.consistency = Consistency::kQuorum;
     BulkWriter writer(context.coordinator, context.bulk_window, context.clock,
-                      {destination_.collection, progress_.generation}, {WriteCall::kPatch}, quorum,
-                      context.request_timeout);
+                      {destination_.collection, progress_.generation}, {WriteCall::kPatch},
+                      QuorumOptions(), context.request_timeout);
     TRIFECTA_RETURN_IF_ERROR(writer.Begin());
     // A batch is stored while the next one is filled.
     CopyProgress submitted = progress_;
@@ -241,16 +251,22 @@ Status CheckWasMoved(const IndexCall& call, const Index& destination) {
 }
 
 // A retry must not go by its lease on a source that another node has dropped. One that was dropped
-// and filled again is another source: it lacks the `origin` that an earlier step has seen.
-Result<std::optional<Scope>> FindSource(const IndexCall& call,
-                                        std::optional<Generation> origin = std::nullopt) {
+// and filled again is another source: it lacks the origin of `first`, which is what an earlier step
+// has seen. One that was cleared or replaced since then may be half filled by the next reindex.
+Result<std::optional<Scope>> FindSource(const IndexCall& call, const Scope* first = nullptr) {
   const Result<CatalogRecord> record =
       call.collections().ReadRecord(call.index.collection, call.Part());
   if (!record.ok()) return record.status();
   if (!record->exists) return std::optional<Scope>();
   Result<std::optional<Scope>> source = call.FindWritable(call.index);
-  if (source.ok() && *source && origin && *origin != (*source)->record.origin) source->reset();
-  return source;
+  if (!source.ok() || !*source || first == nullptr) return source;
+  if (first->record.origin != std::max(record->origin, (*source)->record.origin))
+    return std::optional<Scope>();
+  if (first->generation == std::max(record->generation, (*source)->generation)) return source;
+  return Status(StatusCode::kConflict,
+                StrCat("the source ", Shown(call.index.name),
+                       " was cleared or replaced during this request; repeat the request only if "
+                       "the source's present records are complete"));
 }
 
 Status Replace(const IndexCall& call, const Scope& source, const Index& destination, bool trusts) {
@@ -261,11 +277,12 @@ Status Replace(const IndexCall& call, const Scope& source, const Index& destinat
 }
 
 // The source takes no writes until this has finished, so it goes on if the client leaves.
-Status MoveSealed(IndexCall call, HeldSeal seal, const Index& destination, bool trusts) {
+Status MoveSealed(IndexCall call, HeldSeal seal, const Scope& first, const Index& destination,
+                  bool trusts) {
   call.options.client = nullptr;
   call.seal = &seal;
   call.collections().AwaitLeases();
-  const Result<std::optional<Scope>> source = FindSource(call, seal.origin);
+  const Result<std::optional<Scope>> source = FindSource(call, &first);
   if (source.ok() && !*source) return CheckWasMoved(call, destination);
   Status status = source.ok() ? Replace(call, **source, destination, trusts) : source.status();
   // It drops the source only if the seal has held since before the wait.
@@ -286,10 +303,12 @@ Status Move(const IndexCall& call, const Scope& source, const Index& destination
     IndexCopy copy(call, source, destination);
     TRIFECTA_RETURN_IF_ERROR(*is_deriving ? copy.Check()
                                           : copy.Run(std::exchange(trusts, true), false));
+    // A seal would make the next reindex fail.
+    TRIFECTA_RETURN_IF_ERROR(FindSource(call, &source).status());
   }
   const Result<HeldSeal> seal = call.collections().Seal(source.name, source.record.origin,
                                                         destination.collection, call.Part());
-  return seal.ok() ? MoveSealed(call, *seal, destination, trusts) : seal.status();
+  return seal.ok() ? MoveSealed(call, *seal, source, destination, trusts) : seal.status();
 }
 
 // After a timeout or a node's failure, the client's retry resumes the copy. Otherwise none can.
@@ -304,13 +323,13 @@ Status AbandonUnlessResumable(const IndexCall& call, const Index& destination, S
 }
 
 Status CopyAll(const IndexCall& call, const Index& destination, bool is_move) {
-  std::optional<Generation> origin;
+  std::optional<Scope> first;
   bool trusts = true;
   for (int retries = 2;; --retries) {
-    const Result<std::optional<Scope>> source = FindSource(call, origin);
+    const Result<std::optional<Scope>> source = FindSource(call, first ? &*first : nullptr);
     if (!source.ok()) return source.status();
     if (!*source) return is_move ? CheckWasMoved(call, destination) : NoSource(call);
-    origin = (*source)->record.origin;
+    if (!first) first = **source;
     Status status = (is_move ? Move : Replace)(call, **source, destination, trusts);
     // Stale: another attempt has got further. A conflict: the generation has too many or few items.
     trusts = status.code() == StatusCode::kStaleGeneration;

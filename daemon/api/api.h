@@ -59,6 +59,8 @@ struct ApiContext {
   std::shared_ptr<BulkWindow> upload_window = std::make_shared<BulkWindow>(1);
   // So do the changes of an index's settings and synonyms, which read before they write.
   std::shared_ptr<BulkWindow> settings_window = std::make_shared<BulkWindow>(1);
+  // The publishes that wait for the index.
+  std::shared_ptr<BulkWindow> index_window = std::make_shared<BulkWindow>(4);
   trifecta::Clock* clock = SystemClock();   // the cluster time
   std::string cluster = "trifecta";         // its name
   const net::HttpServer* server = nullptr;  // set before it serves; may be null

@@ -1,12 +1,15 @@
 // Named collections as a whole: create, show, configure, list, drop, and replace by generations.
 #include <algorithm>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "daemon/api/audit_log.h"
 #include "daemon/api/collection_request.h"
 #include "daemon/api/parameters.h"
+#include "daemon/api/publishing.h"
 #include "net/api/collection_settings.h"
 #include "net/api/rule_list.h"
 #include "storage/base/ascii.h"
@@ -32,10 +35,12 @@ JsonWriter& BeginCollection(std::string_view name, const CatalogRecord& record, 
   return json;
 }
 
-std::string GenerationBody(std::string_view name, Generation generation) {
+std::string GenerationBody(std::string_view name, Generation generation,
+                           std::optional<uint64_t> replaced = std::nullopt) {
   JsonWriter json;
   json.BeginObject().Key("name").String(name);
   json.Key("generation").String(replication::GenerationToken(name, generation));
+  if (replaced) json.Key("replaced").Number(*replaced);
   return json.EndObject().Take();
 }
 
@@ -244,11 +249,20 @@ void AbandonGeneration(const ApiContext& context, const Request& request,
   response.body = GenerationBody(collection.name, *generation);
 }
 
+// By the query, or by this member of the body.
+Result<bool> IsForced(const Request& request, const JsonValue& member) {
+  if (!member.is_null() && !std::holds_alternative<bool>(member.value_))
+    return InvalidArgument("request body: force must be true or false");
+  const Result<size_t> force = ChoiceParameter(request, "force", {"false", "true"});
+  if (!force.ok()) return force.status();
+  return *force == 1 || member.boolean();
+}
+
 void PublishGeneration(const ApiContext& context, const Request& request,
                        const CollectionRef& collection, const CallOptions& options,
                        Response& response) {
   const std::optional<JsonValue> body =
-      ReadObject(request, WithSettingNames({"generation", "expect"}), &response);
+      ReadObject(request, WithSettingNames({"generation", "expect", "force"}), &response);
   const auto values = SettingsIn(body, request, false, &response);
   if (!values) return;
   const Result<Generation> generation =
@@ -258,23 +272,32 @@ void PublishGeneration(const ApiContext& context, const Request& request,
   const Status valid = expect.is_null() || (small != nullptr && *small >= 0)
                            ? Status::Ok()
                            : InvalidArgument("request body: expect must be a number of words");
-  if (Refuses(&response, generation.status(), valid, CheckTakesWords(context))) return;
-  const Status published = context.coordinator->collections().Publish(
-      collection.name, *generation,
-      expect.is_null() ? std::nullopt : std::optional(expect.number()), options,
-      {*values, IfMatchOf(request)});
+  const Result<bool> force = IsForced(request, (*body)["force"]);
+  if (Refuses(&response, generation.status(), valid, force.status(), CheckTakesWords(context)))
+    return;
+  const auto replaced = PreparePublish(
+      context, {collection.name, *generation, *force, [&] { return options.CheckWanted(); }},
+      options);
+  const Status published =
+      replaced.ok() ? context.coordinator->collections().Publish(
+                          collection.name, *generation,
+                          expect.is_null() ? std::nullopt : std::optional(expect.number()), options,
+                          {*values, IfMatchOf(request)})
+                    : replaced.status();
   if (!published.ok()) {
     response = WriteProblem(published, false);
     return;
   }
-  RespondAfterLeases(context, GenerationBody(collection.name, *generation), response);
+  RespondAfterLeases(context, GenerationBody(collection.name, *generation, *replaced), response);
 }
 
 template <auto handler>
 void ForCollection(const ApiContext& context, const Request& request, Response& response) {
   const Result<CollectionRef> collection = CollectionOf(request);
-  const Result<CallOptions> options = CallOptionsOf(request);
+  Result<CallOptions> options = CallOptionsOf(request);
   if (Refuses(&response, collection.status(), options.status())) return;
+  const AuditLog audit(context, request);
+  options->observer = &audit;
   handler(context, request, *collection, *options, response);
 }
 
@@ -307,7 +330,8 @@ std::vector<ApiRoute> CollectionRoutes() {
       "POST", "/api/v1/collections/*/generations", ForCollection<BeginGeneration>, {"temporary"}};
   generations.needs_no_body = true;
   ApiRoute change{"PATCH", kOne, ForCollection<ChangeCollection>, {}};
-  ApiRoute publish{"POST", "/api/v1/collections/*/publish", ForCollection<PublishGeneration>, {}};
+  ApiRoute publish{
+      "POST", "/api/v1/collections/*/publish", ForCollection<PublishGeneration>, {"force"}};
   change.compares_settings = publish.compares_settings = true;
   ApiRoute synonyms{
       "PUT", "/api/v1/collections/*/synonyms", ForCollection<ReplaceRules<net::kSynonymList>>, {}};

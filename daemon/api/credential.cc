@@ -45,6 +45,17 @@ Credential CredentialOf(const net::HttpHead& head) {
   return sent;
 }
 
+std::string_view TokenOf(const net::Request& request) {
+  std::string_view token;
+  if (request.path.starts_with(kAlgoliaPath)) {
+    for (const auto& [name, value] : request.query) {
+      if (EqualsIgnoringCase(name, kAlgoliaKeyName)) token = value;
+    }
+    if (token.empty()) token = request.Header(kAlgoliaKeyName);
+  }
+  return token.empty() ? BearerOf(request.Header("authorization")) : token;
+}
+
 std::string WithoutCredentials(std::string_view query) {
   std::string shown;
   const char* copied = query.data();

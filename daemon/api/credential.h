@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "net/http/http.h"
 #include "net/http/http_head.h"
 
 namespace trifecta::daemon {
@@ -24,6 +25,8 @@ struct Credential {
 };
 
 Credential CredentialOf(const net::HttpHead& head);
+// The same as its `bearer`, for a handler. It lives as long as the request.
+std::string_view TokenOf(const net::Request& request);
 
 // `query` with every value that may hold a credential replaced, for the log.
 std::string WithoutCredentials(std::string_view query);

@@ -110,6 +110,8 @@ void RunSingleWrite(const ApiContext& context, const net::Request& request, Sing
   pending.checked = *checked;
   pending.clock = context.clock;
   const auto write = std::make_shared<SingleWrite>(std::move(pending));
+  if (!write->collection.name.empty() && MayCreate(checked->kind))
+    write->options.observer = &write->audit.emplace(context, request);
   if (ChangesBlock(checked->kind)) {
     response = SetBlocked(context, write.get());
     return;

@@ -2,9 +2,11 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
+#include "daemon/api/audit_log.h"
 #include "daemon/api/routes.h"
 #include "daemon/api/write_call.h"
 #include "storage/record/entry_json.h"
@@ -17,10 +19,11 @@ struct SingleWrite {
   CallOptions options;
   CollectionRef collection;
   ItemObject record;
-  CheckedWrite checked{};  // RunSingleWrite fills in these four
+  CheckedWrite checked{};  // RunSingleWrite fills in these five
   trifecta::Clock* clock = nullptr;
   MutationBatch batch{};
-  std::string new_ranking{};  // of the collection of items that this write has created
+  std::string new_ranking{};        // of the collection of items that this write has created
+  std::optional<AuditLog> audit{};  // for the creation of a named collection
 };
 
 // Checks the write, and responds when the coordinator reports. Unless `blocked` is set, nothing

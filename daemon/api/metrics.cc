@@ -90,6 +90,18 @@ void AppendLanes(const std::vector<net::LaneStats>& lanes, std::string name, std
   for (const net::LaneStats& lane : lanes) Add(family, "lane", lane.lane, Number(lane.*gauge));
 }
 
+void AppendCollections(const std::vector<CollectionStats>& all, std::vector<MetricFamily>* to) {
+  MetricFamily* const entries =
+      AppendFamily(to, "trifecta_collection_entries",
+                   "Words or items of the collection that this node stores.", MetricType::Gauge);
+  for (const CollectionStats& one : all) Add(entries, "collection", one.name, Number(one.entries));
+  MetricFamily* const searches =
+      AppendFamily(to, "trifecta_collection_searches_total",
+                   "Searches of the collection that this node coordinated.", MetricType::Counter);
+  for (const CollectionStats& one : all)
+    Add(searches, "collection", one.name, Number(one.searches));
+}
+
 void AppendNode(const NodeStats& stats, const ClusterStats* cluster,
                 std::vector<MetricFamily>* to) {
   AppendGauge(to, "trifecta_node_info", "Always 1; the labels identify this node and its cluster.",
@@ -466,6 +478,7 @@ class Metrics::Impl {
                   static_cast<double>(expiry));
     }
     if (node != nullptr) AppendNode(*node, cluster, &families);
+    if (node != nullptr) AppendCollections(node->collections, &families);
     if (store != nullptr) AppendStore(*store, &families);
     if (cluster != nullptr) AppendCluster(*cluster, &families);
     AppendProcess(started_, &families);

@@ -13,6 +13,7 @@
 #include "daemon/api/costly_page.h"
 #include "daemon/api/slow_log.h"
 #include "daemon/api/visitors/query_stats.h"
+#include "daemon/coordinator/collection_counters.h"
 #include "daemon/coordinator/search_route.h"
 #include "net/http/http_server.h"
 #include "storage/store.h"
@@ -32,6 +33,7 @@ struct NodeStats {
   uint64_t expiry_swept = 0, expiry_backlog = 0, expiry_lag_ms = 0;
   MemoryPool::Stats memory{};
   uint64_t revoked_keys = 0, incomplete_records = 0, rederived_items = 0;
+  std::vector<CollectionStats> collections{};
 };
 
 // What a write met: `label` of trifecta_words_written_total.

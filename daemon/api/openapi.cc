@@ -83,7 +83,7 @@ constexpr Operation kOperations[] = {
     {"DELETE", "/api/v1/collections/{name}/generations/{generation}", "abandonGeneration",
      "Abandon a generation that is not published", "", "Generation"},
     {"POST", "/api/v1/collections/{name}/publish", "publishGeneration",
-     "Switch a collection to a generation in one step", "PublishRequest", "Generation"},
+     "Switch a collection to a generation in one step", "PublishRequest", "Published"},
     {"POST", kItemsPath, "addItem", "Add or block an item, or increment its weight", "ItemWrite",
      "ItemWritten"},
     {"PUT", kItemsPath, "putItem", "Add the item with the ID in the query", "ItemWrite",
@@ -187,6 +187,7 @@ constexpr Parameter kParameters[] = {
     {"sheet", kString, "The name or number of a workbook's sheet."},
     {"sync", R"({"type":"string","enum":["false","true","force"]})",
      "Also delete the items that the body lacks."},
+    {"force", kFlag, "Let the collection shrink by more than its max_loss."},
     {"roles", kString, "A JSON list of the roles that columns gain or lose."},
     {"replace", kFlag, "The file is to take the place of all items."},
     {"truncated", kFlag, "The body is only the beginning of the file."},
@@ -435,8 +436,9 @@ std::vector<ObjectSchema> Schemas() {
     {"Collection", WithSettings({{"name", "string"}, {"count", "integer"}, {"former", "Object", false}})},
     {"CollectionDropped", {{"name", "string"}, {"existed", "boolean"}}},
     {"Generation", {{"name", "string"}, {"generation", "string"}}},
+    {"Published", {{"name", "string"}, {"generation", "string"}, {"replaced", "integer", false}}},
     {"PublishRequest",
-     RequestedSettings(false, {{"generation", "string"}, {"expect", "integer", false}})},
+     RequestedSettings(false, {{"generation", "string"}, {"expect", "integer", false}, {"force", "boolean", false}})},
 
     {"Cluster", {{"cluster", "string"}, {"id", "string"},
                  {"health", R"({"type":"string","enum":["healthy","degraded"]})"},
@@ -668,8 +670,9 @@ void WriteOperation(JsonWriter* json, const Operation& operation, const ApiRoute
   if (operation.path.starts_with(kCollectionPath)) {
     WriteProblemResponse(
         json, "4XX",
-        "A rejected request, such as collection_not_found (404), conflict, wrong_collection_type "
-        "or stale_generation (409), invalid_collection, invalid_generation or invalid_item (422)");
+        "A rejected request, such as collection_not_found (404), conflict, wrong_collection_type, "
+        "stale_generation or too_much_loss (409), invalid_collection, invalid_generation or "
+        "invalid_item (422)");
   }
   const auto failure = [&](std::string_view status, std::string_view description) {
     if (!operation.path.starts_with(kAlgoliaPath))

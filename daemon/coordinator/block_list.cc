@@ -242,14 +242,16 @@ Status BlockList::CopyFrom(const std::string& other_lead, Version version, const
   });
 }
 
-Result<uint64_t> BlockList::CountCopiesOf(const std::string& other_lead) {
-  uint64_t count = 0;
+Result<BlockList::StateCounts> BlockList::CountStatesOf(const std::string& other_lead) {
+  StateCounts counts;
   TRIFECTA_RETURN_IF_ERROR(VisitBlocksOf(other_lead, [&](Mutations blocks) {
     const Result<std::vector<Lookup>> states = coordinator_->States(KeysOf(blocks), options_);
-    if (states.ok()) count += std::ranges::count(*states, true, &Lookup::blocked);
-    return states.status();
+    if (!states.ok()) return states.status();
+    counts.blocked += std::ranges::count(*states, true, &Lookup::blocked);
+    counts.live += std::ranges::count_if(*states, &Lookup::live);
+    return Status::Ok();
   }));
-  return count;
+  return counts;
 }
 
 }  // namespace trifecta::daemon

@@ -58,8 +58,11 @@ class BlockList {
   // remember no weight and no value.
   Status CopyFrom(const std::string& other_lead, Version version, const WriteFlags& write,
                   bool with_contents = true);
-  // How many of those are blocked here already.
-  Result<uint64_t> CountCopiesOf(const std::string& other_lead);
+  // How many of those are blocked here already, and how many entries their copies would hide.
+  struct StateCounts {
+    uint64_t blocked = 0, live = 0;
+  };
+  Result<StateCounts> CountStatesOf(const std::string& other_lead);
 
  private:
   struct Earlier;

@@ -5,6 +5,7 @@
 #include <map>
 #include <utility>
 
+#include "daemon/coordinator/change_observer.h"
 #include "storage/base/limits.h"
 
 namespace trifecta::daemon {
@@ -67,7 +68,7 @@ void CatalogClient::Get(const std::string& name, std::optional<replication::Coll
     }
   }
   lock.Lock();
-  Enqueue(&reading_, {name, create, options.DeadlineMillis(), std::move(done)});
+  Enqueue(&reading_, {name, create, options.DeadlineMillis(), std::move(done), options.observer});
 }
 
 std::optional<LeasedRecord> CatalogClient::Held(const std::string& name, Millis until) const {
@@ -178,6 +179,7 @@ Result<std::vector<CatalogRecord>> CatalogClient::Fetch(const Queue* queue,
 
   std::vector<CatalogRecord> created = *read;
   std::vector<replication::NamedRecord> writes;
+  std::vector<const ChangeObserver*> observers;  // one per write
   for (const Waiter& waiter : batch) {
     CatalogRecord& record = created[places[waiter.name]];
     if (queue == &reading_ || !waiter.create || record.exists) continue;
@@ -185,8 +187,13 @@ Result<std::vector<CatalogRecord>> CatalogClient::Fetch(const Queue* queue,
     record.Create({*waiter.create}, runtime_->view()->ring->protocol, runtime_->WallMilliseconds(),
                   0);
     writes.push_back({waiter.name, record});
+    observers.push_back(waiter.observer);
   }
   if (!writes.empty()) *creation = runtime_->WriteRecords(writes, deadline);
+  for (size_t i = 0; i < writes.size(); ++i) {
+    if (observers[i] != nullptr)
+      observers[i]->OnChange(writes[i].name, {}, writes[i].record, creation->ok());
+  }
 
   std::vector<CatalogRecord> records;
   for (const Waiter& waiter : batch) {

@@ -65,6 +65,7 @@ class CatalogClient {
     std::optional<replication::CollectionType> create;
     replication::Millis deadline = 0;
     OnRecord done;  // empty for a renewal
+    const ChangeObserver* observer = nullptr;
   };
 
   struct Queue {

@@ -7,6 +7,7 @@
 #include <cassert>
 #include <utility>
 
+#include "daemon/coordinator/change_observer.h"
 #include "daemon/coordinator/collections.h"
 #include "storage/base/text.h"
 
@@ -31,6 +32,12 @@ Result<Lookup> Collections::Advance(const std::string& name, uint64_t step, Valu
   TRIFECTA_RETURN_IF_ERROR(coordinator_->WriteAndWait({&advance, 1}, options, &written));
   assert(written.size() == 1 && written[0].state.weight >= step);
   return std::move(written[0].state);
+}
+
+void Collections::Report(const std::string& name, const CatalogRecord& before,
+                         const CatalogRecord& after, const Status& written,
+                         const CallOptions& options) {
+  if (options.observer != nullptr) options.observer->OnChange(name, before, after, written.ok());
 }
 
 Result<CatalogRecord> Collections::Commit(const std::string& name, const CallOptions& options,
@@ -69,8 +76,9 @@ Result<CatalogRecord> Collections::Commit(const std::string& name, const CallOpt
       if (!last.ok()) return last.status();
       if (last->weight != step || last->value != change) continue;
     }
-    if (const Status stored = store(next, step); !stored.ok())
-      return is_ordered ? AfterPartStored(stored) : stored;
+    const Status stored = store(next, step);
+    Report(name, *record, next, stored, options);
+    if (!stored.ok()) return is_ordered ? AfterPartStored(stored) : stored;
     if (next.mapping().revision != record->mapping().revision ||
         next.generation != record->generation)
       ++mapping_changes_;

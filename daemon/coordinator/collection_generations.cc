@@ -178,10 +178,11 @@ Status Collections::CheckCount(const std::string& lead, const std::string& curre
   const Result<uint64_t> count = coordinator_->Count(lead, options);
   if (!count.ok()) return count.status().WithNothingDone();
   // An earlier attempt may have hidden some of the words by copying blocks.
-  const Result<uint64_t> hidden =
-      *count < expected ? BlockList(coordinator_, lead, options).CountCopiesOf(current_lead) : 0;
+  const auto hidden = *count < expected
+                          ? BlockList(coordinator_, lead, options).CountStatesOf(current_lead)
+                          : BlockList::StateCounts();
   if (!hidden.ok()) return hidden.status().WithNothingDone();
-  if (*count <= expected && *count + *hidden >= expected) return Status::Ok();
+  if (*count <= expected && *count + hidden->blocked >= expected) return Status::Ok();
   return {StatusCode::kConflict, StrCat("the generation's word count is ", *count, " instead of ",
                                         expected, "; nothing was published")};
 }

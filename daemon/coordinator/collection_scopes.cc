@@ -71,6 +71,7 @@ struct Collections::PendingSearch {
   OnFound done;
   // A result that arrived after its scope's safe time, and the generation that it is from.
   std::optional<std::pair<Generation, SearchResult>> unconfirmed{};
+  bool is_counted = false;
 };
 
 void Collections::Resolve(const CollectionRef& collection, Access access,
@@ -154,6 +155,7 @@ void Collections::ResolveSearch(const std::shared_ptr<PendingSearch>& search) {
   Resolve(search->collection, Access::kInspect, search->options,
           [this, search](Result<Scope> scope) {
             if (!scope.ok()) return search->done(scope.status(), {});
+            if (!std::exchange(search->is_counted, true)) counters_.CountSearch(scope->name);
             if (search->unconfirmed && search->unconfirmed->first == scope->generation) {
               return search->done(Status::Ok(), std::move(search->unconfirmed->second));
             }

@@ -95,6 +95,7 @@ Status Collections::PrepareLog(const std::string& name, const CatalogRecord& rec
   if (!target->Get(net::kQueryLogSetting).empty())
     return conflict(log, "has a query log itself; use a new name");
   if (target->is_log()) return Status::Ok();
+  const CatalogRecord before = *target;
   if (target->exists) {
     if (!target->has_items()) return conflict(log, "is of type words; use a new name");
     constexpr size_t kSampleItems = 100;
@@ -109,7 +110,9 @@ Status Collections::PrepareLog(const std::string& name, const CatalogRecord& rec
     target->settings = {CollectionType::kItems};
   }
   Set(&*target, Option::kIsLog, uint8_t{1});
-  return catalog_.Write({log, *target}, options);
+  Status written = catalog_.Write({log, *target}, options);
+  Report(log, before, *target, written, options);
+  return written;
 }
 
 Result<Collections::Creation> Collections::Create(const std::string& name,
@@ -388,7 +391,10 @@ Result<std::vector<replication::NamedRecord>> Collections::List(std::string_view
 Result<bool> Collections::Drop(const std::string& name, const CallOptions& options) {
   const Result<CatalogRecord> record = ReadRecord(name, options);
   if (!record.ok()) return record.status();
-  TRIFECTA_RETURN_IF_ERROR(catalog_.Write({name, Dropped(*record)}, options));
+  const CatalogRecord dropped = Dropped(*record);
+  const Status written = catalog_.Write({name, dropped}, options);
+  Report(name, *record, dropped, written, options);
+  if (!written.ok()) return written;
   DeleteRules(name, *record, options);
   return record->exists;
 }

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "daemon/coordinator/catalog_client.h"
+#include "daemon/coordinator/collection_counters.h"
 #include "daemon/coordinator/copy_progress.h"
 #include "daemon/coordinator/key_space.h"
 #include "daemon/coordinator/rule_store.h"
@@ -267,6 +268,10 @@ class Collections {
   uint64_t mapping_changes() const { return mapping_changes_; }
   // The number of catalog records in memory.
   size_t cached() const { return catalog_.cached(); }
+  // See CollectionCounters::Read.
+  std::vector<CollectionStats> LocalStats() {
+    return counters_.Read(runtime_->catch_up().store(), catalog_);
+  }
 
  private:
   struct PendingSearch;
@@ -296,6 +301,9 @@ class Collections {
                   const CollectionSettings& created, CatalogRecord* record) const;
   // The state of the decision after an attempt to store `value` as step `step`.
   Result<Lookup> Advance(const std::string& name, uint64_t step, Value value, CallOptions options);
+  // Tells the observer of `options` about an attempt to write `after`.
+  static void Report(const std::string& name, const CatalogRecord& before,
+                     const CatalogRecord& after, const Status& written, const CallOptions& options);
   // The record after a drop, without options.
   CatalogRecord Dropped(const CatalogRecord& record) const;
   // After a drop.
@@ -335,6 +343,7 @@ class Collections {
   CatalogClient catalog_;
   net::PerRuleList<RuleStore> rules_;
   std::atomic<uint64_t> mapping_changes_ = 0;
+  CollectionCounters counters_;
 };
 
 }  // namespace trifecta::daemon

@@ -29,6 +29,8 @@ using replication::MutationKind;
 using replication::MutationResult;
 using replication::Mutations;
 
+class ChangeObserver;
+
 // How a request is carried out. The API makes them in one place (CallOptionsOf in
 // daemon/api/parameters.h), so that a new field reaches every call.
 struct CallOptions {
@@ -48,6 +50,8 @@ struct CallOptions {
   bool is_bounded = false;             // it may be as stale as max_staleness allows
   replication::Millis learned_at = 0;  // but must be fresher than this; see Scope::ForRead
   bool is_search = false;              // set by Collections::Search
+  // Is told of changes to the catalog; may be null. Like `client`, it is not touched afterwards.
+  const ChangeObserver* observer = nullptr;
 
   // For a part of the request, such as a batch of a load, which may take `time` and no longer than
   // the whole. Without the trace: that belongs to one thread, and a part may run in another.

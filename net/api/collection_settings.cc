@@ -47,6 +47,18 @@ int WriteSorted(const JsonValue& value, JsonWriter& json) {
   return depth;
 }
 
+std::optional<double> NumberIn(const JsonValue& json) {
+  if (const auto* const whole = std::get_if<int64_t>(&json.value_))
+    return static_cast<double>(*whole);
+  const auto* const real = std::get_if<double>(&json.value_);
+  return real == nullptr ? std::nullopt : std::optional(*real);
+}
+
+std::optional<double> NumberOfText(std::string_view text) {
+  const Result<JsonValue> json = ParseJson(text);
+  return json.ok() ? NumberIn(*json) : std::nullopt;
+}
+
 // Nothing if `json` is not of that type.
 std::optional<std::string> SettingText(Setting::Type type, const JsonValue& json) {
   if (type == Setting::kString && std::holds_alternative<std::string>(json.value_)) {
@@ -58,6 +70,10 @@ std::optional<std::string> SettingText(Setting::Type type, const JsonValue& json
   if (const auto* const number = std::get_if<int64_t>(&json.value_);
       type == Setting::kInteger && number != nullptr && *number >= 0)
     return StrCat(*number);
+  if (const std::optional<double> number = NumberIn(json); number && type == Setting::kNumber) {
+    char room[32];
+    return std::string(room, std::to_chars(room, std::end(room), *number == 0 ? 0 : *number).ptr);
+  }
   if (type == Setting::kDuration) {
     if (const auto seconds = ParseHalfLife(json.string())) return HalfLifeText(*seconds);
   }
@@ -88,6 +104,22 @@ Status CheckKeyReach(std::string_view text) {
   const size_t reach = ParseDecimal<size_t>(text).value_or(0);
   if (reach >= 1 && reach <= kKeyReachMax) return Status::Ok();
   return InvalidArgument(StrCat("expected 1 to ", kKeyReachMax));
+}
+
+Status CheckMaxLoss(std::string_view text) {
+  const double share = NumberOfText(text).value_or(-1);
+  return share >= 0 && share <= 1 ? Status::Ok() : InvalidArgument("expected a share from 0 to 1");
+}
+
+Status CheckLoss(std::string_view name, std::string_view max_loss, uint64_t before,
+                 uint64_t after) {
+  // The quotient rounds as the setting did, so a loss of exactly that share passes.
+  if (after >= before || static_cast<double>(before - after) / static_cast<double>(before) <=
+                             NumberOfText(max_loss).value_or(1))
+    return Status::Ok();
+  return {StatusCode::kTooMuchLoss,
+          StrCat("collection '", name, "' would shrink from ", before, " to ", after,
+                 " entries, which is more than its max_loss of ", max_loss, " allows")};
 }
 
 std::string_view Setting::Choice(size_t index) const {
@@ -133,6 +165,7 @@ Result<std::string> Setting::Parse(const JsonValue& json) const {
 
 bool Setting::IsWellFormed(std::string_view text) const {
   if (!choices.empty()) return std::ranges::count(Choices(), text) > 0;
+  if (type == kNumber) return text.empty() || NumberOfText(text).has_value();
   if (type == kInteger)
     return text.empty() || text == StrCat(ParseDecimal<uint32_t>(text).value_or(1));
   return type == kObject && !text.empty() ? CheckJson(text).ok() : IsValidUtf8(text);
@@ -147,6 +180,7 @@ std::string Setting::Json(std::string_view text) const {
 std::string Setting::Expected() const {
   if (type == kBoolean) return "true or false";
   if (type == kInteger) return StrCat("a whole number such as ", example);
+  if (type == kNumber) return StrCat("a number such as ", example);
   if (type == kDuration) return R"(a duration from 1s to 3650d, such as "12h" or "7d")";
   if (!choices.empty()) return StrCat('"', StrJoin(Choices(), R"(" or ")"), '"');
   if (type == kString && check != nullptr) return StrCat("a string such as ", Json(example));
@@ -158,6 +192,7 @@ std::string Setting::Expected() const {
 std::string Setting::Schema() const {
   if (type == kBoolean) return R"({"type":"boolean"})";
   if (type == kInteger) return R"({"type":"integer"})";
+  if (type == kNumber) return R"({"type":"number"})";
   if (type == kObject) return R"({"type":"object","additionalProperties":true})";
   std::string schema = R"({"type":"string")";
   if (!choices.empty()) AppendJsonStrings(&schema.append(R"(,"enum":)"), Choices());

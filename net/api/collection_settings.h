@@ -8,6 +8,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <map>
 #include <string>
 #include <string_view>
@@ -29,7 +30,7 @@ using SettingValues = std::map<std::string, std::string, std::less<>>;
 inline constexpr int kSettingDepthMax = 8;  // of the objects and arrays in a value
 
 struct Setting {
-  enum Type { kString, kBoolean, kDuration, kObject, kInteger };
+  enum Type { kString, kBoolean, kDuration, kObject, kInteger, kNumber };
   enum Collections { kItems, kAll };
   static constexpr char kFixed = 0;
 
@@ -76,6 +77,7 @@ struct Setting {
 
 inline constexpr size_t kKeyReachMax = 1'000;
 Status CheckKeyReach(std::string_view text);
+Status CheckMaxLoss(std::string_view text);
 
 // DO NOT CHANGE letters or the order of choices, which are stored. Backups store the order of rows.
 inline constexpr Setting kSettings[] = {
@@ -112,6 +114,9 @@ inline constexpr Setting kSettings[] = {
      "--private-details BOOL", "with --type items: true if searches show no details", "true"},
     {"key_reach", 'e', Setting::kInteger, "", Setting::kAll, kDetailsProtocol, "--key-reach N",
      "the results of a search that a search key can get (default: 100)", "500", CheckKeyReach},
+    {"max_loss", 'x', Setting::kNumber, "", Setting::kAll, kReloadProtocol, "--max-loss SHARE",
+     "the share of the entries, from 0 to 1, that a replacement or a sync may remove", "0.2",
+     CheckMaxLoss},
 };
 
 // An unknown name does not compile.
@@ -135,10 +140,15 @@ inline constexpr const Setting& kIndexSetting = SettingNamed("algolia");
 inline constexpr const Setting& kWithheldSetting = SettingNamed("withheld");
 inline constexpr const Setting& kPrivateDetailsSetting = SettingNamed("private_details");
 inline constexpr const Setting& kKeyReachSetting = SettingNamed("key_reach");
+inline constexpr const Setting& kMaxLossSetting = SettingNamed("max_loss");
 
 inline bool HasItems(const SettingValues& values) { return kTypeSetting.In(values) == "items"; }
 // 0: weights do not decay.
 uint32_t HalfLifeSeconds(const SettingValues& values);
+
+// kTooMuchLoss if the collection `name` may not go from `before` to `after` entries. `max_loss` is
+// the text of that setting.
+Status CheckLoss(std::string_view name, std::string_view max_loss, uint64_t before, uint64_t after);
 
 // The settings among the members of a request. Fails with kInvalidCollection, for a new collection
 // also if one does not apply to its type, and otherwise if one cannot change. Null stands for what

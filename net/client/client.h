@@ -291,9 +291,12 @@ class Client {
   // An empty, hidden generation, which Publish makes the current one. With the `values` of that
   // call, it is temporary.
   Result<Scope> CreateGeneration(std::string_view name, const SettingValues* values = nullptr);
-  // `values` and `etag` are as for ChangeCollection.
-  Status Publish(const Scope& scope, const SettingValues& values, std::string_view etag,
-                 std::chrono::milliseconds patience, std::function<void()> on_retry = {});
+  // `values` and `etag` are as for ChangeCollection. `force` overrides the setting max_loss.
+  // Returns the former number of entries, if the node tells it.
+  Result<std::optional<uint64_t>> Publish(const Scope& scope, const SettingValues& values,
+                                          std::string_view etag, bool force,
+                                          std::chrono::milliseconds patience,
+                                          std::function<void()> on_retry = {});
   Status Abandon(const Scope& scope);
   // These three return the JSON as the node sent it. The last previews the stored records.
   Result<std::string> Indexing(std::string_view name);

@@ -144,16 +144,20 @@ Status Client::Abandon(const Scope& scope) {
   return Call(MakeCall("DELETE", path, {}), {}).status();
 }
 
-Status Client::Publish(const Scope& scope, const SettingValues& values, std::string_view etag,
-                       std::chrono::milliseconds patience, std::function<void()> on_retry) {
+Result<std::optional<uint64_t>> Client::Publish(const Scope& scope, const SettingValues& values,
+                                                std::string_view etag, bool force,
+                                                std::chrono::milliseconds patience,
+                                                std::function<void()> on_retry) {
   JsonWriter json;
   WriteSettings(values, json.BeginObject().Key("generation").String(scope.generation));
   const std::string body = json.EndObject().Take();
   HttpCall call =
       AsChange(MakeCall("POST", CollectionPath(scope.collection) + "/publish", {}), etag);
-  return Call(WithJson(std::move(call), body),
-              {.patience = patience, .on_retry = std::move(on_retry)})
-      .status();
+  if (force) AddParameter(&call, "force", "true");
+  const Result<HttpReply> reply = Call(WithJson(std::move(call), body),
+                                       {.patience = patience, .on_retry = std::move(on_retry)});
+  if (!reply.ok()) return reply.status();
+  return ParseDecimal<uint64_t>(JsonMember(reply->body, "replaced"));
 }
 
 Result<std::string> Client::Indexing(std::string_view name) {

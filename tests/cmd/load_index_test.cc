@@ -25,6 +25,18 @@ TEST_CASE("when a load of items returns, the index has no lag") {
   CHECK(client.Get("/api/v1/collections/other/indexing").status == 404);
 }
 
+TEST_CASE("when a replacement or a restore has published its items, the index has no lag") {
+  LiveNode node;
+  const auto lag = [&node] {
+    return test::RawClient(node.port()).Get("/api/v1/collections/shop/indexing").body;
+  };
+  node.Ok({"-C", "shop", "load", "--items", "--replace", "--no-wait", "--timeout", "30s"},
+          NumberedLamps(1'000));
+  CHECK(lag() == R"({"lag_ms":0})");
+  node.Ok({"restore", "--replace", "--timeout", "30s", "-"}, node.Ok({"backup", "-"}));
+  CHECK(lag() == R"({"lag_ms":0})");
+}
+
 TEST_CASE("a load asks for the lag of the index, unless it is not to wait") {
   LiveNode node;
   const auto has_been_asked = [&node] {

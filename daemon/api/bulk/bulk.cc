@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "daemon/admin/cluster_snapshot.h"
+#include "daemon/api/audit_log.h"
 #include "daemon/api/bulk/bulk_body.h"
 #include "daemon/api/bulk/bulk_reader.h"
 #include "daemon/api/bulk/bulk_writer.h"
@@ -36,7 +37,22 @@ struct BulkCall : WriteCall {
   CollectionRef collection;
   std::string_view fields{};  // in place of the collection's
   enum Sync : uint8_t { kNoSync, kGuardedSync, kForcedSync } sync = kNoSync;
+  bool accepts_loss = false;  // of any number of items, by a sync
 };
+
+Status ParseSync(const Request& request, BulkCall* call) {
+  const Result<size_t> sync = ChoiceParameter(request, "sync", {"false", "true", "force"});
+  const Result<size_t> force =
+      sync.ok() ? ChoiceParameter(request, "force", {"false", "true"}) : sync;
+  if (!force.ok()) return force.status();
+  call->sync = static_cast<BulkCall::Sync>(*sync);
+  call->accepts_loss = *force == 1;
+  if (call->sync == BulkCall::kNoSync)
+    return call->accepts_loss ? InvalidArgument("force requires sync") : Status::Ok();
+  return call->records && call->operation == WriteCall::kAdd
+             ? Status::Ok()
+             : InvalidArgument("sync requires records=true and op=add");
+}
 
 Result<BulkCall> ParseCall(const Request& request) {
   const Result<CollectionRef> collection = CollectionOf(request);
@@ -65,11 +81,7 @@ Result<BulkCall> ParseCall(const Request& request) {
   if (!call.fields.empty() &&
       !(call.records && collection->generation && call.operation == WriteCall::kAdd))
     return InvalidArgument("fields requires records=true, op=add and a generation");
-  const Result<size_t> sync = ChoiceParameter(request, "sync", {"false", "true", "force"});
-  if (!sync.ok()) return sync.status();
-  call.sync = static_cast<BulkCall::Sync>(*sync);
-  if (call.sync != BulkCall::kNoSync && !(call.records && call.operation == WriteCall::kAdd))
-    return InvalidArgument("sync requires records=true and op=add");
+  TRIFECTA_RETURN_IF_ERROR(ParseSync(request, &call));
   call.existing |= call.records && call.operation == WriteCall::kPatch;
   call.raw_weights = *raw == 1;
   // Whether a patch is valid shows only when it is applied.
@@ -101,8 +113,9 @@ Status BulkTimeout() {
 class Bulk {
  public:
   Bulk(const ApiContext& context, const Request& request, const BulkCall& call, BodyType type,
-       net::BodyReader* body)
+       net::BodyReader* body, const AuditLog& audit)
       : context_(context),
+        audit_(audit),
         call_(call),
         type_(type),
         lexicon_(context.members->lexicon()),
@@ -161,10 +174,10 @@ class Bulk {
     }
     if (more.ok()) AdviseOnCurl();
     if (more.ok() && failure_.ok()) failure_ = Finish();
-    if (more.ok() && failure_.ok() && unlisted_ && !stopped_) failure_ = DeleteUnlisted();
     (void)writer_.Wait();  // so that the totals are final
     TakeRejectedPatches();
     writer_.AddTotalsTo(context_.metrics);
+    LogDeletions(more.ok() && failure_.ok() && !stopped_);
     if (stopped_ && failure_.ok()) return Stopped();
     const bool adds_up = call_.operation == WriteCall::kIncrement;
     if (!more.ok() && TimedOut(more.status())) {
@@ -364,14 +377,58 @@ class Bulk {
     if (unlisted_) failure_ = unlisted_->List(reader_.word());
   }
 
-  // The item of a rejected line would seem to be unlisted, and so would most after a wrong file.
-  Status DeleteUnlisted() {
+  // The collection's setting, if it applies to this request. Otherwise empty.
+  std::string_view MaxLoss() const {
+    const bool applies = unlisted_ && !call_.accepts_loss &&
+                         writer_.scope().generation == writer_.scope().record.generation;
+    return applies ? writer_.scope().record.Get(net::kMaxLossSetting) : "";
+  }
+
+  // The item of a rejected line would seem to be unlisted.
+  bool MayDelete() const { return rejected_ == 0 || call_.sync == BulkCall::kForcedSync; }
+
+  Status CheckLoss(uint64_t before, uint64_t after) const {
+    const Status allowed = net::CheckLoss(call_.collection.name, MaxLoss(), before, after);
+    if (allowed.ok()) return Status::Ok();
+    return {allowed.code(), StrCat(allowed.message(),
+                                   submitted_ ? "; rows were stored, but no item was deleted"
+                                              : "; nothing was changed",
+                                   "; to accept the loss, add force=true")};
+  }
+
+  Status FinishSync() {
+    const uint64_t listed = unlisted_->EndList();
+    if (!submitted_ && !MaxLoss().empty() && MayDelete()) {
+      const Result<uint64_t> before = context_.coordinator->Count(
+          writer_.scope().lead, call_.options.ForPart(context_.request_timeout));
+      TRIFECTA_RETURN_IF_ERROR(before.ok() ? CheckLoss(*before, listed) : before.status());
+    }
+    submitted_ = true;
+    TRIFECTA_RETURN_IF_ERROR(StoreRest());
     TRIFECTA_RETURN_IF_ERROR(unlisted_->Count(writer_.scope()));
-    const uint64_t added = writer_.totals().words - writer_.totals().existed;
-    const bool is_suspect =
-        rejected_ > 0 || 2 * unlisted_->unlisted() + added > unlisted_->stored();
-    if (is_suspect && call_.sync != BulkCall::kForcedSync) return Status::Ok();
+    if (!MayDelete()) return Status::Ok();
+    const uint64_t stored = unlisted_->stored(), unlisted = unlisted_->unlisted();
+    const uint64_t added = std::min(stored, writer_.totals().words - writer_.totals().existed);
+    TRIFECTA_RETURN_IF_ERROR(CheckLoss(stored - added, stored - unlisted));
+    // After a wrong file, most items are unlisted.
+    if (2 * unlisted + added > stored && call_.sync != BulkCall::kForcedSync && !call_.accepts_loss)
+      return Status::Ok();
     return unlisted_->Delete(call_.collection, writer_.scope());
+  }
+
+  // The CLI runs its syncs and deletions by filter itself, and sends only the ids to delete.
+  void LogDeletions(bool is_complete) const {
+    constexpr uint64_t kManyDeletions = 100;
+    const BulkWriter::Totals& totals = writer_.totals();
+    const std::string_view end = is_complete ? "" : " (incomplete)";
+    if (unlisted_ && submitted_) {
+      audit_.Write(call_.collection.name,
+                   StrCat("synced: ", totals.words - totals.existed, " added, ", totals.existed,
+                          " existing, ", unlisted_->deleted(), " deleted", end));
+    } else if (totals.deleted >= kManyDeletions) {
+      audit_.Write(call_.collection.name,
+                   StrCat("had a bulk deletion: ", totals.deleted, " deleted", end));
+    }
   }
 
   Result<CheckedWrite> CheckLine() const {
@@ -404,6 +461,12 @@ class Bulk {
   // Hands over the batch, which settles the lines before `line`.
   Status SubmitBefore(uint64_t line) {
     lexicon_ = context_.members->lexicon();  // a body may come for hours
+    // A sync that max_loss refuses should change nothing, so its rows wait for the end of the body.
+    if (!submitted_ && !MaxLoss().empty() && held_bytes_ < kUploadBytesMax) {
+      const size_t bytes = writer_.Hold(line - 1);
+      held_bytes_ += bytes;
+      return failure_ = request_.Reserve(bytes);
+    }
     failure_ = CheckTakesWords(context_);
     submitted_ = true;
     if (failure_.ok()) failure_ = writer_.Submit(line - 1);
@@ -411,7 +474,9 @@ class Bulk {
     return failure_;
   }
 
-  Status Finish() {
+  Status Finish() { return unlisted_ && !stopped_ ? FinishSync() : StoreRest(); }
+
+  Status StoreRest() {
     TRIFECTA_RETURN_IF_ERROR(writer_.Submit(reader_.line()));
     return writer_.Wait();
   }
@@ -466,6 +531,7 @@ class Bulk {
   }
 
   const ApiContext& context_;
+  const AuditLog& audit_;
   const BulkCall call_;
   const BodyType type_;
   std::shared_ptr<const Lexicon> lexicon_;
@@ -488,6 +554,7 @@ class Bulk {
   bool is_new_ = false;     // the collection did not exist
   bool stopped_ = false;    // at a bad line, as asked
   bool submitted_ = false;  // a batch, whose increments the same request would count again
+  size_t held_bytes_ = 0;   // of the batches that have waited for the check of max_loss
   uint64_t rejected_ = 0;
   std::vector<RejectedLine> errors_;
   Status failure_;  // of storing
@@ -509,15 +576,17 @@ std::optional<Response> TypeProblem(const net::HttpHead& head) {
 }
 
 void RunBulk(const ApiContext& context, const Request& request, Response& response) {
-  const Result<BulkCall> call = ParseCall(request);
+  Result<BulkCall> call = ParseCall(request);
   if (Refuses(&response, CheckTakesWords(context), call.status())) return;
+  const AuditLog audit(context, request);
+  call->options.observer = &audit;
   const Result<BodyType> type = BodyTypeOf(request);
   const Result<BodyCoding> coding = BodyCodingOf(request);  // both are good: TypeProblem
   if (*coding == BodyCoding::kNone) {
-    response = Bulk(context, request, *call, *type, request.body).Run();
+    response = Bulk(context, request, *call, *type, request.body, audit).Run();
   } else {
     DecompressingReader plain(request.body, *coding);
-    response = Bulk(context, request, *call, *type, &plain).Run();
+    response = Bulk(context, request, *call, *type, &plain, audit).Run();
   }
 }
 
@@ -533,7 +602,7 @@ std::vector<ApiRoute> BulkRoutes() {
   bulk.problem_of = TypeProblem;
   ApiRoute named = InCollection(bulk, "/api/v1/collections/*/bulk");
   named.parameters.insert(named.parameters.end(),
-                          {"records", "sheet", "encoding", "fields", "sync"});
+                          {"records", "sheet", "encoding", "fields", "sync", "force"});
   return {bulk, named};
 }
 

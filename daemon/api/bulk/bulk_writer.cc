@@ -1,6 +1,7 @@
 #include "daemon/api/bulk/bulk_writer.h"
 
 #include <algorithm>
+#include <cassert>
 #include <memory>
 #include <utility>
 
@@ -102,7 +103,25 @@ Result<size_t> BulkWriter::Prepare() {
   return BlockList(coordinator_, scope_.lead, options).KeepBlocks(changes_items, &next_);
 }
 
+size_t BulkWriter::Hold(uint64_t last_line) {
+  assert(is_resolved_ && next_lines_.empty());
+  const size_t bytes = next_.bytes() + next_.size() * sizeof(Mutation);
+  held_.push_back({std::exchange(next_, {}), next_revision_, last_line});
+  return bytes;
+}
+
 Status BulkWriter::Submit(uint64_t last_line) {
+  if (held_.empty()) return SubmitNext(last_line);
+  Hold(last_line);
+  for (HeldBatch& held : std::exchange(held_, {})) {
+    next_ = std::move(held.batch);
+    next_revision_ = held.revision;
+    TRIFECTA_RETURN_IF_ERROR(SubmitNext(held.last_line));
+  }
+  return Status::Ok();
+}
+
+Status BulkWriter::SubmitNext(uint64_t last_line) {
   TRIFECTA_RETURN_IF_ERROR(failure_);
   const Result<size_t> skipped = Prepare();  // while the previous batch is being stored
   TRIFECTA_RETURN_IF_ERROR(Wait());

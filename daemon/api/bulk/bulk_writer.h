@@ -65,6 +65,9 @@ class BulkWriter {
   // Waits for the previous batch and returns its failure, if any. Otherwise starts to store the
   // next, which may be empty, and which settles every line up to `last_line`.
   Status Submit(uint64_t last_line);
+  // Like Submit, but the batch stays in memory, and is stored only by a later Submit. It must have
+  // no patches. Returns its size in bytes.
+  size_t Hold(uint64_t last_line);
   // Waits for the batch in progress. Returns the first failure, if there was one.
   Status Wait();
   // What was stored before the last Submit or Wait returned.
@@ -74,6 +77,13 @@ class BulkWriter {
   std::vector<RejectedLine> TakeRejected() { return std::exchange(rejected_, {}); }
 
  private:
+  struct HeldBatch {
+    MutationBatch batch;
+    uint64_t revision = 0, last_line = 0;
+  };
+
+  // Submit, apart from the held batches.
+  Status SubmitNext(uint64_t last_line);
   CallOptions QuorumOptions() const;
   // Creates the collection if necessary, and calls BlockList::KeepBlocks for `next_`.
   Result<size_t> Prepare();
@@ -92,6 +102,7 @@ class BulkWriter {
   const CallOptions options_;
   const std::chrono::milliseconds batch_time_;
   MutationBatch next_, storing_;
+  std::vector<HeldBatch> held_;
   std::vector<uint64_t> next_lines_, storing_lines_;  // of patches, which a leader may reject
   uint64_t next_revision_ = 0;           // of the fields when `next_` got its first line
   ProtocolNeed need_;                    // of all lines so far

@@ -6,9 +6,9 @@
 #include <utility>
 #include <vector>
 
-#include "daemon/admin/cluster_snapshot.h"
 #include "daemon/api/collection_request.h"
 #include "daemon/api/parameters.h"
+#include "daemon/api/publishing.h"
 #include "daemon/coordinator/block_list.h"
 #include "net/limits.h"
 #include "storage/json/json.h"
@@ -122,9 +122,7 @@ void ShowIndexing(const ApiContext& context, const net::Request& request, net::R
   const Result<Scope> scope = context.coordinator->collections().ResolveAndWait(
       *collection, Access::kInspect, CallOptionsOf(request, Consistency::kQuorum));
   if (Refuses(&response, scope.status())) return;
-  uint64_t lag_ms = 0;
-  for (const NodeSnapshot& node : SnapshotOf(context, request).nodes)
-    lag_ms = std::max(lag_ms, node.status ? node.status->index_lag_ms : 0);
+  const int64_t lag_ms = IndexLag(context, request.deadline).count();
   response.body = JsonWriter().BeginObject().Key("lag_ms").Number(lag_ms).EndObject().Take();
 }
 

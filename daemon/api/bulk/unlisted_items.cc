@@ -35,8 +35,13 @@ Status UnlistedItems::Visit(const Scope& scope, const auto& visit) const {
   return Status::Ok();
 }
 
-Status UnlistedItems::Count(const Scope& scope) {
+uint64_t UnlistedItems::EndList() {
   std::ranges::sort(listed_);
+  listed_.erase(std::unique(listed_.begin(), listed_.end()), listed_.end());
+  return listed_.size();
+}
+
+Status UnlistedItems::Count(const Scope& scope) {
   return Visit(scope, [this](std::string_view, bool is_unlisted) {
     ++stored_;
     unlisted_ += is_unlisted ? 1 : 0;

@@ -23,7 +23,9 @@ class UnlistedItems {
 
   // Notes an id of the body. Fails if the node has no memory for it.
   Status List(std::string_view id);
-  // Counts the unlisted items and all items, after the last call of List.
+  // Returns the number of distinct ids, after the last call of List.
+  uint64_t EndList();
+  // Counts the unlisted items and all items, after EndList.
   Status Count(const Scope& scope);
   // Deletes the unlisted items, after Count.
   Status Delete(const CollectionRef& collection, const Scope& scope);
@@ -40,7 +42,7 @@ class UnlistedItems {
   const net::Request& request_;
   const CallOptions options_;
   const uint64_t began_ms_;
-  std::vector<uint64_t> listed_;  // hashes; Count sorts them
+  std::vector<uint64_t> listed_;  // hashes; EndList sorts them
   uint64_t unlisted_ = 0, stored_ = 0, deleted_ = 0;
 };
 

@@ -257,6 +257,14 @@ TEST_CASE("a backup with numbers and a replica is the golden file, and needs for
   CheckGoldenBackup("backup-9-numbers", text + EndLine({1, "", 0, 2}, Crc32c(text), 9));
 }
 
+TEST_CASE("a backup with max_loss is the golden file, and needs format 10") {
+  const BackupCollection cities{"cities", {{"type", "words"}, {"max_loss", "0.25"}}};
+  BackupHead head = kSomeHead;
+  head.format = cities.format();
+  const std::string text = HeadLine(head) + CollectionLine(cities) + "Paris\t3\n";
+  CheckGoldenBackup("backup-10", text + EndLine({1, "", 0, 1}, Crc32c(text), 10));
+}
+
 TEST_CASE("a backup refuses an item that is invalid or not as it is written") {
   const auto read = [](const std::string& field) {
     return ReadPlainBackup(
@@ -342,10 +350,11 @@ TEST_CASE("a backup from which lines are missing, or that has others, is not who
 TEST_CASE("what is no backup, or one of a later format, is said to be that") {
   CHECK(ReadPlainBackup("trial\n").status.message() == "text: not a Trifecta backup");
   CHECK(ReadPlainBackup("").status.message() == "text: not a Trifecta backup");
-  CHECK(ReadPlainBackup("{\"trifecta_backup\":10}\n").status.message() ==
-        "text: the backup has format 10, but this version supports only formats 1 to 9; restore it "
-        "with a "
-        "newer trifecta");
+  CHECK(
+      ReadPlainBackup("{\"trifecta_backup\":11}\n").status.message() ==
+      "text: the backup has format 11, but this version supports only formats 1 to 10; restore it "
+      "with a "
+      "newer trifecta");
 }
 
 TEST_CASE("words that do not come in their order are not written") {

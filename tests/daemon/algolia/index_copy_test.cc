@@ -301,6 +301,28 @@ TEST_CASE_METHOD(MoveApi,
   CHECK_FALSE(IsSealed());
 }
 
+TEST_CASE_METHOD(MoveApi, "a move never publishes what the next reindex has begun to save") {
+  // A sealed source is copied under its seal, which is then lifted as after a pause of the node.
+  const bool was_sealed = GENERATE(false, true);
+  const Result<daemon::HeldSeal> seal =
+      was_sealed ? coordinator->collections().Seal("tmp", 0, "team-a", {}) : daemon::HeldSeal();
+  const int step = GENERATE(range(1, 7));
+  std::atomic<int> writes = 0;
+  store.BeforeWrite([&] {
+    if (++writes != step) return;
+    if (was_sealed) (void)coordinator->collections().Unseal(*seal, {});
+    Send("POST", "tmp/clear");
+    Send("PUT", "tmp/1", R"({"name":"next"})");
+  });
+  CAPTURE(was_sealed, step);
+  CHECK(Operate("move").status == 409);
+  store.BeforeWrite(nullptr);
+  CHECK(Hits("next") == 0);
+  CHECK((Hits("old") == 3 || Hits("new") == 40));
+  CHECK(Hits("next", "tmp") == 1);
+  CHECK_FALSE(IsSealed());
+}
+
 TEST_CASE_METHOD(MoveApi, "a move finishes if its client leaves after the seal") {
   FakeClient client;
   client_link = &client;

@@ -164,6 +164,7 @@ TEST_CASE("Alerts, dashboard and manual name metrics that there are") {
       ++found;
       const std::string name =
           std::regex_replace(at->str(), std::regex("_(bucket|sum|count)$"), "");
+      if (name == "trifecta_backup_time_seconds") continue;  // the CLI writes it
       INFO(file << " names " << at->str());
       CHECK(text.find("\n# TYPE " + name + " ") != std::string::npos);
     }
