@@ -55,6 +55,7 @@ void IndexCall::Serve(Handler handler) {
   const Result<CallOptions> given = CallOptionsOf(request);
   if (Refuses(&response_, given.status())) return;
   options = *given;
+  options.observer = &audit;
   if (request.path.starts_with("/1/indexes/") && request.segments.front() != "*") {
     Result<std::string> collection = net::CollectionOfIndex(request.segments.front());
     if (Refuses(&response_, collection.status())) return;

@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "daemon/api/audit_log.h"
 #include "daemon/api/routes.h"
 #include "storage/json/json.h"
 
@@ -34,7 +35,7 @@ inline Status NotAnIndexForKeys() {
 class IndexCall {
  public:
   IndexCall(const ApiContext& api, const net::Request& from, net::Response* response)
-      : context(api), request(from), response_(*response) {}
+      : context(api), request(from), audit(api, from), response_(*response) {}
 
   using Handler = Result<std::string> (*)(IndexCall& call);
   // Responds with the handler's body, or its failure.
@@ -42,6 +43,7 @@ class IndexCall {
 
   const ApiContext& context;
   const net::Request& request;
+  const AuditLog audit;
   Index index;  // that the path names, unless that is *
   CallOptions options;
   HeldSeal* seal = nullptr;    // CheckGoesOn renews it

@@ -141,6 +141,8 @@ Result<std::string> DeleteByFilter(IndexCall& call) {
                     context.request_timeout);
   const Status deleted = DeleteMatches(call, *scope, filter, &writer);
   writer.AddTotalsTo(context.metrics);
+  call.audit.Write(scope->name, StrCat("had a deletion by filter: ", writer.totals().deleted,
+                                       " deleted", deleted.ok() ? "" : " (incomplete)"));
   TRIFECTA_RETURN_IF_ERROR(deleted);
   return call.Task();
 }

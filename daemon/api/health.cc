@@ -84,6 +84,7 @@ void MetricsText(const ApiContext& context, const Request&, Response& response) 
   if (serves) node.searches = context.coordinator->search_counts();
   if (serves) node.cached_collections = context.coordinator->collections().cached();
   if (serves) {
+    node.collections = context.coordinator->collections().LocalStats();
     node.rederived_items = context.coordinator->rederived_items();
     const replication::ExpiryStats& expiry = context.coordinator->expiry_stats();
     node.expiry_swept = expiry.swept;
