@@ -375,6 +375,33 @@ test('a replacement with other columns keeps hidden ones hidden, and waits for c
   assert.deepEqual((await call('GET', 'shop-replace')).fields.hidden, ['cost']);
 });
 
+test('a replacement asks before it removes most items, and again if that exceeds max_loss', async () => {
+  await open(await create('shop-cut'));
+  await call('PATCH', 'shop-cut', { max_loss: 0.2 });
+  await offer(saved('cut.csv', 'sku,name,brand\nK1,Kettle,Lux\n'), 'replace');
+  await results('Kettle');
+  await click('#import-confirm');
+  await says('#import-status', /1 item in place of 3 would remove more than half/);
+  await click('#import-anyway');
+  await says('#import-status', /would shrink from 3 to 1 entries, .* nothing was published/);
+  assert.deepEqual(await textsOf('shop-cut'), ['Desk Lamp', 'Floor Lamp', 'Torch']);
+  await click('#import-anyway');
+  await says('#notice', /1 item in place of 3/);
+  assert.deepEqual(await textsOf('shop-cut'), ['Kettle']);
+});
+
+test('a sync asks before it exceeds max_loss', async () => {
+  await open(await create('shop-loss'));
+  await call('PATCH', 'shop-loss', { max_loss: 0.2 });
+  await offer(saved('loss.csv', 'sku,name,brand\nL1,Kettle,Lux\nL2,Toaster,Lux\n'), 'sync');
+  await click('#import-confirm');
+  await says('#import-status', /would shrink from 3 to 2 entries, .* nothing was changed/);
+  assert.deepEqual(await textsOf('shop-loss'), ['Desk Lamp', 'Floor Lamp', 'Torch']);
+  await click('#import-anyway');
+  await says('#notice', /1 item deleted/);
+  assert.deepEqual(await textsOf('shop-loss'), ['Kettle', 'Toaster']);
+});
+
 test('a file for a new collection does not overwrite one that was created after the preview', async () => {
   await open('', ADMIN);
   await offer(saved('shop-race.csv', 'sku,name\nL1,Kettle\nL2,Toaster\n'));

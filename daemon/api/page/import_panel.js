@@ -8,7 +8,7 @@ import { go, place } from './views.js';
 /** @import { Collection } from './api.js' */
 /** @import { Fields } from './fields.js' */
 /** @import { Preview, RoleChange } from './fields_editor.js' */
-/** @import { BulkSummary, UploadMode } from './upload.js' */
+/** @import { BulkSummary, Stored, UploadMode } from './upload.js' */
 
 const TYPING_PAUSE_MS = 300;
 const UPLOAD_ACTIONS = { create: 'Load into a new collection', add: 'Add the rows', sync: 'Sync with the file', 'forced sync': '', merge: 'Merge the rows' };
@@ -28,6 +28,12 @@ const countsOf = ({ added, existing, missing = 0, deleted = 0, rejected }, mode,
     : existing && `${several(existing, 'row')} replaced ${['create', 'replace'].includes(mode) ? 'an earlier row' : 'an item'} with the same id`,
   deleted && `${several(deleted, 'item')} deleted`,
   missing && `${several(missing, 'row')} had an unknown id`, rejected && `${several(rejected, 'row')} rejected`].filter(Boolean).join(', ');
+
+/**
+ * The refusal too_much_loss, without its advice for programs.
+ * @param {unknown} error
+ */
+const lossOf = error => new Error(Object(error).message.replace(/;[^;]*$/, ''));
 
 export class ImportPanel {
   /** @type {Upload | null} */
@@ -280,7 +286,7 @@ export class ImportPanel {
    * @param {Upload} upload
    * @param {UploadMode} mode
    */
-  async #store(upload, mode) {
+  async #store(upload, mode, acceptsLoss = false) {
     const { signal } = this.#sending = new AbortController();
     /** @param {number} sent */
     const showProgress = sent => {
@@ -291,22 +297,24 @@ export class ImportPanel {
     this.#showOutcome('');
     this.#showSending(true);
     try {
-      const summary = await upload.store(mode, this.#target, this.#editor.fields, showProgress, signal);
+      const summary = await upload.store(mode, this.#target, this.#editor.fields, showProgress, signal, acceptsLoss);
       const { added, existing, rejected, unlisted = 0, deleted = 0 } = summary, isEmpty = added + existing === 0;
       if (mode === 'sync' && unlisted && !deleted) {
         const cause = rejected ? `${several(rejected, 'row')} cannot be stored` : 'that is more than half of the items';
         this.#showOutcome(new Error(`the rows are stored, but the ${several(unlisted, 'item')} that the file lacks stayed, because ${cause}`), summary);
-        return this.#offer(`Sync again, and delete ${several(unlisted, 'item')}`, () => this.#store(upload, 'forced sync'));
+        return this.#offer(`Sync again, and delete ${several(unlisted, 'item')}`, () => this.#store(upload, 'forced sync', acceptsLoss));
       }
-      if (!summary.publish || !(rejected || isEmpty)) return await this.#finish(summary, mode);
-      this.#showOutcome(new Error(`the collection is unchanged, because ${isEmpty ? 'the file has no usable row' : several(rejected, 'row') + ' cannot be stored'}; correct the file, and choose it again`), summary);
+      const { count = 0 } = this.#target, causes = isEmpty ? ['the file has no usable row'] : [rejected && `${several(rejected, 'row')} cannot be stored`,
+        2 * added < count && `${several(added, 'item')} in place of ${number(count)} would remove more than half`].filter(Boolean);
+      if (!summary.publish || !causes.length) return await this.#finish(summary, mode);
+      this.#showOutcome(new Error(`the collection is unchanged, because ${causes.join(', and ')}; correct the file, and choose it again`), summary);
       if (isEmpty) return summary.abandon?.();
-      this.#unpublished = summary;
-      this.#offer('Replace anyway, without those rows', () => {
-        this.#unpublished = null;
-        this.#finish(summary, mode);
-      });
+      this.#offerToPublish(rejected ? 'Replace anyway, without those rows' : 'Replace anyway', summary, false);
     } catch (error) {
+      if (codeOf(error) === 'too_much_loss') {
+        this.#showOutcome(lossOf(error));
+        return this.#offer('Sync anyway', () => this.#store(upload, mode, true));
+      }
       const rest = mode === 'replace' || Object(error).isBeforeUpload ? 'the collection is unchanged' : 'rows that were sent may be stored; send the file again to complete them';
       const outcome = signal.aborted ? `Cancelled: ${rest}.` : new Error(`${failure('the upload failed', error).message}; ${rest}`);
       this.#showOutcome(outcome, Object(error));
@@ -317,17 +325,35 @@ export class ImportPanel {
   }
 
   /**
-   * @param {BulkSummary & { publish?: () => Promise<void>, abandon?: () => void }} summary
+   * @param {string} text
+   * @param {Stored} summary Of a replacement.
+   * @param {boolean} acceptsLoss
+   */
+  #offerToPublish(text, summary, acceptsLoss) {
+    this.#unpublished = summary;
+    this.#offer(text, () => {
+      this.#unpublished = null;
+      this.#finish(summary, 'replace', acceptsLoss);
+    });
+  }
+
+  /**
+   * @param {Stored} summary
    * @param {UploadMode} mode
    */
-  async #finish(summary, mode) {
-    const { name, count = 0 } = this.#target;
+  async #finish(summary, mode, acceptsLoss = false) {
+    const { name } = this.#target;
+    let { count = 0 } = this.#target;
     $('import-status').focus();
     $('import-stop').hidden = true;
     this.#showOutcome(summary.publish ? 'Switching to the new items\u2026' : '');
     try {
-      await summary.publish?.();
+      count = await summary.publish?.(acceptsLoss) ?? count;
     } catch (error) {
+      if (codeOf(error) === 'too_much_loss') {
+        this.#showOutcome(lossOf(error), summary);
+        return this.#offerToPublish('Replace despite max_loss', summary, true);
+      }
       summary.abandon?.();
       this.#preview(true, { keepsOutcome: true });
       return this.#showOutcome(new Error(`${failure('cannot switch to the new items', error).message}; ${name} has either all old items or all new ones, so replace them again`));

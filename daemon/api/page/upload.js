@@ -17,6 +17,7 @@ import { settingOf, spelledOut } from './fields.js';
  * @property {RejectedLine[]} errors
  * @property {string[]} [notes]
  */
+/** @typedef {BulkSummary & { publish?: (acceptsLoss: boolean) => Promise<number | undefined>, abandon?: () => void }} Stored `publish` resolves with the former count. */
 
 const WORKBOOK_BYTES_MAX = 32 << 20;  // kUploadBytesMax in upload_reader.h
 // The first preview guesses the roles. Later ones only show their effect.
@@ -110,19 +111,22 @@ export class Upload {
    * @param {Fields} fields
    * @param {(sent: number) => void} onProgress In bytes.
    * @param {AbortSignal} signal
-   * @returns {Promise<BulkSummary & { publish?: () => Promise<void>, abandon?: () => void }>}
+   * @param {boolean} acceptsLoss A sync may exceed the collection's max_loss.
+   * @returns {Promise<Stored>}
    */
-  async store(mode, collection, fields, onProgress, signal) {
+  async store(mode, collection, fields, onProgress, signal, acceptsLoss) {
     const path = pathOf(collection.name), setting = settingOf(fields, false);
     if (mode === 'create') await create(collection.name, setting);
     const unchanged = mode === 'create' ? {} : await checkFieldsUnchanged(collection);
     if (mode !== 'create' && mode !== 'replace' && !collection.fields) await change('PATCH', path, { fields: setting }, unchanged);
     const sync = mode === 'sync' ? 'true' : mode === 'forced sync' ? 'force' : '';
-    if (mode !== 'replace') return this.#fill(collection.name, { op: mode === 'merge' ? 'update' : '', sync }, onProgress, signal);
+    if (mode !== 'replace') return this.#fill(collection.name, { op: mode === 'merge' ? 'update' : '', sync, force: acceptsLoss ? 'true' : '' }, onProgress, signal);
     const { generation } = await change('POST', path + '/generations?temporary=true', { fields: setting });
     // If this fails, the next replacement frees the space.
     const abandon = () => void send(`${path}/generations/${generation}`, { method: 'DELETE', keepalive: true }).catch(() => {});
-    const publish = async () => void await change('POST', path + '/publish', { generation, fields: setting }, await checkFieldsUnchanged(collection));
+    /** @param {boolean} isForced */
+    const publish = async isForced =>
+      (await change('POST', `${path}/publish${isForced ? '?force=true' : ''}`, { generation, fields: setting }, await checkFieldsUnchanged(collection))).replaced;
     try {
       const summary = await this.#fill(collection.name, { generation, fields: JSON.stringify(setting) }, onProgress, signal);
       signal.throwIfAborted();
