@@ -180,6 +180,41 @@ groups:
             It is rebuilding its index, and no data is lost. journalctl -u trifectad shows the progress, or
             what it lacks, which is usually disk space.
 
+      - alert: TrifectaIndexBehind
+        expr: trifecta_index_lag_milliseconds > 60 * 1000
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The index of {{ $labels.instance }} is more than a minute behind its writes.
+          description: >-
+            Searches find the new items, but are much slower. Check the node's CPU and disk, or load with a
+            lower --parallel.
+
+      # Collections and backups.
+
+      # Each node counts the entries that it stores, so a node that is down must not count as a loss.
+      - alert: TrifectaCollectionHalved
+        expr: >-
+          sum by (job, collection) (trifecta_collection_entries)
+          <= (sum by (job, collection) (trifecta_collection_entries offset 1h unless on (job, instance) up == 0) >= 100) / 2
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: Collection {{ $labels.collection }} has lost half of its entries within an hour.
+          description: >-
+            'journalctl -u trifectad | grep collection' on each node shows who replaced or synced it. Load a
+            complete file or restore a backup, and set the collection's max_loss.
+
+      # 'trifecta backup --metrics-file' writes this metric for the textfile collector of the node exporter.
+      - alert: TrifectaBackupOld
+        expr: time() - trifecta_backup_time_seconds > 26 * 3600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The last complete backup on {{ $labels.instance }} is more than a day old.
+          description: >-
+            Run the backup's command by hand to see why it fails, and check that its schedule is still active.
+
       # Maintenance.
 
       - alert: TrifectaHintsRemain

@@ -276,3 +276,54 @@ tests:
         eval_time: 35m
         exp_samples:
           - {labels: '{alertname="TrifectaSearchesTooCostly",instance="db1:8000"}', value: 1}
+
+  - name: A collection that has halved is told; one whose nodes are down is not
+    interval: 10m
+    input_series:
+      - {series: 'trifecta_collection_entries{job="trifecta",instance="db1:8000",collection="shop"}', values: '5000x7 3x9'}
+      - {series: 'trifecta_collection_entries{job="trifecta",instance="db1:8000",collection="cities"}', values: '900x17'}
+      - {series: 'trifecta_collection_entries{job="trifecta",instance="db2:8000",collection="cities"}', values: '900x7'}
+      - {series: 'up{job="trifecta",instance="db2:8000"}', values: '1x7 0x9'}
+    alert_rule_test:
+      - {alertname: TrifectaCollectionHalved, eval_time: 73m}
+      - alertname: TrifectaCollectionHalved
+        eval_time: 83m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: trifecta, collection: shop}
+            exp_annotations:
+              summary: Collection shop has lost half of its entries within an hour.
+              description: >-
+                'journalctl -u trifectad | grep collection' on each node shows who replaced or synced it. Load a
+                complete file or restore a backup, and set the collection's max_loss.
+      - {alertname: TrifectaCollectionHalved, eval_time: 153m}
+
+  - name: An index that stays behind is told; the lag of a load is not
+    interval: 1m
+    input_series:
+      - {series: 'trifecta_index_lag_milliseconds{job="trifecta",instance="db1:8000"}', values: '0+60000x10'}
+      - {series: 'trifecta_index_lag_milliseconds{job="trifecta",instance="db2:8000"}', values: '30000x10'}
+    alert_rule_test:
+      - alertname: TrifectaIndexBehind
+        eval_time: 9m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: trifecta, instance: 'db1:8000'}
+            exp_annotations:
+              summary: The index of db1:8000 is more than a minute behind its writes.
+              description: >-
+                Searches find the new items, but are much slower. Check the node's CPU and disk, or load with a
+                lower --parallel.
+
+  - name: A nightly backup that was missed is told
+    interval: 1m
+    input_series:
+      - {series: 'trifecta_backup_time_seconds{job="node",instance="db1:9100"}', values: '0x1630'}
+    alert_rule_test:
+      - {alertname: TrifectaBackupOld, eval_time: 25h}
+      - alertname: TrifectaBackupOld
+        eval_time: 27h
+        exp_alerts:
+          - exp_labels: {severity: warning, job: node, instance: 'db1:9100'}
+            exp_annotations:
+              summary: The last complete backup on db1:9100 is more than a day old.
+              description: >-
+                Run the backup's command by hand to see why it fails, and check that its schedule is still active.
