@@ -38,6 +38,7 @@ CASES = [
          (("POST", "items", {"id": "z", "text": "a", "named_details": {"b": "c"}}),)),
     Case("synonym-ids", 5, 2, PLAIN,
          (("PUT", "synonyms", {"synonyms": [["sofa", "couch"]], "ids": ["s"]}),)),
+    Case("max-loss", 7, 2, {**PLAIN, "max_loss": 0.2}),
     Case("new", 5, 2, {"type": "items"}),
     Case("left-record", 5, 2, {**PLAIN, "records": True, "fields": {"id": "id", "text": "n"}},
          (RECORD, ("PATCH", "", {"records": False}))),
