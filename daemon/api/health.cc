@@ -7,6 +7,8 @@
 #include <vector>
 
 #include "daemon/admin/cluster_snapshot.h"
+#include "daemon/api/authorization.h"
+#include "daemon/api/credential.h"
 #include "daemon/api/metrics.h"
 #include "daemon/api/readiness.h"
 #include "daemon/api/routes.h"
@@ -67,10 +69,25 @@ void Ready(const ApiContext& context, const Request&, Response& response) {
   response = net::ProblemResponse(503, "unavailable", "not ready: " + detail, extra);
 }
 
-void MetricsText(const ApiContext& context, const Request&, Response& response) {
+// The name of a collection may be that of a customer, so it needs a token that may read the
+// collection. `grant` is that of the request's token, or null.
+std::vector<CollectionStats> ReadableCollections(const ApiContext& context,
+                                                 const net::Grant* grant) {
+  if (RequiresToken(context) && grant == nullptr) return {};
+  std::vector<CollectionStats> all = context.coordinator->collections().LocalStats();
+  std::erase_if(all, [grant](const CollectionStats& one) {
+    return grant != nullptr && grant->For(one.name) < net::Permission::kRead;
+  });
+  return all;
+}
+
+void MetricsText(const ApiContext& context, const Request& request, Response& response) {
   response.content_type = "text/plain; version=0.0.4; charset=utf-8";
   const auto began = std::chrono::steady_clock::now();
-  if (std::optional<std::string> last = context.metrics->page()->Last(began)) {
+  // Only the page for requests without a token is shared.
+  const net::GrantPtr grant =
+      RequiresToken(context) ? context.token->GrantOf(TokenOf(request)) : nullptr;
+  if (auto last = grant == nullptr ? context.metrics->page()->Last(began) : std::nullopt) {
     response.body = std::move(*last);
     return;
   }
@@ -84,7 +101,7 @@ void MetricsText(const ApiContext& context, const Request&, Response& response) 
   if (serves) node.searches = context.coordinator->search_counts();
   if (serves) node.cached_collections = context.coordinator->collections().cached();
   if (serves) {
-    node.collections = context.coordinator->collections().LocalStats();
+    node.collections = ReadableCollections(context, grant.get());
     node.rederived_items = context.coordinator->rederived_items();
     const replication::ExpiryStats& expiry = context.coordinator->expiry_stats();
     node.expiry_swept = expiry.swept;
@@ -110,7 +127,8 @@ void MetricsText(const ApiContext& context, const Request&, Response& response) 
   }
   response.body = context.metrics->Text(ReasonsAgainst(context).empty(), stats ? &*stats : nullptr,
                                         cluster ? &*cluster : nullptr, &node);
-  context.metrics->page()->Keep(response.body, std::chrono::steady_clock::now() - began);
+  if (grant == nullptr)
+    context.metrics->page()->Keep(response.body, std::chrono::steady_clock::now() - began);
 }
 
 void Version(const ApiContext& context, const Request&, Response& response) {

@@ -92,6 +92,8 @@ serviceMonitor:
   enabled: false
   interval: 15s
   labels: {}
+  # A Secret with the key `read-token`, such as the chart's own. Without one, no metric names a collection.
+  tokenSecret: ""
 
 # On OpenShift, which assigns the IDs, set runAsUser, runAsGroup and fsGroup to null.
 podSecurityContext:

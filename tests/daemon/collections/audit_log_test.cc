@@ -127,8 +127,25 @@ TEST_CASE_METHOD(AuditedApi,
   Admin("POST", "shop/publish", StrCat(R"({"generation":")", generation, R"("})"));
   Admin("DELETE", "queries");
   CHECK(Series("entries") == "\"shop\"} 1\n");
-  CHECK_THAT(Call("GET", "/metrics").body,
+  CHECK_THAT(Call("GET", "/metrics", {}, AsBearer("full")).body,
              Catch::Contains("\ntrifecta_collection_entries{collection=\"shop\"} 1\n"));
+}
+
+TEST_CASE_METHOD(AuditedApi,
+                 "metrics name only the collections that the request's token may read") {
+  Admin("POST", "tenant-7/words", R"({"word":"a"})");
+  const auto names = [this](const Headers& headers) {
+    const net::Response response = Call("GET", "/metrics", {}, headers);
+    REQUIRE(response.status == 200);
+    std::string found;
+    for (const char* name : {"shop", "tenant-7"})
+      found += response.body.find(name) == std::string::npos ? "" : StrCat(name, ' ');
+    return found;
+  };
+  CHECK(names(AsBearer("full")) == "shop tenant-7 ");
+  CHECK(names({}).empty());
+  CHECK(names(AsBearer("wrong")).empty());
+  CHECK(names(AsBearer("viewer")) == "shop ");
 }
 
 TEST_CASE_METHOD(AuditedApi, "at most 100 collections have metrics, and a drop frees a place") {

@@ -21,6 +21,10 @@ spec:
       path: /metrics
       scheme: {{ include "trifecta.scheme" . }}
       interval: {{ .Values.serviceMonitor.interval }}
+      {{- with .Values.serviceMonitor.tokenSecret }}
+      authorization:
+        credentials: {name: {{ quote . }}, key: read-token}
+      {{- end }}
       {{- with .Values.tls.existingSecret }}
       tlsConfig:
         serverName: {{ $name }}-0.{{ include "trifecta.domain" $ }}
