@@ -17,6 +17,8 @@ from new_features import COLLECTIONS, JSON
 FADE_TOLERANCE = 1e-5
 # From this protocol on, the cluster lifts the seal of an abandoned move by itself.
 LIFTING_PROTOCOL = 6
+# The objects that are a user's data, and so may not gain members.
+CLOSED_OBJECTS = ("numbers", "named_details")
 
 
 def parse_lines(text: str) -> list[Any]:
@@ -41,11 +43,15 @@ def require_match(actual: Any, recorded: Any, fade: float | None, where: str) ->
                 require(isinstance(actual[key], str), f"{where} has no cursor")
             else:
                 require_match(actual[key], value, fade, f"{where}.{key}")
+                if key in CLOSED_OBJECTS and isinstance(value, dict):
+                    require(actual[key].keys() == value.keys(), f"{where}.{key} gained a member")
     elif isinstance(recorded, list) and isinstance(actual, list):
         require(len(actual) == len(recorded),
                 f"{where} has {len(actual)} elements, not {len(recorded)}")
         for index, (found, value) in enumerate(zip(actual, recorded)):
             require_match(found, value, fade, f"{where}[{index}]")
+    elif isinstance(recorded, float) and type(actual) is int:  # a recording has 893 as 893.0
+        require(actual == recorded, f"{where} is {actual}, not {recorded}")
     else:
         require(json.dumps(actual) == json.dumps(recorded), f"{where} is {actual}, not {recorded}")
 
@@ -96,6 +102,7 @@ class Recording:
         self._restored = restored_at is not None
         self._state = json.loads(self._read("state.json"))
         self._taken_at: float = restored_at or self._state["taken_at"]
+        self._has_names = "bolts" in self._state["collections"]  # recorded from 0.6.0 on
 
     def check(self, node: Endpoint, programs: Programs) -> None:
         self._settle(node)
@@ -108,7 +115,7 @@ class Recording:
             name = ".".join(filter(None, (collection, kind, "ndjson")))
             entries, now = self._dump(node, programs, collection, kind)
             recorded = unexpired(parse_lines(self._read(name)), now)
-            if collection in rederived:
+            if collection in rederived and not self._has_names:
                 for entry, former in zip(entries, recorded):
                     remove_names(entry, former)
             require_match(entries, recorded, self._fade(node, collection),
@@ -117,10 +124,7 @@ class Recording:
                     f"{node.address}: {name}: an entry has gained a member")
 
         for exchange in parse_lines(self._read("responses.jsonl")):
-            # A backup holds only what is published.
-            unpublished = self._state["unpublished"]["generation"] in exchange["target"]
-            if not (self._restored and unpublished):
-                self._replay(node, exchange)
+            self._replay(node, exchange)
 
     def check_writes(self, node: Endpoint, programs: Programs) -> None:
         """The stored settings must act as they did. Changes the data, so `check` comes first."""
@@ -133,13 +137,13 @@ class Recording:
             else:
                 self._replay(node, exchange)
 
-        before, _ = self._dump(node, programs, "sheet")
-        output_of(node.command(programs, "-C", "sheet", "load", "--sync",
-                               str(self._directory / "sheet.csv")))
-        after, _ = self._dump(node, programs, "sheet")
-        for entry in before + after:
-            remove_names(entry, {})
-        require(after == before, "a sync of sheet.csv changed more than the names of its details")
+        for table in sorted(self._directory.glob("*.csv")):
+            before, _ = self._dump(node, programs, table.stem)
+            output_of(node.command(programs, "-C", table.stem, "load", "--sync", str(table)))
+            after, _ = self._dump(node, programs, table.stem)
+            for entry in [] if self._has_names else before + after:
+                remove_names(entry, {})
+            require(after == before, f"a sync of {table.name} changed its items")
 
         collection, log, query = map(self._state["query_log"].get, ("collection", "log", "query"))
 
@@ -194,8 +198,12 @@ class Recording:
 
     def _replay(self, node: Endpoint, exchange: Any) -> None:
         target = exchange["target"]
+        if self._restored and (exchange.get("unpublished") or "generation=" in target):
+            return  # a backup holds only what is published
         if "request" in exchange:
-            response = node.request("POST", target, json.dumps(exchange["request"]), JSON)
+            response = node.request(exchange.get("method", "POST"), target,
+                                    json.dumps(exchange["request"]),
+                                    {**JSON, **exchange.get("headers", {})})
         else:
             response = node.request("GET", target)
         if target.endswith("/derivation"):  # the nodes may begin to name the details at any time

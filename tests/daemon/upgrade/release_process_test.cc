@@ -29,8 +29,8 @@ using Nodes = std::vector<std::unique_ptr<DaemonProcess>>;
 constexpr std::array kDaemons = {"trifectad", "trifectad_1_later", "trifectad_2_later"};
 
 // Indexed by their protocol version.
-constexpr std::array kReleases = {"7ed675a",  "bcc00388", "8568f730",
-                                  "5264c647", "48b6db1e", "15d66d4f"};
+constexpr std::array kReleases = {"7ed675a",  "bcc00388", "8568f730", "5264c647",
+                                  "48b6db1e", "15d66d4f", "41a16bdd"};
 
 bool IsRecorded(const std::string& release) {
   return release != "7ed675a" && release != "bcc00388";
@@ -164,12 +164,16 @@ TEST_CASE("three nodes of each release up to 0.2.0, one stale, upgrade to this a
                 3);
 }
 
-TEST_CASE("three nodes of each release from 0.3.0, one stale, upgrade to this and later ones") {
-  ExpectUpgrade(GENERATE(from_range(kReleases.begin() + 3, kReleases.end())), "cluster3-hints", 3);
+TEST_CASE("three nodes of 0.3.0 and of 0.4.0, one stale, upgrade to this and later releases") {
+  ExpectUpgrade(GENERATE(kReleases[3], kReleases[4]), "cluster3-hints", 3);
+}
+
+TEST_CASE("three nodes of each release from 0.5.0, one stale, upgrade to this and later ones") {
+  ExpectUpgrade(GENERATE(from_range(kReleases.begin() + 5, kReleases.end())), "cluster3-hints", 3);
 }
 
 TEST_CASE("a stale search node of each release and its replica upgrade to this and later ones") {
-  ExpectUpgrade(GENERATE("48b6db1e", "15d66d4f"), "single-mirror", 2);
+  ExpectUpgrade(GENERATE("48b6db1e", "15d66d4f", "41a16bdd"), "single-mirror", 2);
 }
 
 TEST_CASE("two nodes of three of each release serve updates once they are ready") {
@@ -209,12 +213,21 @@ TEST_CASE("an interrupted derivation of 15d66d4f finishes on deltas that are rea
   CHECK_FALSE(Has(Get(node, "/metrics"), "\ntrifecta_delta_files 0\n"));
 }
 
+TEST_CASE("an interrupted derivation of 41a16bdd finishes on deltas that are read in place") {
+  const ReleaseFixture fixture("41a16bdd", "single-clean");
+  DaemonProcess node({.data_dir = fixture.directory(), .flags = {"--memory-limit", "128MiB"}});
+  // One may be merged after the derivation, and the others during the recorded writes.
+  CHECK_FALSE(Has(Get(node, "/metrics"), "\ntrifecta_delta_files 0\n"));
+  ExpectRecording(node, fixture.recording());
+}
+
 TEST_CASE("a search key of each release keeps its scope, and can click") {
   // The secret is the SHA-256 of the text that search-key.json names.
   const auto [release, secret] = GENERATE(table<std::string, std::string>(
       {{"5264c647", "a597e57d2bc42808b75aae181d706ff737dd15031c67902a80419131631b4f74"},
        {"48b6db1e", "3cdf3e895d6b0e3e3a572435508d7ba8e247fd46fa659699a4f80db64acc9a9e"},
-       {"15d66d4f", "827fbbbf675a4a1090ddcdb7f2899c26d23a87a22ca113495893d311eb499550"}}));
+       {"15d66d4f", "827fbbbf675a4a1090ddcdb7f2899c26d23a87a22ca113495893d311eb499550"},
+       {"41a16bdd", "3e897245b589a894253ef24e51ffb97c252e40e4562554b937aa52d01cbb3c68"}}));
   const ReleaseFixture fixture(release, "single-clean");
   const TempDir secrets;
   const std::string token(32, 't');
@@ -269,7 +282,8 @@ TEST_CASE("a replica of 7ed675a with a corrupt base file is rebuilt from the oth
 }
 
 TEST_CASE("a backup of each release restores to its exact contents") {
-  const std::string release = GENERATE("bcc00388", "8568f730", "5264c647", "48b6db1e", "15d66d4f");
+  const std::string release =
+      GENERATE("bcc00388", "8568f730", "5264c647", "48b6db1e", "15d66d4f", "41a16bdd");
   DaemonProcess node;
   const std::string golden =
       StrCat(TRIFECTA_SOURCE "/tests/golden/release-", release, "/single-clean");
