@@ -71,7 +71,7 @@ struct SearchPlan {
   };
 
   // Bits among the rules of relevance; the first unless it has the former ones. DO NOT CHANGE.
-  static constexpr uint8_t kPresentRules = 8, kCorrectsLess = 16;
+  static constexpr uint8_t kPresentRules = 8, kCorrectsLess = 16, kCloseSpellings = 32;
 
   std::string prefix{};
   std::variant<ByteRange, PrefixQuery, TermQuery> query{};

@@ -47,6 +47,26 @@ bool IsCode(std::string_view text, std::span<const QueryWord> terms) {
          text.find(' ', text.find_first_not_of(' ')) > text.find_last_not_of(' ');
 }
 
+// Unlike the letters of most part numbers, a word is long and has vowels.
+bool IsWord(const QueryWord& word) {
+  constexpr size_t kLettersMin = 5, kLettersPerVowel = 5;
+  static constexpr std::string_view kVowels = "aeiouy";
+  const auto is_vowel = [](char byte) { return kVowels.find(byte) != kVowels.npos; };
+  const size_t vowels = std::ranges::count_if(word.letters, is_vowel);
+  return !word.has_digits() && CountCharacters(word.letters) >= kLettersMin &&
+         (!IsAscii(word.letters) || kLettersPerVowel * vowels >= word.letters.size());
+}
+
+Pattern TyposOf(std::string_view letters, unsigned typos) {
+  return {letters,
+          nullptr,
+          Pattern::Extent::kWhole,
+          typos,
+          Pattern::Marks::kExact,
+          typos == 1 && CountCharacters(letters) >= 4 ? Pattern::FirstLetter::kFallible
+                                                      : Pattern::FirstLetter::kExact};
+}
+
 class ReadingLister {
  public:
   ReadingLister(std::string_view text, const RelevanceOptions* options)
@@ -105,10 +125,14 @@ class ReadingLister {
     return Add(kind, cost, {&word, 1}, ending);
   }
 
+  Reading::Ending TypedEnding() const {
+    const bool is_finished = end_ < terms_.size() || text_.ends_with(' ');
+    return EndsWithDigit(term()) && is_finished ? kWithNumber : kAnywhere;
+  }
+
   Reading& AddPrefix() {
     Reading& prefix = Add(kPrefix, 0);
-    if (EndsWithDigit(term()) && (end_ < terms_.size() || text_.ends_with(' ')))
-      prefix.ending = kWithNumber;
+    prefix.ending = TypedEnding();
     // Each longer term that begins with this one takes a word, and so does each earlier equal one.
     const size_t rivals = term().unspaced || first_ >= kRelatedTermsMax
                               ? 0
@@ -145,16 +169,26 @@ class ReadingLister {
       Add(kSign, kCostUnit, term().WithEnding(signs, ""), kWithWord);
     if (term().has_digits()) Add(kDigits, kMissingCost);
     // A word with typos must fit a token of the index.
-    if (term().has_digits() || list_.is_code || signs > 0 || term().unspaced ||
-        length + Pattern::kErrorsMax >= kTermLettersMax)
-      return;
-    const unsigned most = std::min(TyposWorthTrying(letters), options_.corrects_less ? 1U : 2U);
-    for (unsigned typos = 1; typos <= most; ++typos) {
-      Add(kTypo, typos * kCostUnit)
-          .typos.emplace(letters, nullptr, Pattern::Extent::kWhole, typos, Pattern::Marks::kExact,
-                         typos == 1 && length >= 4 ? Pattern::FirstLetter::kFallible
-                                                   : Pattern::FirstLetter::kExact);
-    }
+    if (signs > 0 || term().unspaced || length + Pattern::kErrorsMax >= kTermLettersMax) return;
+    if (term().has_digits() || list_.is_code) return AddTypoBesideDigits();
+    // Two typos in a shorter term are hardly ever close.
+    constexpr size_t kCloseLettersMin = 6;
+    const bool may_have_two =
+        !options_.corrects_less || (options_.keeps_close_spellings() && length >= kCloseLettersMin);
+    const unsigned most = std::min(TyposWorthTrying(letters), may_have_two ? 2U : 1U);
+    for (unsigned typos = 1; typos <= most; ++typos)
+      Add(kTypo, typos * kCostUnit).typos.emplace(TyposOf(letters, typos));
+  }
+
+  // A similar number means another part, but a word beside it may be mistyped like any other.
+  void AddTypoBesideDigits() {
+    if (!options_.keeps_close_spellings() || term().follows_point) return;
+    const std::vector<QueryWord> runs = term().has_digits() ? RunsOf(term()) : std::vector{term()};
+    const auto word = std::ranges::find_if(runs, IsWord);
+    if (word == runs.end()) return;
+    Reading& typo = Add(kTypo, kCostUnit, runs, TypedEnding());
+    typo.typos.emplace(TyposOf(word->letters, 1));
+    typo.mistyped = word - runs.begin();
   }
 
   void AddPartial() {

@@ -49,6 +49,18 @@ std::vector<QueryWord> WordsOf(std::string_view text, bool simplifies_han, bool 
   return words;
 }
 
+std::vector<QueryWord> RunsOf(const QueryWord& word) {
+  std::vector<QueryWord> runs;
+  for (const char byte : word.spelling) {
+    const bool is_separator = byte == '.' || byte == '/' || byte == '-';
+    const bool is_of_number = is_separator || IsAsciiDigit(byte);
+    if (runs.empty() || runs.back().has_digits() != is_of_number) runs.emplace_back();
+    if (is_of_number) runs.back().spelling += byte;
+    if (!is_separator) runs.back().letters += byte;
+  }
+  return runs;
+}
+
 std::vector<QueryWord> InflectionsOf(const QueryWord& word) {
   std::vector<QueryWord> others;
   for (const auto& [ending, other, characters_min] : kInflections) {

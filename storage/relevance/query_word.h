@@ -28,6 +28,9 @@ struct QueryWord {
 std::vector<QueryWord> WordsOf(std::string_view text, bool simplifies_han = false,
                                bool with_grouping = true);
 
+// The numbers of a word with digits, and the letters around them: "iphone", "15" and "pro".
+std::vector<QueryWord> RunsOf(const QueryWord& word);
+
 // By the rules of English: its singulars, and those plurals that do not begin with it.
 std::vector<QueryWord> InflectionsOf(const QueryWord& word);
 // The same with the plural that does.

@@ -40,6 +40,8 @@ struct Reading {
   // Without them, any other match serves at kLooseCost.
   bool may_be_loose = false;
   std::optional<Pattern> typos{};  // of kTypo, for whole words
+  // The one of its words that has those. The others are the rest of a term such as "iphoen15".
+  size_t mistyped = 0;
   // What an item needs: these letters but for the typos, and parts that begin with these bytes.
   LetterSet letters{}, initials{};
   size_t original = 0;  // the index of an earlier reading that looks for the same, or else its own
@@ -47,6 +49,7 @@ struct Reading {
   bool applies_to_prose = false;
   bool is_of_code = false;  // of kPartial: the term has digits, so most such matches are faint
   bool needs_all_triples = false;  // of kPartial: only its first gram may be missing
+  bool must_be_close = false;      // of kPartial: it is faint otherwise
 
   // Where the match of one of its words ends. Text without spaces shows no ends of words.
   Ending EndingOf(const QueryWord& word) const { return word.unspaced ? kAnywhere : ending; }

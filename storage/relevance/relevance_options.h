@@ -47,15 +47,20 @@ struct RelevanceOptions {
   // upgraded. They find only words and prefixes in the details, and correct a code like any other
   // query.
   bool has_former_rules = false;
-  // A term gets one typo at most. Unless it has digits or a script without spaces, it matches
-  // partially only where an item has all its triples of letters, as Laufschuhe has for "schuhe".
+  // A term gets two typos only from six letters. Unless it has digits or a script without spaces,
+  // it matches partially only if that is close. Beside other terms, it then needs all its triples
+  // of letters, which Laufschuhe has for "schuhe".
   bool corrects_less = false;
+  // Those of protocol 6, likewise. No code and no term with digits gets a typo. With
+  // `corrects_less`, no term gets two typos, and even a single term needs all its triples.
+  bool has_narrow_rules = false;
 
   Strictness strictness() const { return {strength_min, corrects_less}; }
   void set_strictness(const Strictness& strictness) {
     strength_min = strictness.strength_min;
     corrects_less = strictness.corrects_less;
   }
+  bool keeps_close_spellings() const { return !has_former_rules && !has_narrow_rules; }
   bool is_wide() const { return strength_min == Strength::kFaint; }
 };
 

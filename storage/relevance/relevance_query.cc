@@ -63,11 +63,15 @@ void RelevanceQuery::SetReadings(std::vector<Reading> readings) {
     if (reading.kind == Reading::kPartial) {
       const QueryWord& term = words_[reading.first];
       reading.is_of_code = !options_.has_former_rules && term.has_digits();
-      reading.needs_all_triples = options_.corrects_less && !term.has_digits() && !term.unspaced;
+      if (options_.corrects_less && !term.has_digits() && !term.unspaced) {
+        reading.must_be_close = options_.keeps_close_spellings() && terms_ == 1;
+        reading.needs_all_triples = !reading.must_be_close;
+      }
       continue;
     }
     reading.applies_to_prose = AppliesToProse(reading, WordsIn(reading));
-    for (const QueryWord& word : WordsIn(reading)) {
+    const std::span<const QueryWord> words = WordsIn(reading);
+    for (const QueryWord& word : reading.typos ? words.subspan(reading.mistyped, 1) : words) {
       if (word.letters == kAmpersand) continue;
       reading.letters.Add(word.letters);
       const bool may_begin_otherwise =

@@ -67,7 +67,7 @@ Strength LeastStrengthOfTypos(const QueryWord& term, size_t typos) {
 
 Strength LeastStrengthOfPieces(const QueryWord& term, const Reading& partial) {
   constexpr size_t kWeakLettersMin = 8;
-  if (partial.is_of_code) return Strength::kFaint;
+  if (partial.is_of_code || partial.must_be_close) return Strength::kFaint;
   if (term.unspaced) return Strength::kClose;
   return CountCharacters(term.letters) >= kWeakLettersMin ? Strength::kWeak : Strength::kFaint;
 }

@@ -276,10 +276,12 @@ unsigned TextMatch::FindPlaces(std::span<const TextPart> parts, const Reading& r
   for (size_t i = 0; i < parts.size(); ++i) {
     const TextPart& part = parts[i];
     if (!reading.initials.empty() && text_.letters()[part.begin] != words[0].letters[0]) continue;
-    if (reading.typos && !part_letters_[i].MayHave(reading.letters, reading.typo_count())) continue;
+    if (reading.typos && reading.mistyped == 0 &&
+        !part_letters_[i].MayHave(reading.letters, reading.typo_count()))
+      continue;
     if (!reading.AppliesTo(part.source)) continue;
     work_ += reading.kind == Reading::kSpelling ? 5 : 2;
-    const auto place = reading.typos ? MatchTypos(reading, words[0], text_, part, &work_)
+    const auto place = reading.typos ? MatchTypos(reading, words, text_, part, &work_)
                        : reading.kind == Reading::kSpelling
                            ? MatchSpelling(reading, words[0], text_, part)
                            : MatchWords(reading, words, text_, part);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <cassert>
 #include <cstdint>
 #include <utility>
 
@@ -21,6 +22,29 @@ void JudgeEnds(const QueryWord& word, const TextParts& text, const TextPart& fir
       word.follows_point == first.follows_point || place->reading->kind == Reading::kDigits;
   place->strict &= place->whole || ending == Reading::kAnywhere ||
                    (ending == Reading::kWithNumber && !IsAsciiDigit(text.letters()[place->end]));
+}
+
+std::optional<MatchPlace> MatchMistyped(const Reading& reading, const QueryWord& word,
+                                        const TextParts& text, const TextPart& part, size_t* work) {
+  if (part.unspaced) return std::nullopt;
+  const size_t typed_end = part.begin + word.letters.size();
+  std::string_view letters = text.Letters(part, part.chunk_end);
+  // Beside a number, no digit is a typo, and a word that a number follows is complete.
+  if (reading.words > 1) letters = letters.substr(0, letters.find_first_of("0123456789"));
+  const bool is_last = reading.mistyped + 1 == reading.words;
+  std::optional<MatchPlace> place;
+  Pattern::State state = reading.typos->Start();
+  size_t end = part.begin;
+  for (const char byte : letters) {
+    *work += 2;
+    if (!reading.typos->Step(static_cast<uint8_t>(byte), &state)) break;
+    ++end;
+    if (!reading.typos->MayEnd(state)) continue;
+    const bool whole = part.IsWholeUpTo(end);
+    if (!place || whole || !is_last || (!place->whole && end <= typed_end))
+      place = {&reading, &part, part.begin, end, whole};
+  }
+  return place;
 }
 
 // Overlapping occurrences of grams.
@@ -115,23 +139,24 @@ std::optional<MatchPlace> MatchSpelling(const Reading& reading, const QueryWord&
   return place;
 }
 
-std::optional<MatchPlace> MatchTypos(const Reading& reading, const QueryWord& word,
+std::optional<MatchPlace> MatchTypos(const Reading& reading, std::span<const QueryWord> words,
                                      const TextParts& text, const TextPart& part, size_t* work) {
-  if (part.unspaced) return std::nullopt;
-  const size_t typed_end = part.begin + word.letters.size();
-  std::optional<MatchPlace> place;
-  Pattern::State state = reading.typos->Start();
-  size_t end = part.begin;
-  for (const char byte : text.Letters(part, part.chunk_end)) {
-    *work += 2;
-    if (!reading.typos->Step(static_cast<uint8_t>(byte), &state)) break;
-    ++end;
-    if (!reading.typos->MayEnd(state)) continue;
-    const bool whole = part.IsWholeUpTo(end);
-    if (!place || whole || (!place->whole && end <= typed_end))
-      place = {&reading, &part, part.begin, end, whole};
+  assert(reading.mistyped < words.size());
+  const TextPart* first = &part;
+  for (size_t i = 0;; ++i) {
+    if (words.size() > 1 && first->follows_point) return std::nullopt;
+    std::optional<MatchPlace> run = i == reading.mistyped
+                                        ? MatchMistyped(reading, words[i], text, *first, work)
+                                        : MatchWords(reading, words.subspan(i, 1), text, *first);
+    if (!run) return run;
+    if (i + 1 == words.size()) {
+      run->part = &part;
+      run->begin = part.begin;
+      return run;
+    }
+    first = text.Next(*first, run->end);
+    if (first == nullptr || first->begin != run->end) return std::nullopt;
   }
-  return place;
 }
 
 unsigned MatchGrams(const Reading& reading, std::span<const QueryWord> grams, const TextParts& text,

@@ -43,7 +43,7 @@ std::optional<MatchPlace> MatchWords(const Reading& reading, std::span<const Que
 std::optional<MatchPlace> MatchSpelling(const Reading& reading, const QueryWord& word,
                                         const TextParts& text, const TextPart& part);
 // Prefers a whole word, and otherwise as many letters as were typed. Adds its steps to `work`.
-std::optional<MatchPlace> MatchTypos(const Reading& reading, const QueryWord& word,
+std::optional<MatchPlace> MatchTypos(const Reading& reading, std::span<const QueryWord> words,
                                      const TextParts& text, const TextPart& part, size_t* work);
 
 // Returns the PartialCost, and appends the longest pieces of the names that have the grams found.

@@ -135,6 +135,41 @@ TEST_CASE("In every script and spelling, no item has a better grade than its bou
   CHECK(compared >= (is_pasted ? titles.size() / 4 : titles.size()));
 }
 
+TEST_CASE("With words beside digits, no item has a better grade than its bound") {
+  test::Twister random(Catch::rngSeed());
+  const auto one_of = [&random](const std::vector<std::string>& texts) {
+    return texts[test::Below(&random, texts.size())];
+  };
+  const auto joined = [&](const std::vector<std::string>& words,
+                          const std::vector<std::string>& gaps) {
+    std::string text;
+    for (size_t part = test::Below(&random, 2), end = part + 2 + test::Below(&random, 3);
+         part < end; ++part)
+      StrAppend(
+          &text, text.empty() ? "" : one_of(gaps),
+          one_of(part % 2 == 0 ? words : std::vector<std::string>{"1", "15", "1.5", ".5", "5"}));
+    return text;
+  };
+  std::vector<std::string> rows(test::kSanitized ? 60 : 400);
+  for (std::string& row : rows) {
+    const auto text = [&] {
+      return joined({"iPhone", "phones", "i-phone", "pro", "téléphone"}, {"", " ", "-"});
+    };
+    row = text();
+    if (test::Below(&random, 3) == 0) row += '|' + text();
+  }
+  ScannedTexts texts(rows);
+  size_t compared = 0;
+  for (size_t i = 0; i < rows.size(); ++i) {
+    const std::string typed =
+        joined({"iphoen", "phone", "ihpone", "pro", "telefhone"}, {"", "", "", "-", " "}) +
+        one_of({"", " "});
+    compared += CheckBounds(&texts, rows, typed,
+                            {.match_all = true, .strength_min = static_cast<Strength>(i % 3)});
+  }
+  CHECK(compared >= rows.size());
+}
+
 TEST_CASE("With short details and prose, no item has a better grade than its bound") {
   test::Twister random(Catch::rngSeed());
   std::vector<std::string> rows(test::kSanitized ? 40 : 200);
@@ -491,7 +526,8 @@ TEST_CASE("Partial matches are found alike in all rows of a large part, and in a
     if (test::Below(&random, 200) == 0) title += " rare";
   }
   ScannedTexts texts(titles);
-  const RelevanceOptions options{.corrects_less = GENERATE(false, true)};
+  const RelevanceOptions options{.corrects_less = GENERATE(false, true),
+                                 .has_narrow_rules = GENERATE(false, true)};
   CHECK(CheckBounds(&texts, titles, "rare schuhe", options) > 0);
   CHECK(CheckBounds(&texts, titles, "handschuhe", options) > 0);
 }

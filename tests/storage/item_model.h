@@ -286,6 +286,7 @@ class ItemModel {
     options.strength_min = static_cast<Strength>(test::Below(&random_, 3));
     options.has_former_rules = test::Below(&random_, 5) == 0;
     options.corrects_less = test::Below(&random_, 3) == 0;
+    options.has_narrow_rules = test::Below(&random_, 4) == 0;
     return options;
   }
 

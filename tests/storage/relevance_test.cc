@@ -7,81 +7,16 @@
 #include "storage/query/ranker.h"
 #include "storage/query/synonyms.h"
 #include "tests/storage/item_model.h"
+#include "tests/storage/relevance_catalog.h"
 #include "tests/support/graded_item.h"
 
 namespace trifecta::storage {
 namespace {
 
-std::string Bracketed(std::span<const std::string_view> pieces) {
-  std::string shown;
-  for (size_t i = 0; i < pieces.size(); ++i)
-    shown += i % 2 == 1 ? StrCat("[", pieces[i], "]") : std::string(pieces[i]);
-  return shown;
-}
-
 std::string WithoutBrackets(std::string text) {
   std::erase_if(text, [](char byte) { return byte == '[' || byte == ']'; });
   return text;
 }
-
-class RelevanceCatalog {
- public:
-  struct Row {
-    std::string text;
-    uint64_t weight = 0;
-    std::vector<std::string> aliases{}, tags{};
-    std::string details{};
-    std::vector<Detail> named{};
-  };
-
-  RelevanceCatalog(std::initializer_list<Row> rows) {
-    test::EntryMap entries;
-    for (const Row& row : rows) {
-      const std::string id = StrCat(entries.size());
-      Item item{id, row.text, row.aliases, row.tags};
-      item.Set(kDetailsMember, {row.details});
-      if (!row.named.empty()) SetDetails(row.named, &item);
-      entries[ItemLead() + id] = ItemState(1, row.weight, item);
-    }
-    REQUIRE(test::WriteAll(&model_.store(), entries).ok());
-    REQUIRE(model_.store().Checkpoint().ok());
-  }
-
-  // The results, with their highlights in brackets and their missing terms after a minus.
-  std::string Find(std::string_view typed, size_t limit = 10) {
-    const auto query = *ItemQuery::Parse(typed, filters, options);
-    Page page;
-    const SearchPlan plan{ItemLead(), TermQuery{query, {typos}, tier_max}, {}, limit, true,
-                          deadline};
-    if (const Status status = model_.store().Search(plan, &page); !status.ok())
-      return std::string(StatusCodeName(status.code()));
-    ItemMatcher matcher(query.get(), typos);
-    std::string shown;
-    for (size_t i = 0; i < page.size(); ++i) {
-      shown += i > 0 ? "; " : "";
-      const ItemView item(TextOf(page.word(i)), page.state(i).value.bytes());
-      shown += Bracketed(matcher.Highlight(item, page.grading(i), page.marks(i)));
-      if (!item.field(kDetailNamesField).empty()) {
-        matcher.HighlightEachDetail(item, page.marks(i), [&](std::string_view name, auto pieces) {
-          StrAppend(&shown, " / ", name, "=", Bracketed(pieces));
-        });
-      } else if (const auto all = matcher.HighlightDetails(item, page.marks(i)); !all.empty()) {
-        StrAppend(&shown, " / ", Bracketed(all));
-      }
-      for (const std::string_view term : matcher.Missing(page.marks(i)))
-        StrAppend(&shown, " -", term);
-    }
-    return shown;
-  }
-
-  std::optional<RelevanceOptions> options = RelevanceOptions();
-  std::vector<Clause> filters;
-  unsigned typos = 2, tier_max = kQueryErrorsMax;
-  Deadline::Limits deadline;
-
- private:
-  ItemModel model_{1, 1, 1 << 20};
-};
 
 TEST_CASE("relevance finds and highlights other spellings and spacings") {
   const auto [typed, shown] = GENERATE(table<std::string, std::string>({
@@ -699,8 +634,7 @@ TEST_CASE("an item is a result if its strongest term is strong enough") {
   }
 }
 
-TEST_CASE(
-    "a query that is corrected less keeps one typo, the ends of compounds, and pieces of Han") {
+TEST_CASE("under protocol 6, a query that is corrected less keeps one typo, and few pieces") {
   const auto [typed, text, is_kept] = GENERATE(table<const char*, const char*, bool>({
       {"morelia", "Morella", true},
       {"morelia", "Moralla", false},
@@ -710,8 +644,48 @@ TEST_CASE(
   }));
   RelevanceCatalog catalog{{text}};
   CHECK_FALSE(catalog.Find(typed).empty());
+  catalog.options->corrects_less = catalog.options->has_narrow_rules = true;
+  CHECK(catalog.Find(typed).empty() != is_kept);
+}
+
+TEST_CASE("a query that is corrected less keeps its close corrections") {
+  const auto [typed, text, is_kept] = GENERATE(table<const char*, const char*, bool>({
+      {"mohammed", "Muhammad", true},
+      {"mohamed", "Muhamad", true},
+      {"mohammed ali", "Ali, Muhammad", true},
+      {"schuhe", "Laufschuhe", true},
+      {"handschuhe", "Schuhe zur Hand", true},
+      {"lederjacke", "Winterjacke", false},
+  }));
+  RelevanceCatalog catalog{{text}};
+  catalog.options->strength_min = Strength::kWeak;
+  CHECK_FALSE(catalog.Find(typed).empty());
   catalog.options->corrects_less = true;
   CHECK(catalog.Find(typed).empty() != is_kept);
+}
+
+TEST_CASE("a word beside digits may have a typo, but the digits may not") {
+  RelevanceCatalog catalog{
+      {"iPhone 15"},      {"iPhone 14"},   {"COVID-19"}, {"Windows11 Pro"},
+      {"Toyota 4Runner"}, {"Python 3.11"}, {"WDBGF-10"}, Book("Charger", "Galaxy 24")};
+  catalog.options->strength_min = Strength::kClose;
+  const auto [typed, found] = GENERATE(table<const char*, const char*>({
+      {"iphoen15", "[iPhone 15]"},
+      {"covdi-19", "[COVID]-[19]"},
+      {"covdi19", "[COVID-19]"},
+      {"windwos11pro", "[Windows11 Pro]"},
+      {"4runer", "Toyota [4Runner]"},
+      {"pyhton3.11", "[Python 3.11]"},
+      {"galxay24", "Charger / author=[Galaxy 24]"},
+      {"iphoen16", ""},
+      {"iphoen1 ", ""},
+      {"covdi-18", ""},
+      {"pyhton311", ""},
+      {"wdbgh-10", ""},
+  }));
+  CHECK(catalog.Find(typed) == found);
+  catalog.options->has_narrow_rules = true;
+  CHECK(catalog.Find(typed).empty());
 }
 
 TEST_CASE("with the normal tolerance, an item that lacks a term must be close") {
