@@ -181,6 +181,7 @@ std::optional<storage::RelevanceOptions> RelevanceOf(const SearchRequest& reques
   options.language = storage::LanguageOf(scope.language);
   options.set_strictness(StrictnessOf(request, scope, after));
   options.has_former_rules = scope.protocol < net::kDetailsProtocol;
+  options.has_narrow_rules = scope.protocol < net::kReloadProtocol;
   return options;
 }
 

@@ -51,10 +51,13 @@ storage::RelevanceOptions ReadRelevance(FieldReader* from, uint8_t flags, unsign
   constexpr unsigned kRulesMax = 2 * static_cast<unsigned>(storage::Strength::kClose) + 1;
   constexpr unsigned kPresentRules = storage::SearchPlan::kPresentRules;
   constexpr unsigned kCorrectsLess = storage::SearchPlan::kCorrectsLess;
-  uint64_t rules =
-      from->Number(kCorrectsLess + kPresentRules + kRulesMax, "unknown rules of relevance");
+  constexpr unsigned kCloseSpellings = storage::SearchPlan::kCloseSpellings;
+  uint64_t rules = from->Number(kCloseSpellings + kCorrectsLess + kPresentRules + kRulesMax,
+                                "unknown rules of relevance");
   options.has_former_rules = (rules & kPresentRules) == 0;
   options.corrects_less = (rules & kCorrectsLess) != 0;
+  options.has_narrow_rules = (rules & kCloseSpellings) == 0;
+  if (options.has_former_rules && !options.has_narrow_rules) from->Fail("conflicting rules");
   if ((rules %= kPresentRules) > kRulesMax) from->Fail("unknown strength");
   options.match_all = rules % 2 == 1;
   options.strength_min = static_cast<storage::Strength>(rules / 2);

@@ -12,7 +12,7 @@ namespace {
 
 // These may precede the fields of MergeSettings, in this order, from kMappingProtocol on.
 constexpr char kWholeTagsMark = 'w', kKeptRecordsMark = 'k', kRowMark = 'c', kRevisionMark = 'r';
-constexpr char kNamedDetailsMark = 'n';
+constexpr char kNamedDetailsMark = 'n', kSearchedAliasesMark = 'a';
 
 }  // namespace
 
@@ -30,6 +30,7 @@ Value MergeSettings::Encode() const {
   if (mapping.keeps_records) bytes.push_back(kKeptRecordsMark);
   if (is_row) bytes.push_back(kRowMark);
   if (mapping.names_details) bytes.push_back(kNamedDetailsMark);
+  if (mapping.search_gives_aliases) bytes.push_back(kSearchedAliasesMark);
   if (mapping.revision != 0) PutVarint(&bytes.append(1, kRevisionMark), mapping.revision);
   return Value(bytes.append(mapping.fields));
 }
@@ -44,6 +45,7 @@ MergeSettings MergeSettings::Decode(const Value& value) {
   settings.mapping.keeps_records = takes(kKeptRecordsMark);
   settings.is_row = takes(kRowMark);
   settings.mapping.names_details = takes(kNamedDetailsMark);
+  settings.mapping.search_gives_aliases = takes(kSearchedAliasesMark);
   if (takes(kRevisionMark)) settings.mapping.revision = from.Varint();
   settings.mapping.fields = from.rest();
   return settings;

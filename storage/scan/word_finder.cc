@@ -76,7 +76,11 @@ Form* WordFinder::AddForm(const Reading& reading, Form::Side side, std::vector<F
   for (const Piece& piece : wanted_) {
     const size_t first = spans_.size();
     spots_.clear();
-    Descend(MarkOf(side), piece);
+    if (piece.near != nullptr) {
+      spans_.insert(spans_.end(), piece.near->begun.begin(), piece.near->begun.end());
+    } else {
+      Descend(MarkOf(side), piece);
+    }
     if (side == Form::kNamesOrShort) Descend(kTermMark, piece);
     AppendWords(piece.ending, piece.text.back(), &spans_);
     if (EndPiece(first)) continue;
@@ -86,6 +90,8 @@ Form* WordFinder::AddForm(const Reading& reading, Form::Side side, std::vector<F
   }
   const size_t first = spans_.size();
   AppendWords(Reading::kWithWord, 0, &spans_);
+  if (const TokenTrie::NearWords* const near = wanted_.back().near)
+    spans_.insert(spans_.end(), near->whole.begin(), near->whole.end());
   EndPiece(first);
   return &forms->emplace_back(Form{&reading, static_cast<uint32_t>(first_piece),
                                    static_cast<uint32_t>(wanted_.size()), side});
@@ -200,10 +206,10 @@ void WordFinder::FindSpellings(const Reading& reading, bool is_loose, Form::Side
   }
 }
 
-void WordFinder::FindTypos(const Reading& reading, Form::Side side, std::vector<Form>* forms) {
+const TokenTrie::NearWords& WordFinder::NearWordsOf(const Reading& reading, Form::Side side) {
   constexpr size_t kEarlierBytesMin = 4;
   constexpr auto kKind = PartRows::Kind::kNear;
-  const std::string& letters = query_.WordsIn(reading)[0].letters;
+  const std::string& letters = query_.WordsIn(reading)[reading.mistyped].letters;
   // The letters come last, so that the key of an earlier keystroke begins this one.
   const auto rules = 4 * reading.typo_count() + (side == Form::kNames ? 0 : 2) +
                      (reading.typos->is_first_letter_fallible() ? 1 : 0);
@@ -220,7 +226,20 @@ void WordFinder::FindTypos(const Reading& reading, Form::Side side, std::vector<
     NormalizeSpans(&near.whole);
     known = &rows_.Keep(kKind, key, {.near = std::move(near)});
   }
-  const TokenTrie::NearWords& near = known->near;
+  return known->near;
+}
+
+void WordFinder::FindTypos(const Reading& reading, Form::Side side, std::vector<Form>* forms) {
+  const TokenTrie::NearWords& near = NearWordsOf(reading, side);
+  if (reading.words > 1) {
+    wanted_.clear();
+    for (const QueryWord& run : query_.WordsIn(reading))
+      wanted_.push_back({run.spelled(), Reading::kWithNumber});
+    wanted_.back().ending = reading.ending;
+    wanted_[reading.mistyped].near = &near;
+    AddForm(reading, side, forms);
+    return;
+  }
   const auto add = [&](Form::Side own, const std::vector<WordSpan>& words) {
     if (words.empty()) return;
     forms->push_back({&reading, static_cast<uint32_t>(pieces_.size()), 1, own, 1, true});

@@ -93,6 +93,7 @@ class WordFinder {
     std::string_view text;
     Reading::Ending ending;
     unsigned where = kAsSpelled;
+    const TokenTrie::NearWords* near = nullptr;  // if set, these are its words
   };
   class CloseWalk;
 
@@ -106,6 +107,8 @@ class WordFinder {
                      std::vector<Form>* forms);
   void FindTypos(const Reading& reading, Form::Side side, std::vector<Form>* forms);
   void FindWords(const Reading& reading, bool is_loose, Form::Side side, std::vector<Form>* forms);
+  // Returns the words on `side` that the mistyped word of `reading` may mean.
+  const TokenTrie::NearWords& NearWordsOf(const Reading& reading, Form::Side side);
   // Appends to `forms` the form with the pieces in `wanted_`, and returns it. Returns null if the
   // part lacks one of the pieces.
   Form* AddForm(const Reading& reading, Form::Side side, std::vector<Form>* forms);

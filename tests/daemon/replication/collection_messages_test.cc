@@ -115,6 +115,15 @@ TEST_CASE("From protocol 5 on, a forwarded update has a bounded lifetime") {
   CHECK(IsMalformed(UpdateRequest{{click}, false, false, 1, 2, 3, 300, 7, 20'001}));
 }
 
+TEST_CASE("The settings of a merge say whether search gives aliases") {
+  const Value bytes =
+      MergeSettings{0, {.fields = "{}", .revision = 5, .search_gives_aliases = true}}.Encode();
+  CHECK(bytes.bytes().substr(4) == "nar\x05{}");
+  CHECK(MergeSettings::Decode(bytes).mapping.search_gives_aliases);
+  CHECK_FALSE(
+      MergeSettings::Decode(MergeSettings{0, {"{}"}}.Encode()).mapping.search_gives_aliases);
+}
+
 TEST_CASE("A merge has the form of protocol 4, with its half-life and fields") {
   Mutation merge{MutationKind::kMerge,
                  "c",
@@ -226,6 +235,11 @@ TEST_CASE("The bytes of a search by relevance are fixed") {
   scan.plan.query = storage::TermQuery{*storage::ItemQuery::Parse("Yo", {}, options), {2}, 1};
   CheckGolden(
       scan,
+      "01 03 01 fd01 ac02 020173 00 0a 1e 00 00 02 02596f 02 ac02 00 29 3c 01 00 01 024869 01");
+  options.has_narrow_rules = true;
+  scan.plan.query = storage::TermQuery{*storage::ItemQuery::Parse("Yo", {}, options), {2}, 1};
+  CheckGolden(
+      scan,
       "01 03 01 fd01 ac02 020173 00 0a 1e 00 00 02 02596f 02 ac02 00 09 3c 01 00 01 024869 01");
   options.has_former_rules = true;
   scan.plan.query = storage::TermQuery{*storage::ItemQuery::Parse("Yo", {}, options), {2}, 1};
@@ -244,8 +258,8 @@ TEST_CASE("The bytes of a search for close results are fixed") {
 
 TEST_CASE("The bytes of a search that is corrected less are fixed") {
   ScanRequest scan = ItemScanRequest();
-  const storage::RelevanceOptions options{.strength_min = storage::Strength::kWeak,
-                                          .corrects_less = true};
+  const storage::RelevanceOptions options{
+      .strength_min = storage::Strength::kWeak, .corrects_less = true, .has_narrow_rules = true};
   scan.plan.query = storage::TermQuery{*storage::ItemQuery::Parse("Yo", {}, options), {2}, 1};
   CheckGolden(scan, "01 03 01 fd01 ac02 020173 00 0a 1e 00 00 02 02596f 02 ac02 00 1a 00 00 01");
 }

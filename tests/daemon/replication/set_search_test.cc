@@ -344,7 +344,7 @@ TEST_CASE("Clauses and counts have the bytes that the wire protocol describes") 
       "q",
       {Clause::AnyTag({"t"}), Clause::NoTag({"u"}), Clause::NoId({"i"}), Clause::Boost("v", 2),
        Clause::Near(center), Clause::Within(center, 300)},
-      storage::RelevanceOptions());
+      storage::RelevanceOptions{.has_narrow_rules = true});
   SearchRequest request{{{0, 1}}, {"", storage::TermQuery{*query}, {}, 3, true}, true};
   request.plan.count =
       std::make_shared<storage::CountRequest>(storage::CountRequest{{"n="}, 100, 5, "x", 8});
