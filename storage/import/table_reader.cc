@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <span>
 #include <utility>
 
 #include "storage/base/ascii.h"
@@ -13,6 +14,25 @@
 #include "storage/record/derive.h"
 
 namespace trifecta {
+namespace {
+
+// How many cells of a short row are in their own columns. A figure in a column of figures is, if
+// the columns that it could have come from have hardly any. So then are all cells before it.
+size_t CellsInPlace(std::span<const std::string_view> cells,
+                    std::span<const ColumnSample> columns) {
+  constexpr size_t kTextsPerFigure = 10;
+  const auto lacks_figures = [](const ColumnSample& one) {
+    return kTextsPerFigure * one.figures <= one.filled;
+  };
+  for (size_t count = cells.size(); count > 0; --count) {
+    if (IsFigure(cells[count - 1]) && columns[count - 1].has_figures() &&
+        std::ranges::all_of(columns.subspan(count, columns.size() - cells.size()), lacks_figures))
+      return count;
+  }
+  return 0;
+}
+
+}  // namespace
 
 TableReader::TableReader(ByteSource source, TablePlan plan)
     : plan_(std::move(plan)), csv_(std::move(source), plan_.shape.separator) {
@@ -216,11 +236,11 @@ Status TableReader::CheckShortItemRow() const {
   const auto is_shown = [&](size_t i) {
     return plan_.Reads(i) && !AnyCovers(fields.hidden, columns[i].name);
   };
-  for (size_t shown = 0; shown < cells; ++shown) {
+  for (size_t shown = CellsInPlace(row().cells, std::span(columns).first(width)); shown < cells;
+       ++shown) {
     const std::string_view cell = Cell(shown);
-    const bool is_odd =
-        IsFigure(cell) ? columns[shown].has_text() : !cell.empty() && columns[shown].has_figures();
-    if (!is_shown(shown) || (may_be_trimmed && !is_odd)) continue;
+    const bool is_odd = IsFigure(cell) ? columns[shown].has_text() : columns[shown].has_figures();
+    if (cell.empty() || !is_shown(shown) || (may_be_trimmed && !is_odd)) continue;
     for (size_t i = shown + 1; i <= shown + width - cells; ++i) {
       if (is_shown(i)) continue;
       return InvalidArgument(StrCat(has, ", so ", plan_.Label(shown), " may hold the private ",

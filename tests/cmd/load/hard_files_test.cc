@@ -96,6 +96,22 @@ TEST_CASE("a short row is rejected if a private cell may have shifted into a pub
           .status == 0);
 }
 
+TEST_CASE("a figure in a column of figures shows that a short row lacks only a later text") {
+  TableLoader loader;
+  const auto load = [&loader](const std::string& table) {
+    return loader.Load("", table, {"--items", "--value-field", "price"});
+  };
+  const std::string full = "sku,name,price,note\nA1,Drill,5,new\nS1,Saw,6,old\nH1,Hat,8,worn\n";
+  const auto trimmed = load(full + "L1,Lamp,7\nM1,Mug,9,new\n");
+  CHECK((trimmed.status == 0 && Mentions(trimmed.dump, "Lamp")));
+  CHECK(load(full + "L1,Lamp,late payer\nM1,Mug,9,new\n").Says("'price' may hold the private"));
+  CHECK(load("sku,name,secret,price,note\nA1,Drill,x,5,new\nS1,Saw,y,6,old\nL1,Lamp,z,7\nH1,Hat,w,"
+             "8,worn\nM1,Mug,v,9,new\n")
+            .status == 0);
+  CHECK(load("sku,name,price,cost\nA1,Drill,5,1\nS1,Saw,6,2\nL1,Lamp,7\nH1,Hat,8,3\nM1,Mug,9,4\n")
+            .Says("'price' may hold the private 'cost'"));
+}
+
 TEST_CASE("a table that ends within a row replaces nothing") {
   CatalogLoader loader;
   const std::string table = "id,name,brand\n1,Drill,Acme\n2,Saw,Lux\n3,Socks,Oak\n4,Hat,Elm\n";
