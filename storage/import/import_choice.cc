@@ -169,6 +169,7 @@ ImportOptions ImportOptions::Following(const RecordRules& stored, TableUse use, 
   given.keeps_records = stored.keeps_records;
   given.revision = stored.revision;
   given.names_details = stored.names_details;
+  given.search_gives_aliases = stored.search_gives_aliases;
   // No usual name adds to what the fields would derive again.
   if (stored.has_records()) options.history.stored->only_named.fill(true);
   if (stored.has_records() && stored.weight.empty())

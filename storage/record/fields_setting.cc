@@ -159,6 +159,12 @@ bool SearchesAllButHidden(std::string_view text) {
          std::ranges::count(ListInSetting(text, "search"), kEveryPath) > 0;
 }
 
+bool RederivesSearchedAliases(std::string_view text) {
+  return Rederives(text) && HasFilledMember(text, "value") &&
+         std::ranges::any_of(ListInSetting(text, "search"),
+                             [](const std::string& path) { return path != kEveryPath; });
+}
+
 std::vector<std::string> LiftedPaths(std::string_view stored, std::string_view next) {
   const auto private_paths = [](std::string_view text) {
     std::vector<std::string> paths = ListInSetting(text, "discard");
@@ -227,6 +233,10 @@ std::string NamingLastingLists(std::string text, std::string_view stored) {
 bool HasLastingLists(std::string_view text) {
   return std::ranges::any_of(kLastingLists,
                              [text](std::string_view name) { return HasFilledMember(text, name); });
+}
+
+bool ProtectsPaths(std::string_view text) {
+  return !LastingPathsBeyond(text, R"({"discard":"*"})").empty();
 }
 
 std::vector<std::string> LastingPathsBeyond(std::string_view text, std::string_view other) {

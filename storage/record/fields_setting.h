@@ -37,6 +37,8 @@ bool ConcealsParts(std::string_view text);
 bool DiscardsPaths(std::string_view text);
 // Whether it has `hidden` beside "search":"*".
 bool SearchesAllButHidden(std::string_view text);
+// Whether it has `rederive`, and `search` names a path that can become an alias.
+bool RederivesSearchedAliases(std::string_view text);
 // The paths that `stored` hides or discards, and `next` neither.
 std::vector<std::string> LiftedPaths(std::string_view stored, std::string_view next);
 // The fields that make the id.
@@ -48,6 +50,8 @@ bool HasMappingMembers(std::string_view text);
 
 // Whether it has `exact`, `hidden` or `discard`.
 bool HasLastingLists(std::string_view text);
+// Whether one of those lists more than "discard":"*", which only saves space.
+bool ProtectsPaths(std::string_view text);
 // The paths in those lists that `other` lacks, each like "hidden 'cost'".
 std::vector<std::string> LastingPathsBeyond(std::string_view text, std::string_view other);
 

@@ -16,6 +16,7 @@ struct Mapping {
   bool keeps_records = false;
   uint64_t revision = 0;
   bool names_details = true;
+  bool search_gives_aliases = false;
 
   // A thread parses nothing while it asks for the same mapping.
   std::shared_ptr<const RecordRules> Parse() const;

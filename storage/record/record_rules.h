@@ -39,6 +39,8 @@ struct RecordRules : Fields {
   bool keeps_records = false;  // see also discards_all()
   uint64_t revision = 0;       // that items get, see Origin
   bool names_details = true;   // false before kDetailsProtocol
+  // For a collection that ranks by weight, which searches no details; from kReloadProtocol on.
+  bool search_gives_aliases = false;
 
   // Whether a new item keeps its record.
   bool has_records() const { return keeps_records && (whole_record || !discards_all()); }

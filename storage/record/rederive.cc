@@ -430,9 +430,14 @@ void StampIfDerived(const RecordRules& fields, Item* item) {
   Rederive(fields, &derived);
   // Earlier releases derive details without names, which searches treat with more care.
   if (item->field(kDetailNamesField).empty()) derived.item.set_field(kDetailNamesField, "");
-  const std::string origin(item->field(kOriginField));
-  item->set_field(kOriginField, derived.item.field(kOriginField));
-  if (*item != derived.item || derived.weight != weight) item->set_field(kOriginField, origin);
+  Item stamped = *item;
+  stamped.set_field(kOriginField, derived.item.field(kOriginField));
+  // A client may not know that `search` gives aliases, which follow all others.
+  const std::vector<std::string>& aliases = derived.item.aliases;
+  if (Origin::Of(stamped).Has(Origin::kSearchedAliases) &&
+      std::ranges::mismatch(item->aliases, aliases).in1 == item->aliases.end())
+    stamped.aliases = aliases;
+  if (stamped == derived.item && derived.weight == weight) *item = std::move(stamped);
 }
 
 void RederiveWritten(const RecordRules& fields, Item* item, uint64_t* weight) {

@@ -14,12 +14,13 @@
 namespace trifecta {
 namespace {
 
-constexpr size_t kSearchedTextBytesMax = 1024;
+constexpr size_t kSearchedTextBytesMax = 1024, kSearchedAliasBytesMax = 64;
 constexpr int kSearchedDepthMax = 16;
 
 struct SearchedString {
   std::string path, text;
   bool is_number;
+  bool is_named = false;  // by a member of `search` other than "*"
 };
 
 void CollectStrings(std::string_view json, const std::string& path, const RecordRules& fields,
@@ -56,18 +57,25 @@ bool IsSearchedBy(std::string_view path, const SearchedString& one, const Record
            AnyCovers(fields.hidden, one.path));
 }
 
+bool IsShownString(const SearchedString& one, const RecordRules& fields) {
+  return fields.ValueShows(one.path) && !AnyCovers(fields.hidden, one.path);
+}
+
 // Null if the value shows none. For "*", the usual names come first.
 SearchedString* TextAmong(std::span<SearchedString> strings, bool is_every_path,
                           const RecordRules& fields) {
   for (const std::string_view usual : {"name", "title", "label", "*"}) {
     if (!is_every_path && usual != kEveryPath) continue;
     for (SearchedString& one : strings) {
-      if (PathCovers(usual, one.path) && fields.ValueShows(one.path) &&
-          !AnyCovers(fields.hidden, one.path))
-        return &one;
+      if (PathCovers(usual, one.path) && IsShownString(one, fields)) return &one;
     }
   }
   return nullptr;
+}
+
+bool AddsTo(const Item& item, const SearchedString& one) {
+  return !one.text.empty() && one.text != item.text &&
+         std::ranges::count(item.aliases, one.text) == 0;
 }
 
 // Leaves in `text` what the item has no room for.
@@ -76,6 +84,25 @@ void MoveToText(std::string* text, Item* item) {
   for (const std::string& alias : item->aliases) room -= std::min(room, alias.size());
   item->text = FirstBytesOf(*text, std::min(room, kSearchedTextBytesMax));
   *text = std::string(Trim(std::string_view(*text).substr(item->text.size())));
+}
+
+// Searches show all aliases, so only a string that the value shows anyway can be one.
+uint8_t AddSearchedAliases(std::span<const SearchedString> strings, const RecordRules& fields,
+                           Item* item) {
+  uint8_t flags = 0;
+  size_t bytes = item->text.size();
+  for (const std::string& alias : item->aliases) bytes += alias.size();
+  for (const SearchedString& one : strings) {
+    const size_t size = one.text.size();
+    if (item->aliases.size() >= kItemAliasesMax) break;
+    if (!one.is_named || size > kSearchedAliasBytesMax || bytes + size > kItemTextBytesMax ||
+        !AddsTo(*item, one) || !IsShownString(one, fields))
+      continue;
+    item->aliases.push_back(one.text);
+    bytes += size;
+    flags = Origin::kSearchedAliases;
+  }
+  return flags;
 }
 
 }  // namespace
@@ -92,6 +119,7 @@ uint8_t AddSearchedStrings(const std::vector<MemberText>& record, const RecordRu
     const auto first = std::exchange(
         end, std::stable_partition(
                  end, all.end(), [&](const auto& one) { return IsSearchedBy(path, one, fields); }));
+    for (SearchedString& one : std::span(first, end)) one.is_named = path != kEveryPath;
     SearchedString* const text =
         item->text.empty() ? TextAmong({first, end}, path == kEveryPath, fields) : nullptr;
     if (text == nullptr) continue;
@@ -99,14 +127,13 @@ uint8_t AddSearchedStrings(const std::vector<MemberText>& record, const RecordRu
     flags |= Origin::kSearchedText;
   }
   if (item->text.empty()) item->text = item->id;
-  for (SearchedString& one : std::span(all.begin(), end)) {
-    if (one.text.empty() || one.text == item->text ||
-        std::ranges::count(item->aliases, one.text) > 0)
-      continue;
-    const bool is_private = fields.OnlySearches(one.path);
-    details->push_back({std::move(one.path), std::move(one.text), is_private});
+  const std::span searched(all.begin(), end);
+  for (const SearchedString& one : searched) {
+    if (!AddsTo(*item, one)) continue;
+    details->push_back({one.path, one.text, fields.OnlySearches(one.path)});
     flags |= Origin::kSearchedDetails;
   }
+  if (fields.search_gives_aliases) flags |= AddSearchedAliases(searched, fields, item);
   return flags;
 }
 
