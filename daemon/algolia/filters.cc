@@ -290,6 +290,33 @@ void AddScoredTag(std::string_view filter, ScoredTags* tags) {
     tags->emplace(clause.kind == storage::Clause::kNoTag ? -1 : score, *clause.strings.begin());
 }
 
+Status RestrictsNothing() {
+  return InvalidArgument(
+      "it is empty or has an empty list, which would restrict nothing; omit it for a key that "
+      "finds all, and sign no key for a user who may find nothing");
+}
+
+Status ParseSignedFilter(std::string_view name, const std::string& text, Clauses* clauses) {
+  const bool is_list = name != "filters" && text.starts_with('[');
+  if (name != "filters" && !is_list && text.find(',') != std::string::npos) {
+    return InvalidArgument(
+        "the client has joined the list by commas, which loses its AND and OR; sign the parameter "
+        "filters instead, as in team:red AND kind:doc");
+  }
+  const Result<JsonValue> value = is_list ? ParseJson(text) : JsonValue{text};
+  if (!value.ok()) return value.status();
+  const size_t before = clauses->size();
+  TRIFECTA_RETURN_IF_ERROR(ParseFilter(name, *value, clauses));
+  for (const JsonValue& any : value->array()) {
+    if (std::ranges::any_of(any.array(), IsFilterList))
+      return InvalidArgument("a key takes two levels of lists; sign the parameter filters instead");
+  }
+  // Each element of a list gives one clause, unless it is empty. A list of tags may be that of a
+  // user's teams, but programs sign a list of comparisons whether or not they have any.
+  const size_t wanted = std::max<size_t>(name == "numericFilters" ? 0 : 1, value->array().size());
+  return clauses->size() - before >= wanted ? Status::Ok() : RestrictsNothing();
+}
+
 }  // namespace
 
 Status ParseFilterExpression(std::string_view text, Clauses* clauses) {
@@ -327,26 +354,14 @@ Status ParseFilter(std::string_view name, const JsonValue& value, Clauses* claus
   return ParseFilterExpression(value.string(), clauses);
 }
 
-Status ParseSignedFilter(std::string_view name, const std::string& text, Clauses* clauses) {
-  const bool is_list = name != "filters" && text.starts_with('[');
-  if (name != "filters" && !is_list && text.find(',') != std::string::npos) {
-    return InvalidArgument(
-        "the client has joined the list by commas, which loses its AND and OR; sign the parameter "
-        "filters instead, as in team:red AND kind:doc");
-  }
-  const Result<JsonValue> value = is_list ? ParseJson(text) : JsonValue{text};
-  if (!value.ok()) return value.status();
-  const size_t before = clauses->size();
-  TRIFECTA_RETURN_IF_ERROR(ParseFilter(name, *value, clauses));
-  for (const JsonValue& any : value->array()) {
-    if (std::ranges::any_of(any.array(), IsFilterList))
-      return InvalidArgument("a key takes two levels of lists; sign the parameter filters instead");
-  }
-  // Each element of a list gives one clause, unless it is empty.
-  if (clauses->size() - before >= std::max<size_t>(1, value->array().size())) return Status::Ok();
-  return InvalidArgument(
-      "it is empty or has an empty list, which would restrict nothing; omit it for a key that "
-      "finds all, and sign no key for a user who may find nothing");
+Result<Clauses> ParseSignedFilters(const net::QueryParameters& filters) {
+  Clauses clauses;
+  for (const auto& [name, text] : filters)
+    TRIFECTA_RETURN_IF_ERROR(
+        ParseSignedFilter(name, text, &clauses).WithContext("the key's " + name));
+  if (clauses.empty() && !filters.empty())
+    return RestrictsNothing().WithContext("the key's " + filters.begin()->first);
+  return clauses;
 }
 
 Status CheckTagsAreMapped(std::span<const storage::Clause> clauses, const Mapping& mapping) {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "daemon/coordinator/collections.h"
+#include "net/url.h"
 #include "storage/base/status.h"
 #include "storage/json/json.h"
 #include "storage/query/clause.h"
@@ -39,8 +40,8 @@ Status ParseFilterList(const JsonValue& list, FilterList kind, Clauses* clauses)
 
 // One of net::kFilterParameters.
 Status ParseFilter(std::string_view name, const JsonValue& value, Clauses* clauses);
-// The same in a secured key, where whatever might widen the key by mistake is an error.
-Status ParseSignedFilter(std::string_view name, const std::string& text, Clauses* clauses);
+// All those of a secured key, where whatever might widen the key by mistake is an error.
+Result<Clauses> ParseSignedFilters(const net::QueryParameters& filters);
 
 // Removes the comparisons from `clauses`, and returns them.
 Clauses TakeComparisons(Clauses* clauses);

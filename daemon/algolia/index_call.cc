@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "daemon/algolia/plan.h"
 #include "daemon/algolia/response.h"
 #include "daemon/algolia/write_request.h"
 #include "daemon/api/authorization.h"
@@ -31,13 +32,8 @@ net::SettingValues SettingsOfNewIndex(const Index& index, net::ProtocolVersion p
   return values;
 }
 
-Status CheckSpellingIn(const CatalogRecord& record, const Index& index) {
-  return net::CheckIndexSpelling(index.name,
-                                 net::IndexSetting::Of(record.Get(net::kIndexSetting))->name);
-}
-
 Status CheckTakesRecords(const Index& index, const CatalogRecord& record) {
-  TRIFECTA_RETURN_IF_ERROR(CheckSpellingIn(record, index));
+  TRIFECTA_RETURN_IF_ERROR(CheckSpellingIn(record, index.name));
   const auto fields = record.mapping().Parse();
   if (fields->whole_record && fields->id_parts.empty() &&
       EqualsIgnoringCase(fields->id, kRecordIdName))
@@ -133,7 +129,7 @@ Result<std::optional<Scope>> IndexCall::Find(const Index& which) const {
 Result<std::optional<Scope>> IndexCall::FindForChange(const Index& which) const {
   TRIFECTA_RETURN_IF_ERROR(CheckTakesWords(context));
   Result<std::optional<Scope>> scope = Find(which);
-  if (scope.ok() && *scope) TRIFECTA_RETURN_IF_ERROR(CheckSpellingIn((*scope)->record, which));
+  if (scope.ok() && *scope) TRIFECTA_RETURN_IF_ERROR(CheckSpellingIn((*scope)->record, which.name));
   return scope;
 }
 

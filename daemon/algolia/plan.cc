@@ -11,6 +11,7 @@
 #include "daemon/algolia/hit_writer.h"
 #include "daemon/api/authorization.h"
 #include "net/api/algolia_name.h"
+#include "storage/base/ascii.h"
 #include "storage/base/origin.h"
 #include "storage/base/text.h"
 #include "storage/json/json_source.h"
@@ -110,7 +111,7 @@ Result<storage::SearchPlan> CompileWithHiddenWords(Query* query, const Scope& sc
 
 Status ObeySettings(const Scope& scope, Query* query) {
   const auto index = net::IndexSetting::Of(scope.record.Get(net::kIndexSetting));
-  if (!net::CheckIndexSpelling(query->signed_index, index->name).ok()) {
+  if (!CheckSpellingIn(scope.record, query->signed_index).ok()) {
     return {StatusCode::kPermissionDenied,
             "the key's restrictIndices differs in case from the name that created this index; sign "
             "it with that name"};
@@ -149,6 +150,13 @@ Status ObeySettings(const Scope& scope, Query* query) {
 }
 
 }  // namespace
+
+Status CheckSpellingIn(const CatalogRecord& record, std::string_view index) {
+  const Status spelled =
+      net::CheckIndexSpelling(index, net::IndexSetting::Of(record.Get(net::kIndexSetting))->name);
+  return !spelled.ok() && index == LowerCase(index) && record.TakesLowerCaseName() ? Status::Ok()
+                                                                                   : spelled;
+}
 
 bool IsNativeIndex(const CatalogRecord& record) {
   return !record.Get(net::kIndexSetting).empty() &&

@@ -13,6 +13,9 @@ Result<std::vector<storage::Clause>> FiltersOf(const Query& query, const Scope& 
 // result is not veiled yet.
 Status CheckIsSorted(const SearchResult& result);
 
+// net::CheckIndexSpelling for the collection with this record.
+Status CheckSpellingIn(const CatalogRecord& record, std::string_view index);
+
 // Whether Algolia's routes have made the collection, and its records alone are its items. Its hits
 // then have no other members, and a record is refused if its item would lack a part.
 bool IsNativeIndex(const CatalogRecord& record);

@@ -288,12 +288,10 @@ Status AddKeyFilters(const net::Grant& grant, Query* query) {
   query->search.key_doubt = grant.doubt;
   query->signed_index = SignedIndexOf(grant, query->collection, query->index);
   if (grant.filters.empty()) return Status::Ok();
-  Clauses parsed;
-  for (const auto& [name, text] : grant.filters)
-    TRIFECTA_RETURN_IF_ERROR(
-        ParseSignedFilter(name, text, &parsed).WithContext("the key's " + name));
-  query->signed_comparisons = TakeComparisons(&parsed);
-  Result<std::vector<storage::Clause>> clauses = SimplifyClauses(std::move(parsed));
+  Result<Clauses> parsed = ParseSignedFilters(grant.filters);
+  if (!parsed.ok()) return parsed.status();
+  query->signed_comparisons = TakeComparisons(&*parsed);
+  Result<std::vector<storage::Clause>> clauses = SimplifyClauses(std::move(*parsed));
   if (!clauses.ok()) return clauses.status().WithContext("the key");
   query->signed_tags = std::move(*clauses);
   query->search.clauses.insert(query->search.clauses.end(), query->signed_tags.begin(),

@@ -7,7 +7,9 @@
 #include "daemon/algolia/handlers.h"
 #include "daemon/algolia/replicas.h"
 #include "daemon/algolia/request.h"
+#include "daemon/api/authorization.h"
 #include "net/api/lasting_lists.h"
+#include "storage/base/ascii.h"
 #include "storage/base/text.h"
 #include "storage/json/json_source.h"
 
@@ -37,6 +39,7 @@ Result<net::SettingValues> ChangesOf(const IndexCall& call, const CatalogRecord&
   const net::IndexSetting stored = IndexSettingOf(record);
   net::IndexSetting after{
       stored.name.empty() ? index.name : stored.name, std::move(settings), {}, stored.primary};
+  after.takes_lower_case = stored.takes_lower_case;
   if (after.HasSorts()) {
     TRIFECTA_RETURN_IF_ERROR(
         call.collections().CheckProtocol(net::kNumbersProtocol, "replicas and sorted indexes"));
@@ -58,6 +61,11 @@ Result<net::SettingValues> ChangesOf(const IndexCall& call, const CatalogRecord&
     const Result<std::string> own = net::kIndexSetting.Parse(after.Json());
     if (!own.ok()) return own.status();
     if (*own != record.Get(net::kIndexSetting)) changes.emplace(net::kIndexSetting.name, *own);
+    // A collection that becomes an index now must not pass for one of release 0.5.0.
+    if (stored.name.empty() && index.name != LowerCase(index.name) &&
+        record.Get(net::kKeyReachSetting).empty() &&
+        call.collections().protocol() >= net::kKeyReachSetting.protocol)
+      changes.emplace(net::kKeyReachSetting.name, StrCat(kKeyResultsMax));
   }
   const std::string_view former = record.Get(net::kFieldsSetting);
   if (WithMember(*text, "rederive", "") != WithMember(former, "rederive", ""))
@@ -75,8 +83,9 @@ Result<net::SettingValues> WithKeyReach(const IndexCall& call, const JsonValue& 
       call.collections().protocol() < net::kKeyReachSetting.protocol)
     return changes;
   const int64_t most = net::kKeyReachMax;
-  changes->emplace(net::kKeyReachSetting.name,
-                   StrCat(number == nullptr ? most : std::clamp<int64_t>(*number, 1, most)));
+  changes->insert_or_assign(
+      std::string(net::kKeyReachSetting.name),
+      StrCat(number == nullptr ? most : std::clamp<int64_t>(*number, 1, most)));
   return changes;
 }
 

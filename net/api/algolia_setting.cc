@@ -150,7 +150,7 @@ std::shared_ptr<const IndexSetting> IndexSetting::Of(std::string_view text) {
     last = std::make_shared<const IndexSetting>(
         json.ok() ? IndexSetting{std::string((*json)["name"].string()), (*json)["settings"],
                                  (*json)["own"].object(), std::string((*json)["primary"].string()),
-                                 NamesInSetting((*json)["sorted"])}
+                                 NamesInSetting((*json)["sorted"]), (*json)["lower_case"].boolean()}
                   : IndexSetting());
   }
   return last;
@@ -161,6 +161,7 @@ JsonValue IndexSetting::Json() const {
   if (!settings.is_null()) members.emplace("settings", settings);
   if (!own.empty()) members.emplace("own", JsonValue{own});
   if (!primary.empty()) members.emplace("primary", JsonValue{primary});
+  if (takes_lower_case) members.emplace("lower_case", JsonValue{true});
   JsonValue::Array paths;
   for (const std::string& path : sorted) paths.push_back({path});
   if (!paths.empty()) members.emplace("sorted", JsonValue{std::move(paths)});

@@ -39,6 +39,7 @@ struct IndexSetting {
   JsonValue::Object own{};
   std::string primary{};
   std::vector<std::string> sorted{};
+  bool takes_lower_case = false;  // "lower_case": see CatalogRecord::TakesLowerCaseName
 
   // Of a result of Setting::Parse, or "". A thread parses nothing while it asks for the same text.
   static std::shared_ptr<const IndexSetting> Of(std::string_view text);
