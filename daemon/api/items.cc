@@ -131,7 +131,7 @@ void GetItem(const ApiContext& context, const Request& request, ItemCall&& call,
     return;
   }
   if (const auto cli = OlderCli::Of(request.Header("user-agent")))
-    found->value = cli->WithEarlyDetails(found->value);
+    found->value = cli->EarlyBody(found->value);
   response.body = StoredItemJson(call.id, *found, context.clock, *records == 1);
 }
 

@@ -2,14 +2,45 @@
 
 #include <algorithm>
 
+#include "daemon/api/authorization.h"
 #include "storage/base/expiry.h"
 #include "storage/base/group_id.h"
 #include "storage/base/origin.h"
 #include "storage/base/text.h"
+#include "storage/json/json_source.h"
 #include "storage/record/detail_fit.h"
 #include "storage/record/entry_json.h"
+#include "storage/record/veil.h"
 
 namespace trifecta::daemon {
+namespace {
+
+// Whether it is an index whose only numbers are those that its facets and customRanking imply.
+bool HasOnlyImpliedNumbers(const CatalogRecord& record) {
+  if (record.Get(net::kIndexSetting).empty()) return false;
+  const auto index = net::IndexSetting::Of(record.Get(net::kIndexSetting));
+  const Result<JsonValue> fields = ParseJson(record.Get(net::kFieldsSetting));
+  net::IndexSetting none;
+  return fields.ok() && !index->HasSorts() &&
+         NamesInSetting(net::WithIndexSettings(*fields, *index, &none)[kNumbersMember.name])
+             .empty();
+}
+
+// Whether an index has its `key_reach` from Algolia's routes, and keys would get no more without.
+bool HasImpliedReach(const CatalogRecord& record) {
+  const std::string_view index = record.Get(net::kIndexSetting),
+                         text = record.Get(net::kKeyReachSetting);
+  const size_t reach = ParseDecimal<size_t>(text).value_or(0);
+  return !index.empty() && reach >= kKeyResultsMax &&
+         (reach == kKeyResultsMax || reach == net::kKeyReachMax ||
+          text == JsonMember(JsonMember(index, "settings"), net::kPaginationLimitName));
+}
+
+bool IsOfNumbers(std::string_view part) {
+  return part == kNumbersMember.name || part.starts_with('#');
+}
+
+}  // namespace
 
 std::optional<OlderCli> OlderCli::Of(std::string_view user_agent) {
   constexpr std::string_view kBegin = "trifecta/0.";
@@ -20,14 +51,33 @@ std::optional<OlderCli> OlderCli::Of(std::string_view user_agent) {
   return OlderCli(static_cast<net::ProtocolVersion>(*minor));
 }
 
+net::SettingValues OlderCli::SettingsFor(std::string_view user_agent, const CatalogRecord& record) {
+  const std::optional<OlderCli> cli = Of(user_agent);
+  return cli ? cli->SettingsOf(record) : record.Shown();
+}
+
+net::SettingValues OlderCli::SettingsOf(const CatalogRecord& record) const {
+  net::SettingValues shown = record.Shown();
+  const auto omit = [&shown](const net::Setting& setting, std::string_view member) {
+    if (const auto text = shown.find(setting.name); text != shown.end())
+      text->second = WithMember(text->second, member, "");
+  };
+  if (protocol_ < net::kReloadProtocol) omit(net::kIndexSetting, "lower_case");
+  if (protocol_ < net::kNumbersProtocol && HasOnlyImpliedNumbers(record))
+    omit(net::kFieldsSetting, kNumbersMember.name);
+  if (protocol_ < net::kKeyReachSetting.protocol && HasImpliedReach(record))
+    shown.erase(std::string(net::kKeyReachSetting.name));
+  return shown;
+}
+
 Status OlderCli::CheckBackup(Collections* collections, const Scope& scope,
                              const CallOptions& options) const {
-  const net::SettingValues shown = scope.record.Shown();
+  const net::SettingValues shown = SettingsOf(scope.record);
   for (const net::Setting& setting : net::kSettings) {
     if (!shown.contains(setting.name)) continue;
     const std::string feature = StrCat("the setting ", setting.name);
     // No user has asked for what protocol 6 adds to these, so it must not stop their backups. A
-    // restore infers that the details of such a backup are private.
+    // restore infers that the details of such a backup are private, and see CheckPolicy.
     if (&setting == &net::kWithheldSetting ||
         (&setting == &net::kPrivateDetailsSetting &&
          ConcealsParts(scope.record.Get(net::kFieldsSetting))))
@@ -68,11 +118,24 @@ Status OlderCli::CheckEntry(const Scope& scope, const Entry& entry, bool is_whol
   return Check(scope, ProtocolNeedOf(item));
 }
 
-Value OlderCli::WithEarlyDetails(const Value& body) const {
+Status OlderCli::CheckPolicy(const Scope& scope, const Entry& entry) const {
+  const Provenance provenance = scope.record.provenance();
+  if (protocol_ >= net::kWithheldSetting.protocol || !provenance.withholds || entry.value.empty())
+    return Status::Ok();
+  const ItemView item(TextOf(entry.word), entry.value.bytes());
+  if (!Veil(scope.mapping(), true, provenance).NeedsHistory(item, entry.weight))
+    return Status::Ok();
+  return Check(scope, {net::kWithheldSetting.protocol, "items that hold a withheld path"});
+}
+
+Value OlderCli::EarlyBody(const Value& body) const {
   if (protocol_ >= net::kDetailsProtocol || !body.bytes().starts_with(kTaggedBodyMark)) return body;
   Item item = ItemView({}, body.bytes()).ToItem();
   std::vector<Detail> details = CopyOfDetails(item);
   Origin origin = Origin::Of(item);
+  item.Set(kNumbersMember, {});
+  std::erase_if(origin.edited, IsOfNumbers);
+  std::erase_if(origin.failed, IsOfNumbers);
   origin.Set(Origin::kCutDetails, false);
   if (origin.HasEditedDetails()) origin.JoinDetailEdits();
   if (std::ranges::any_of(details, &Detail::is_private)) origin.Set(Origin::kSearchedDetails, true);
@@ -81,10 +144,14 @@ Value OlderCli::WithEarlyDetails(const Value& body) const {
   return EncodeItem(item, HalfLifeOf(body.bytes()));
 }
 
-Value OlderCli::WithEarlyDetails(const Scope& scope, const Value& body) const {
-  const bool is_derived = !scope.record.mapping().fields.empty() &&
-                          !Origin::Of(ItemView({}, body.bytes())).HasEditedDetails();
-  return is_derived ? WithEarlyDetails(body) : body;
+Value OlderCli::EarlyBody(const Scope& scope, const Value& body) const {
+  if (protocol_ >= net::kDetailsProtocol || scope.record.mapping().fields.empty()) return body;
+  const ItemView item({}, body.bytes());
+  const Origin origin = Origin::Of(item);
+  const bool has_own_numbers =
+      std::ranges::any_of(origin.edited, IsOfNumbers) ||
+      (!item.numbers().empty() && (RecordOf(item).empty() || !HasOnlyImpliedNumbers(scope.record)));
+  return origin.HasEditedDetails() || has_own_numbers ? body : EarlyBody(body);
 }
 
 Status OlderCli::Check(const Scope& scope, const ProtocolNeed& need) const {

@@ -18,21 +18,28 @@ class OlderCli {
   // By a User-Agent such as "trifecta/0.4.0". Empty for other programs and for the current CLI.
   static std::optional<OlderCli> Of(std::string_view user_agent);
 
+  // The settings that the client with this User-Agent is shown. An older CLI is shown none that a
+  // later release has given an index unasked, so that its backup is one of its own release.
+  static net::SettingValues SettingsFor(std::string_view user_agent, const CatalogRecord& record);
+
   // Whether its backup holds the settings, synonyms and pins of the collection. Blocks.
   Status CheckBackup(Collections* collections, const Scope& scope,
                      const CallOptions& options) const;
   // Whether it reads the entry's line. With `is_whole`, it must also keep the entry's record.
   Status CheckEntry(const Scope& scope, const Entry& entry, bool is_whole) const;
+  // Whether the entry is safe in its backup, which lacks the setting `withheld`.
+  Status CheckPolicy(const Scope& scope, const Entry& entry) const;
 
-  // The body as its release would have stored it: with details that have no names, and are cut. It
-  // is the same for any other entry.
-  Value WithEarlyDetails(const Value& body) const;
-  // The same if the collection's fields have made them, so that no user has asked for more.
-  Value WithEarlyDetails(const Scope& scope, const Value& body) const;
+  // The body as its release would have stored it: without numbers, and with details that have no
+  // names, and are cut. It is the same for any other entry.
+  Value EarlyBody(const Value& body) const;
+  // The same if the collection's fields have made those, and no user has asked for more.
+  Value EarlyBody(const Scope& scope, const Value& body) const;
 
  private:
   explicit OlderCli(net::ProtocolVersion protocol) : protocol_(protocol) {}
 
+  net::SettingValues SettingsOf(const CatalogRecord& record) const;
   Status Check(const Scope& scope, const ProtocolNeed& need) const;
 
   net::ProtocolVersion protocol_;  // release 0.N has protocol N

@@ -1,0 +1,234 @@
+// Data, keys and requests of release 0.5.0, which the guards and defaults of later releases must
+// not stop.
+#include <algorithm>
+#include <string>
+#include <string_view>
+
+#include "daemon/coordinator/catalog_keeper.h"
+#include "storage/json/json_source.h"
+#include "tests/daemon/api/index_fixture.h"
+
+namespace trifecta::test {
+namespace {
+
+struct OlderProgramsApi : IndexApi {
+  static constexpr const char* kDrill =
+      R"({"objectID":"1","name":"Drill","supplier":"Acme","sold":5,"cost":"secret"})";
+
+  // A request for the collection team-a by the CLI of 0.5.0.
+  net::Response AsOldCli(std::string_view target) {
+    Headers headers = AsBearer("full");
+    headers.emplace_back("user-agent", "trifecta/0.5.0");
+    return Call("GET", StrCat("/api/v1/collections/team-a", target), "", headers);
+  }
+  // Its lines, or the refusal.
+  std::string OldBackup() {
+    const net::Response blocks = AsOldCli("/export?weights=true&blocked=true");
+    const auto header = std::ranges::find_if(
+        blocks.headers, [](const auto& one) { return one.first == "Trifecta-Generation"; });
+    REQUIRE(header != blocks.headers.end());
+    const net::Response entries =
+        AsOldCli("/export?weights=true&records=true&generation=" + header->second);
+    return entries.status == 200 ? Streamed(entries) : entries.body;
+  }
+  bool OldBackupFails() { return OldBackup().find("upgrade the CLI") != std::string::npos; }
+
+  void Create(std::string_view fields) {
+    Admin("PUT", "team-a", StrCat(R"({"type":"items","fields":{"id":"objectID",)", fields, "}}"));
+  }
+  void SetFields(std::string_view fields) {
+    Admin("PATCH", "team-a", StrCat(R"({"fields":{"id":"objectID",)", fields, "}}"));
+  }
+  void Load(std::string_view record = kDrill, std::string_view query = "") {
+    Headers headers = AsBearer("full");
+    headers.emplace_back("content-type", "application/x-ndjson");
+    const net::Response response = Call(
+        "POST", StrCat("/api/v1/collections/team-a/bulk?records=true", query), record, headers);
+    REQUIRE_THAT(response.body, Catch::Contains(R"("rejected":0)"));
+  }
+  std::string Found(std::string_view query) {
+    return std::string(JsonMember(Native(StrCat("team-a/search?q=", query)), "results"));
+  }
+  uint64_t Stale() { return Admin("GET", "team-a/derivation")["stale"].number(); }
+  // The statuses of a write and of a search with a secured key that spell the index so.
+  std::string Answers(std::string_view index) {
+    const int written = Send("PUT", StrCat(index, "/1"), kDrill).status;
+    credential = SecuredKeyOf(StrCat("restrictIndices=", index));
+    const int searched = Send("POST", StrCat(index, "/query")).status;
+    credential = "full";
+    return StrCat(written, ' ', searched);
+  }
+};
+
+TEST_CASE_METHOD(OlderProgramsApi, "0.5.0 gets no backup that would reveal a withheld part") {
+  const auto [before, fails] = GENERATE(table<const char*, bool>({
+      {R"("value":"cost","discard":"*")", true},
+      {R"("tags":["cost"],"discard":"*")", true},
+      {R"("aliases":["cost"])", true},
+      {R"("value":"cost")", false},
+  }));
+  CAPTURE(before);
+  Create(StrCat(R"("text":"name",)", before));
+  Load();
+  SetFields(R"("text":"name","hidden":["cost"])");
+  CHECK(OldBackupFails() == fails);
+  CHECK(AsOldCli("/export?weights=true").status == 200);
+  Load();
+  CHECK_FALSE(OldBackupFails());
+}
+
+TEST_CASE_METHOD(OlderProgramsApi, "0.5.0 backs up and gets an index without its implied numbers") {
+  Set(GENERATE(R"x("customRanking":["desc(sold)"])x",
+               R"("attributesForFaceting":["sold"],"paginationLimitedTo":500)"));
+  Save({kDrill});
+  REQUIRE(JsonMember(Native("team-a/items/1"), "numbers") == R"({"sold":5})");
+  for (const std::string& seen : {OldBackup(), AsOldCli("/items/1?records=true").body})
+    CHECK_THAT(seen, Catch::Contains("Drill") && !Catch::Contains("numbers"));
+  CHECK_THAT(AsOldCli("").body, Catch::Contains("sold") && !Catch::Contains("numbers") &&
+                                    !Catch::Contains("key_reach"));
+}
+
+TEST_CASE_METHOD(OlderProgramsApi, "0.5.0 gets no backup without what a user has asked for") {
+  Save({kDrill});
+  REQUIRE_FALSE(OldBackupFails());
+  SECTION("a reach") { Admin("PATCH", "team-a", R"({"key_reach":500})"); }
+  SECTION("a low limit") { Set(R"("paginationLimitedTo":20)"); }
+  SECTION("a sort") { Set(R"x("ranking":["desc(sold)"])x"); }
+  SECTION("numbers in the fields") { SetFields(R"("search":"*","value":"*","numbers":["sold"])"); }
+  SECTION("a number of an item") { Admin("PATCH", "team-a/items/1", R"({"numbers":{"n":1}})"); }
+  CHECK(OldBackupFails());
+  CHECK_THAT(AsOldCli("/items/1?records=true").body,
+             !Catch::Contains("numbers") && !Catch::Contains("#"));
+}
+
+TEST_CASE_METHOD(OlderProgramsApi, "an index of 0.5.0 keeps accepting its collection's name") {
+  UseProtocol(5);
+  Save({kDrill});
+  UseProtocol(net::kProtocolVersion);
+  SECTION("as it is") {}
+  SECTION("after its settings are sent again") {
+    Set(R"("paginationLimitedTo":1000)", "team-a");
+    Set(R"("hitsPerPage":5)");
+  }
+  SECTION("after it has got a reach") { Admin("PATCH", "team-a", R"({"key_reach":300})"); }
+  SECTION("after a move") {
+    Set(R"("paginationLimitedTo":1000)", "tmp");
+    Must("POST", "tmp/operation", R"({"operation":"move","destination":"team-a"})");
+  }
+  CHECK(Answers("team-a") == "200 200");
+  CHECK(Answers("Team-A") == "200 200");
+  CHECK(Answers("TEAM-A") == "400 403");
+  CHECK_THAT(AsOldCli("").body, !Catch::Contains("lower_case"));
+}
+
+TEST_CASE_METHOD(OlderProgramsApi, "a later index refuses its collection's name") {
+  SECTION("if a write has created it") { Save({kDrill}); }
+  SECTION("if its reach is reset") {
+    Save({kDrill});
+    Admin("PATCH", "team-a", R"({"key_reach":null})");
+  }
+  SECTION("if its collection was there before") {
+    Create(R"("text":"name","value":"*")");
+    Set(R"("hitsPerPage":5)");
+  }
+  SECTION("if a copy has created it") {
+    Save({kDrill}, "tmp");
+    Must("POST", "tmp/operation", R"({"operation":"copy","destination":"Team-A"})");
+  }
+  CHECK(Answers("team-a") == "400 403");
+}
+
+TEST_CASE_METHOD(OlderProgramsApi, "by weight, search gives aliases that the value shows") {
+  Create(R"("search":["name","supplier","cost"],"value":"*","hidden":["cost"])");
+  UseProtocol(6);
+  Load();
+  CHECK(Found("acme") == "[]");
+  UseProtocol(7);
+  Load();
+  CHECK(Found("acme") == R"(["Drill"])");
+  CHECK(JsonMember(Native("team-a/items/1"), "aliases") == R"(["Acme"])");
+  CHECK(JsonMember(Native("team-a/items/1"), "details") == R"("Acme secret")");
+  Load(R"({"objectID":"1","supplier":"Bolt"})", "&op=update");
+  CHECK(Found("bolt") + Found("acme") == R"(["Drill"][])");
+  Admin("PATCH", "team-a", R"({"ranking":"relevance"})");
+  Load();
+  CHECK(JsonMember(Native("team-a/items/1"), "aliases").empty());
+}
+
+TEST_CASE_METHOD(OlderProgramsApi, "an item that a client has derived without aliases gets them") {
+  Create(R"("search":["name","supplier"],"value":"*","hidden":["cost"])");
+  UseProtocol(6);
+  Load();
+  const std::string item = Native("team-a/items/1?records=true");
+  UseProtocol(7);
+  Admin("POST", "team-a/items", item);
+  CHECK(Found("acme") == R"(["Drill"])");
+}
+
+TEST_CASE_METHOD(OlderProgramsApi,
+                 "the items of an index become stale once to follow its ranking") {
+  replication::Millis now = 0;
+  daemon::CatalogKeeper keeper{&store, coordinator.get(), &coordinator->collections(),
+                               [&now] { return now += 700'000; }};
+  const auto stale_after_survey = [&] {
+    for (int step = 0; step < 4; ++step) keeper.Step();
+    return Stale();
+  };
+  const net::ProtocolVersion changed_under = GENERATE(6, 7);
+  UseProtocol(changed_under);
+  Set(R"("searchableAttributes":["name","supplier"])");
+  Save({kDrill});
+  Admin("PATCH", "team-a", R"({"ranking":"weight"})");
+  CHECK(stale_after_survey() == (changed_under == 7 ? 1 : 0));
+  UseProtocol(7);
+  CHECK(stale_after_survey() == 1);
+  Save({kDrill});
+  CHECK(stale_after_survey() == 0);
+  CHECK(Ids(R"("query":"acme")") == "1");
+  Set(R"("searchableAttributes":["supplier","name"])");
+  Save({kDrill});
+  CHECK(stale_after_survey() == 0);
+  Admin("PATCH", "team-a", R"({"ranking":"relevance"})");
+  CHECK(Stale() == 1);
+}
+
+TEST_CASE_METHOD(OlderProgramsApi, "a secured key may have no comparisons beside a filter") {
+  Set(R"("attributesForFaceting":["n"])");
+  SaveNumbered(3, "a");
+  for (const char* filters : {"filters=n:1&numericFilters=[]", "numericFilters=&filters=n:1"}) {
+    credential = SecuredKeyOf(StrCat("restrictIndices=Team-A&", filters));
+    CHECK(Ids() == "1001");
+  }
+  for (const char* filters : {"numericFilters=[]", "numericFilters=[]&numericFilters=",
+                              "filters=n:1&numericFilters=[[]]", "filters=n:1&facetFilters=[]"}) {
+    credential = SecuredKeyOf(StrCat("restrictIndices=Team-A&", filters));
+    CHECK_THAT(Refusal("POST", "Team-A/query"), Says("400", "restrict nothing"));
+  }
+}
+
+TEST_CASE_METHOD(OlderProgramsApi, "null removes fields that merely keep no records") {
+  const auto [lists, status] = GENERATE(table<const char*, int>({
+      {R"("discard":"*")", 200},
+      {R"("discard":["*"])", 200},
+      {R"("discard":["cost"])", 409},
+      {R"("discard":"*","hidden":["cost"])", 409},
+  }));
+  Create(StrCat(R"("text":"name",)", lists));
+  CHECK(
+      Call("PATCH", "/api/v1/collections/team-a", R"({"fields":null})", AsBearer("full")).status ==
+      status);
+}
+
+TEST_CASE_METHOD(OlderProgramsApi,
+                 "from protocol 7, close spellings and words with digits are found") {
+  Admin("PUT", "team-a", R"({"type":"items","ranking":"relevance"})");
+  for (const char* text : {"Mohammed", "Muhammad", "iPhone 15", "COVID-19"})
+    Admin("POST", "team-a/items", StrCat(R"({"id":")", text, R"(","text":")", text, R"("})"));
+  CHECK(Found("mohammed") == R"(["Mohammed","Muhammad"])");
+  CHECK(Found("iphoen15") + Found("covdi-19") == R"(["iPhone 15"]["COVID-19"])");
+  UseProtocol(6);
+  CHECK(Found("mohammed") + Found("iphoen15") + Found("covdi-19") == R"(["Mohammed"][][])");
+}
+
+}  // namespace
+}  // namespace trifecta::test
