@@ -79,7 +79,9 @@ std::optional<Error> LoadFields::Choose(const Inputs& inputs) {
 std::optional<RecordRules> LoadFields::InForce() const {
   const std::string& setting = chosen_.empty() ? stored_ : chosen_;
   if (setting.empty()) return std::nullopt;
-  return *Mapping{setting, options_.target.splits_tags, false, 0, options_.target.names_details}
+  const LoadTarget& target = options_.target;
+  return *Mapping{setting, target.splits_tags,   false,
+                  0,       target.names_details, target.search_gives_aliases}
               .Parse();
 }
 

@@ -93,6 +93,8 @@ LoadTarget FindLoadTarget(net::Client& client, const std::string& name,
   const uint64_t spoken =
       options.op == net::BulkOp::kDelete ? net::kProtocolVersion : ProtocolOfCluster(client, name);
   target.names_details = spoken >= net::kDetailsProtocol;
+  target.search_gives_aliases = spoken >= net::kReloadProtocol && target.collection &&
+                                !target.collection->settings.contains("ranking");
   const uint64_t protocol = adds && (!has_tags || !flags.exact.empty() || flags.has_policy())
                                 ? spoken
                                 : net::kMappingProtocol;

@@ -20,6 +20,7 @@ struct LoadTarget {
   bool splits_tags = false;                       // see Fields::splits_all
   bool keeps_records = false;                     // likewise
   bool names_details = true;                      // likewise
+  bool search_gives_aliases = false;              // likewise
   LoadHistory history;
   ValueShape values;  // with --update
 

@@ -137,9 +137,10 @@ class Export {
  private:
   Status AdaptToCli(storage::Page* page) const {
     for (size_t i = 0; cli_ && i < page->size(); ++i) {
-      page->state(i).value = cli_->WithEarlyDetails(scope_, page->state(i).value);
+      page->state(i).value = cli_->EarlyBody(scope_, page->state(i).value);
       TRIFECTA_RETURN_IF_ERROR(
           cli_->CheckEntry(scope_, page->entry(i), records_ || may_be_backup_));
+      if (may_be_backup_) TRIFECTA_RETURN_IF_ERROR(cli_->CheckPolicy(scope_, page->entry(i)));
     }
     return Status::Ok();
   }

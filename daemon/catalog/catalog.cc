@@ -10,6 +10,7 @@
 #include "daemon/replication/write_operation.h"
 #include "net/api/half_life.h"
 #include "net/tls/hmac.h"
+#include "storage/base/ascii.h"
 #include "storage/base/crc32c.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
@@ -42,6 +43,21 @@ template <typename Number>
 bool ParseHex(std::string_view text, Number* number) {
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), *number, 16);
   return error == std::errc() && end == text.data() + text.size();
+}
+
+constexpr const net::Setting& kRankingSetting = net::SettingNamed("ranking");
+
+// Lets an index keep accepting its name in lower case when `values` give it a `key_reach`.
+void KeepLowerCaseName(const CatalogRecord& record, net::SettingValues* values) {
+  if (net::kKeyReachSetting.In(*values).empty() ||
+      record.Get(OptionOf(net::kKeyReachSetting)).revision != 0 || !record.TakesLowerCaseName())
+    return;
+  const auto given = values->find(net::kIndexSetting.name);
+  net::IndexSetting index = *net::IndexSetting::Of(
+      given == values->end() ? record.Get(net::kIndexSetting) : given->second);
+  index.takes_lower_case = true;
+  if (Result<std::string> text = net::kIndexSetting.Parse(index.Json()); text.ok())
+    values->insert_or_assign(std::string(net::kIndexSetting.name), std::move(*text));
 }
 
 Status MalformedRecord() { return {StatusCode::kDataDamaged, "malformed catalog record"}; }
@@ -154,6 +170,8 @@ Mapping CatalogRecord::mapping(net::ProtocolVersion protocol) const {
                   .splits_tags = Get(net::kTagStringsSetting) == "split",
                   .names_details = protocol >= net::kDetailsProtocol};
   if (mapping.fields.empty()) return mapping;
+  mapping.search_gives_aliases =
+      protocol >= net::kReloadProtocol && Get(kRankingSetting) == "weight";
   mapping.keeps_records = Get(net::kRecordsSetting) == "true";
   if (!mapping.keeps_records && !Rederives(mapping.fields) && !ConcealsParts(mapping.fields))
     return mapping;
@@ -192,11 +210,18 @@ void CatalogRecord::SetAt(Option option, uint8_t value, std::string_view text,
   assert(IsInRange(static_cast<size_t>(option), state));
 }
 
-void CatalogRecord::Change(const net::SettingValues& values, Generation revision,
+void CatalogRecord::Change(net::SettingValues values, Generation revision,
                            net::ProtocolVersion protocol,
                            std::optional<std::string_view> fields_of_items) {
   const Generation former = mapping_revision();
   assert(revision > former);
+  if (protocol >= net::kReloadProtocol) KeepLowerCaseName(*this, &values);
+  const auto text_of = [&](const net::Setting& setting) {
+    return values.contains(setting.name) ? setting.In(values) : Get(setting);
+  };
+  const bool has_aliases =
+      protocol >= net::kReloadProtocol && RederivesSearchedAliases(text_of(net::kFieldsSetting));
+  const bool changes_aliases = has_aliases && text_of(kRankingSetting) != Get(kRankingSetting);
   const std::string before(fields_of_items.value_or(Get(net::kFieldsSetting)));
   const std::string_view withheld = net::kWithheldSetting.In(values);
   const bool names_withheld =
@@ -208,17 +233,19 @@ void CatalogRecord::Change(const net::SettingValues& values, Generation revision
   FieldsHistory history(provenance().history);
   if (names_withheld) history.Release(Get(net::kFieldsSetting));
   for (const net::Setting& setting : kOptionSettings) {
-    const std::string text(values.contains(setting.name) ? setting.In(values) : Get(setting));
+    const std::string text(text_of(setting));
     // What `withheld` names is in all present items, so they must become stale.
     const bool is_renewed =
-        &setting == &net::kFieldsSetting &&
-        (fields_of_items || awaited_names || (names_withheld && !withheld.empty()));
+        &setting == &net::kFieldsSetting && (fields_of_items || awaited_names || changes_aliases ||
+                                             (names_withheld && !withheld.empty()));
     if (text == Get(setting) && !is_renewed) continue;
     const std::vector<std::string> choices = setting.Choices();
     SetAt(OptionOf(setting),
           static_cast<uint8_t>(std::ranges::find(choices, text) - choices.begin()),
           choices.empty() ? text : "", revision);
   }
+  if (has_aliases && mapping_revision() != former && AwaitsSearchedAliases())
+    SetAt(OptionOf(kRankingSetting), Get(OptionOf(kRankingSetting)).value, "", mapping_revision());
   if (protocol < net::kPolicyProtocol || (mapping_revision() == former && !names_withheld)) return;
   history.NoteChange(before, fields_of_items ? mapping_revision() : former,
                      Get(net::kFieldsSetting), mapping_revision());
@@ -239,6 +266,18 @@ bool CatalogRecord::AwaitsDetailNames() const {
   if (Get(Option::kHistory).revision != 0 || !Rederives(Get(net::kFieldsSetting))) return false;
   const auto fields = mapping().Parse();
   return !fields->search.empty() || !fields->members[kDetailsMember].empty();
+}
+
+bool CatalogRecord::AwaitsSearchedAliases() const {
+  return Get(kRankingSetting) == "weight" &&
+         Get(OptionOf(kRankingSetting)).revision != mapping_revision() &&
+         RederivesSearchedAliases(Get(net::kFieldsSetting));
+}
+
+bool CatalogRecord::TakesLowerCaseName() const {
+  const auto index = net::IndexSetting::Of(Get(net::kIndexSetting));
+  return index->takes_lower_case || (Get(OptionOf(net::kKeyReachSetting)).revision == 0 &&
+                                     index->name != LowerCase(index->name));
 }
 
 std::vector<std::string> CatalogRecord::WithheldDetails() const {

@@ -133,7 +133,7 @@ struct CatalogRecord {
   // `values` is a result of net::WithImpliedSettings. Under a protocol with histories, it notes
   // what the fields no longer read: those that are stored, unless `fields_of_items` names others.
   // Then the fields get the revision in any case.
-  void Change(const net::SettingValues& values, Generation revision, net::ProtocolVersion protocol,
+  void Change(net::SettingValues values, Generation revision, net::ProtocolVersion protocol,
               std::optional<std::string_view> fields_of_items = std::nullopt);
   // Gives it the mapping that it will have once a generation is published with `values`. The result
   // must not be stored.
@@ -146,6 +146,13 @@ struct CatalogRecord {
   // Whether its items follow fields that have last changed before details had names, and so are to
   // be derived once more.
   bool AwaitsDetailNames() const;
+  // Whether it ranks by weight, and is to be derived once more so that `search` gives aliases. From
+  // kReloadProtocol on, such fields get the same revision as the ranking.
+  bool AwaitsSearchedAliases() const;
+  // Whether it is an index that release 0.5.0 has stored, which also accepts its name in lower
+  // case. Only those lack `key_reach`. When one gets that setting, the setting `algolia` notes its
+  // age.
+  bool TakesLowerCaseName() const;
   // Whether its fields were set under kDetailsProtocol. If earlier ones conceal anything, their
   // owner has relied on searches omitting all details.
   bool HasFieldsForNames() const { return Get(Option::kHistory).value != 0; }

@@ -87,16 +87,18 @@ void CatalogKeeper::Observe(const std::string& name, const OptionState& state, W
 }
 
 void CatalogKeeper::RenewFields(const std::string& name) {
-  const auto needs_renewal = [](const CatalogRecord& record) {
+  const net::ProtocolVersion protocol = collections_->protocol();
+  const auto needs_renewal = [protocol](const CatalogRecord& record) {
     return Rederives(record.Get(net::kFieldsSetting)) &&
-           (record.MayMatchHiddenPaths() || record.AwaitsDetailNames());
+           (record.MayMatchHiddenPaths() || record.AwaitsDetailNames() ||
+            (protocol >= net::kReloadProtocol && record.AwaitsSearchedAliases()));
   };
-  if (collections_->protocol() < net::kPolicyProtocol) return;
+  if (protocol < net::kPolicyProtocol) return;
   const Result<CatalogRecord> stored = replication::StoredRecord(*store_, name);
   if (!stored.ok() || !needs_renewal(*stored)) return;
   (void)collections_->Commit(name, {}, [&](CatalogRecord* record) {
     if (needs_renewal(*record)) {
-      record->Change({}, collections_->NextRevision(*record), net::kPolicyProtocol,
+      record->Change({}, collections_->NextRevision(*record), protocol,
                      record->Get(net::kFieldsSetting));
     }
     return Status::Ok();

@@ -41,8 +41,8 @@ class CatalogKeeper {
   Status Survey();
   // Moves the collection's watch from `former` to `next`, or begins one if `state` is new.
   void Observe(const std::string& name, const OptionState& state, Watches* former, Watches* next);
-  // Makes the items stale that may match hidden paths or lack the names of their details, if the
-  // nodes then derive them again.
+  // Makes the items stale that may match hidden paths or lack the names of their details or their
+  // searched aliases, if the nodes then derive them again.
   void RenewFields(const std::string& name);
   void LiftSeal(const std::string& name, const Watch& watch);
   // Looks at one page of items. Returns whether the next page follows at once.

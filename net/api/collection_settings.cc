@@ -142,6 +142,7 @@ std::string_view Setting::In(const SettingValues& values) const {
 }
 
 ProtocolVersion Setting::ProtocolOf(std::string_view text) const {
+  if (this == &kIndexSetting && IndexSetting::Of(text)->takes_lower_case) return kReloadProtocol;
   if (this == &kIndexSetting && !JsonMember(text, "own").empty()) return kPolicyProtocol;
   if (this == &kIndexSetting
           ? IndexSetting::Of(text)->HasSorts()
@@ -239,7 +240,7 @@ Result<SettingValues> WithImpliedSettings(SettingValues given, const SettingValu
   if (const auto text = given.find(kFieldsSetting.name); text != given.end()) {
     after = fields_in(given);
     if (!after.object().empty()) after = ReplacedFields(before, std::move(after));
-    if (after.is_null() && HasLastingLists(kFieldsSetting.In(stored))) {
+    if (after.is_null() && ProtectsPaths(kFieldsSetting.In(stored))) {
       return Status(StatusCode::kConflict,
                     R"(fields: null would also clear "hidden", "discard" and "exact"; first set )"
                     "each of those to []");

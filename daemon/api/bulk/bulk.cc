@@ -297,8 +297,9 @@ class Bulk {
     Result<std::string> setting = SettingIn(scope, call_.fields);
     if (!setting.ok()) return InvalidArgument(StrCat("fields: ", setting.status().message()));
     given_ = std::move(*setting);
-    const Mapping mapping{given_, WouldSplitTags(scope), scope.mapping().keeps_records, 0,
-                          scope.mapping().names_details};
+    const Mapping mapping{
+        given_, WouldSplitTags(scope),         scope.mapping().keeps_records,
+        0,      scope.mapping().names_details, scope.mapping().search_gives_aliases};
     reader_.SetFields(fields_ = mapping.Parse());
     return Status::Ok();
   }
