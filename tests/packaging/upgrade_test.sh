@@ -74,10 +74,11 @@ begin_with 0.4.0
 edit
 ! run_dpkg -i "$work/0.5.0.deb" || fail "a changed conffile raised no question"
 
-for first in 0.4.0 0.5.0 0.6.0; do
+for first in 0.4.0 0.5.0 0.6.0 0.7.0; do
   begin_with $first
-  [[ $first != 0.6.0 ]] || cmp -s "$config" $template || fail "a new installation has no configuration"
+  [[ $first < 0.6.0 ]] || cmp -s "$config" $template || fail "a new installation has no configuration"
   edit
+  require_kept -i "$work/0.7.0.deb"
   require_kept -i "$work/0.6.0.deb"
   if [[ $first == 0.5.0 ]]; then require_kept -i "$work/0.5.0.deb"; fi
   require_kept -i --force-confold "$work/0.5.0.deb"

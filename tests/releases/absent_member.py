@@ -10,6 +10,7 @@ import signal
 
 from cluster import (UPDATE_PROTOCOL, Cluster, Node, Programs, RequestFailed, main, require,
                      temporary_cluster, wait_until)
+from mixed_details import DETAILS_PROTOCOL, Books, require_protocol_6_refused
 from mixed_relevance import Spellings, require_later_features_refused
 from rolling_upgrade import HttpClient, Workload
 from updates import Updates
@@ -43,12 +44,15 @@ class Counters:
                     f"{word} weighs {weight} on {node.name}, not {least} to {most}")
 
 
-def finish(cluster: Cluster, new: Programs, counters: Counters, updates: Updates) -> None:
+def finish(cluster: Cluster, new: Programs, counters: Counters, updates: Updates,
+           books: Books | None = None) -> None:
     cluster.wait_until_healthy()
     cluster.wait_until_switched()
     updates.require_served(*cluster.nodes)
     for node in cluster.nodes:
         counters.check(node)
+        if books:
+            books.check(node)
     cluster.stop_and_check(new)
 
 
@@ -134,6 +138,7 @@ def unswitched_cluster(oldest: Programs, previous: Programs, new: Programs) -> N
         wait_for_quorum(first, second)
         updates.require_served(first, second)
         spellings = Spellings(first)
+        books = Books(first) if protocol == DETAILS_PROTOCOL - 1 else None
 
         for node, programs in (second, previous), (first, new), (second, new):
             other = first if node is second else second
@@ -145,10 +150,14 @@ def unswitched_cluster(oldest: Programs, previous: Programs, new: Programs) -> N
                 counters.round(coordinator)
                 counters.check(coordinator)
                 spellings.check(coordinator, ("one", "quorum"))
-                require_later_features_refused(coordinator)
+                if books:
+                    books.check(coordinator)
+                    require_protocol_6_refused(coordinator, new)
+                else:
+                    require_later_features_refused(coordinator)
             require(node.protocol() == protocol, f"{node.name} has another protocol")
         absent.start(new)
-        finish(cluster, new, counters, updates)
+        finish(cluster, new, counters, updates, books)
         print(f"no write was lost while {previous.name} and the new programs used "
               f"protocol {protocol}")
 

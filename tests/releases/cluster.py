@@ -21,7 +21,7 @@ POLL_SECONDS = 0.05
 # The lowest protocol version under which the new programs serve updates.
 UPDATE_PROTOCOL = 3
 # That of the last release, which alone may run beside the new programs.
-LAST_PROTOCOL = 5
+LAST_PROTOCOL = 6
 ENVIRONMENT = {
     "PATH": os.environ.get("PATH", ""),
     "LC_ALL": "C.UTF-8",

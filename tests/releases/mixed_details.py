@@ -1,13 +1,14 @@
 """Searches of details among nodes of two releases, and after the last one is upgraded.
 
-Until then, every node must match as the old release does. Afterwards, the stored items forgive
-typos in their details, and visitors still see no detail that they did not see before.
+Every node must match as the old release does, unless the cluster has since reached protocol 6. The
+stored items then forgive typos in their details, and visitors still see no detail that they did not
+see before.
 """
 import itertools
 import json
 from typing import Any
 
-from cluster import Node, require, wait_until
+from cluster import Node, Programs, output_of, require, wait_until
 from mixed_relevance import all_pages
 from new_features import COLLECTIONS, NDJSON, expect, get
 
@@ -37,13 +38,16 @@ class Books:
                    json.dumps({"type": "items", "ranking": "relevance", "fields": fields}))
             expect(200, old_node, "POST", f"{path}/bulk?records=true",
                    "\n".join(map(json.dumps, records)), NDJSON)
-        self._old = {query: pages_of_books(old_node, query, "all", 100) for query in QUERIES}
-        require(all(self._old.values()), f"a query has found nothing: {self._old}")
+        self._old = {query: pages_of_books(old_node, query, "quorum", 100) for query in QUERIES}
+        self._had_names = old_node.protocol() >= DETAILS_PROTOCOL
+        unfound = [query for query, found in self._old.items() if not found]
+        require(unfound == (["bk-999"] if self._had_names else []), f"nothing matches {unfound}")
 
     def check(self, node: Node) -> None:
-        is_upgraded = node.protocol() >= DETAILS_PROTOCOL
+        is_upgraded = not self._had_names and node.protocol() >= DETAILS_PROTOCOL
         for query in QUERIES:
-            expected = pages_of_books(node, query, "all", 100) if is_upgraded else self._old[query]
+            expected = (pages_of_books(node, query, "quorum", 100) if is_upgraded
+                        else self._old[query])
             for consistency, limit in itertools.product(("one", "quorum"), (2, 10)):
                 found = pages_of_books(node, query, consistency, limit)
                 require(found == expected,
@@ -57,10 +61,23 @@ def pages_of_books(node: Node, query: str, consistency: str, limit: int) -> list
     return all_pages(node, query, consistency, limit, f"{COLLECTIONS}/books")
 
 
-def require_details_refused(new_node: Node) -> None:
-    """No node may store what the old release cannot read."""
+def require_protocol_6_refused(node: Node, programs: Programs) -> None:
+    """Before the switch, what needs protocol 6 gets 503, but the CLI can replace a collection."""
     for member in ({"named_details": {"a": "b"}}, {"details": "x" * 2049}):
-        expect(503, new_node, "PATCH", f"{COLLECTIONS}/books/items/0", json.dumps(member))
+        expect(503, node, "PATCH", f"{COLLECTIONS}/books/items/0", json.dumps(member))
+    path = f"{COLLECTIONS}/policy"
+    for column in "cost", "margin":
+        output_of(node.command(programs, "-C", "policy", "load", "--items", "--replace",
+                               "--hide-field", column,
+                               stdin='{"id":"1","name":"Lamp","cost":7,"margin":2}\n'))
+    require(get(node, path)["fields"]["hidden"] == ["cost", "margin"], "a hidden path is lost")
+    generation = json.loads(expect(200, node, "POST", f"{path}/generations").body)["generation"]
+    expect(503, node, "PATCH", path, "{}", {"Content-Type": "application/json", "If-Match": "*"})
+    expect(503, node, "POST", f"{path}/generations?temporary=true")
+    expect(503, node, "DELETE", f"{path}/generations/{generation}")
+    expect(503, node, "POST", f"{path}/publish",
+           json.dumps({"generation": generation, "fields": {"text": "name"}}))
+    expect(200, node, "DELETE", path)
 
 
 def require_upgraded(node: Node) -> None:

@@ -1,7 +1,8 @@
 """Runs the CLI of an earlier release against a new node, on one collection for each feature.
 
 Its backup must be whole, or fail and ask for the upgrade of the CLI. A dump or a sync fails only if
-an entry has a member that the CLI cannot read.
+an entry has a member that the CLI cannot read. From 0.6.0 on, the CLI itself refuses to back up a
+cluster of a later protocol.
 """
 import json
 import re
@@ -9,10 +10,13 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from cluster import Completed, Node, Programs, main, output_of, require, run, temporary_cluster
+from mixed_details import DETAILS_PROTOCOL
 from new_features import COLLECTIONS, JSON, NDJSON
 
 # That of the first release with `load --sync`.
 SYNC_PROTOCOL = 3
+# That of the first release whose `backup` refuses a cluster of a later protocol.
+WARY_PROTOCOL = 6
 
 Write = tuple[str, str, Any]
 
@@ -45,6 +49,17 @@ CASES = [
     Case("blocked-record", 5, 2, {**PLAIN, "records": True, "fields": {"id": "id", "text": "n"}},
          (RECORD, ("POST", "items", {"id": "z", "blocked": True}),
           ("PATCH", "", {"records": False}))),
+    Case("numbers", 6, 6, PLAIN,
+         (("POST", "items", {"id": "z", "text": "a", "numbers": {"price": 1}}),)),
+    Case("key-reach", 6, 2, {**PLAIN, "key_reach": 50}),
+    Case("withheld", 6, 2,
+         {**PLAIN, "fields": {"id": "id", "text": "n", "value": "note", "discard": "*"}},
+         (RECORD, ("PATCH", "", {"fields": {"id": "id", "text": "n", "hidden": ["note"]}}))),
+    Case("index", 5, 2,
+         {"type": "items", "key_reach": 1000,
+          "algolia": {"name": "index", "settings": {"customRanking": ["desc(sold)"]}},
+          "fields": {"id": "id", "text": "n", "order": ["-sold"], "numbers": ["sold"]}},
+         (("POST", "bulk?records=true", {"id": "z", "n": "Doughnut", "sold": 5}),)),
     Case("searched", 5, 5,
          {"type": "items", "fields": {"id": "id", "text": "n", "search": ["note"]}}, (RECORD,)),
 ]
@@ -56,10 +71,11 @@ def entries_of(backup: Path) -> list[str]:
     return output_of(run(["zstd", "-dc", backup])).splitlines()[1:-1]
 
 
-def without_names(lines: list[str]) -> list[str]:
-    """An older CLI gets the details that `fields` have derived as its own release derived them."""
-    return [re.sub(r',"(named_details":\{[^}]*\}|private_details":\[[^]]*\])', "", line)
-            for line in lines]
+def as_of(protocol: int, lines: list[str]) -> list[str]:
+    """An older CLI gets what `fields` have derived unasked as its own release derived it."""
+    later = (r',"((named_details|numbers)":\{[^}]*\}|(private_details|numbers)":\[[^]]*\]'
+             r'|key_reach":1000)')
+    return lines if protocol >= DETAILS_PROTOCOL else [re.sub(later, "", line) for line in lines]
 
 
 def require_upgrade_asked(result: Completed, what: str) -> None:
@@ -78,9 +94,9 @@ def check(case: Case, node: Node, old: Programs, new: Programs, protocol: int) -
     whole, taken = (node.data_dir.with_name(f"{case.name}-{by}.zst") for by in ("new", "old"))
     output_of(node.command(new, "backup", str(whole)))
     backup = node.command(old, "backup", str(taken))
-    if protocol >= case.backup_from:
+    if case.backup_from <= protocol < WARY_PROTOCOL:
         output_of(backup)
-        require(entries_of(taken) == without_names(entries_of(whole)),
+        require(entries_of(taken) == as_of(protocol, entries_of(whole)),
                 f"the backup of {case.name} differs")
     else:
         require_upgrade_asked(backup, f"the backup of {case.name}")
@@ -89,7 +105,7 @@ def check(case: Case, node: Node, old: Programs, new: Programs, protocol: int) -
     dump = ("-C", case.name, "dump", "--ndjson")
     if protocol >= case.dump_from:
         by_old, by_new = (output_of(node.command(cli, *dump)).splitlines() for cli in (old, new))
-        require(by_old == without_names(by_new), f"the dump of {case.name} differs")
+        require(by_old == as_of(protocol, by_new), f"the dump of {case.name} differs")
         if protocol >= SYNC_PROTOCOL and "fields" not in case.settings:
             output_of(node.command(old, "-C", case.name, "load", "--sync", "-", stdin=FILLER))
     else:

@@ -21,9 +21,10 @@ from urllib.parse import urlencode
 
 from cluster import (Cluster, Failure, Node, Programs, RequestFailed, main, output_of, require,
                      require_same_lines, run, temporary_cluster, wait_until)
-from mixed_details import Books, require_details_refused
+from mixed_corrections import Corrections, require_protocol_7_refused
+from mixed_details import Books
 from mixed_relevance import Spellings
-from new_features import (COLLECTIONS, DEFAULT_WORDS, expect, get, require_features_kept,
+from new_features import (COLLECTIONS, DEFAULT_WORDS, require_features_kept,
                           require_old_release_refuses, use_features)
 from updates import Updates
 
@@ -400,26 +401,10 @@ def verify(cluster: Cluster, old: Programs, new: Programs, states: States, items
                    f"the replica on {node.name} has every acknowledged write")
 
 
-def require_policy_refused(node: Node, programs: Programs) -> None:
-    """Before the switch, what needs protocol 6 gets 503, but the CLI can replace a collection."""
-    path = f"{COLLECTIONS}/policy"
-    for column in "cost", "margin":
-        output_of(node.command(programs, "-C", "policy", "load", "--items", "--replace",
-                               "--hide-field", column,
-                               stdin='{"id":"1","name":"Lamp","cost":7,"margin":2}\n'))
-    require(get(node, path)["fields"]["hidden"] == ["cost", "margin"], "a hidden path is lost")
-    generation = json.loads(expect(200, node, "POST", f"{path}/generations").body)["generation"]
-    expect(503, node, "PATCH", path, "{}", {"Content-Type": "application/json", "If-Match": "*"})
-    expect(503, node, "POST", f"{path}/generations?temporary=true")
-    expect(503, node, "DELETE", f"{path}/generations/{generation}")
-    expect(503, node, "POST", f"{path}/publish",
-           json.dumps({"generation": generation, "fields": {"text": "name"}}))
-    expect(200, node, "DELETE", path)
-
-
 def restart_each_node(cluster: Cluster, old: Programs, new: Programs, balancer: Balancer,
-                      workload: Workload, folded: FoldedSearches, spellings: Spellings,
-                      books: Books, counters: list[SharedCounter], updates: Updates) -> None:
+                      workload: Workload, folded: FoldedSearches,
+                      searches: Sequence[Spellings | Books | Corrections],
+                      counters: list[SharedCounter], updates: Updates) -> None:
     first, second, third = cluster.nodes
     protocol = first.protocol()
     across_switch = [functools.partial(counter.round, turn)
@@ -446,16 +431,15 @@ def restart_each_node(cluster: Cluster, old: Programs, new: Programs, balancer: 
         with workload.limited(1):
             for coordinator in cluster.nodes:
                 folded.check(coordinator)
-                spellings.check(coordinator)
-                books.check(coordinator)
+                for search in searches:
+                    search.check(coordinator)
                 updates.check(coordinator)
             wait_until(lambda: not updates.mismatches(node, "one"),
                        f"the replica on {node.name} has every acknowledged update")
         if node is not third:
             check_not_switched()
         if node is second:
-            require_policy_refused(node, new)
-            require_details_refused(node)
+            require_protocol_7_refused(node)
         require_features_kept(cluster)
         workload.run_phase(f"{node.name} runs {programs.name}")
 
@@ -464,7 +448,7 @@ def upgrade(cluster: Cluster, old: Programs, new: Programs) -> None:
     first = cluster.nodes[0]
     output_of(first.command(old, "add", "-", stdin=format_dump(CATALOG | FOLDED)))
     use_features(cluster, old)
-    spellings, books = Spellings(first), Books(first)
+    searches = Spellings(first), Books(first), Corrections(first)
     ItemClient().load_catalog(first, old)
     words, items = exactly(CATALOG | DEFAULT_WORDS), exactly(CATALOG)
     folded = FoldedSearches(first)
@@ -485,7 +469,7 @@ def upgrade(cluster: Cluster, old: Programs, new: Programs) -> None:
     readers = [Reader(client, balancer) for client, _ in clients]
     rounds = [writer.round for writer, _ in writers] + [reader.round for reader in readers]
     with contextlib.closing(Workload([*rounds, update])) as workload:
-        restart_each_node(cluster, old, new, balancer, workload, folded, spellings, books,
+        restart_each_node(cluster, old, new, balancer, workload, folded, searches,
                           [counter for counter, _ in counters], updates)
 
     acknowledged: Counter[str] = Counter()
