@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "net/ring/colocation.h"
+#include "net/ring/first_borders.h"
 #include "net/ring/ownership_plan.h"
 
 namespace trifecta::replication {
@@ -74,9 +75,10 @@ std::vector<uint32_t> RingShaper::Merges(uint64_t split_size) const {
   for (const uint32_t i : ring_->order) {
     if (i == whole) continue;
     const net::Partition& one = ring_->partitions[i];
-    // Those of a new cluster are there to spread the words that will come.
     held = held || one.bytes > 0;
-    const bool merge = held && together + bytes_[i] <= limit && !full_[i] && !full_[whole] &&
+    // Those of a new cluster are there to spread the words that will come.
+    const bool is_spared = !held && net::MayBeFirstBorder(one.begin);
+    const bool merge = !is_spared && together + bytes_[i] <= limit && !full_[i] && !full_[whole] &&
                        net::SameMembers(one.owners, ring_->partitions[whole].owners) &&
                        bytes_.size() - merges.size() > options_.partitions_min;
     if (merge) {

@@ -3,6 +3,8 @@
 #include <cstdint>
 #include <string_view>
 
+#include "storage/base/key.h"
+
 namespace trifecta::net {
 namespace {
 
@@ -60,6 +62,10 @@ std::vector<std::string> FirstBorders(unsigned count) {
     }
   }
   return borders;
+}
+
+bool MayBeFirstBorder(std::string_view border) {
+  return !HasLead(border) && border.size() <= kLetters;
 }
 
 }  // namespace trifecta::net

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace trifecta::net {
@@ -10,5 +11,7 @@ namespace trifecta::net {
 // `count` places in ascending order, the first of them "": digits, upper and lower case letters and
 // other scripts get parts as names and queries have them. `count` is 1 to kPartitionsMax.
 std::vector<std::string> FirstBorders(unsigned count);
+// False if FirstBorders gives `border` for no count. The ring does not record that count.
+bool MayBeFirstBorder(std::string_view border);
 
 }  // namespace trifecta::net

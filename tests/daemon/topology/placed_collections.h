@@ -31,11 +31,24 @@ class PlacedCollections {
   }
 
   // An empty name means the default collection.
-  void Load(const std::string& name, unsigned keys) {
-    const std::string lead = LeadOfWords(name, 1);
+  void Load(const std::string& name, unsigned keys) { LoadUnder(LeadOfWords(name, 1), keys); }
+
+  void LoadUnder(const std::string& prefix, unsigned keys) {
     const auto known = std::ssize(keys_);
-    for (unsigned i = 0; i < keys; ++i) keys_.push_back(StrCat(lead, 1'000'000 + i));
+    for (unsigned i = 0; i < keys; ++i) keys_.push_back(StrCat(prefix, 1'000'000 + i));
     std::inplace_merge(keys_.begin(), keys_.begin() + known, keys_.end());
+  }
+
+  void Purge(const std::string& prefix) {
+    std::erase_if(keys_, [&prefix](const std::string& key) { return key.starts_with(prefix); });
+  }
+
+  // Adds empty partitions, which are recorded as such.
+  void SplitAt(const std::vector<std::string>& borders) {
+    for (const std::string& border : borders) {
+      const net::Split split{ring_.PartitionOf(border), border};
+      Apply(*net::Reshape(ring_, std::vector<uint64_t>(ring_.partitions.size()), {&split, 1}));
+    }
   }
 
   void GrowTo(unsigned nodes) {
