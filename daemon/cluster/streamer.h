@@ -1,5 +1,9 @@
 // Fetches the partitions that move to this node, and reports the finished ones to the topology.
+// Searches follow that report, so it waits until their items are indexed.
 #pragma once
+
+#include <algorithm>
+#include <vector>
 
 #include "daemon/cluster/maintenance_parts.h"
 #include "daemon/cluster/protocol_thread.h"
@@ -14,7 +18,8 @@ class Streamer {
   static constexpr size_t kStreams = 2;
 
   Streamer(const MaintenanceParts& parts, ProtocolThread* protocol)
-      : runner_(parts.runner),
+      : store_(parts.store),
+        runner_(parts.runner),
         protocol_(protocol),
         streams_({.store = parts.store, .digests = parts.digests, .promises = parts.promises},
                  kStreams) {}
@@ -34,13 +39,17 @@ class Streamer {
       lock.Lock();
       streams_.OnEnded(*stream, NowMillis());
     }
+    const size_t fetched = streams_.fetched().size();
+    if (fetched == 0) return streams_.next_due();
+    const net::Millis now = NowMillis();
+    const std::vector<uint32_t> indexed =
+        streams_.fetched(now - std::min({now, store_->Stats().index.lag_ms, kIndexWaitMax}));
     // Repeated as long as the step of the move lasts, because a report may be lost.
-    if (const std::vector<uint32_t> fetched = streams_.fetched(); !fetched.empty()) {
-      protocol_->Post([session = streams_.session(), fetched](auto* topology, net::Millis now) {
-        topology->StreamDone(session, fetched, now);
-      });
-    }
-    return streams_.next_due();
+    protocol_->Post([session = streams_.session(), indexed](auto* topology, net::Millis at) {
+      topology->StreamDone(session, indexed, at);
+    });
+    return std::min(streams_.next_due(),
+                    indexed.size() < fetched ? now + kIndexPoll : replication::kNever);
   }
 
   // Partitions that are still to be fetched.
@@ -50,6 +59,9 @@ class Streamer {
   }
 
  private:
+  static constexpr net::Millis kIndexWaitMax = 60'000, kIndexPoll = 50;
+
+  const storage::Store* const store_;
   OperationRunner* const runner_;
   ProtocolThread* const protocol_;
   mutable Mutex mutex_;  // not held while a stream runs

@@ -39,6 +39,7 @@ void PartitionStreams::OnEnded(const PartitionStream& stream, Millis now) {
   if (at == moves_.end() || at->second.running.get() != &stream) return;
   Move& move = at->second;
   move.fetched = stream.status().ok();
+  move.ended_at = now;
   move.running = nullptr;
   if (move.fetched) return;
   const unsigned doublings = std::min(move.failures++, 8u);
@@ -54,10 +55,10 @@ Millis PartitionStreams::next_due() const {
   return due;
 }
 
-std::vector<uint32_t> PartitionStreams::fetched() const {
+std::vector<uint32_t> PartitionStreams::fetched(Millis until) const {
   std::vector<uint32_t> partitions;
   for (const auto& [partition, move] : moves_) {
-    if (move.fetched) partitions.push_back(partition);
+    if (move.fetched && move.ended_at <= until) partitions.push_back(partition);
   }
   return partitions;
 }

@@ -39,8 +39,9 @@ class PartitionStreams {
 
   // The change of members under way; 0: none.
   net::Epoch session() const { return session_; }
-  // Ascending: the partitions that are at the step for streams, and that this node has all of.
-  std::vector<uint32_t> fetched() const;
+  // Ascending: the partitions that are at the step for streams, and that this node had all of by
+  // the time `until`.
+  std::vector<uint32_t> fetched(Millis until = kNever) const;
   // How many partitions this node has still to fetch, those of running streams included.
   size_t left() const;
 
@@ -48,6 +49,7 @@ class PartitionStreams {
   struct Move {
     std::shared_ptr<PartitionStream> running;
     bool fetched = false;
+    Millis ended_at = 0;    // of its last stream
     unsigned failures = 0;  // in a row
     Millis not_before = 0;
   };

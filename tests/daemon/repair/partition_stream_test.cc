@@ -143,6 +143,17 @@ TEST_CASE("A stream misses nothing that a write quorum had, whichever owners ans
   CHECK(test::Difference(joining.Fetched(), joining.Expected(kOld, joining.partitions)) == "");
 }
 
+TEST_CASE("A partition counts as fetched only from the end of its stream on") {
+  JoiningCluster joining;
+  PartitionStreams streams(joining.Parts());
+  streams.OnView(joining.cluster.ViewOf(kJoining));
+  const auto stream = streams.Next(0);
+  joining.cluster.Run(stream.get(), kJoining);
+  streams.OnEnded(*stream, 700);
+  CHECK(streams.fetched(699).empty());
+  CHECK(streams.fetched(700) == std::vector<uint32_t>{stream->partition()});
+}
+
 TEST_CASE("An owner that stays does not count its own copy where it has lost words") {
   MiniCluster cluster({3, 8, 3, nullptr});
   net::Ring ring =
