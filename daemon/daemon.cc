@@ -38,6 +38,8 @@ constexpr milliseconds kLivePatience = seconds(5);
 
 // While a drain waits for requests under way.
 constexpr milliseconds kDrainBeat{50};
+// While the node serves, but has not caught up yet.
+constexpr milliseconds kWarmUpBeat{10};
 constexpr std::string_view kAskedToStop = "draining: the node is shutting down";
 
 net::HttpServerOptions ServerOptions(const Config& config, const DaemonParts& parts,
@@ -261,6 +263,12 @@ void Daemon::BecomeReady() {
   time_file_->Tick();
   readiness_.Set(Phase::kReady, "");
   log_->Info(cluster_->Summary());
+  ReportReady();
+}
+
+// Scripts take the log's line and systemd's notification to mean that /ready succeeds.
+void Daemon::ReportReady() {
+  if (reported_ready_ || cluster_->member()->IsAboutToBeReady()) return;
   log_->Info(Summary());
   parts_.notifier->Ready(Summary());
   reported_ready_ = true;
@@ -271,6 +279,7 @@ void Daemon::Serve() {
   steady_clock::time_point beat_due = steady_clock::now() + beat;
   while (!failed() && !yields_) {
     milliseconds most = beat;
+    if (!reported_ready_) most = std::min(most, kWarmUpBeat);
     if (drain_->under_way()) most = std::min(most, kDrainBeat);
     if (refuse_from_ && *refuse_from_ > steady_clock::now()) {
       most = std::min(most, std::chrono::ceil<milliseconds>(*refuse_from_ - steady_clock::now()));
@@ -284,13 +293,14 @@ void Daemon::Serve() {
         Reload();
         break;
       case Event::kTimeout:
-        if (steady_clock::now() < beat_due && refuse_from_) break;
+        if (steady_clock::now() < beat_due && (refuse_from_ || !reported_ready_)) break;
         beat_due = steady_clock::now() + beat;
         Beat();
         break;
       case Event::kWake:
         break;
     }
+    ReportReady();
 
     // A drain, a stop and the end of a node that has left its cluster begin in the same way: load
     // balancers have to notice. A node that has drained stops at once.
@@ -471,6 +481,7 @@ void Daemon::Beat() {
   credentials_.WatchExpiry(std::time(nullptr));
   const std::vector<std::string> reasons = readiness_.Reasons();
   if (stop_asked_) return parts_.notifier->Extend(kExtension, reasons.front());
+  if (!reported_ready_) return parts_.notifier->Extend(kExtension, kCatchingUp);
   parts_.notifier->ShowStatus(reasons.empty() ? Summary() : reasons.front());
 }
 

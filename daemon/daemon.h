@@ -103,6 +103,8 @@ class Daemon {
   // Waits for an event and handles it. Without one, reports `activity` to systemd.
   Event HandleStartupEvent(std::chrono::milliseconds timeout, std::string_view activity);
   void BecomeReady();
+  // Tells the log and systemd, once, as soon as the node has caught up.
+  void ReportReady();
   // Serves events until it is time to stop.
   void Serve();
   // /ready turns 503; from `refuse_from_` on requests are refused.

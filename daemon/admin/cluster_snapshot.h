@@ -36,6 +36,10 @@ enum class PeerFault {
 // ...".
 std::string_view FaultText(PeerFault fault);
 
+// What a node says of itself during its warm-up.
+inline constexpr std::string_view kCatchingUp =
+    "catching up: fetching missed writes and indexing them";
+
 // A member that has not left.
 struct NodeSnapshot {
   net::Member member;
@@ -50,6 +54,7 @@ struct NodeSnapshot {
   net::ProtocolVersion protocol = 0;
 
   bool answers() const { return self || status.has_value(); }
+  bool is_catching_up() const { return status && status->catching_up; }
 };
 
 // A node that is alive and asks to join.
@@ -152,6 +157,8 @@ class ClusterSource {
   virtual std::string GivenUp() const { return ""; }
   // Whether updates are refused only until a protocol switch that is in progress. At once.
   virtual bool IsSwitching() const { return false; }
+  // Whether the node is not ready yet because it is catching up (daemon/search/warm_up.h). At once.
+  virtual bool IsWarmingUp() const { return false; }
   // Has every live member end its suspension of expiry, and waits for them until `deadline`.
   virtual void ResumeExpiry(std::chrono::steady_clock::time_point /*deadline*/) {}
   // Nothing on a replica. At once.

@@ -10,12 +10,13 @@
 namespace trifecta::daemon {
 namespace {
 
-constexpr std::string_view kWithoutData = "without data";
+constexpr std::string_view kWithoutData = "without data", kInWarmUp = "catching up";
 
 // As StateOf has it; but kWithoutData where trifectad runs at the address of a member that is gone,
 // as a node that the cluster does not know: the data folder that made it this member is lost, or
-// its disk is not mounted.
+// its disk is not mounted. kInWarmUp for a replica that is catching up.
 std::string StateAt(const ClusterSnapshot& cluster, const NodeSnapshot& node) {
+  if (node.is_catching_up()) return std::string(kInWarmUp);
   const bool runs_anew =
       !node.answers() && !net::IsLive(node.liveness) &&
       std::any_of(cluster.newcomers.begin(), cluster.newcomers.end(),
@@ -56,7 +57,8 @@ std::string StateSentence(const ClusterSnapshot& cluster, const ClusterHealth& h
   if (health.healthy) return "healthy: all data can be read and written";
   std::string text = "degraded";
   std::string_view separator = ": ";
-  constexpr std::string_view kStates[] = {"down", kWithoutData, "refusing", "drained", "suspect"};
+  constexpr std::string_view kStates[] = {"down",    kWithoutData, "refusing",
+                                          "drained", "suspect",    kInWarmUp};
   for (const std::string_view state : kStates) {
     const size_t count = AddressesIn(cluster, state).size();
     if (count == 0) continue;
@@ -204,6 +206,11 @@ std::string NextStep(const ClusterSnapshot& cluster, const ClusterHealth& health
   if (!full.empty()) {
     return StrCat("free space on the disk", full.size() == 1 ? " of " : "s of ",
                   StrJoin(full, ", "), "; writes then resume automatically");
+  }
+  if (const auto behind = AddressesIn(cluster, kInWarmUp); !behind.empty()) {
+    return StrCat("stop no other node until ", StrJoin(behind, ", "),
+                  behind.size() == 1 ? " has" : " have",
+                  " caught up; 'trifecta health --wait 10m' waits for that");
   }
   return "see the notes";
 }

@@ -47,6 +47,8 @@ std::vector<std::string> ReasonsAgainst(const ApiContext& context) {
   if (context.members != nullptr && context.members->IsSwitching()) {
     reasons.emplace_back(replication::kSwitchingProtocols);
   }
+  if (reasons.empty() && context.members != nullptr && context.members->IsWarmingUp())
+    reasons.emplace_back(kCatchingUp);
   return reasons;
 }
 

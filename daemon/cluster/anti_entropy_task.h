@@ -34,6 +34,12 @@ class AntiEntropyTask {
     return schedule_.EqualAt(view, parts_.clock->WallMilliseconds()).value_or(0);
   }
 
+  // The time since then; kNever if unknown.
+  net::Millis Lag() const {
+    const uint64_t equal_at = EqualAt(*parts_.gate->view()), now = parts_.clock->WallMilliseconds();
+    return equal_at == 0 || equal_at > now ? replication::kNever : now - equal_at;
+  }
+
   replication::AntiEntropyStats stats() const {
     MutexLock lock(&mutex_);
     return schedule_.stats();

@@ -14,6 +14,8 @@ net::Millis GenerationSweeper::Step() {
   if (!dead_.empty()) {
     if (parts_.now() < purge_at_) return purge_at_;
     Purge();
+    // The others make their next survey within the interval, and get a second for their purge.
+    settled_at_ = std::min(settled_at_.load(), parts_.now() + kIntervalMin + 1'000);
   }
   const net::Millis began = parts_.now();
   if (began < survey_at_) return survey_at_;
@@ -21,6 +23,7 @@ net::Millis GenerationSweeper::Step() {
   (void)Survey();
   const net::Millis now = parts_.now();
   parts_.dead->Add(dead_, now);
+  if (dead_.empty() && settled_at_ == replication::kNever) settled_at_ = now;
   survey_at_ = now + std::clamp(kIdleFactor * (now - began), kIntervalMin, kIntervalMax);
   purge_at_ = now + replication::kCatalogLeaseWait;
   return dead_.empty() ? survey_at_ : purge_at_;

@@ -2,6 +2,7 @@
 // this node's store with the catalog, and purges the dead ones.
 #pragma once
 
+#include <atomic>
 #include <functional>
 #include <utility>
 #include <vector>
@@ -27,6 +28,9 @@ class GenerationSweeper {
 
   // Runs the survey or the purge if one is due, and returns when the next is.
   net::Millis Step();
+  // Whether what was dead at startup is gone, here and probably on the other replicas. Until then,
+  // their digests are about to differ. Any thread may call it.
+  bool IsSettled() const { return parts_.now() >= settled_at_; }
 
  private:
   // Fills `dead_` with what it finds, also if it fails on the way.
@@ -35,6 +39,7 @@ class GenerationSweeper {
 
   const Parts parts_;
   net::Millis survey_at_ = 0, purge_at_ = 0;
+  std::atomic<net::Millis> settled_at_ = replication::kNever;
   std::vector<WordRange> dead_;  // waiting for the leases on them to expire
   bool has_warned_ = false;      // since the last purge that succeeded
 };

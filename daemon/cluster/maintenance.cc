@@ -8,7 +8,7 @@ namespace trifecta::daemon {
 Maintenance::Maintenance(const MaintenanceParts& parts, const Config& config,
                          ProtocolThread* protocol, replication::HintStore* hints,
                          replication::LostWords* lost, std::atomic<bool>* lacks_words,
-                         Coordinator* coordinator)
+                         Coordinator* coordinator, const replication::ClusterView& first)
     : digests_(parts),
       streamer_(parts, protocol),
       anti_entropy_(parts),
@@ -29,7 +29,12 @@ Maintenance::Maintenance(const MaintenanceParts& parts, const Config& config,
       rebuilder_(parts, &digests_, lost, lacks_words, config.gossip_interval.count()),
       loads_(parts, {.words_max = config.max_shard_words}, protocol, &anti_entropy_, &purger_),
       patterns_(config.mirror, &coordinator->collections(), parts.logger),
-      leases_{coordinator->catch_up().max_staleness() > 0 ? &coordinator->collections() : nullptr} {
+      leases_{coordinator->catch_up().max_staleness() > 0 ? &coordinator->collections() : nullptr},
+      warm_up_({&coordinator->catch_up(), [gate = parts.gate] { return gate->view(); },
+                [store = parts.store] { return store->Stats().index.lag_ms; },
+                [this] { return anti_entropy_.Lag(); }, [this] { return sweeper_.IsSettled(); },
+                parts.logger},
+               first) {
   constexpr size_t kMirrorKeepers = 4;  // they hide each other's round trips
   while (coordinator->catch_up().is_mirror() && mirrors_.size() < kMirrorKeepers) {
     mirrors_.emplace_back(replication::MirrorKeeper::Parts{
@@ -74,6 +79,7 @@ void Maintenance::OnView(const replication::ViewPtr& view) {
   mirrors_.empty() ? Spawn(&expiry_, &catalog_) : Spawn(&expiry_);
   Spawn(&rebuilder_);
   Spawn(&loads_);
+  Spawn(&warm_up_);
   if (leases_.collections != nullptr) Spawn(&leases_);
   for (replication::MirrorKeeper& keeper : mirrors_) Spawn(&keeper);
   if (!mirrors_.empty()) Spawn(&patterns_);

@@ -19,6 +19,7 @@
 #include "daemon/coordinator/catalog_keeper.h"
 #include "daemon/coordinator/coordinator.h"
 #include "daemon/repair/mirror_keeper.h"
+#include "daemon/search/warm_up.h"
 #include "daemon/update/derivation_sweeper.h"
 #include "daemon/update/expiry_sweeper.h"
 
@@ -30,7 +31,8 @@ class Maintenance {
   // The pointers outlive the object. `lacks_words` is as for Rebuilder.
   Maintenance(const MaintenanceParts& parts, const Config& config, ProtocolThread* protocol,
               replication::HintStore* hints, replication::LostWords* lost,
-              std::atomic<bool>* lacks_words, Coordinator* coordinator);
+              std::atomic<bool>* lacks_words, Coordinator* coordinator,
+              const replication::ClusterView& first);
   ~Maintenance() { Stop(); }
 
   // A view is in force. The first call starts the threads.
@@ -44,6 +46,7 @@ class Maintenance {
   const CatalogKeeper& catalog() const { return catalog_; }
   const Streamer& streamer() const { return streamer_; }
   const AntiEntropyTask& anti_entropy() const { return anti_entropy_; }
+  const replication::WarmUp& warm_up() const { return warm_up_; }
 
  private:
   struct LeaseRenewer {
@@ -71,6 +74,7 @@ class Maintenance {
   LoadReporter loads_;
   MirrorPatternCheck patterns_;
   LeaseRenewer leases_;
+  replication::WarmUp warm_up_;
   std::vector<replication::MirrorKeeper> mirrors_;  // none on a replica
 
   Mutex mutex_;

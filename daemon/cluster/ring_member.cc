@@ -90,7 +90,7 @@ RingMember::RingMember(const ClusterParts& cluster, const NodeParts& node,
       maintenance_({cluster.store, &digests_, node.runner, node.gate, cluster.logger, &stamper_,
                     &dead_, sole_.promises(), cluster.time},
                    *cluster.config, node.protocol, node.hints, &lost_, node.lacks_words,
-                   &coordinator_),
+                   &coordinator_, view),
       repair_({cluster.store, &digests_, node.runner, node.gate, cluster.logger}),
       change_(node.protocol, cluster.self, cluster.on_drain) {
   cluster.store->Observe(&digests_);
@@ -173,12 +173,19 @@ replication::StatusReply RingMember::OwnReply() const {
     status.message =
         "words may be permanently lost because all of their replicas had lost data; restore a "
         "backup with 'trifecta restore --merge' or reload the words, then restart this node";
+  } else if (status.reads && status.writes && maintenance_.warm_up().IsCatchingUp()) {
+    status.catching_up = true;
+    status.message = kCatchingUp;  // release 0.6.0 takes any other text than "up" for a fault
   }
   return status;
 }
 
 bool RingMember::IsSwitching() const {
   return node_.gate->view()->IsAboutToServeUpdates() && !node_.protocol->disk_full();
+}
+
+bool RingMember::IsAboutToBeReady() const {
+  return IsWarmingUp() && !node_.gate->view()->IsSearchNode() && lost_.ranges() == nullptr;
 }
 
 std::optional<replication::MirrorStats> RingMember::Mirrors() const {

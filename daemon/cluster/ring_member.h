@@ -62,6 +62,8 @@ class RingMember : public ClusterSource {
   Maintenance* maintenance() { return &maintenance_; }
   Repair* repair() { return &repair_; }
   MemberChange* change() { return &change_; }
+  // Whether the node is warming up for a bounded time, unlike one that fills mirrors or rebuilds.
+  bool IsAboutToBeReady() const;
 
   ClusterSnapshot Snapshot(std::chrono::steady_clock::time_point deadline) override;
   ClusterSnapshot LocalSnapshot() override;
@@ -70,6 +72,7 @@ class RingMember : public ClusterSource {
   std::shared_ptr<const Lexicon> lexicon() const override;
   std::string GivenUp() const override { return node_.gate->view()->given_up; }
   bool IsSwitching() const override;
+  bool IsWarmingUp() const override { return !maintenance_.warm_up().is_ready(); }
   std::optional<replication::MirrorStats> Mirrors() const override;
 
  private:

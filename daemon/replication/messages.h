@@ -186,6 +186,7 @@ struct StatusReply {
   std::optional<ClockReport> clocks{};         // from release 0.5.0 on; without `machine_ahead`
   uint64_t index_lag_ms = 0;                   // see storage::IndexStats; sent only with `clocks`
   std::vector<std::string> sealed{};           // collections, if it holds the catalog
+  bool catching_up = false;                    // see WarmUp::IsCatchingUp
 };
 
 // Added to the kind of a request that is to be answered with what is there, although words were

@@ -13,7 +13,8 @@
 namespace trifecta::replication {
 namespace {
 
-constexpr uint8_t kReads = 1, kWrites = 2, kHasMirrors = 4, kHasClocks = 8, kHasSeals = 16;
+constexpr uint8_t kReads = 1, kWrites = 2, kHasMirrors = 4, kHasClocks = 8, kHasSeals = 16,
+                  kIsCatchingUp = 32;
 
 // Of collections, or patterns of them.
 void PutNames(std::string* to, const std::vector<std::string>& names) {
@@ -250,7 +251,8 @@ std::string Encode(const ReplyHead& head, const StatusReply& reply) {
   PutFixed(&bytes, static_cast<uint8_t>((reply.reads ? kReads : 0) | (reply.writes ? kWrites : 0) |
                                         (reply.mirrors ? kHasMirrors : 0) |
                                         (reply.clocks ? kHasClocks : 0) |
-                                        (reply.sealed.empty() ? 0 : kHasSeals)));
+                                        (reply.sealed.empty() ? 0 : kHasSeals) |
+                                        (reply.catching_up ? kIsCatchingUp : 0)));
   PutText(&bytes, reply.message, kReplyTextBytesMax);
   PutText(&bytes, reply.version, kReplyTextBytesMax);
   if (const auto& mirrors = reply.mirrors) {
@@ -344,6 +346,7 @@ Status Decode(std::string_view bytes, ReplyHead* head, StatusReply* reply) {
   const uint8_t flags = from.Byte();
   reply->reads = (flags & kReads) != 0;
   reply->writes = (flags & kWrites) != 0;
+  reply->catching_up = (flags & kIsCatchingUp) != 0;
   reply->message = from.Text(kReplyTextBytesMax);
   reply->version = from.Text(kReplyTextBytesMax);
   if ((flags & kHasMirrors) != 0) {

@@ -18,6 +18,18 @@ TEST_CASE("a healthy cluster asks nobody to do anything, and says what may fail"
   CHECK(VerdictOn(SnapshotOf(RingOf(1, 3))).spare == "tolerates no node failure");
 }
 
+TEST_CASE("a cluster is degraded while a replica is catching up") {
+  ClusterSnapshot cluster = SnapshotOf(RingOf(3, 3));
+  cluster.nodes[2].status->catching_up = true;
+  cluster.nodes[2].status->message = kCatchingUp;
+  CHECK(StateOf(cluster.nodes[2]) == "up");
+  CHECK(VerdictOn(cluster).state ==
+        "degraded: 1 of 3 nodes catching up; all data can be read and written");
+  CHECK(VerdictOn(cluster).next_step ==
+        "stop no other node until 10.0.0.3:8000 has caught up; 'trifecta health --wait 10m' waits "
+        "for that");
+}
+
 TEST_CASE("a node that is down is to be started, or given up") {
   ClusterSnapshot cluster = SnapshotOf(RingOf(3, 3));
   TakeDown(&cluster, 1);

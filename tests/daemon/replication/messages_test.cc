@@ -200,6 +200,16 @@ TEST_CASE("A later version may say more of its status") {
   CHECK(reply.version == "0.1.0");
 }
 
+TEST_CASE("A status says by a flag alone that the node is catching up") {
+  StatusReply sent, received;
+  ReplyHead head;
+  const size_t size = Encode(head, sent).size();
+  sent.catching_up = true;
+  CHECK(Encode(head, sent).size() == size);
+  REQUIRE(Decode(Encode(head, sent), &head, &received).ok());
+  CHECK(received.catching_up);
+}
+
 TEST_CASE("A status with clocks tells the lag of the index") {
   StatusReply sent, received;
   sent.clocks.emplace();
