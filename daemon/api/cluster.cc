@@ -58,6 +58,7 @@ void WriteNode(const net::Ring& ring, const NodeSnapshot& node, JsonWriter* json
   node.clock_offset_ms ? json->Number(*node.clock_offset_ms) : json->Null();
   json->Key("uptime_seconds").Number(status.uptime_seconds);
   json->Key("ring_epoch").Number(status.ring_epoch);
+  json->Key("catching_up").Bool(status.catching_up);
   json->Key("role").String(net::RoleName(node.member.role)).Key("mirror");
   WriteMirror(status, json);
   json->EndObject();

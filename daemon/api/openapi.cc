@@ -462,7 +462,7 @@ std::vector<ObjectSchema> Schemas() {
                 {"requests_per_second", "integer"}, {"shards", "integer"}, {"hints", "integer"},
                 {"heartbeat_age_ms", "integer?"}, {"clock_offset_ms", "integer?"},
                 {"uptime_seconds", "integer"}, {"ring_epoch", "integer"}, {"role", "string"},
-                {"mirror", "Mirror"}}},
+                {"catching_up", "boolean"}, {"mirror", "Mirror"}}},
     {"Mirror", {{"partitions", "integer"}, {"partitions_behind", "integer"}, {"age_ms", "integer"},
                 {"patterns", "string[]"}}, true},
     {"Ring", {{"ring_epoch", "integer"}, {"partitions", "Partition[]"}}},
