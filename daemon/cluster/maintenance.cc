@@ -78,8 +78,7 @@ void Maintenance::OnView(const replication::ViewPtr& view) {
   mirrors_.empty() ? Spawn(&sweeper_, &derivation_) : Spawn(&sweeper_);
   mirrors_.empty() ? Spawn(&expiry_, &catalog_) : Spawn(&expiry_);
   Spawn(&rebuilder_);
-  Spawn(&loads_);
-  Spawn(&warm_up_);
+  Spawn(&warm_up_, &loads_);  // neither waits for a peer
   if (leases_.collections != nullptr) Spawn(&leases_);
   for (replication::MirrorKeeper& keeper : mirrors_) Spawn(&keeper);
   if (!mirrors_.empty()) Spawn(&patterns_);
