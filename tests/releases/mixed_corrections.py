@@ -55,3 +55,4 @@ class Corrections:
 
 def require_protocol_7_refused(new_node: Node) -> None:
     expect(503, new_node, "PATCH", TOOLS, '{"algolia":{"name":"Weighed","lower_case":true}}')
+    expect(503, new_node, "PATCH", TOOLS, '{"max_loss":0.5}')
