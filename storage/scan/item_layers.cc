@@ -11,7 +11,7 @@
 namespace trifecta::storage {
 namespace {
 
-constexpr uint64_t kUsualLookups = 128, kNeverSettled = UINT64_MAX;
+constexpr uint64_t kUsualLookups = 64, kNeverSettled = UINT64_MAX;
 
 }  // namespace
 
@@ -21,6 +21,14 @@ uint64_t IndexSource::LiveBits(RowBlock block) const {
     return block.bits & ~(BitsFrom(segment->dead(), row) | BitsFrom(superseded, row));
   }
   uint64_t live = 0;
+  if (run != nullptr && superseded.empty()) {
+    const ItemSlot* const* const slots = &run->slots[part.first_row + 64 * block.index];
+    for (uint64_t rest = block.bits; rest != 0; rest &= rest - 1) {
+      const int bit = std::countr_zero(rest);
+      live |= uint64_t{slots[bit]->IsCurrent(now)} << bit;
+    }
+    return live;
+  }
   for (uint64_t rest = block.bits; rest != 0; rest &= rest - 1) {
     const int bit = std::countr_zero(rest);
     live |= uint64_t{!IsDead(64 * block.index + bit)} << bit;
@@ -36,8 +44,11 @@ void ItemLayers::VisitMemtables(const auto& visit) const {
   if (const Memtable* const frozen = UnindexedFrozen(view_)) visit(frozen);
 }
 
-ItemLayers::ItemLayers(const View& view, std::string_view lead, bool has_shadows)
-    : view_(view), lead_(lead), settle_at_(has_shadows ? kUsualLookups : kNeverSettled) {
+ItemLayers::ItemLayers(const View& view, std::string_view lead, SupersededRowsCache* cache)
+    : view_(view),
+      lead_(lead),
+      cache_(cache),
+      settle_at_(cache != nullptr ? kUsualLookups : kNeverSettled) {
   constexpr size_t kUsualIndexes = 8;
   indexes_.reserve(kUsualIndexes);
   for (const LiveSegment& segment : view.index->segments) {
@@ -53,7 +64,7 @@ void ItemLayers::Add(const Memtable* memtable) {
   // Smaller ones would soon be back after a checkpoint.
   constexpr size_t kLargeRunRows = 4'096, kLargeOverlayRows = 16'384, kLargeIndexSteps = 1'000;
   // A later snapshot may lack records that are current at `now`, and an earlier one may lack runs.
-  Recent& recent = memtables_.emplace_back(Recent{memtable, nullptr, 0, {}});
+  Recent& recent = memtables_.emplace_back(Recent{{memtable, 0}, nullptr, {}});
   do {
     recent.snapshot = &memtable->items()->snapshot();
     recent.now = memtable->ItemPositions();
@@ -115,25 +126,26 @@ void ItemLayers::SettleIfUnwritten() {
 void ItemLayers::TryToSettle(Deadline* deadline) {
   constexpr uint64_t kShadowsPerStep = 4, kBitsPerStep = 1'024, kLookupSteps = 24,
                      kPlaceSteps = 100;
-  uint64_t steps = 0;
-  for (const Recent& recent : memtables_)
-    steps += recent.memtable->items()->shadows().size() / kShadowsPerStep;
-  if (!memtables_.empty()) steps += view_.index->rows() / kBitsPerStep;
-  settle_at_ = steps / kLookupSteps;
-  if (lookups_ < settle_at_) return;
-
-  // The places that a failed attempt has found stay known, for later attempts and later searches.
-  settle_at_ = 4 * lookups_;
-  const size_t places_max = lookups_ * kLookupSteps / kPlaceSteps;
-  size_t places_left = places_max;
-  SupersededRows rows(view_);
-  const bool is_complete = std::ranges::all_of(memtables_, [&](const Recent& recent) {
-    return rows.Add(*recent.memtable, recent.now, lead_, &places_left);
-  });
-  deadline->Spend(steps + (places_max - places_left) * kPlaceSteps);
-  if (!is_complete) return;
+  const std::vector<MemtableMoment> moments(memtables_.begin(), memtables_.end());
+  std::shared_ptr<const SupersededRows> rows = moments.empty() ? nullptr : cache_->Find(lead_);
+  if (rows == nullptr || !rows->Precedes(view_, lead_, moments))
+    rows = std::make_shared<const SupersededRows>(view_, lead_, moments);
+  if (const uint64_t unread = rows->CountUnread(moments); unread > 0) {
+    const uint64_t steps = unread / kShadowsPerStep + view_.index->rows() / kBitsPerStep;
+    settle_at_ = steps / kLookupSteps;
+    if (lookups_ < settle_at_) return;
+    // A failed attempt keeps its progress, for later attempts and later searches.
+    settle_at_ = 4 * lookups_;
+    const size_t places_max = lookups_ * kLookupSteps / kPlaceSteps;
+    size_t places_left = places_max;
+    const auto next = std::make_shared<SupersededRows>(*rows);
+    const bool is_complete = next->Advance(view_, moments, &places_left);
+    deadline->Spend(steps + (places_max - places_left) * kPlaceSteps);
+    cache_->Keep(lead_, rows = next);
+    if (!is_complete) return;
+  }
   settle_at_ = kNeverSettled;
-  const SupersededRows& kept = superseded_.emplace(std::move(rows));
+  const SupersededRows& kept = *(superseded_ = std::move(rows));
   for (IndexSource& source : indexes_) {
     if (std::exchange(source.is_settled, true)) continue;
     source.superseded = source.segment == nullptr

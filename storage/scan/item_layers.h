@@ -13,7 +13,7 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <optional>
+#include <memory>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -84,9 +84,10 @@ struct Candidate {
 // An object serves one search, which must hold an Epoch::Guard (storage/memtable/epoch.h).
 class ItemLayers {
  public:
-  // `lead` is the prefix of the collection's keys. `view` and `lead` must outlive this object.
-  // `has_shadows` is false if a memtable may not know which items lie below it, as after damage.
-  ItemLayers(const View& view, std::string_view lead, bool has_shadows = true);
+  // `lead` is the prefix of the collection's keys. All arguments must outlive this object. `cache`
+  // is null if a memtable may not know which items lie below it, as after damage. No bitmaps of
+  // superseded rows are made then.
+  ItemLayers(const View& view, std::string_view lead, SupersededRowsCache* cache);
 
   const View& view() const { return view_; }
   // Returns all sources. The bands of an overlay come just before its segment, so that a scan looks
@@ -137,10 +138,8 @@ class ItemLayers {
 
  private:
   // A memtable with changed items, at the moment of the search.
-  struct Recent {
-    const Memtable* memtable;
+  struct Recent : MemtableMoment {
     const RecentItems::Snapshot* snapshot;
-    uint32_t now;
     std::vector<const WeightOverlay*> unreadable;  // of corrupt segments; scanned as tails
   };
 
@@ -155,9 +154,10 @@ class ItemLayers {
 
   const View& view_;
   const std::string_view lead_;
+  SupersededRowsCache* const cache_;
   std::vector<IndexSource> indexes_;
   std::vector<Recent> memtables_;
-  std::optional<SupersededRows> superseded_;
+  std::shared_ptr<const SupersededRows> superseded_;
   uint64_t lookups_ = 0, settle_at_;
   uint64_t wasted_steps_ = 0;
 };

@@ -50,7 +50,7 @@ Status Searcher::Search(const View& view, bool counts_hold, const SearchPlan& pl
 
   Status status;
   std::optional<ItemLayers> items;
-  if (words == nullptr) items.emplace(view, plan.prefix, counts_hold);
+  if (words == nullptr) items.emplace(view, plan.prefix, counts_hold ? &superseded_ : nullptr);
   if (words != nullptr) {
     status = RankedSearch(view, results_, plan, counts_hold).Fill(limit, page);
   } else if (IsLeadOfNamedWords(plan.prefix)) {

@@ -49,6 +49,7 @@ class Searcher {
   ResultCache* const results_;
   PageCache pages_, faceted_pages_;
   RowCache rows_;
+  SupersededRowsCache superseded_;
   const Upkeep upkeep_;
   std::atomic<uint64_t> hits_ = 0, misses_ = 0;
 };

@@ -1,9 +1,12 @@
 #include "storage/view/superseded_rows.h"
 
+#include <algorithm>
 #include <atomic>
 #include <cassert>
 #include <optional>
+#include <utility>
 
+#include "storage/base/hash.h"
 #include "storage/base/item.h"
 #include "storage/base/key.h"
 #include "storage/index/inversion.h"
@@ -91,30 +94,69 @@ void RefreshPlaces(const View& view) {
   }
 }
 
-bool SupersededRows::Add(const Memtable& memtable, uint32_t now, std::string_view lead,
-                         size_t* lookups_left) {
-  const Sources sources(view_);
-  const LeadList<Shadow>& shadows = memtable.items()->shadows();
-  bool is_complete = true;
-  shadows.Visit(shadows.begin(), lead, [&](const Shadow& shadow) {
-    if (shadow.position >= now) return true;
-    uint64_t place = shadow.place.load(std::memory_order_relaxed);
-    size_t source = sources.Of(place);
-    if (source == Sources::kNone) {
-      if (!shadow.record->word().starts_with(lead)) return true;
-      is_complete = *lookups_left > 0;
-      if (!is_complete) return false;
-      --*lookups_left;
-      source = sources.Of(place = FindAgain(view_, memtable, shadow));
-      if (source == Sources::kNone) return true;  // a purge has removed the row
-    }
-    assert(source < bitmaps_.size());
-    std::vector<uint64_t>& bitmap = bitmaps_[source];
-    if (bitmap.empty()) bitmap.resize(BlocksOf(sources.size(source)));
-    bitmap[static_cast<uint32_t>(place) / 64] |= uint64_t{1} << place % 64;
-    return true;
-  });
-  return is_complete;
+SupersededRows::SupersededRows(const View& view, std::string_view lead,
+                               std::span<const MemtableMoment> moments)
+    : index_(view.index),
+      freezes_(view.freezes),
+      lead_(lead),
+      bitmaps_(view.index->segments.size() + 1) {
+  for (const MemtableMoment& moment : moments)
+    progress_.push_back({{moment.memtable, 0}, moment.memtable->items()->shadows().begin()});
+}
+
+bool SupersededRows::Precedes(const View& view, std::string_view lead,
+                              std::span<const MemtableMoment> moments) const {
+  const auto precedes = [](const Progress& own, const MemtableMoment& moment) {
+    return own.limit.memtable == moment.memtable && own.limit.now <= moment.now;
+  };
+  return freezes_ == view.freezes && lead_ == lead && !index_.owner_before(view.index) &&
+         !view.index.owner_before(index_) && std::ranges::equal(progress_, moments, precedes);
+}
+
+uint64_t SupersededRows::CountUnread(std::span<const MemtableMoment> moments) const {
+  uint64_t unread = 0;
+  for (size_t i = 0; i < moments.size(); ++i)
+    unread += moments[i].memtable->items()->shadows().size() - progress_[i].next.index;
+  return unread;
+}
+
+bool SupersededRows::Advance(const View& view, std::span<const MemtableMoment> moments,
+                             size_t* lookups_left) {
+  assert(Precedes(view, lead_, moments));
+  const Sources sources(view);
+  bool has_lookups = true;
+  for (size_t i = 0; i < moments.size() && has_lookups; ++i) {
+    const MemtableMoment& moment = progress_[i].limit = moments[i];
+    const auto add = [&](const Shadow& shadow) {
+      if (shadow.position >= moment.now) return false;
+      uint64_t place = shadow.place.load(std::memory_order_relaxed);
+      size_t source = sources.Of(place);
+      if (source == Sources::kNone) {
+        if (!shadow.record->word().starts_with(lead_)) return true;
+        has_lookups = *lookups_left > 0;
+        if (!has_lookups) return false;
+        --*lookups_left;
+        source = sources.Of(place = FindAgain(view, *moment.memtable, shadow));
+        if (source == Sources::kNone) return true;  // a purge has removed the row
+      }
+      std::vector<uint64_t>& bitmap = bitmaps_[source];
+      if (bitmap.empty()) bitmap.resize(BlocksOf(sources.size(source)));
+      bitmap[static_cast<uint32_t>(place) / 64] |= uint64_t{1} << place % 64;
+      return true;
+    };
+    progress_[i].next = moment.memtable->items()->shadows().Visit(progress_[i].next, lead_, add);
+  }
+  return has_lookups;
+}
+
+std::shared_ptr<const SupersededRows> SupersededRowsCache::Find(std::string_view lead) const {
+  const MutexLock lock(&mutex_);
+  return entries_[HashBytes(lead) % kEntries];
+}
+
+void SupersededRowsCache::Keep(std::string_view lead, std::shared_ptr<const SupersededRows> rows) {
+  const MutexLock lock(&mutex_);
+  entries_[HashBytes(lead) % kEntries].swap(rows);
 }
 
 }  // namespace trifecta::storage

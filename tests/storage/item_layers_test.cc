@@ -97,10 +97,10 @@ struct PricedLayers {
   }
   // By the key of each match, and by bitmaps, which must agree.
   std::string Count() {
-    ItemLayers by_keys(view, lead, false);
+    ItemLayers by_keys(view, lead, nullptr);
     std::string counted = Count(&by_keys);
     for (int repeat = 0; repeat < 20; ++repeat) {
-      ItemLayers layers(view, lead);
+      ItemLayers layers(view, lead, &superseded);
       REQUIRE(Count(&layers) == counted);
       if (layers.indexes()[0].is_settled) return counted;
     }
@@ -113,6 +113,7 @@ struct PricedLayers {
   Memtable first{&epoch, 1 << 20}, second{&epoch, 1 << 20};
   View view;
   std::optional<SearchedLeads> searched;
+  SupersededRowsCache superseded;
   RowCache cache{1 << 20};
   std::shared_ptr<WorkBudget> budget = std::make_shared<WorkBudget>(WorkBudget::kUnlimited);
   const Epoch::Guard guard{&epoch};
@@ -132,7 +133,7 @@ TEST_CASE_METHOD(PricedLayers, "A batch for a collection without visitors is lef
   CHECK(first.items()->unindexed() == 1'000);
 
   const uint64_t before = budget->spent();
-  ItemLayers layers(view, lead);
+  ItemLayers layers(view, lead, &superseded);
   CHECK(Count(&layers) == "3000 for 3000");
   CHECK(budget->spent() - before < 1'000);
 }
@@ -187,11 +188,11 @@ TEST_CASE_METHOD(PricedLayers, "A row is not used if another write has overtaken
 TEST_CASE_METHOD(PricedLayers, "A count takes the items as they were when its search began") {
   Write(PricedItems(0, 1'000, 2, 2));
   Write(PricedItems(995, 1'005, 3, 2));
-  const bool has_shadows = GENERATE(false, true);
-  ItemLayers layers(view, lead, has_shadows);
+  ItemLayers layers(view, lead, GENERATE(false, true) ? &superseded : nullptr);
   Write(PricedItems(500, 4'000, 4, 7));
   Write({{lead + "1", WordState({5, 1}, true)}, {lead + "2000", WordState({5, 1}, true)}});
   Index();
+  CHECK(Count() == "3998 for 25491");
   CHECK(Count(&layers) == "3000 for 4005");
   CHECK(Count() == "3998 for 25491");
 }
@@ -221,7 +222,7 @@ TEST_CASE_METHOD(PricedLayers, "A count during a load reads no key, also after a
   view.index = std::make_shared<SegmentSet>(
       SegmentSet{{SegmentOf(below, 0, 2), SegmentOf(below, 1, 2)}, {}});
   RefreshPlaces(view);
-  ItemLayers layers(view, lead);
+  ItemLayers layers(view, lead, &superseded);
   CHECK(Count(&layers) == "3000 for 5000");
   CHECK(budget->spent() < kLayeredItems);
 }

@@ -61,7 +61,7 @@ struct OverlaidSegment {
     const SearchPlan plan{.prefix = ItemLead(), .query = TermQuery{query}, .deadline = deadline};
     const Epoch::Guard guard(&epoch);
     Page page;
-    ItemLayers layers(view, plan.prefix);
+    ItemLayers layers(view, plan.prefix, nullptr);
     const Status status = ItemSearch(&layers, plan, 1, &cache).Fill(&page);
     if (status.code() == StatusCode::kTimeout) return "stopped";
     REQUIRE(status.ok());
