@@ -4,7 +4,8 @@
 Visitors send keystrokes, facets and sorts at a fixed pace, while the owner repeats one kind of work
 for some seconds. The CPU time of a search is that of the threads that serve searches, and its ratio
 is to the last quiet row. A search is lost if it fails, or is not sent because 24 are waiting. A
-total is wrong if the empty query does not count every item.
+total is wrong if the empty query does not count every item. Real visitors have CPUs of their own,
+so as root, the visitors' threads get a higher priority than the servers.
 """
 import argparse
 import contextlib
@@ -73,7 +74,7 @@ def server_of(node: Node) -> Server:
 
 
 def run(node: Node, *arguments: object) -> None:
-    done = subprocess.run([*node.command, "-q", "-C", "c", *map(str, arguments)],
+    done = subprocess.run([*node.command, "-q", *map(str, arguments)],
                           capture_output=True, text=True, stdin=subprocess.DEVNULL)
     if done.returncode != 0:
         print(f"`{arguments[0]}` exited with {done.returncode}: {done.stderr[:300]}",
@@ -81,7 +82,7 @@ def run(node: Node, *arguments: object) -> None:
 
 
 def load(node: Node, lines: Path, *flags: object) -> None:
-    run(node, "load", "--items", *flags, lines)
+    run(node, "-C", "c", "load", "--items", *flags, lines)
 
 
 def create(node: Node) -> None:
@@ -217,7 +218,7 @@ class Day:
             return
         catalog = self.catalog
         with loaded_meilisearch(self.options.meilisearch, catalog.current(), "sales:desc") as peer:
-            threads = ThreadTimes(lambda: [peer.pid], lambda name: name.startswith("actix"))
+            threads = ThreadTimes(lambda: [peer.pid], lambda name: name.startswith(("actix", "tokio")))
             self.measure(
                 "Meilisearch",
                 Visitors([peer], Search.for_meilisearch, threads, catalog.items, self.options.rate),
@@ -246,12 +247,12 @@ class Day:
         return costs
 
     def owner(self) -> None:
-        """Medians of three rounds, in which both builds take turns."""
+        """Medians of the rounds, in which both builds take turns."""
         if self.options.beside is None:
             return
         rounds = [[self.costs_of(programs) for programs in (self.options.programs,
                                                             self.options.beside)]
-                  for _ in range(3)]
+                  for _ in range(self.options.rounds)]
         print("\n| The owner's cost | This build | The other | Ratio |\n|---|--:|--:|--:|")
         for name in rounds[0][0]:
             own, other = (statistics.median(pair[i][name] for pair in rounds) for i in (0, 1))
@@ -296,6 +297,7 @@ def main() -> None:
     parser.add_argument("--items", type=int, default=100_000)
     parser.add_argument("--rate", type=int, default=20, help="searches per second")
     parser.add_argument("--seconds", type=float, default=15, help="of each row, at least")
+    parser.add_argument("--rounds", type=int, default=3, help="of the owner's costs")
     parser.add_argument("--parts", nargs="+", choices=PARTS, default=PARTS)
     parser.add_argument("--work", nargs="+", help="only the rows with these names")
     parser.add_argument("--meilisearch", type=Path, help="its program")

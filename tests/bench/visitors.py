@@ -1,7 +1,9 @@
 """Visitors of a shop, who keep their pace however slowly the servers respond."""
+import contextlib
 import http.client
 import itertools
 import json
+import os
 import queue
 import random
 import threading
@@ -41,14 +43,18 @@ def shoppers() -> Iterator[Search]:
              for end in range(1, min(len(query), 12) + 1))
     kinds = [(True, "keystroke")] * 6 + list(itertools.product((True, False), ("facets", "sort")))
     rng = random.Random(3)
-    while True:
-        for has_text, kind in rng.sample(kinds, len(kinds)):
-            yield Search(next(typed) if has_text else "", kind)
+    return (Search(next(typed) if has_text else "", kind)
+            for _ in itertools.count() for has_text, kind in rng.sample(kinds, len(kinds)))
 
 
 def browsers() -> Iterator[Search]:
     """Each search sorts all items, or counts their facets."""
     return itertools.cycle([Search("", "sort"), Search("", "facets")])
+
+
+def raise_priority_of_thread() -> None:
+    with contextlib.suppress(PermissionError):
+        os.setpriority(os.PRIO_PROCESS, threading.get_native_id(), -20)
 
 
 class ThreadTimes:
@@ -98,6 +104,7 @@ class Visitors:
         due: queue.Queue[tuple[float, Server, Search] | None] = queue.Queue()
 
         def dispatch() -> None:
+            raise_priority_of_thread()
             start = time.monotonic()
             for turn in itertools.count():
                 at = start + turn / self.per_second
@@ -109,6 +116,7 @@ class Visitors:
                     outcome.failures.append("not sent")
 
         def sample() -> None:
+            raise_priority_of_thread()  # it holds the interpreter's lock
             while not has_ended.wait(1):
                 self.threads.sample_ms()
 
@@ -133,6 +141,7 @@ class Visitors:
 
     def serve(self, due: queue.Queue[tuple[float, Server, Search] | None],
               outcome: Outcome) -> None:
+        raise_priority_of_thread()
         while turn := due.get():
             at, server, search = turn
             method, path, body = self.request(search)
