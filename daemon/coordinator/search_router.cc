@@ -8,6 +8,7 @@
 
 #include "daemon/coordinator/local_read.h"
 #include "daemon/coordinator/operation_runner.h"
+#include "daemon/replication/pause_operation.h"
 #include "daemon/replication/set_server.h"
 #include "daemon/replication/states_operation.h"
 #include "daemon/search/quorum_scan.h"
@@ -77,6 +78,7 @@ struct SearchRouter::Pending {
   bool may_be_local = true;
   int recounts_left = 6;                 // enough for the rings of a partition's move
   std::vector<net::NodeNumber> lagging;  // replicas that are too stale to count
+  replication::Millis pause = 25;        // the next one while all replicas are
   Status failure;                        // of the other routes, if a mirror is the last resort
   std::vector<Lookup> pinned;            // empty, or one for each key of the plan's pins
 
@@ -306,7 +308,7 @@ void SearchRouter::Count(const PendingPtr& search) {
       search->lagging.empty() ? searchers_.Cover(search->view, partitions, catch_up_.Now())
                               : CoverBySets(*search->view, partitions, search->lagging);
   // Stale counts would be no lower bounds.
-  if (shares.empty()) return search->lagging.empty() ? ConcludeCount(search) : Finish(search);
+  if (shares.empty()) return search->lagging.empty() ? ConcludeCount(search) : AwaitCounter(search);
   if (shares.front().searcher == search->view->self &&
       !search->freshness.IsMetBy(catch_up_.StandingOf(search->view, shares.front().partitions))) {
     search->lagging.push_back(search->view->self);
@@ -318,6 +320,26 @@ void SearchRouter::Count(const PendingPtr& search) {
   parts_.start(
       search->sets, [this, search] { Resume(search, &SearchRouter::ConcludeCount); },
       search->options.trace);
+}
+
+// During a load, each replica may for a moment lack a batch that another one has.
+void SearchRouter::AwaitCounter(const PendingPtr& search) {
+  constexpr replication::Millis kPauseMax = 200, kPauseOfSortMax = 1'600;
+  const storage::CountRequest& count = *search->plan.count;
+  const replication::Millis now = catch_up_.Now(), pause = search->pause;
+  // A sort fails without its count, and other counts become lower bounds.
+  if (count.is_mere_total() || pause > (count.sort.empty() ? kPauseMax : kPauseOfSortMax) ||
+      now + 2 * pause >= search->options.DeadlineMillis())
+    return Finish(search);
+  search->pause *= 2;
+  search->lagging.clear();
+  search->pinned.clear();
+  search->may_be_local = search->options.may_use_mirror || !catch_up_.is_mirror();
+  search->result.plan = search->plan;
+  search->result.page.Clear();
+  parts_.start(
+      std::make_shared<replication::PauseOperation>(now + pause),
+      [this, search] { Resume(search, &SearchRouter::Attempt); }, nullptr);
 }
 
 void SearchRouter::ConcludeCount(const PendingPtr& search) {

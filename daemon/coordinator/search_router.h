@@ -75,6 +75,8 @@ class SearchRouter {
 
   // For a final page that has come without its counts.
   void Count(const PendingPtr& search);
+  // Begins the search again after a pause, or finishes it, if no replica is fresh enough to count.
+  void AwaitCounter(const PendingPtr& search);
   void ConcludeCount(const PendingPtr& search);
 
   // For a store that is fresh enough. A failure leaves them to FetchPinned.

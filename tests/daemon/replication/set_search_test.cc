@@ -334,6 +334,23 @@ TEST_CASE_METHOD(ReplicaSets, "A replica that cannot catch up counts nothing") {
         std::make_shared<storage::CountRequest>(storage::CountRequest{.sort = {{{"n"}}, 2}});
     CHECK(routed.Search(1, sorted, {level}).status.code() == StatusCode::kUnavailable);
   }
+  SECTION("and a sort waits until one can") {
+    for (const NodeNumber node : {1, 2, 3}) {
+      Put({node}, id(10 + node), Item(0, "York", "a=other"));
+      fill_disk(node);
+    }
+    storage::SearchPlan sorted = SetPlan("york", 1);
+    sorted.count =
+        std::make_shared<storage::CountRequest>(storage::CountRequest{.sort = {{{"n"}}, 2}});
+    const auto outcome = routed.Begin(1, sorted, {level});
+    routed.RunFor(1'000);
+    REQUIRE_FALSE(outcome->has_ended);
+    for (const NodeNumber node : {1, 2, 3})
+      dynamic_cast<test::FakeStore&>(*cluster.node(node).store).FailWrites(Status::Ok());
+    routed.RunUntil([&] { return outcome->has_ended; });
+    REQUIRE(outcome->status.ok());
+    CHECK(outcome->page.size() == 2);
+  }
 }
 
 TEST_CASE("Clauses and counts have the bytes that the wire protocol describes") {
