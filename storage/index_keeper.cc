@@ -108,8 +108,11 @@ Status IndexKeeper::IndexFrozen() {
   const View& now = layers_->view();
   if (now.frozen_indexed) return Status::Ok();
   SegmentSet set = *now.index;
-  TRIFECTA_RETURN_IF_ERROR(
-      IndexUpdate(&set, directory_, options_.tablet_bytes).AddMemtable(*now.frozen, now.tablets));
+  RecentItems::Runs runs;
+  if (const Epoch::Guard guard(layers_->epoch()); now.frozen->items() != nullptr)
+    runs = now.frozen->items()->snapshot().runs;
+  TRIFECTA_RETURN_IF_ERROR(IndexUpdate(&set, directory_, options_.tablet_bytes)
+                               .AddMemtable(*now.frozen, runs, now.tablets));
   Publish(std::move(set), true);
   return Status::Ok();
 }

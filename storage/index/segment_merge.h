@@ -8,6 +8,7 @@
 #include <deque>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -28,7 +29,8 @@ struct MergePolicy {
 
 class SegmentMerge {
  public:
-  // Both outlive it. Once `stopping` is set, Run fails with kCancelled.
+  // Both outlive it. Without a directory, the output is in memory. Once `stopping` is set, Run
+  // fails with kCancelled.
   SegmentMerge(std::vector<LiveSegment> inputs, IndexDirectory* directory,
                const std::atomic<bool>* stopping);
 
@@ -36,6 +38,14 @@ class SegmentMerge {
   Status Run();
   // Puts the output in the place of the inputs, with the rows that have died since the merge began.
   void Commit(SegmentSet* set) const;
+
+  // These two need a successful Run.
+  const SegmentPtr& output() const { return output_; }
+  // Returns the output's row for a row of the input with that index, or nothing if it was dead.
+  std::optional<uint32_t> NewRowOf(size_t input, uint32_t row) const {
+    const uint32_t place = NewRow(inputs_[input], row);
+    return place < output_->rows() ? std::optional(place) : std::nullopt;
+  }
 
  private:
   static constexpr uint32_t kDropped = UINT32_MAX;

@@ -8,9 +8,11 @@
 #include <string_view>
 #include <utility>
 
+#include "storage/base/check.h"
 #include "storage/base/item.h"
 #include "storage/base/key.h"
 #include "storage/index/inversion.h"
+#include "storage/index/segment_merge.h"
 #include "storage/memtable/memtable.h"
 
 namespace trifecta::storage {
@@ -42,23 +44,59 @@ std::shared_ptr<const RecentItems::Run> MakeRun(const Records& records) {
   return run;
 }
 
-// Adds a run of `records`, which may be empty, and of the smallest runs. A merge indexes records
-// again, so the runs that writers have brought are merged only if more than `small_max` are small.
-void AddRun(Records records, uint32_t now, size_t small_max, Runs* runs) {
-  // A run is merged with records that are at least half as many, which bounds the number of runs.
+// Removes the last of `runs`, which are sorted by falling size, if a run of `rows` should absorb
+// it.
+std::shared_ptr<const RecentItems::Run> TakeSmallRun(size_t rows, Runs* runs) {
+  // Each run is then more than so many times the size of the next, which bounds their number.
   constexpr size_t kRunGrowth = 2, kRunMin = 16;
+  if (runs->empty() || runs->back()->is_large() ||
+      runs->back()->slots.size() > std::max(kRunMin, kRunGrowth * rows))
+    return nullptr;
+  std::shared_ptr<const RecentItems::Run> run = std::move(runs->back());
+  runs->pop_back();
+  return run;
+}
+
+void SortBySize(Runs* runs) {
   std::ranges::stable_sort(*runs, std::greater(),
                            [](const auto& run) { return run->slots.size(); });
-  const auto take_last = [&] {
-    AppendCurrent(runs->back()->slots, now, &records);
-    runs->pop_back();
-  };
-  const size_t small = std::ranges::count(*runs, false, &RecentItems::Run::is_large);
-  for (size_t i = 0; small > small_max && i < 2; ++i) take_last();
-  while (!records.empty() && !runs->empty() && !runs->back()->is_large() &&
-         runs->back()->slots.size() <= std::max(kRunMin, kRunGrowth * records.size()))
-    take_last();
-  if (!records.empty()) runs->push_back(MakeRun(records));
+}
+
+void AddRun(Records records, uint32_t now, Runs* runs) {
+  SortBySize(runs);
+  while (const auto run = TakeSmallRun(records.size(), runs))
+    AppendCurrent(run->slots, now, &records);
+  runs->push_back(MakeRun(records));
+}
+
+// Merges the two smallest runs, and all that their result absorbs. That takes a third of the time
+// of indexing their records again.
+void MergeSmallRuns(uint32_t now, Runs* runs) {
+  SortBySize(runs);
+  Runs taken(runs->end() - 2, runs->end());
+  runs->resize(runs->size() - 2);
+  std::vector<LiveSegment> inputs;
+  size_t rows = 0;
+  for (size_t i = 0; i < taken.size(); ++i) {
+    LiveSegment& input = inputs.emplace_back(taken[i]->index);
+    for (uint32_t row = 0; row < input->rows(); ++row) {
+      if (!taken[i]->slots[row]->IsCurrent(now)) input.Kill(row);
+    }
+    rows += input.live_rows();
+    if (auto run = i == 0 ? nullptr : TakeSmallRun(rows, runs)) taken.push_back(std::move(run));
+  }
+  if (rows == 0) return;
+  const std::atomic<bool> never = false;
+  SegmentMerge merge(std::move(inputs), nullptr, &never);
+  TRIFECTA_CHECK(merge.Run().ok());
+  auto merged = std::make_shared<RecentItems::Run>(RecentItems::Run{merge.output(), Slots(rows)});
+  for (size_t i = 0; i < taken.size(); ++i) {
+    for (uint32_t row = 0; row < taken[i]->slots.size(); ++row) {
+      if (const std::optional<uint32_t> place = merge.NewRowOf(i, row))
+        merged->slots[*place] = taken[i]->slots[row];
+    }
+  }
+  runs->push_back(std::move(merged));
 }
 
 // Moves the records whose bodies are known into the overlays.
@@ -257,7 +295,8 @@ bool RecentItems::Index(const SegmentSet& index, const FindBodies& find,
   AppendCurrent(tail, now, &records);
   std::ranges::sort(records, {}, &MemtableRecord::word);
   AddToOverlays(find(records), &records, &next->overlays);
-  AddRun(std::move(records), now, kSmallRunsMax, &next->runs);
+  if (!records.empty()) AddRun(std::move(records), now, &next->runs);
+  while (next->small_runs() > kSmallRunsMax) MergeSmallRuns(now, &next->runs);
 
   lock.Lock();
   const std::span<const Runs::value_type> opened = std::span(snapshot().runs).subspan(closed);

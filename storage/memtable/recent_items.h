@@ -41,7 +41,7 @@ class RecentItems : public std::enable_shared_from_this<RecentItems> {
   using Slots = std::vector<const ItemSlot*>;
   using Overlays = std::vector<std::shared_ptr<const WeightOverlay>>;
   struct Run {
-    // Such a run is not worth merging, because a checkpoint indexes its items again.
+    // Such a run is not merged in memory. A checkpoint copies it to a segment.
     bool is_large() const { return slots.size() > 4'096; }
 
     SegmentPtr index;

@@ -1,8 +1,11 @@
 #include "storage/view/index_update.h"
 
 #include <algorithm>
+#include <cassert>
 #include <cstddef>
+#include <memory>
 #include <string_view>
+#include <utility>
 
 #include "storage/base/hash.h"
 #include "storage/base/key.h"
@@ -17,7 +20,42 @@ constexpr size_t kIndexLookups = 1'024;  // at a time
 
 }  // namespace
 
-Status IndexUpdate::AddMemtable(const Memtable& memtable, const TabletMap& tablets) {
+Status IndexUpdate::AddMemtable(const Memtable& memtable, const RecentItems::Runs& runs,
+                                const TabletMap& tablets) {
+  const uint32_t now = memtable.items() == nullptr ? 0 : memtable.items()->entered();
+  run_rows_.resize(now);
+  for (const auto& run : runs) {
+    for (size_t row = 0; run->is_large() && row < run->slots.size(); ++row) {
+      if (run->slots[row]->IsCurrent(now)) run_rows_[run->slots[row]->position] = RunRow::kUnused;
+    }
+  }
+  TRIFECTA_RETURN_IF_ERROR(AddRecords(memtable, tablets));
+  // Last, so that no search for a replaced row finds one of theirs.
+  for (const auto& run : runs) {
+    if (run->is_large()) TRIFECTA_RETURN_IF_ERROR(CopyRun(*run, now));
+  }
+  return Status::Ok();
+}
+
+Status IndexUpdate::CopyRun(const RecentItems::Run& run, uint32_t now) {
+  const auto is_used = [&](const ItemSlot* slot) {
+    return slot->IsCurrent(now) && run_rows_[slot->position] == RunRow::kUsed;
+  };
+  if (std::ranges::none_of(run.slots, is_used)) return Status::Ok();
+  auto file = std::make_unique<SpillFile>(directory_);
+  file->Append(run.index->file().bytes());
+  TRIFECTA_RETURN_IF_ERROR(file->Finish(true));
+  Result<SegmentPtr> segment = Segment::Open(std::move(file));
+  if (!segment.ok()) return segment.status();
+  LiveSegment& live = set_->segments.emplace_back(*segment);
+  assert(live->rows() == run.slots.size());
+  for (uint32_t row = 0; row < live->rows(); ++row) {
+    if (!is_used(run.slots[row])) live.Kill(row);
+  }
+  return Status::Ok();
+}
+
+Status IndexUpdate::AddRecords(const Memtable& memtable, const TabletMap& tablets) {
   View below;
   below.tablets = tablets;
   std::vector<const MemtableRecord*> records;
@@ -68,7 +106,14 @@ Status IndexUpdate::Replace(const MemtableRecord& record, const Lookup& older) {
         set_->Find(LeadOf(item.key), RowOf(TextOf(item.key), older.weight, older.value.bytes()));
     if (place) set_->segments[place->segment].Kill(place->row);
   }
-  return IsItem(item.key, item.body) ? Add(item) : Status::Ok();
+  if (!IsItem(item.key, item.body)) return Status::Ok();
+  if (record.has_slot && item.weight == record.weight() && item.body == record.value()) {
+    if (RunRow& row = run_rows_[record.slot()->position]; row == RunRow::kUnused) {
+      row = RunRow::kUsed;
+      return Status::Ok();
+    }
+  }
+  return Add(item);
 }
 
 Status IndexUpdate::AddTablet(const Tablet& tablet) {

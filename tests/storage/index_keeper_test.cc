@@ -69,6 +69,32 @@ TEST_CASE_METHOD(IndexedStore,
   CHECK(FoundIds(*store, "lam") == "2999");
 }
 
+TEST_CASE("A checkpoint keeps those rows of a large run that are still current") {
+  ItemModel model(1, 1, 8 << 20);
+  Store& store = model.store();
+  const auto named = [](size_t begin, size_t end, uint64_t time, const char* name) {
+    test::EntryMap entries;
+    for (size_t i = begin; i < end; ++i)
+      entries[StrCat(ItemLead(), i)] = ItemState(time, i, {StrCat(i), name});
+    return entries;
+  };
+  REQUIRE(test::WriteAll(&store, named(0, 6'000, 1, "item")).ok());
+  REQUIRE(store.Checkpoint().ok());
+  CHECK(FoundIds(store, "item") == "5999 5998 5997");
+  REQUIRE(test::WriteAll(&store, named(1'000, 6'000, 2, "lamp")).ok());
+  REQUIRE(test::WriteAll(&store, named(5'999, 6'000, 3, "desk")).ok());
+  REQUIRE(test::WriteAll(&store, {{ItemLead() + "5998", WordState({3, 1}, true)}}).ok());
+  REQUIRE(store.Checkpoint().ok());
+  for (const bool restarts : {false, true}) {
+    if (restarts) model.Restart();
+    CHECK(FoundIds(model.store(), "item") == "999 998 997");
+    CHECK(FoundIds(model.store(), "lamp") == "5997 5996 5995");
+    CHECK(FoundIds(model.store(), "desk") == "5999");
+  }
+  CHECK(model.store().Stats().index.indexed_tablets == 0);
+  CHECK(model.Faults().empty());
+}
+
 TEST_CASE_METHOD(IndexedStore,
                  "Thousands of collections share one segment, which goes when they are dropped") {
   test::EntryMap entries;
