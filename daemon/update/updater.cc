@@ -43,8 +43,11 @@ class Backlog {
   UpdateRequest Next(const ClusterView& view) {
     const auto partition_of = [&](size_t i) { return view.PartitionOfWord(whole_.updates[i].key); };
     const QuorumSet set = QuorumSetOf(view.partition(partition_of(left_.front())));
-    const size_t count_max =
-        whole_.with_values || whole_.stops ? kUpdatesWithValuesMax : kUpdatesMax;
+    // Single updates wait for the leader's round, in which each patched item may also be indexed.
+    constexpr size_t kPatchesMax = 1'500;
+    const size_t count_max = whole_.with_values || whole_.stops ? kUpdatesWithValuesMax
+                             : whole_.updates[left_.front()].patch != nullptr ? kPatchesMax
+                                                                              : kUpdatesMax;
     UpdateRequest part{{}, whole_.with_values, whole_.stops};
     std::map<uint32_t, bool> in_set;
     size_t bytes = 0;
