@@ -256,7 +256,9 @@ constexpr OptionSpec kRestoreOptions[] = {
     {"--merge", "", "add only the missing words to non-empty collections", ""},
     {"--replace", "", "replace named collections, each in one step, with their settings", ""},
     {"--replace-policy", "",
-     "with --replace: forget hidden, discard and exact paths that the backup lacks", ""},
+     "with --replace: forget the hidden, discard and exact paths and the max_loss that the backup "
+     "lacks",
+     ""},
     {"--yes", "", "with --replace: accept a loss of more than half or of more than max_loss", ""},
     {"--dry-run", "", "verify and describe the backup without contacting a node", ""},
     kProgressOption,
@@ -471,8 +473,9 @@ constexpr CommandSpec kCommands[] = {
      RunCollectionCreate},
     {"collection set", "NAME KEY VALUE", "change a setting of a collection",
      "The settings are ranking (weight or relevance), tolerance (normal or wide), clicks (true or "
-     "false), fields (JSON), language (an ISO 639-1 code, such as de) and query_log (a "
-     "collection). An empty VALUE removes the last three. No reload is needed, and every node "
+     "false), fields (JSON), language (an ISO 639-1 code, such as de), query_log (a "
+     "collection) and max_loss (a share, such as 0.2). An empty VALUE removes the last four. No "
+     "reload is needed, and every node "
      "obeys once the command succeeds.",
      "trifecta collection set shop ranking relevance\n"
      R"(trifecta collection set shop fields '{"id":"sku","text":"name"}' --rederive)",

@@ -43,6 +43,10 @@ net::SettingValues WantedSettings(const BackupCollection& collection,
   net::SettingValues wanted = collection.settings;
   if (mode != RestoreMode::kReplacePolicy && wanted.contains("fields"))
     wanted["fields"] = KeepingPolicy(wanted["fields"], present.fields());
+  // The owner may have set the guard after the very accident that the restore undoes.
+  const std::string_view max_loss = net::kMaxLossSetting.In(present.settings);
+  if (mode != RestoreMode::kReplacePolicy && !max_loss.empty())
+    wanted[std::string(net::kMaxLossSetting.name)] = max_loss;
   return wanted;
 }
 

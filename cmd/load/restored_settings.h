@@ -10,9 +10,9 @@ namespace trifecta::cmd {
 enum class RestoreMode {
   kIntoEmpty,
   kMerge,          // an existing collection keeps its entries and settings
-  kReplace,        // what the backup lacks returns to its default, but for `hidden`, `discard` and
-                   // `exact`
-  kReplacePolicy,  // those lists too are the backup's alone
+  kReplace,        // what the backup lacks returns to its default, but for `hidden`, `discard`,
+                   // `exact` and `max_loss`
+  kReplacePolicy,  // those too are the backup's alone
 };
 constexpr bool Replaces(RestoreMode mode) { return mode >= RestoreMode::kReplace; }
 

@@ -79,6 +79,15 @@ TEST_CASE("a replacement, a restore and a sync obey max_loss, unless they have -
   CHECK(node.Count() != "10\n");
 }
 
+TEST_CASE("a restore keeps max_loss, unless it has --replace-policy") {
+  Shrinking node("restore", 10);
+  node.Ok({"collection", "set", "c", "max_loss", "0.2"});
+  REQUIRE(node.With({}).status == 0);
+  CHECK(Mentions(node.Ok({"collection", "show", "c", "--json"}), R"("max_loss":0.2)"));
+  REQUIRE(node.With({"--replace-policy"}).status == 0);
+  CHECK_FALSE(Mentions(node.Ok({"collection", "show", "c", "--json"}), R"("max_loss":0.2)"));
+}
+
 TEST_CASE("a dry run tells that max_loss would refuse, and a loss within it passes") {
   Shrinking node(GENERATE("--replace", "--sync"), 7);
   node.Ok({"collection", "set", "c", "max_loss", "0.2"});
