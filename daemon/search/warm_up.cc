@@ -13,7 +13,8 @@
 namespace trifecta::replication {
 namespace {
 
-bool IsJoiningReplica(const ClusterView& view) {
+bool NeedsNoWarmUp(const ClusterView& view) {
+  if (view.IsSole() && view.nodes.size() == 1) return true;
   const net::Member* const own = view.ring->Find(view.self);
   return own != nullptr && own->state == net::MemberState::kJoining;
 }
@@ -34,8 +35,8 @@ bool LacksReadQuorum(const ClusterView& view) {
 WarmUp::WarmUp(Parts parts, const ClusterView& first)
     : parts_(std::move(parts)),
       catch_up_(*parts_.catch_up),
-      is_ready_(IsJoiningReplica(first)),
-      is_warm_(IsJoiningReplica(first)) {
+      is_ready_(NeedsNoWarmUp(first)),
+      is_warm_(NeedsNoWarmUp(first)) {
   if (!is_warm_) Begin(catch_up_.Now());
 }
 

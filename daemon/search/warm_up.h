@@ -36,7 +36,8 @@ class WarmUp {
     std::function<bool()> is_swept;
     Logger* logger = NullLogger();
   };
-  // A node that is joining in its `first` view needs no warm-up: the join includes one.
+  // A node that is joining in its `first` view needs no warm-up: the join includes one. Nor does
+  // the only node of a cluster, whose store has indexed its log.
   WarmUp(Parts parts, const ClusterView& first);
 
   // Returns when the next call is due.
