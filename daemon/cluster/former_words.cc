@@ -1,7 +1,9 @@
 #include "daemon/cluster/former_words.h"
 
+#include <algorithm>
 #include <chrono>
 #include <memory>
+#include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -136,8 +138,12 @@ Status FormerWords::ImportSettings(const storage::Store& store, const std::strin
     parts_.logger->Warning(
         StrCat("cannot import the ", what, " of collection '", name, "': ", status.message()));
   };
-  for (const auto& value : values) {
-    const Status changed = collections.Change(name, {{value}}, {}).status();
+  // An index that got `key_reach` after its name would pass for one of release 0.5.0.
+  std::vector<std::pair<std::string, std::string>> ordered(values.begin(), values.end());
+  std::ranges::stable_partition(
+      ordered, [](const auto& value) { return value.first == net::kKeyReachSetting.name; });
+  for (const auto& value : ordered) {
+    const Status changed = collections.Change(name, {net::SettingValues{value}}, {}).status();
     if (changed.code() != StatusCode::kConflict && changed.code() != StatusCode::kInvalidCollection)
       TRIFECTA_RETURN_IF_ERROR(changed);
     if (!changed.ok()) warn(value.first, changed);
