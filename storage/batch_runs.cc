@@ -62,7 +62,8 @@ void BatchRuns::Build(uint64_t run_bytes) {
   std::ranges::sort(items_, [](const ChosenItem& a, const ChosenItem& b) {
     return a.key != b.key ? a.key < b.key : a.entry > b.entry;
   });
-  items_.erase(std::ranges::unique(items_, {}, &ChosenItem::key).begin(), items_.end());
+  const auto same_key = [](const ChosenItem& a, const ChosenItem& b) { return a.key == b.key; };
+  items_.erase(std::unique(items_.begin(), items_.end(), same_key), items_.end());
   std::vector<IndexedItem> indexed;
   for (size_t next = 0; next < items_.size(); indexed.clear()) {
     const size_t part = items_[next].part;

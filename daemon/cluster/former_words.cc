@@ -140,8 +140,9 @@ Status FormerWords::ImportSettings(const storage::Store& store, const std::strin
   };
   // An index that got `key_reach` after its name would pass for one of release 0.5.0.
   std::vector<std::pair<std::string, std::string>> ordered(values.begin(), values.end());
-  std::ranges::stable_partition(
-      ordered, [](const auto& value) { return value.first == net::kKeyReachSetting.name; });
+  std::stable_partition(ordered.begin(), ordered.end(), [](const auto& value) {
+    return value.first == net::kKeyReachSetting.name;
+  });
   for (const auto& value : ordered) {
     const Status changed = collections.Change(name, {net::SettingValues{value}}, {}).status();
     if (changed.code() != StatusCode::kConflict && changed.code() != StatusCode::kInvalidCollection)

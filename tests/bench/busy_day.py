@@ -218,7 +218,8 @@ class Day:
             return
         catalog = self.catalog
         with loaded_meilisearch(self.options.meilisearch, catalog.current(), "sales:desc") as peer:
-            threads = ThreadTimes(lambda: [peer.pid], lambda name: name.startswith(("actix", "tokio")))
+            threads = ThreadTimes(lambda: [peer.pid],
+                                  lambda name: name.startswith(("actix", "tokio")))
             self.measure(
                 "Meilisearch",
                 Visitors([peer], Search.for_meilisearch, threads, catalog.items, self.options.rate),
