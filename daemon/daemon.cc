@@ -84,6 +84,7 @@ Daemon::Daemon(Config config, DaemonParts parts)
   context_.visitors = &visitors_;
   context_.query_log = &query_log_;
   context_.bulk_window = &bulk_window_;
+  context_.bulk_pacer = std::make_shared<BulkPacer>(config_.budget.cpus);
   context_.memory = &memory_;
   context_.readiness = &readiness_;
   context_.metrics = &metrics_;

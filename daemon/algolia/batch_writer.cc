@@ -137,9 +137,7 @@ Status BatchWriter::Store(const Target& target) {
   }
   const ApiContext& context = call_.context;
   // Like one of patches, it creates no collection.
-  BulkWriter writer(context.coordinator, context.bulk_window, context.clock,
-                    {target.index.collection}, {WriteCall::kPatch}, call_.options,
-                    context.request_timeout);
+  BulkWriter writer(context, {target.index.collection}, {WriteCall::kPatch}, call_.options);
   if (!target.may_meet_blocks) writer.ExpectNoBlocks();
   const Status stored = [&] {
     TRIFECTA_RETURN_IF_ERROR(writer.Begin());

@@ -202,9 +202,8 @@ class IndexCopy {
     record.ChangeForGeneration(progress_.settings, progress_.revision);
     RecordRules fields = *record.mapping(call_.collections().protocol()).Parse();
     fields.keeps_records = true;
-    BulkWriter writer(context.coordinator, context.bulk_window, context.clock,
-                      {destination_.collection, progress_.generation}, {WriteCall::kPatch},
-                      QuorumOptions(), context.request_timeout);
+    BulkWriter writer(context, {destination_.collection, progress_.generation}, {WriteCall::kPatch},
+                      QuorumOptions());
     TRIFECTA_RETURN_IF_ERROR(writer.Begin());
     // A batch is stored while the next one is filled.
     CopyProgress submitted = progress_;

@@ -136,9 +136,7 @@ Result<std::string> DeleteByFilter(IndexCall& call) {
   if (std::ranges::any_of(filter.clauses, &storage::Clause::excludes_all))
     RequireDerivedItems(scope->record.mapping(), &filter.clauses);
   const ApiContext& context = call.context;
-  BulkWriter writer(context.coordinator, context.bulk_window, context.clock,
-                    {scope->name, scope->generation}, {WriteCall::kDelete}, call.options,
-                    context.request_timeout);
+  BulkWriter writer(context, {scope->name, scope->generation}, {WriteCall::kDelete}, call.options);
   const Status deleted = DeleteMatches(call, *scope, filter, &writer);
   writer.AddTotalsTo(context.metrics);
   call.audit.Write(scope->name, StrCat("had a deletion by filter: ", writer.totals().deleted,

@@ -127,6 +127,11 @@ void Handle(const ApiContext& context, const ApiRoute& route, const net::Request
   if (response->stream) response->stream_deadline = bounded.deadline;
 }
 
+// Its searches and single writes may be steps of a load, which must not slow that load down.
+bool IsFromCli(const net::Request& request) {
+  return request.Header("user-agent").starts_with("trifecta/");
+}
+
 net::Route Gated(const ApiContext& context, ApiRoute route) {
   route.parameters.insert(route.parameters.end(), std::begin(kGatedParameters),
                           std::end(kGatedParameters));
@@ -139,7 +144,11 @@ net::Route Gated(const ApiContext& context, ApiRoute route) {
   const bool serves_visitors = TakesKeys(route);
   served.handler = [&context, route, serves_visitors](const net::Request& request,
                                                       net::Response& response) {
-    if (PassesGate(context, route, request, &response)) Handle(context, route, request, &response);
+    if (PassesGate(context, route, request, &response)) {
+      if ((serves_visitors || route.is_quick != nullptr) && !IsFromCli(request))
+        context.bulk_pacer->NoteRequest(request.arrived);
+      Handle(context, route, request, &response);
+    }
     if (serves_visitors && IsFromVisitor(context, request)) HideServerErrorCause(&response);
   };
   served.is_quick = route.is_quick;

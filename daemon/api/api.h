@@ -16,6 +16,7 @@
 #include <string>
 #include <vector>
 
+#include "daemon/api/bulk_pacer.h"
 #include "daemon/api/bulk_window.h"
 #include "daemon/api/site_rules.h"
 #include "daemon/cluster/access_token.h"
@@ -55,6 +56,7 @@ struct ApiContext {
   // The records of Algolia's batches whose items lack a tag or another part.
   std::shared_ptr<std::atomic<uint64_t>> incomplete_records =
       std::make_shared<std::atomic<uint64_t>>();
+  std::shared_ptr<BulkPacer> bulk_pacer = std::make_shared<BulkPacer>(4);
   // Previews and workbooks take turns.
   std::shared_ptr<BulkWindow> upload_window = std::make_shared<BulkWindow>(1);
   // So do the changes of an index's settings and synonyms, which read before they write.

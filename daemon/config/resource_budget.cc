@@ -47,6 +47,7 @@ ResourceBudget BudgetFor(const ResourceLimits& limits, unsigned machine_cpus) {
   budget.peer_queue_bytes = share(32, 12, 32) * kMiB;
   budget.peer_held_bytes = share(8, 40, 256) * kMiB;
   budget.search_threads = std::max(4u, cpus);
+  budget.cpus = cpus;
 
   // Each arena keeps its own free memory, and glibc allows eight per CPU of the machine.
   budget.heap_arenas = ample ? 0 : share(128, 1, 16);

@@ -31,6 +31,7 @@ struct ResourceBudget {
   size_t peer_queue_bytes;         // waiting for one peer, per class of traffic
   size_t peer_held_bytes;          // waiting or in flight, for all peers
   unsigned search_threads;
+  unsigned cpus;  // that the node may use
 
   unsigned heap_arenas;    // 0: the C library decides
   size_t heap_kept_bytes;  // freed, but not returned to the system

@@ -36,8 +36,7 @@ struct BulkCall : WriteCall {
   CallOptions options;  // the deadline is that of the whole request
   CollectionRef collection;
   std::string_view fields{};  // in place of the collection's
-  enum Sync : uint8_t { kNoSync, kGuardedSync, kForcedSync } sync = kNoSync;
-  bool accepts_loss = false;  // of any number of items, by a sync
+  std::optional<SyncOptions> sync{};
 };
 
 Status ParseSync(const Request& request, BulkCall* call) {
@@ -45,10 +44,8 @@ Status ParseSync(const Request& request, BulkCall* call) {
   const Result<size_t> force =
       sync.ok() ? ChoiceParameter(request, "force", {"false", "true"}) : sync;
   if (!force.ok()) return force.status();
-  call->sync = static_cast<BulkCall::Sync>(*sync);
-  call->accepts_loss = *force == 1;
-  if (call->sync == BulkCall::kNoSync)
-    return call->accepts_loss ? InvalidArgument("force requires sync") : Status::Ok();
+  if (*sync == 0) return *force == 1 ? InvalidArgument("force requires sync") : Status::Ok();
+  call->sync = {.is_forced = *sync == 2, .accepts_loss = *force == 1};
   return call->records && call->operation == WriteCall::kAdd
              ? Status::Ok()
              : InvalidArgument("sync requires records=true and op=add");
@@ -122,9 +119,8 @@ class Bulk {
         body_(body),
         request_(request),
         upload_(context, request),
-        writer_(context.coordinator, context.bulk_window, context.clock, call.collection, call,
-                call.options, context.request_timeout) {
-    if (call.sync != BulkCall::kNoSync) unlisted_.emplace(context, request, call.options);
+        writer_(context, call.collection, call, call.options) {
+    if (call.sync) unlisted_.emplace(context, request, call.options, *call.sync);
   }
 
   Response Run() {
@@ -378,43 +374,13 @@ class Bulk {
     if (unlisted_) failure_ = unlisted_->List(reader_.word());
   }
 
-  // The collection's setting, if it applies to this request. Otherwise empty.
-  std::string_view MaxLoss() const {
-    const bool applies = unlisted_ && !call_.accepts_loss &&
-                         writer_.scope().generation == writer_.scope().record.generation;
-    return applies ? writer_.scope().record.Get(net::kMaxLossSetting) : "";
-  }
-
-  // The item of a rejected line would seem to be unlisted.
-  bool MayDelete() const { return rejected_ == 0 || call_.sync == BulkCall::kForcedSync; }
-
-  Status CheckLoss(uint64_t before, uint64_t after) const {
-    const Status allowed = net::CheckLoss(call_.collection.name, MaxLoss(), before, after);
-    if (allowed.ok()) return Status::Ok();
-    return {allowed.code(), StrCat(allowed.message(),
-                                   submitted_ ? "; rows were stored, but no item was deleted"
-                                              : "; nothing was changed",
-                                   "; to accept the loss, add force=true")};
-  }
-
   Status FinishSync() {
-    const uint64_t listed = unlisted_->EndList();
-    if (!submitted_ && !MaxLoss().empty() && MayDelete()) {
-      const Result<uint64_t> before = context_.coordinator->Count(
-          writer_.scope().lead, call_.options.ForPart(context_.request_timeout));
-      TRIFECTA_RETURN_IF_ERROR(before.ok() ? CheckLoss(*before, listed) : before.status());
-    }
+    unlisted_->EndList(rejected_ > 0);
+    if (!submitted_) TRIFECTA_RETURN_IF_ERROR(unlisted_->CheckList(writer_.scope()));
     submitted_ = true;
     TRIFECTA_RETURN_IF_ERROR(StoreRest());
-    TRIFECTA_RETURN_IF_ERROR(unlisted_->Count(writer_.scope()));
-    if (!MayDelete()) return Status::Ok();
-    const uint64_t stored = unlisted_->stored(), unlisted = unlisted_->unlisted();
-    const uint64_t added = std::min(stored, writer_.totals().words - writer_.totals().existed);
-    TRIFECTA_RETURN_IF_ERROR(CheckLoss(stored - added, stored - unlisted));
-    // After a wrong file, most items are unlisted.
-    if (2 * unlisted + added > stored && call_.sync != BulkCall::kForcedSync && !call_.accepts_loss)
-      return Status::Ok();
-    return unlisted_->Delete(call_.collection, writer_.scope());
+    return unlisted_->DeleteIfSafe(call_.collection, writer_.scope(),
+                                   writer_.totals().words - writer_.totals().existed);
   }
 
   // The CLI runs its syncs and deletions by filter itself, and sends only the ids to delete.
@@ -463,7 +429,8 @@ class Bulk {
   Status SubmitBefore(uint64_t line) {
     lexicon_ = context_.members->lexicon();  // a body may come for hours
     // A sync that max_loss refuses should change nothing, so its rows wait for the end of the body.
-    if (!submitted_ && !MaxLoss().empty() && held_bytes_ < kUploadBytesMax) {
+    if (!submitted_ && unlisted_ && !unlisted_->MaxLossOf(writer_.scope()).empty() &&
+        held_bytes_ < kUploadBytesMax) {
       const size_t bytes = writer_.Hold(line - 1);
       held_bytes_ += bytes;
       return failure_ = request_.Reserve(bytes);

@@ -19,16 +19,16 @@ size_t CostOfBatch(const MutationBatch& batch) {
 
 }  // namespace
 
-BulkWriter::BulkWriter(Coordinator* coordinator, BulkWindow* window, trifecta::Clock* clock,
-                       CollectionRef collection, const WriteCall& call, const CallOptions& options,
-                       std::chrono::milliseconds batch_time)
-    : coordinator_(coordinator),
-      window_(window),
-      clock_(clock),
+BulkWriter::BulkWriter(const ApiContext& context, CollectionRef collection, const WriteCall& call,
+                       const CallOptions& options)
+    : coordinator_(context.coordinator),
+      window_(context.bulk_window),
+      pacer_(context.bulk_pacer.get()),
+      clock_(context.clock),
       collection_(std::move(collection)),
       access_(call.may_create() ? Access::kAddWords : Access::kChangeWords),
       options_(options),
-      batch_time_(batch_time) {}
+      batch_time_(context.request_timeout) {}
 
 Status BulkWriter::Begin() {
   Result<Scope> scope =
@@ -178,15 +178,21 @@ void BulkWriter::Store(uint64_t skipped, uint64_t last_line) {
   const auto outcome = std::make_shared<std::promise<Result<Totals>>>();
   outcome_ = outcome->get_future();
   // Released when the batch is stored, not in Wait, which a slow client can delay.
-  const auto slot = std::make_shared<BulkWindow::Slot>();
-  const auto report = [this, outcome, slot, skipped, last_line](
+  struct Admission {
+    std::unique_ptr<BulkPacer::Turn> turn;
+    BulkWindow::Slot slot;
+  };
+  const auto admission = std::make_shared<Admission>();
+  const auto report = [this, outcome, admission, skipped, last_line](
                           const Status& status, std::span<const MutationResult> written) {
-    slot->reset();
+    *admission = {};
     outcome->set_value(status.ok() ? Result<Totals>(Count(written, skipped, last_line)) : status);
   };
   if (storing_.empty()) return report(Status::Ok(), {});
-  *slot = window_->Enter(CostOfBatch(storing_), options_.deadline);
-  if (*slot == nullptr) return report(options_.CheckTime(options_.deadline), {});
+  const size_t cost = CostOfBatch(storing_);
+  admission->turn = pacer_->AwaitTurn(cost, options_.ForPart(batch_time_).deadline);
+  admission->slot = window_->Enter(cost, options_.deadline);
+  if (admission->slot == nullptr) return report(options_.CheckTime(options_.deadline), {});
   // A client that ends its output behind a long body must not count as gone.
   if (options_.client != nullptr) options_.client->ResolveDoubt();
   const CallOptions options = options_.ForPart(batch_time_);

@@ -10,8 +10,8 @@
 #include <string_view>
 #include <vector>
 
+#include "daemon/api/api.h"
 #include "daemon/api/bulk/bulk_reader.h"
-#include "daemon/api/bulk_window.h"
 #include "daemon/api/write_call.h"
 #include "daemon/coordinator/coordinator.h"
 #include "storage/base/status.h"
@@ -35,11 +35,10 @@ class BulkWriter {
     std::vector<RejectedLine> rejected{};  // only of a single batch
   };
 
-  // Each batch is a write of its own, which has `batch_time` from when it enters `window`, but not
-  // beyond the deadline of `options`.
-  BulkWriter(Coordinator* coordinator, BulkWindow* window, trifecta::Clock* clock,
-             CollectionRef collection, const WriteCall& call, const CallOptions& options,
-             std::chrono::milliseconds batch_time);
+  // Each batch is a write of its own, which has the request timeout from when it enters the bulk
+  // window, but not beyond the deadline of `options`. `context` must outlive this object.
+  BulkWriter(const ApiContext& context, CollectionRef collection, const WriteCall& call,
+             const CallOptions& options);
   ~BulkWriter() { (void)Wait(); }
   BulkWriter(const BulkWriter&) = delete;
   BulkWriter& operator=(const BulkWriter&) = delete;
@@ -93,6 +92,7 @@ class BulkWriter {
 
   Coordinator* const coordinator_;
   BulkWindow* const window_;
+  BulkPacer* const pacer_;
   trifecta::Clock* const clock_;
   CollectionRef collection_;
   Scope scope_;

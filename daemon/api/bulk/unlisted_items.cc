@@ -7,6 +7,7 @@
 #include "daemon/api/metrics.h"
 #include "storage/base/hash.h"
 #include "storage/base/key.h"
+#include "storage/base/text.h"
 
 namespace trifecta::daemon {
 
@@ -35,25 +36,56 @@ Status UnlistedItems::Visit(const Scope& scope, const auto& visit) const {
   return Status::Ok();
 }
 
-uint64_t UnlistedItems::EndList() {
+void UnlistedItems::EndList(bool has_rejected_lines) {
   std::ranges::sort(listed_);
   listed_.erase(std::unique(listed_.begin(), listed_.end()), listed_.end());
-  return listed_.size();
+  // The item of a rejected line would seem to be unlisted.
+  may_delete_ = !has_rejected_lines || sync_.is_forced;
 }
 
-Status UnlistedItems::Count(const Scope& scope) {
-  return Visit(scope, [this](std::string_view, bool is_unlisted) {
-    ++stored_;
+std::string_view UnlistedItems::MaxLossOf(const Scope& scope) const {
+  const bool applies = !sync_.accepts_loss && scope.generation == scope.record.generation;
+  return applies ? scope.record.Get(net::kMaxLossSetting) : "";
+}
+
+Status UnlistedItems::CheckLoss(const Scope& scope, uint64_t before, uint64_t after,
+                                std::string_view consequence) const {
+  const Status allowed = net::CheckLoss(scope.name, MaxLossOf(scope), before, after);
+  if (allowed.ok()) return Status::Ok();
+  return {allowed.code(),
+          StrCat(allowed.message(), "; ", consequence, "; to accept the loss, add force=true")};
+}
+
+Status UnlistedItems::CheckList(const Scope& scope) const {
+  if (!may_delete_ || MaxLossOf(scope).empty()) return Status::Ok();
+  const Result<uint64_t> before =
+      context_.coordinator->Count(scope.lead, options_.ForPart(context_.request_timeout));
+  return before.ok() ? CheckLoss(scope, *before, listed_.size(), "nothing was changed")
+                     : before.status();
+}
+
+Status UnlistedItems::DeleteIfSafe(const CollectionRef& collection, const Scope& scope,
+                                   uint64_t added) {
+  uint64_t stored = 0;
+  TRIFECTA_RETURN_IF_ERROR(Visit(scope, [&](std::string_view, bool is_unlisted) {
+    ++stored;
     unlisted_ += is_unlisted ? 1 : 0;
     return Status::Ok();
-  });
+  }));
+  if (!may_delete_) return Status::Ok();
+  added = std::min(added, stored);
+  TRIFECTA_RETURN_IF_ERROR(CheckLoss(scope, stored - added, stored - unlisted_,
+                                     "rows were stored, but no item was deleted"));
+  // After a wrong file, most items are unlisted.
+  if (2 * unlisted_ + added > stored && !sync_.is_forced && !sync_.accepts_loss)
+    return Status::Ok();
+  return Delete(collection, scope);
 }
 
 Status UnlistedItems::Delete(const CollectionRef& collection, const Scope& scope) {
   if (unlisted_ == 0) return Status::Ok();
   const WriteCall call{WriteCall::kDelete};
-  BulkWriter writer(context_.coordinator, context_.bulk_window, context_.clock, collection, call,
-                    options_, context_.request_timeout);
+  BulkWriter writer(context_, collection, call, options_);
   TRIFECTA_RETURN_IF_ERROR(writer.Begin());
   if (writer.scope().lead != scope.lead)
     return {StatusCode::kUnavailable,

@@ -1,4 +1,5 @@
-// The second half of a bulk request with `sync`: finds and deletes the items that its body lacked.
+// The second half of a bulk request with `sync`: finds the items that its body lacked, and
+// deletes them unless a guard objects.
 #pragma once
 
 #include <cstdint>
@@ -10,40 +11,54 @@
 
 namespace trifecta::daemon {
 
+struct SyncOptions {
+  bool is_forced = false;     // deletes despite rejected lines, and more than half of the items
+  bool accepts_loss = false;  // of any number of items, whatever max_loss says
+};
+
 // An object serves one request. It keeps eight bytes for each id, so two ids with the same hash can
 // only make it spare an item. It also spares the items that were written after the request began.
 class UnlistedItems {
  public:
   // `context` and `request` must outlive this object.
-  UnlistedItems(const ApiContext& context, const net::Request& request, const CallOptions& options)
+  UnlistedItems(const ApiContext& context, const net::Request& request, const CallOptions& options,
+                const SyncOptions& sync)
       : context_(context),
         request_(request),
         options_(options),
+        sync_(sync),
         began_ms_(context.clock->WallMilliseconds()) {}
 
   // Notes an id of the body. Fails if the node has no memory for it.
   Status List(std::string_view id);
-  // Returns the number of distinct ids, after the last call of List.
-  uint64_t EndList();
-  // Counts the unlisted items and all items, after EndList.
-  Status Count(const Scope& scope);
-  // Deletes the unlisted items, after Count.
-  Status Delete(const CollectionRef& collection, const Scope& scope);
+  // Call it after the last call of List.
+  void EndList(bool has_rejected_lines);
+  // The collection's setting max_loss, if it applies to this request. Otherwise empty.
+  std::string_view MaxLossOf(const Scope& scope) const;
+  // Fails if the list is too short for max_loss. Call it after EndList, if nothing is stored yet.
+  Status CheckList(const Scope& scope) const;
+  // Counts the unlisted items, and deletes them if the guards allow it. Call it once the body is
+  // stored, which has added so many items.
+  Status DeleteIfSafe(const CollectionRef& collection, const Scope& scope, uint64_t added);
 
   uint64_t unlisted() const { return unlisted_; }
-  uint64_t stored() const { return stored_; }
   uint64_t deleted() const { return deleted_; }
 
  private:
   // Calls `visit(id, is_unlisted)` for each item, until that returns a failure.
   Status Visit(const Scope& scope, const auto& visit) const;
+  Status CheckLoss(const Scope& scope, uint64_t before, uint64_t after,
+                   std::string_view consequence) const;
+  Status Delete(const CollectionRef& collection, const Scope& scope);
 
   const ApiContext& context_;
   const net::Request& request_;
   const CallOptions options_;
+  const SyncOptions sync_;
   const uint64_t began_ms_;
   std::vector<uint64_t> listed_;  // hashes; EndList sorts them
-  uint64_t unlisted_ = 0, stored_ = 0, deleted_ = 0;
+  bool may_delete_ = false;
+  uint64_t unlisted_ = 0, deleted_ = 0;
 };
 
 }  // namespace trifecta::daemon
