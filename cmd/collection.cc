@@ -108,19 +108,22 @@ int RunCollectionSet(Context& context) {
   if (const auto refused = RefuseCollectionName(context)) return *refused;
   const auto& given = context.arguments().positional;
   const std::string &name = given[0], &key = given[1], &value = given[2];
+  const auto refuse = [&](std::string_view expected) {
+    return context.FailUsage(
+        InvalidArgument(StrCat("cannot set '", key, "' to '", value, "': expected ", expected)));
+  };
   net::SettingValues values;
   std::vector<std::string> expected;
   for (const net::Setting& setting : net::kSettings) {
     if (!setting.can_change()) continue;
-    if ((key == setting.name || key == LabelOf(setting)) && setting.IsWellFormed(value))
+    if (key == setting.name || key == LabelOf(setting)) {
+      if (!setting.IsWellFormed(value)) return refuse(setting.Expected());
       values.emplace(setting.name, value);
+    }
     expected.push_back(StrCat(setting.name, ' ',
                               setting.choices.empty() ? setting.placeholder() : setting.choices));
   }
-  if (values.empty()) {
-    return context.FailUsage(InvalidArgument(
-        StrCat("cannot set '", key, "' to '", value, "': expected ", StrJoin(expected, " or "))));
-  }
+  if (values.empty()) return refuse(StrJoin(expected, " or "));
   const Arguments& arguments = context.arguments();
   const bool sets_fields = key == net::kFieldsSetting.name && !value.empty();
   const bool rederives = arguments.Has("rederive");

@@ -439,7 +439,7 @@ class RestoreJob {
     totals_.seconds = Elapsed();
     if (out_.json()) {
       out_.Data(SummaryJson(totals_, options_, stored_, rejects_, complete, {}));
-    } else {
+    } else if (!refusal_ || !replace_ || rejected_ > 0) {  // a guard lets nothing be restored
       if (totals_.former) out_.Note(ReplacedText(*totals_.former));
       out_.Note(SummaryText(totals_, options_));
     }

@@ -73,10 +73,18 @@ TEST_CASE("a replacement, a restore and a sync obey max_loss, unless they have -
   const ToolResult refused = node.With({"--json"});
   CHECK(refused.status == 4);
   CHECK(Mentions(refused.output + refused.error, R"("code":"too_much_loss")"));
+  CHECK_FALSE(Mentions(node.With({}).error, "restored"));
   CHECK(node.OnTerminal(node.command, "yes\n").status == 4);
   CHECK(node.Count() == "10\n");
   CHECK(node.With({"--yes"}).status == 0);
   CHECK(node.Count() != "10\n");
+}
+
+TEST_CASE("a malformed value of a setting is explained by that setting alone") {
+  Shrinking node("--replace", 10);
+  const ToolResult result = node.Run({"collection", "set", "c", "max_loss", ".2"});
+  CHECK(result.status == 2);
+  CHECK(Mentions(result.error, "expected a number such as 0.2\n"));
 }
 
 TEST_CASE("a restore keeps max_loss, unless it has --replace-policy") {
