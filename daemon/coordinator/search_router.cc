@@ -96,15 +96,19 @@ struct SearchRouter::Pending {
 void SearchRouter::Search(storage::SearchPlan plan, const CallOptions& options, OnFound done) {
   const auto search = std::make_shared<Pending>();
   search->plan = std::move(plan);
-  search->result.plan = search->plan;
   search->freshness = Freshness::Of(catch_up_, options);
   const replication::Millis now = catch_up_.Now(), deadline = options.DeadlineMillis();
   if (deadline < now + replication::kHedgeDefault)
     search->hurried_at = replication::EndOfPatience(now, deadline);
-  search->may_be_local = options.may_use_mirror || !catch_up_.is_mirror();
   search->options = options;
   search->done = std::move(done);
   replication::ReserveFor(search->plan, &search->result.page);
+  Begin(search);
+}
+
+void SearchRouter::Begin(const PendingPtr& search) {
+  search->may_be_local = search->options.may_use_mirror || !catch_up_.is_mirror();
+  search->result.plan = search->plan;
   Attempt(search);
 }
 
@@ -334,12 +338,10 @@ void SearchRouter::AwaitCounter(const PendingPtr& search) {
   search->pause *= 2;
   search->lagging.clear();
   search->pinned.clear();
-  search->may_be_local = search->options.may_use_mirror || !catch_up_.is_mirror();
-  search->result.plan = search->plan;
   search->result.page.Clear();
   parts_.start(
       std::make_shared<replication::PauseOperation>(now + pause),
-      [this, search] { Resume(search, &SearchRouter::Attempt); }, nullptr);
+      [this, search] { Resume(search, &SearchRouter::Begin); }, nullptr);
 }
 
 void SearchRouter::ConcludeCount(const PendingPtr& search) {

@@ -55,6 +55,7 @@ class SearchRouter {
   using PendingPtr = std::shared_ptr<Pending>;
   using Step = void (SearchRouter::*)(const PendingPtr&);
 
+  void Begin(const PendingPtr& search);
   void Attempt(const PendingPtr& search);
   // True if the attempt has its page. Otherwise the search has ended, or continues elsewhere.
   bool Route(const PendingPtr& search);

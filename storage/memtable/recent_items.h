@@ -42,7 +42,9 @@ class RecentItems : public std::enable_shared_from_this<RecentItems> {
   using Overlays = std::vector<std::shared_ptr<const WeightOverlay>>;
   struct Run {
     // Such a run is not merged in memory. A checkpoint copies it to a segment.
-    bool is_large() const { return slots.size() > 4'096; }
+    bool is_large() const { return slots.size() > kSmallRowsMax; }
+
+    static constexpr size_t kSmallRowsMax = 4'096;
 
     SegmentPtr index;
     Slots slots;  // by row

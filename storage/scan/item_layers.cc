@@ -21,14 +21,6 @@ uint64_t IndexSource::LiveBits(RowBlock block) const {
     return block.bits & ~(BitsFrom(segment->dead(), row) | BitsFrom(superseded, row));
   }
   uint64_t live = 0;
-  if (run != nullptr && superseded.empty()) {
-    const ItemSlot* const* const slots = &run->slots[part.first_row + 64 * block.index];
-    for (uint64_t rest = block.bits; rest != 0; rest &= rest - 1) {
-      const int bit = std::countr_zero(rest);
-      live |= uint64_t{slots[bit]->IsCurrent(now)} << bit;
-    }
-    return live;
-  }
   for (uint64_t rest = block.bits; rest != 0; rest &= rest - 1) {
     const int bit = std::countr_zero(rest);
     live |= uint64_t{!IsDead(64 * block.index + bit)} << bit;
@@ -62,7 +54,7 @@ ItemLayers::ItemLayers(const View& view, std::string_view lead, SupersededRowsCa
 
 void ItemLayers::Add(const Memtable* memtable) {
   // Smaller ones would soon be back after a checkpoint.
-  constexpr size_t kLargeRunRows = 4'096, kLargeOverlayRows = 16'384, kLargeIndexSteps = 1'000;
+  constexpr size_t kLargeOverlayRows = 16'384, kLargeIndexSteps = 1'000;
   // A later snapshot may lack records that are current at `now`, and an earlier one may lack runs.
   Recent& recent = memtables_.emplace_back(Recent{{memtable, 0}, nullptr, {}});
   do {
@@ -74,7 +66,7 @@ void ItemLayers::Add(const Memtable* memtable) {
   for (const auto& run : recent.snapshot->runs) {
     const std::optional<SegmentPart> part = run->index->Find(lead_);
     if (!part) continue;
-    if (part->rows > kLargeRunRows) wasted_steps_ += kLargeIndexSteps;
+    if (part->rows > RecentItems::Run::kSmallRowsMax) wasted_steps_ += kLargeIndexSteps;
     source.part = *part;
     indexes_.emplace_back(source).run = run.get();
   }
