@@ -29,12 +29,6 @@ const countsOf = ({ added, existing, missing = 0, deleted = 0, rejected }, mode,
   deleted && `${several(deleted, 'item')} deleted`,
   missing && `${several(missing, 'row')} had an unknown id`, rejected && `${several(rejected, 'row')} rejected`].filter(Boolean).join(', ');
 
-/**
- * The refusal too_much_loss, without its advice for programs.
- * @param {unknown} error
- */
-const lossOf = error => new Error(Object(error).message.replace(/;[^;]*$/, ''));
-
 export class ImportPanel {
   /** @type {Upload | null} */
   #upload = null;
@@ -312,7 +306,7 @@ export class ImportPanel {
       this.#offerToPublish(rejected ? 'Replace anyway, without those rows' : 'Replace anyway', summary, false);
     } catch (error) {
       if (codeOf(error) === 'too_much_loss') {
-        this.#showOutcome(lossOf(error));
+        this.#showOutcome(/** @type {Error} */ (error));
         return this.#offer('Sync anyway', () => this.#store(upload, mode, true));
       }
       const rest = mode === 'replace' || Object(error).isBeforeUpload ? 'the collection is unchanged' : 'rows that were sent may be stored; send the file again to complete them';
@@ -351,7 +345,7 @@ export class ImportPanel {
       count = await summary.publish?.(acceptsLoss) ?? count;
     } catch (error) {
       if (codeOf(error) === 'too_much_loss') {
-        this.#showOutcome(lossOf(error), summary);
+        this.#showOutcome(/** @type {Error} */ (error), summary);
         return this.#offerToPublish('Replace despite max_loss', summary, true);
       }
       summary.abandon?.();
