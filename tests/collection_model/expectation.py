@@ -86,7 +86,7 @@ class Model:
     name: str
     is_index: bool  # its fields allow Algolia's writes
     directory: Path
-    has_protocol_6: bool
+    protocol: int  # the newest whose requests may be used
     states: States = field(default_factory=lambda: {item_id: {State()} for item_id in IDS})
     policy: Policy = field(default_factory=Policy)
     current_ids: set[str] = field(default_factory=set)  # written under the present fields
@@ -101,6 +101,10 @@ class Model:
     lasting: Json = field(default_factory=lambda: {"private_details": False, "replicas": []})
     items: dict[str, Json] = field(default_factory=dict)
     _version: int = 1000
+
+    @property
+    def has_protocol_6(self) -> bool:
+        return self.protocol >= 6
 
     @property
     def route(self) -> str:

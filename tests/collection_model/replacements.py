@@ -1,5 +1,6 @@
 """Operations that read or replace a whole collection."""
 import copy
+import json
 import threading
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
@@ -95,6 +96,34 @@ class Abandon(Operation):
         except Refused:
             return
         raise Failure("abandon: a generation was published after its deletion")
+
+
+class ExceedMaxLoss(Operation):
+    """Publishes or syncs a single record while max_loss allows no loss, which changes nothing."""
+
+    name = "max-loss"
+    frequency = 0.5
+    moments = ("generation=",)
+    runs_alone = True
+
+    def __init__(self, model: Model, random: Random) -> None:
+        super().__init__(model, random)
+        needs(model.protocol >= 7 and len(model.items) > 1)
+        self.staged = list(model.new_records(random).values())[:1]
+        self.description = random.choice(["by a publish", "by a sync"])
+
+    def run(self, caller: Caller) -> None:
+        route = self.model.route
+        generation = caller.write("POST", f"{route}/generations")["generation"]
+        caller.write("POST", f"{route}/bulk?records=true&generation={generation}", self.staged)
+        caller.insist("PATCH", route, {"max_loss": 0})
+        target, body = ((f"{route}/publish", {"generation": generation})
+                        if "publish" in self.description
+                        else (f"{route}/bulk?records=true&sync=force", self.staged))
+        reply = caller.insist("POST", target, body, refusals=(409,))
+        if json.loads(reply.body).get("code") != "too_much_loss":
+            raise Failure(f"max-loss: {target} responds with {reply}")
+        caller.insist("PATCH", route, {"max_loss": None})
 
 
 class Copy(WithIndexSettings):

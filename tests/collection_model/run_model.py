@@ -106,10 +106,10 @@ def run_seeds(arguments: argparse.Namespace, directory: Path) -> bool:
             stack.callback(pool.shutdown, cancel_futures=True)
             deployment.start()
             deployments.append(deployment)
-            has_protocol_6 = deployment.version() >= (0, 6) and not arguments.no_new_requests
+            protocol = 5 if arguments.no_new_requests else deployment.version()[1]
             for seed in (seed for seed in sizes if sizes[seed] == size):
                 sequence = Sequence(seed, deployment, operations, selected(MODES, arguments),
-                                    has_protocol_6)
+                                    protocol)
                 runs[pool.submit(sequence.run, STEPS[size])] = sequence
         for run in as_completed(runs):
             sequence = runs[run]

@@ -68,13 +68,13 @@ class Call:
 
 class Sequence:
     def __init__(self, seed: int, deployment: Deployment, operations: list[type[Operation]],
-                 modes: list[str], has_protocol_6: bool) -> None:
+                 modes: list[str], protocol: int) -> None:
         self.seed = seed
         self.deployment = deployment
         self.operations = operations
         self.modes = modes
         self.model = Model(f"seed{seed}", Random(seed).random() < 0.45, deployment.directory,
-                           has_protocol_6)
+                           protocol)
         self.log: list[str | Call] = []
         self._readers = [Caller(deployment, node) for node in range(deployment.size)]
 
