@@ -77,7 +77,7 @@ if(TRIFECTA_TESTS)
                      trifecta_daemon ${test_timeout_seconds})
   trifecta_add_tests(sim "sim;sim/collections" trifecta_daemon ${test_timeout_seconds})
   set(daemon_folders daemon daemon/config daemon/coordinator daemon/admin daemon/cluster
-      daemon/api daemon/collections daemon/algolia daemon/upgrade)
+      daemon/api daemon/bulk daemon/collections daemon/algolia daemon/upgrade)
   trifecta_add_tests(daemon "${daemon_folders}" "trifecta_daemon;trifecta_client"
                      ${test_timeout_seconds})
   trifecta_add_tests(cmd "cmd;cmd/*" trifecta_cmd ${test_timeout_seconds})
