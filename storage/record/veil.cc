@@ -209,7 +209,8 @@ bool Veil::CoverDifferences(const ItemView& item, const Origin& origin, Item* sh
       std::erase_if(shown->tags, [&](const std::string& tag) {
         return std::ranges::count(derived->item.tags, tag) == 0 && !origin.IsEdited('+' + tag);
       });
-    } else if (member != kExpiresMember && !origin.IsEdited(member.name) &&
+    } else if (member != kExpiresMember && member != kNumbersMember &&
+               !origin.IsEdited(member.name) &&
                !(member == kValueMember && origin.Has(Origin::kValueIsRecord)) &&
                stored.Get(member) != derived->item.Get(member)) {
       shown->Set(member, {});

@@ -259,6 +259,12 @@ TEST_CASE_METHOD(FormerApi,
   CHECK_THAT(Found("q=lamp"), Catch::Contains(R"("id":"1")"));
 }
 
+TEST_CASE_METHOD(FormerApi, "a patch of the value and of one number withholds no other number") {
+  Create(R"("value":"*","numbers":["price","cost"],"hidden":["cost"])");
+  Admin("PATCH", "team-a/items?id=1", R"({"value":{"seen":true},"numbers":{"rating":4}})");
+  CHECK_THAT(Found("q=lamp"), Catch::Contains(R"("numbers":{"price":5,"rating":4})"));
+}
+
 TEST_CASE_METHOD(FormerApi, "an edited part is withheld if it repeats a hidden member") {
   Create(hidden);
   Admin("PATCH", "team-a/items/1", R"({"value":{"a":"marker@x"},"aliases":["Torch"]})");
