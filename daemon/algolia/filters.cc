@@ -10,9 +10,9 @@
 #include <utility>
 #include <variant>
 
-#include "daemon/api/number_parameters.h"
 #include "daemon/api/parameters.h"
-#include "daemon/api/search_request.h"
+#include "daemon/api/search/number_parameters.h"
+#include "daemon/api/search/search_request.h"
 #include "storage/base/item.h"
 #include "storage/base/tags.h"
 #include "storage/base/text.h"

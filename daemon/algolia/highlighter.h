@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "daemon/algolia/request.h"
-#include "daemon/api/search_response.h"
+#include "daemon/api/search/search_response.h"
 #include "storage/query/item_matcher.h"
 #include "storage/query/search_plan.h"
 

@@ -11,7 +11,7 @@
 
 #include "daemon/algolia/attributes.h"
 #include "daemon/algolia/filters.h"
-#include "daemon/api/search_request.h"
+#include "daemon/api/search/search_request.h"
 #include "storage/base/status.h"
 
 namespace trifecta::daemon::algolia {

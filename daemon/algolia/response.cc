@@ -10,7 +10,7 @@
 #include "daemon/api/credential.h"
 #include "daemon/api/current_weight.h"
 #include "daemon/api/routes.h"
-#include "daemon/api/search_response.h"
+#include "daemon/api/search/search_response.h"
 #include "net/api/algolia_name.h"
 #include "net/url.h"
 #include "storage/base/key.h"

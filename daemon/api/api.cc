@@ -6,7 +6,6 @@
 #include "daemon/api/parameters.h"
 #include "daemon/api/readiness.h"
 #include "daemon/api/routes.h"
-#include "daemon/api/status_page_files.h"
 #include "daemon/api/visitors/visitor_errors.h"
 #include "daemon/cluster/peer_handler.h"
 #include "net/url.h"

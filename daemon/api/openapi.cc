@@ -6,9 +6,9 @@
 #include <algorithm>
 
 #include "daemon/api/authorization.h"
-#include "daemon/api/context_parameters.h"
 #include "daemon/api/credential.h"
-#include "daemon/api/search_request.h"
+#include "daemon/api/search/context_parameters.h"
+#include "daemon/api/search/search_request.h"
 #include "net/api/collection_settings.h"
 #include "storage/base/ascii.h"
 #include "storage/base/item_members.h"

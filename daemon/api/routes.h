@@ -22,6 +22,8 @@ using ApiHandler = void (*)(const ApiContext& context, const net::Request& reque
 // Query parameters that every gated route takes beside its own: Handle in api.cc obeys them.
 inline constexpr std::string_view kGatedParameters[] = {"timeout", "timing"};
 
+inline constexpr std::string_view kSearchComponentPath = "/trifecta-search.js";
+
 // What a credential must cover to use a route (daemon/api/authorization.h).
 enum class Resource {
   kCluster,      // everything, so scoped tokens are refused
@@ -74,7 +76,7 @@ std::vector<ApiRoute> CollectionRoutes();     // collections.cc
 std::vector<ApiRoute> ClusterRoutes();        // cluster.cc: nodes and who owns what
 std::vector<ApiRoute> ClusterChangeRoutes();  // cluster_change.cc
 std::vector<ApiRoute> HealthRoutes();         // health.cc
-std::vector<ApiRoute> StatusPageRoutes();     // status_page.cc
+std::vector<ApiRoute> StatusPageRoutes();     // daemon/console/status_page.cc
 std::vector<ApiRoute> OpenApiRoutes();        // openapi.cc
 std::vector<ApiRoute> PeerRoutes();           // peer.cc: other nodes
 

@@ -2,8 +2,8 @@
 #include <cstdint>
 #include <string_view>
 
-#include "daemon/api/number_parameters.h"
-#include "daemon/api/search_cursor.h"
+#include "daemon/api/search/number_parameters.h"
+#include "daemon/api/search/search_cursor.h"
 #include "storage/base/check.h"
 #include "storage/json/json.h"
 #include "storage/json/json_source.h"

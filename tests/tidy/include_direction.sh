@@ -45,10 +45,12 @@ daemon/config: storage/base net net/api net/tls net/ring
 daemon/coordinator: $store storage/collect net $records net/api net/ring net/peer $protocols
 daemon/admin: $store net net/ring net/membership net/peer daemon/config daemon/coordinator $protocols
 daemon/cluster: $store net net/api net/tls net/ring net/membership net/peer daemon/config daemon/coordinator daemon/admin $protocols
-daemon/api: $store net $records $files net/api net/http net/ring net/tls daemon/catalog daemon/coordinator daemon/admin daemon/cluster daemon/api/visitors
+daemon/api: $store net $records $files net/api net/http net/ring net/tls daemon/catalog daemon/coordinator daemon/admin daemon/cluster daemon/api/search daemon/api/visitors
 daemon/api/bulk: $store $records $files net net/api net/http daemon/coordinator daemon/admin daemon/api
-daemon/api/visitors: $store storage/json net net/api net/http daemon/coordinator daemon/api
-daemon/algolia: $store net net/tls net/http $records storage/format net/api daemon/catalog daemon/admin daemon/coordinator daemon/api daemon/api/bulk daemon/api/visitors
+daemon/api/search: $store $records net net/api net/http daemon/catalog daemon/coordinator daemon/api daemon/api/visitors
+daemon/api/visitors: $store storage/json net net/api net/http daemon/coordinator daemon/api daemon/api/search
+daemon/console: storage/base daemon/admin daemon/api
+daemon/algolia: $store net net/tls net/http $records storage/format net/api daemon/catalog daemon/admin daemon/coordinator daemon/api daemon/api/bulk daemon/api/search daemon/api/visitors
 daemon: $store storage/check net net/tls net/http net/client net/peer daemon/config daemon/coordinator daemon/admin daemon/cluster daemon/api daemon/api/visitors daemon/algolia daemon/upgrade
 cmd/cli: storage/base storage/json net net/api net/tls net/client
 cmd/backup: $records net net/client

@@ -8,7 +8,7 @@
 #include <span>
 
 #include "daemon/api/api.h"
-#include "daemon/api/search_request.h"
+#include "daemon/api/search/search_request.h"
 #include "daemon/api/visitors/query_debouncer.h"
 #include "daemon/coordinator/alarm.h"
 

@@ -1,4 +1,4 @@
-#include "daemon/api/context_parameters.h"
+#include "daemon/api/search/context_parameters.h"
 
 #include <algorithm>
 #include <charconv>
@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <utility>
 
-#include "daemon/api/number_parameters.h"
+#include "daemon/api/search/number_parameters.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon {

@@ -9,8 +9,8 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/api/distinct.h"
 #include "daemon/api/parameters.h"
+#include "daemon/api/search/distinct.h"
 #include "daemon/coordinator/collections.h"
 #include "storage/query/ranking.h"
 #include "storage/query/search_plan.h"

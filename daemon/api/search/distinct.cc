@@ -1,4 +1,4 @@
-#include "daemon/api/distinct.h"
+#include "daemon/api/search/distinct.h"
 
 #include <algorithm>
 #include <optional>

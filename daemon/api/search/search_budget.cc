@@ -1,4 +1,4 @@
-#include "daemon/api/search_budget.h"
+#include "daemon/api/search/search_budget.h"
 
 #include <cstdint>
 

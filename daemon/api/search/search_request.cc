@@ -1,4 +1,4 @@
-#include "daemon/api/search_request.h"
+#include "daemon/api/search/search_request.h"
 
 #include <algorithm>
 #include <array>
@@ -6,10 +6,10 @@
 #include <utility>
 
 #include "daemon/api/authorization.h"
-#include "daemon/api/context_parameters.h"
-#include "daemon/api/number_parameters.h"
-#include "daemon/api/search_cursor.h"
-#include "daemon/api/veiled_result.h"
+#include "daemon/api/search/context_parameters.h"
+#include "daemon/api/search/number_parameters.h"
+#include "daemon/api/search/search_cursor.h"
+#include "daemon/api/search/veiled_result.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
 

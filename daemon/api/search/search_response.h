@@ -5,7 +5,7 @@
 #include <span>
 #include <string>
 
-#include "daemon/api/search_request.h"
+#include "daemon/api/search/search_request.h"
 #include "daemon/coordinator/requests.h"
 #include "storage/base/clock.h"
 #include "storage/match/deadline.h"

@@ -1,4 +1,4 @@
-#include "daemon/api/search_cursor.h"
+#include "daemon/api/search/search_cursor.h"
 
 #include <array>
 #include <cassert>

@@ -2,7 +2,7 @@
 //
 // A browser cannot send a token with its first request. So the page itself is open, and shows the
 // cluster only to those who have the token; its script asks for the token and for the rest. What it
-// is made of is in daemon/api/page.
+// is made of is in daemon/console/page.
 #include <cstdio>
 #include <random>
 #include <utility>
@@ -11,7 +11,7 @@
 #include "daemon/admin/cluster_verdict.h"
 #include "daemon/api/readiness.h"
 #include "daemon/api/routes.h"
-#include "daemon/api/status_page_files.h"
+#include "daemon/console/status_page_files.h"
 #include "storage/base/html.h"
 #include "storage/base/text.h"
 

@@ -1,11 +1,9 @@
-// The files of daemon/api/page, which the build puts into the program (daemon/CMakeLists.txt).
+// The files of daemon/console/page, which the build puts into the program (daemon/CMakeLists.txt).
 #pragma once
 
 #include <string_view>
 
 namespace trifecta::daemon {
-
-inline constexpr std::string_view kSearchComponentPath = "/trifecta-search.js";
 
 extern const std::string_view kStatusPageHtml;  // with {{names}} where status_page.cc puts values
 extern const std::string_view kStatusPageStyle;

@@ -4,13 +4,13 @@
 #include <utility>
 
 #include "daemon/api/collection_request.h"
-#include "daemon/api/context_parameters.h"
 #include "daemon/api/entry_pages.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/routes.h"
-#include "daemon/api/search_budget.h"
-#include "daemon/api/search_cursor.h"
-#include "daemon/api/search_response.h"
+#include "daemon/api/search/context_parameters.h"
+#include "daemon/api/search/search_budget.h"
+#include "daemon/api/search/search_cursor.h"
+#include "daemon/api/search/search_response.h"
 #include "daemon/api/visitors/query_log.h"
 #include "storage/base/word.h"
 #include "storage/json/json.h"

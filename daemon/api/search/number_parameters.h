@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/api/search_request.h"
+#include "daemon/api/search/search_request.h"
 
 namespace trifecta::daemon {
 

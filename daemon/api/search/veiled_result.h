@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "daemon/api/search_request.h"
+#include "daemon/api/search/search_request.h"
 #include "daemon/coordinator/requests.h"
 #include "storage/record/veil.h"
 

@@ -3,7 +3,7 @@
 
 #include <span>
 
-#include "daemon/api/search_request.h"
+#include "daemon/api/search/search_request.h"
 
 namespace trifecta::daemon {
 

@@ -1,4 +1,4 @@
-#include "daemon/api/search_response.h"
+#include "daemon/api/search/search_response.h"
 
 #include <algorithm>
 #include <array>
@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "daemon/api/current_weight.h"
-#include "daemon/api/search_cursor.h"
-#include "daemon/api/veiled_result.h"
+#include "daemon/api/search/search_cursor.h"
+#include "daemon/api/search/veiled_result.h"
 #include "storage/base/clock.h"
 #include "storage/base/key.h"
 #include "storage/base/tags.h"

@@ -1,4 +1,4 @@
-#include "daemon/api/number_parameters.h"
+#include "daemon/api/search/number_parameters.h"
 
 #include <algorithm>
 #include <optional>

@@ -1,4 +1,4 @@
-#include "daemon/api/veiled_result.h"
+#include "daemon/api/search/veiled_result.h"
 
 #include <algorithm>
 #include <memory>
