@@ -170,7 +170,7 @@ int RunCollectionShow(Context& context) {
   }
   shown->settings = net::EffectiveSettings(shown->settings);
   const std::vector<std::string> ignored =
-      net::IndexSetting::Of(net::kIndexSetting.In(shown->settings))->Ignored();
+      net::IndexSetting::Of(net::kIndexSetting.In(shown->settings)).Ignored();
   if (out.json()) {
     JsonWriter json = CollectionJson(*shown);
     if (!ignored.empty()) json.Key("ignored").Strings(ignored);

@@ -5,6 +5,7 @@
 #include "cmd/cli/command.h"
 #include "cmd/tag_option.h"
 #include "cmd/word_hints.h"
+#include "net/api/search_parameters.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
 #include "storage/base/word.h"
@@ -14,27 +15,20 @@
 namespace trifecta::cmd {
 namespace {
 
-// Each is passed on as the parameter of its name.
-constexpr std::string_view kContextOptions[] = {"near",    "within", "boost", "and-tag",
-                                                "not-tag", "not-id", "facet", "distinct-tag",
-                                                "range",   "sort",   "stats"};
-
 void AddContextOptions(Context& context, net::SearchRequest* request) {
-  if (context.arguments().Has("distinct")) request->context.emplace_back("distinct", "true");
-  if (context.arguments().Has("total")) request->context.emplace_back("total", "true");
-  for (const std::string_view option : kContextOptions) {
-    std::string name(option);
-    std::ranges::replace(name, '-', '_');
-    std::vector<std::string> values = context.arguments().Values(option);
-    if (values.size() > 1 &&
-        (name == "near" || name == "within" || name == "distinct_tag" || name == "sort"))
-      values = {values.back()};
+  for (const net::ContextParameter& parameter : net::kContextParameters) {
+    const std::string_view option = parameter.flag.substr(2);
+    if (!context.arguments().Has(option)) continue;
+    std::vector<std::string> values = parameter.placeholder.empty()
+                                          ? std::vector<std::string>{"true"}
+                                          : context.arguments().Values(option);
+    if (parameter.most == 1) values = {values.back()};
     for (std::string& value : values) {
-      if (name == "boost" || name == "and_tag" || name == "not_tag") {
-        const size_t end = name == "boost" ? value.rfind(':') : value.size();
+      if (parameter.kind == net::ContextParameter::kTag) {
+        const size_t end = parameter.name == "boost" ? value.rfind(':') : value.size();
         value.replace(0, end, TagsAsStored(context, {value.substr(0, end)}, false)[0]);
       }
-      request->context.emplace_back(name, std::move(value));
+      request->context.emplace_back(parameter.name, std::move(value));
     }
   }
 }
@@ -157,7 +151,7 @@ class Search {
       if (!Print(*page)) return kExitPipeClosed;
       // The counts cover all pages.
       const auto counts = [](const auto& one) {
-        return one.first == "facet" || one.first == "total" || one.first == "stats";
+        return net::FindContextParameter(one.first)->kind == net::ContextParameter::kCount;
       };
       if (std::erase_if(request_.context, counts) > 0 || !counted_.total)
         counted_ = std::move(*page);
@@ -309,7 +303,9 @@ int RunSearch(Context& context) {
     }
     if (const Status valid = CheckTagFilter(context); !valid.ok()) return context.FailUsage(valid);
     std::vector<std::string_view> of_items = {"ranking", "match", "tolerance", "explain"};
-    of_items.insert(of_items.end(), std::begin(kContextOptions), std::end(kContextOptions));
+    for (const net::ContextParameter& one : net::kContextParameters) {
+      if (!one.placeholder.empty()) of_items.push_back(one.flag.substr(2));
+    }
     for (const std::string_view option : of_items) {
       if (!context.arguments().Has(option)) continue;
       return context.FailUsage(InvalidArgument(StrCat(

@@ -5,6 +5,7 @@
 
 #include "cmd/cli/command.h"
 #include "net/api/collection_settings.h"
+#include "net/api/search_parameters.h"
 #include "storage/base/item_members.h"
 
 namespace trifecta::cmd {
@@ -105,7 +106,7 @@ constexpr OptionSpec kGetOptions[] = {
     {"--records", "", "print an item as JSON, with the record that it was derived from", ""},
 };
 
-constexpr OptionSpec kSearchOptions[] = {
+constexpr OptionSpec kOwnSearchOptions[] = {
     {"-n,--limit", "N", "print at most N words (default: 10)", ""},
     {"--all", "", "print all matching words", ""},
     {"--order", "ORDER", "weight (ranked), or byte order: asc, desc (default: weight)",
@@ -119,20 +120,6 @@ constexpr OptionSpec kSearchOptions[] = {
      "for items)",
      "auto|0|1|2"},
     kTagFilterOption,
-    {"--and-tag", "TAG", "only items with this tag, even beside another of its name", ""},
-    {"--not-tag", "TAG", "leave out the items with this tag; may be repeated", ""},
-    {"--not-id", "ID", "leave out the item with this id; may be repeated", ""},
-    {"--near", "LAT,LON", "favor the items near this place, and print their distance", ""},
-    {"--within", "METERS", "only items this close to --near", ""},
-    {"--boost", "TAG:FACTOR", "multiply the score of items with this tag; may be repeated", ""},
-    {"--facet", "NAME", "count the matches by the values of this tag; may be repeated", ""},
-    {"--total", "", "count the matches", ""},
-    {"--range", "NAME=LOW..HIGH", "only items whose number lies in this range; may be repeated",
-     ""},
-    {"--sort", "NAMES", "order by up to three numbers, such as --sort=-released,price", ""},
-    {"--stats", "NAME", "print the least, greatest and sum of this number; may be repeated", ""},
-    {"--distinct", "", "only the best item of each text", ""},
-    {"--distinct-tag", "NAME", "only the best item of each value of this tag", ""},
     {"--ranking", "RANKING",
      "rank items by weight or relevance (default: the collection's setting)", "weight|relevance"},
     {"--match", "TERMS", "under relevance, items need all terms, or most (default)", "all|most"},
@@ -146,6 +133,18 @@ constexpr OptionSpec kSearchOptions[] = {
     {"--values", "", "print a tab and the value, as JSON, at the end of each line", ""},
     {"-0,--null", "", "end each word with NUL instead of a newline", ""},
 };
+
+constexpr auto kSearchOptions = [] {
+  std::array<OptionSpec, std::size(kOwnSearchOptions) + std::size(net::kContextParameters)> all{};
+  auto* next = all.begin();
+  for (const OptionSpec& option : kOwnSearchOptions) {
+    *next++ = option;
+    if (option.names != kTagFilterOption.names) continue;
+    for (const net::ContextParameter& one : net::kContextParameters)
+      *next++ = {one.flag, one.placeholder, one.help, ""};
+  }
+  return all;
+}();
 
 constexpr auto kCreateOptions = [] {
   std::array<OptionSpec, std::size(net::kSettings)> options{};

@@ -35,15 +35,15 @@ Result<WriteTarget> BatchWriter::Open(std::string_view name) {
   TRIFECTA_RETURN_IF_ERROR(call_.context.coordinator->CheckProtocol(kNeedOfRecords));
   Result<std::optional<Scope>> scope = call_.FindWritable(*index);
   if (!scope.ok()) return scope.status();
-  if (*scope) TRIFECTA_RETURN_IF_ERROR(CheckIsNoReplica(**scope));
+  if (*scope) TRIFECTA_RETURN_IF_ERROR(Collections::CheckIsNoReplica(**scope));
   for (const Target& earlier : targets_) {
     if (!*scope) TRIFECTA_RETURN_IF_ERROR(net::CheckIndexSpelling(name, earlier.index.name));
   }
   const net::ProtocolVersion protocol = call_.collections().protocol();
-  RecordRules fields =
-      *(*scope ? (*scope)->record.mapping(protocol)
-               : Mapping{net::kIndexFields, false, true, 0, protocol >= net::kDetailsProtocol})
-           .Parse();
+  RecordRules fields = *(
+      *scope
+          ? (*scope)->schema->rules
+          : Mapping{net::kIndexFields, false, true, 0, protocol >= net::kDetailsProtocol}.Parse());
   targets_.push_back({std::move(*index), std::move(*scope), std::move(fields)});
   return Open(name);
 }
@@ -69,7 +69,7 @@ void BatchWriter::AppendNotes(JsonWriter* json) const {
 Status BatchWriter::Check(Target& target) {
   TRIFECTA_RETURN_IF_ERROR(CheckMerges(target));
   const auto lexicon = call_.context.members->lexicon();
-  const bool allows_loss = target.scope && !IsNativeIndex(target.scope->record);
+  const bool allows_loss = target.scope && !target.scope->schema->is_native_index();
   for (const size_t i : target.places) {
     const RecordWrite& write = writes_[i];
     if (write.checked.kind == MutationKind::kDelete) continue;

@@ -364,9 +364,8 @@ Result<Clauses> ParseSignedFilters(const net::QueryParameters& filters) {
   return clauses;
 }
 
-Status CheckTagsAreMapped(std::span<const storage::Clause> clauses, const Mapping& mapping) {
-  if (clauses.empty()) return Status::Ok();
-  const auto fields = mapping.Parse();
+Status CheckTagsAreMapped(std::span<const storage::Clause> clauses, const Schema& schema) {
+  const RecordRules* const fields = schema.rules.get();
   for (const storage::Clause& clause : clauses) {
     for (const std::string& tag : clause.strings) {
       const std::string_view name = tag.find('=') == std::string::npos ? "" : NameOfTag(tag);
@@ -399,7 +398,7 @@ Result<std::vector<storage::Clause>> ResolveComparisons(Clauses comparisons, con
       if (listed.ok()) listed = CheckNumberIsListed(range.name, scope);
     }
     const Status mapped =
-        tags.strings.empty() ? listed : CheckTagsAreMapped({&tags, 1}, scope.record.mapping());
+        tags.strings.empty() ? listed : CheckTagsAreMapped({&tags, 1}, *scope.schema);
     if (mapped.ok() && !tags.strings.empty()) {
       of_tags.push_back(std::move(one));
     } else if (one.ranges.empty() || !listed.ok() ||

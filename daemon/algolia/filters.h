@@ -53,7 +53,7 @@ Result<std::vector<storage::Clause>> ResolveComparisons(Clauses comparisons, con
 Result<std::vector<storage::Clause>> SimplifyClauses(Clauses clauses);
 
 // Fails if the setting `fields` gives no tags by the name of one of theirs.
-Status CheckTagsAreMapped(std::span<const storage::Clause> clauses, const Mapping& mapping);
+Status CheckTagsAreMapped(std::span<const storage::Clause> clauses, const Schema& schema);
 
 // `optionalFilters`. These rule nothing out, so whatever is not a tag is skipped.
 std::vector<storage::Clause> BoostsOf(const JsonValue& list);

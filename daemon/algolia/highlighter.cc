@@ -142,7 +142,7 @@ void Highlighter::AppendMarked(Pieces pieces, std::string_view shown) {
     if (begin >= end) continue;
     if (i % 2 == 1) marked_.append(query_.pre_tag);
     if (is_html_) {
-      AppendHtmlEscaped(&marked_, {begin, end}, query_.shows_only_records);
+      AppendHtmlEscaped(&marked_, {begin, end}, query_.schema->is_native_index());
     } else {
       marked_.append(begin, end);
     }

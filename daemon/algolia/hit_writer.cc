@@ -36,11 +36,11 @@ bool NarrowsHighlights(const Query& query) {
          std::ranges::count(query.given, "attributesToHighlight") == 0;
 }
 
-HitWriter::HitWriter(const Query& query, const storage::TermQuery& terms, ResponseMeter* meter,
-                     std::string* json)
-    : has_whole_records_(query.has_whole_records),
-      shows_only_records_(query.shows_only_records),
-      hides_weights_(query.search.veil.hides_weights()),
+HitWriter::HitWriter(const Query& query, const VisibleResult& result,
+                     const storage::TermQuery& terms, ResponseMeter* meter, std::string* json)
+    : has_whole_records_(query.schema->rules->whole_record),
+      shows_only_records_(query.schema->is_native_index()),
+      hides_weights_(result.hides_weights()),
       has_ranking_info_(query.has_ranking_info),
       has_relevance_(terms.parsed->relevance() != nullptr),
       narrows_highlights_(NarrowsHighlights(query)),
@@ -51,7 +51,7 @@ HitWriter::HitWriter(const Query& query, const storage::TermQuery& terms, Respon
       highlighted_(&query.highlighted, &highlighter_, json),
       snippeted_(&query.snippeted, &highlighter_, json),
       narrowed_(&query.retrieved, &highlighter_, json,
-                SearchedPathsOf(narrows_highlights_ ? query.search.fields.get() : nullptr)) {}
+                SearchedPathsOf(narrows_highlights_ ? query.schema->rules.get() : nullptr)) {}
 
 size_t HitWriter::TakeSteps() {
   return highlighter_.TakeSteps() + retrieved_.TakeSteps() + highlighted_.TakeSteps() +

@@ -14,14 +14,14 @@
 namespace trifecta::daemon::algolia {
 
 // Whether the query names no attributes to highlight, and retrieves only some. The retrieved and
-// the searched ones are highlighted then, for which it needs `search.fields`.
+// the searched ones are highlighted then.
 bool NarrowsHighlights(const Query& query);
 
 class HitWriter {
  public:
   // The arguments outlive it.
-  HitWriter(const Query& query, const storage::TermQuery& terms, ResponseMeter* meter,
-            std::string* json);
+  HitWriter(const Query& query, const VisibleResult& result, const storage::TermQuery& terms,
+            ResponseMeter* meter, std::string* json);
   HitWriter(const HitWriter&) = delete;
   HitWriter& operator=(const HitWriter&) = delete;
 

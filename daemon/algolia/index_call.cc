@@ -32,9 +32,9 @@ net::SettingValues SettingsOfNewIndex(const Index& index, net::ProtocolVersion p
   return values;
 }
 
-Status CheckTakesRecords(const Index& index, const CatalogRecord& record) {
-  TRIFECTA_RETURN_IF_ERROR(CheckSpellingIn(record, index.name));
-  const auto fields = record.mapping().Parse();
+Status CheckTakesRecords(const Index& index, const Scope& scope) {
+  TRIFECTA_RETURN_IF_ERROR(CheckSpellingIn(scope, index.name));
+  const RecordRules* const fields = scope.schema->rules.get();
   if (fields->whole_record && fields->id_parts.empty() &&
       EqualsIgnoringCase(fields->id, kRecordIdName))
     return Status::Ok();
@@ -129,14 +129,14 @@ Result<std::optional<Scope>> IndexCall::Find(const Index& which) const {
 Result<std::optional<Scope>> IndexCall::FindForChange(const Index& which) const {
   TRIFECTA_RETURN_IF_ERROR(CheckTakesWords(context));
   Result<std::optional<Scope>> scope = Find(which);
-  if (scope.ok() && *scope) TRIFECTA_RETURN_IF_ERROR(CheckSpellingIn((*scope)->record, which.name));
+  if (scope.ok() && *scope) TRIFECTA_RETURN_IF_ERROR(CheckSpellingIn(**scope, which.name));
   return scope;
 }
 
 Result<std::optional<Scope>> IndexCall::FindWritable(const Index& which) const {
   Result<std::optional<Scope>> scope = FindForChange(which);
   if (!scope.ok() || !*scope) return scope;
-  if ((*scope)->record.mapping().fields.empty() && !(*scope)->record.is_log()) {
+  if (!(*scope)->schema->has_fields() && !(*scope)->record.is_log()) {
     // Its owner may have created it for its language, say. Count first: a write through another
     // node gives it fields before it gives it items.
     const Result<uint64_t> count = context.coordinator->Count((*scope)->lead, Part());
@@ -146,12 +146,12 @@ Result<std::optional<Scope>> IndexCall::FindWritable(const Index& which) const {
     if (!latest->mapping().fields.empty()) {
       // This also ends the lease on the former record.
       TRIFECTA_RETURN_IF_ERROR(collections().Establish(which.collection, {}, Part()).status());
-      (*scope)->record = *latest;
+      (*scope)->SetRecord(*latest);
     } else if (*count == 0) {
       return std::optional<Scope>();
     }
   }
-  TRIFECTA_RETURN_IF_ERROR(CheckTakesRecords(which, (*scope)->record));
+  TRIFECTA_RETURN_IF_ERROR(CheckTakesRecords(which, **scope));
   return scope;
 }
 
@@ -162,7 +162,10 @@ Result<CatalogRecord> IndexCall::Establish(const Index& which) const {
       *found ? collections().ReadRecord(which.collection, Part())
              : collections().Establish(which.collection,
                                        SettingsOfNewIndex(which, collections().protocol()), Part());
-  if (record.ok()) TRIFECTA_RETURN_IF_ERROR(CheckTakesRecords(which, *record));
+  if (!record.ok()) return record;
+  Scope established;
+  established.SetRecord(*record);
+  TRIFECTA_RETURN_IF_ERROR(CheckTakesRecords(which, established));
   return record;
 }
 
@@ -182,9 +185,8 @@ Result<BulkWindow::Slot> IndexCall::AwaitTurn() const {
 }
 
 Result<bool> IndexCall::HasStaleItems(const Scope& scope) const {
-  const Mapping mapping = scope.record.mapping();
-  if (!Rederives(mapping.fields)) return false;
-  const auto stale = storage::Clause::LacksMark(RevisionMark(mapping.revision));
+  if (!scope.schema->rules->rederives) return false;
+  const auto stale = storage::Clause::LacksMark(RevisionMark(scope.schema->mapping.revision));
   const Result<SearchResult> first = context.coordinator->SearchAndWait(
       storage::PlanOfMarkedItems(scope.lead, stale, false, 1), Part());
   return first.ok() ? Result<bool>(!first->page.empty()) : first.status();

@@ -361,8 +361,8 @@ Status CheckReplicasStay(const IndexCall& call, const Index& destination, bool i
   for (const Index* const index : {&call.index, &destination}) {
     const Result<std::optional<Scope>> scope = call.Find(*index);
     if (!scope.ok() || !*scope) continue;  // the copy reports that
-    TRIFECTA_RETURN_IF_ERROR(CheckIsNoReplica(**scope));
-    if (is_move && index == &call.index && !IndexSettingOf((*scope)->record).Replicas().empty())
+    TRIFECTA_RETURN_IF_ERROR(Collections::CheckIsNoReplica(**scope));
+    if (is_move && index == &call.index && !(*scope)->schema->index.Replicas().empty())
       return InvalidArgument("the source has replicas; remove them from its settings first");
   }
   return Status::Ok();

@@ -24,7 +24,7 @@ namespace {
 Result<std::string> ClearIndex(IndexCall& call) {
   const Result<std::optional<Scope>> found = call.FindForChange(call.index);
   if (!found.ok()) return found.status();
-  TRIFECTA_RETURN_IF_ERROR(*found ? CheckIsNoReplica(**found)
+  TRIFECTA_RETURN_IF_ERROR(*found ? Collections::CheckIsNoReplica(**found)
                                   : call.Establish(call.index).status());
   const auto generation = call.collections().NewGeneration(call.index.collection, call.Part());
   if (!generation.ok()) return generation.status();
@@ -39,7 +39,7 @@ Result<std::string> DeleteIndex(IndexCall& call) {
   if (!found.ok()) return found.status();
   if (*found) {
     // They go first, since a retry could not find them without the index.
-    TRIFECTA_RETURN_IF_ERROR(DropReplicas(call, IndexSettingOf((*found)->record), {}));
+    TRIFECTA_RETURN_IF_ERROR(DropReplicas(call, (*found)->schema->index, {}));
     TRIFECTA_RETURN_IF_ERROR(call.collections().Drop(call.index.collection, call.Part()).status());
   }
   call.awaits_leases = true;  // even if an earlier attempt has dropped it
@@ -92,8 +92,7 @@ Result<std::string> ListIndexes(IndexCall& call) {
 Result<std::string> ShowTask(IndexCall& call) {
   const bool may_be_pending = call.request.segments[1] == StrCat(uint64_t{kSettingsTask});
   auto scope = may_be_pending ? call.Find(call.index) : std::optional<Scope>();
-  if (const auto primary =
-          scope.ok() && *scope ? PrimaryOf(IndexSettingOf((*scope)->record)) : std::nullopt)
+  if (const auto primary = scope.ok() && *scope ? PrimaryOf((*scope)->schema->index) : std::nullopt)
     scope = call.Find(*primary);
   if (!scope.ok()) return scope.status();
   const Result<bool> is_pending = *scope ? call.HasStaleItems(**scope) : false;

@@ -8,21 +8,14 @@
 #include <utility>
 
 #include "daemon/algolia/filters.h"
-#include "daemon/algolia/hit_writer.h"
 #include "daemon/api/authorization.h"
 #include "net/api/algolia_name.h"
 #include "storage/base/ascii.h"
 #include "storage/base/origin.h"
 #include "storage/base/text.h"
-#include "storage/json/json_source.h"
 
 namespace trifecta::daemon::algolia {
 namespace {
-
-// Settings are stored without white space, so a search need not parse them.
-bool ValuesAreRecords(const Scope& scope) {
-  return JsonMember(scope.record.Get(net::SettingNamed("fields")), "value") == R"("*")";
-}
 
 storage::CountRequest CountOf(const Query& query, bool has_items) {
   constexpr size_t kFacetValuesMax = 1'000;
@@ -43,17 +36,16 @@ storage::CountRequest CountOf(const Query& query, bool has_items) {
 // Those of the facets that are numbers, and that the client may see.
 std::vector<std::string> StatsOf(const Query& query, const Scope& scope) {
   if (query.facets.empty() || scope.protocol < net::kNumbersProtocol) return {};
-  const Mapping mapping = scope.record.mapping();
-  const auto fields = mapping.Parse();
+  const RecordRules& fields = *scope.schema->rules;
+  const Visibility visibility(*scope.schema, query.search.viewer);
   std::vector<std::string> names =
-      mapping.fields.empty() ? query.facets : fields->members[kNumbersMember];
+      scope.schema->has_fields() ? fields.members[kNumbersMember] : query.facets;
   const bool wants_all = std::ranges::binary_search(query.facets, "*");
   std::erase_if(names, [&](const std::string& name) {
     const bool is_wanted = std::ranges::binary_search(query.facets, name) ||
-                           (wants_all && std::ranges::count(fields->tags(), name) > 0);
+                           (wants_all && std::ranges::count(fields.tags(), name) > 0);
     return !is_wanted || name == "*" || !ValidateNumberName(name).ok() ||
-           AnyCovers(query.uncounted, name) ||
-           (query.search.has_key && query.search.veil.HidesNumber(name));
+           AnyCovers(query.uncounted, name) || !visibility.MayUseNumber(name);
   });
   std::ranges::sort(names);
   names.erase(std::unique(names.begin(), names.end()), names.end());
@@ -62,8 +54,7 @@ std::vector<std::string> StatsOf(const Query& query, const Scope& scope) {
 }
 
 Status AddComparisons(const Query& query, const Scope& scope, SearchRequest* search) {
-  const Mapping mapping = scope.record.mapping();
-  TRIFECTA_RETURN_IF_ERROR(CheckTagsAreMapped(query.signed_tags, mapping));
+  TRIFECTA_RETURN_IF_ERROR(CheckTagsAreMapped(query.signed_tags, *scope.schema));
   Result<std::vector<storage::Clause>> own = ResolveComparisons(query.comparisons, scope);
   auto of_key = own.ok() ? ResolveComparisons(query.signed_comparisons, scope) : own;
   if (!of_key.ok()) return of_key.status();
@@ -78,7 +69,7 @@ Status AddComparisons(const Query& query, const Scope& scope, SearchRequest* sea
     }
   }
   if (negations.empty()) return Status::Ok();
-  RequireDerivedItems(mapping, &search->clauses);
+  RequireDerivedItems(*scope.schema, &search->clauses);
   // Algolia ignores the case of values, so a key that it would obey must not fail open here.
   if (scope.protocol >= net::kPolicyProtocol)
     search->clauses.push_back({storage::Clause::kNoTagInAnyCase, std::move(negations)});
@@ -110,37 +101,31 @@ Result<storage::SearchPlan> CompileWithHiddenWords(Query* query, const Scope& sc
 }
 
 Status ObeySettings(const Scope& scope, Query* query) {
-  const auto index = net::IndexSetting::Of(scope.record.Get(net::kIndexSetting));
-  if (!CheckSpellingIn(scope.record, query->signed_index).ok()) {
+  const net::IndexSetting& index = scope.schema->index;
+  SearchRequest& search = query->search;
+  const Visibility visibility(*scope.schema, search.viewer);
+  if (!CheckSpellingIn(scope, query->signed_index).ok()) {
     return {StatusCode::kPermissionDenied,
             "the key's restrictIndices differs in case from the name that created this index; sign "
             "it with that name"};
   }
-  if (!query->replica.empty() && !index->ListsReplica(query->replica))
-    return {StatusCode::kCollectionNotFound, "the primary of this replica does not list it"};
-  // Searches obey only the primary, so a key would see what the replica was told to hide.
-  for (const std::string& path : query->replica_hidden) {
-    if (AnyCovers(scope.record.mapping().Parse()->hidden, path)) continue;
-    return {StatusCode::kPermissionDenied,
-            StrCat("this replica hides ", Shown(path),
-                   ", but its primary does not; add it to the primary's unretrievableAttributes")};
+  query->sort = scope.schema->index_sort;
+  if (const Schema* const replica = query->replica_schema.get()) {
+    if (!index.ListsReplica(query->replica))
+      return {StatusCode::kCollectionNotFound, "the primary of this replica does not list it"};
+    TRIFECTA_RETURN_IF_ERROR(visibility.CheckReplica(*replica));
+    if (!replica->index_sort.empty()) query->sort = replica->index_sort;
   }
-  query->sort = query->replica_sort.empty() ? index->Sort() : query->replica_sort;
-  TRIFECTA_RETURN_IF_ERROR(ApplyDefaults(index->settings, query));
-  SearchRequest& search = query->search;
-  if (NarrowsHighlights(*query) && !scope.record.mapping().fields.empty())
-    search.fields = scope.record.mapping().Parse();
-  query->shows_only_records = IsNativeIndex(scope.record);
-  query->reach = search.has_key ? KeyReachOf(scope) : kHitsMax;
+  TRIFECTA_RETURN_IF_ERROR(ApplyDefaults(index.settings, query));
+  query->reach = visibility.Reach(kHitsMax);
   query->hits_per_page = std::min(query->hits_per_page, query->reach);
-  if (search.has_key && (query->is_facet_search || !query->facets.empty()))
-    query->uncounted = index->FilterOnly();
+  query->uncounted = visibility.FilterOnlyFacets();
   if (query->is_facet_search) {
     if (!AnyCovers(query->uncounted, query->facet)) return Status::Ok();
     return InvalidArgument(StrCat("facet: ", Shown(query->facet), " is filterOnly"));
   }
   search.format.limit = std::min(query->first_hit() + query->hit_count(), query->reach);
-  if (const std::string_view path = index->settings["attributeForDistinct"].string();
+  if (const std::string_view path = index.settings["attributeForDistinct"].string();
       !path.empty() && query->hits_per_value > 0 && !search.distinct) {
     // Reading this many makes nbHits exact for most searches that have few matches.
     search.distinct = {Distinct::kMember, std::string(path), query->hits_per_value, 0,
@@ -151,26 +136,21 @@ Status ObeySettings(const Scope& scope, Query* query) {
 
 }  // namespace
 
-Status CheckSpellingIn(const CatalogRecord& record, std::string_view index) {
-  const Status spelled =
-      net::CheckIndexSpelling(index, net::IndexSetting::Of(record.Get(net::kIndexSetting))->name);
-  return !spelled.ok() && index == LowerCase(index) && record.TakesLowerCaseName() ? Status::Ok()
-                                                                                   : spelled;
+Status CheckSpellingIn(const Scope& scope, std::string_view index) {
+  const Status spelled = net::CheckIndexSpelling(index, scope.schema->index.name);
+  return !spelled.ok() && index == LowerCase(index) && scope.record.TakesLowerCaseName()
+             ? Status::Ok()
+             : spelled;
 }
 
-bool IsNativeIndex(const CatalogRecord& record) {
-  return !record.Get(net::kIndexSetting).empty() &&
-         JsonMember(record.Get(net::kFieldsSetting), "text").empty();
-}
-
-void RequireDerivedItems(const Mapping& mapping, std::vector<storage::Clause>* clauses) {
-  if (mapping.revision == 0) return;
-  clauses->push_back(storage::Clause::HasMark(RevisionMark(mapping.revision)));
+void RequireDerivedItems(const Schema& schema, std::vector<storage::Clause>* clauses) {
+  if (schema.mapping.revision == 0) return;
+  clauses->push_back(storage::Clause::HasMark(RevisionMark(schema.mapping.revision)));
   clauses->push_back(storage::Clause::LacksMark(kFailedMark));
 }
 
 Result<storage::SearchPlan> CompileQuery(Query* query, const Scope& scope) {
-  query->has_whole_records = ValuesAreRecords(scope);
+  query->schema = scope.schema;
   query->hidden_words.clear();
   TRIFECTA_RETURN_IF_ERROR(ObeySettings(scope, query));
   const bool has_items = scope.settings.type == CollectionType::kItems;
@@ -181,7 +161,7 @@ Result<storage::SearchPlan> CompileQuery(Query* query, const Scope& scope) {
   TRIFECTA_RETURN_IF_ERROR(AddComparisons(*query, scope, &search));
   if (query->is_facet_search || scope.protocol < net::kContextProtocol)
     return CompileSearch(search, scope);
-  if (has_items && scope.ranking == storage::Ranking::kRelevance) {
+  if (has_items && scope.schema->ranking == storage::Ranking::kRelevance) {
     search.clauses.insert(search.clauses.end(), query->boosts.begin(), query->boosts.end());
   } else if (query->center && !query->radius && query->sort.empty()) {
     return InvalidArgument(

@@ -10,18 +10,14 @@ Result<storage::SearchPlan> CompileQuery(Query* query, const Scope& scope);
 // The clauses of a token's query, for the routes that list records.
 Result<std::vector<storage::Clause>> FiltersOf(const Query& query, const Scope& scope);
 // Fails if an empty, unfiltered search shows that no record has the first number of its sort. The
-// result is not veiled yet.
+// result is not redacted yet.
 Status CheckIsSorted(const SearchResult& result);
 
-// net::CheckIndexSpelling for the collection with this record.
-Status CheckSpellingIn(const CatalogRecord& record, std::string_view index);
-
-// Whether Algolia's routes have made the collection, and its records alone are its items. Its hits
-// then have no other members, and a record is refused if its item would lack a part.
-bool IsNativeIndex(const CatalogRecord& record);
+// net::CheckIndexSpelling for this collection.
+Status CheckSpellingIn(const Scope& scope, std::string_view index);
 
 // Leaves out the items that are stale or have failed. They may lack a tag that their record has,
 // and would pass its negation.
-void RequireDerivedItems(const Mapping& mapping, std::vector<storage::Clause>* clauses);
+void RequireDerivedItems(const Schema& schema, std::vector<storage::Clause>* clauses);
 
 }  // namespace trifecta::daemon::algolia

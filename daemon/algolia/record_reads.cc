@@ -1,6 +1,5 @@
 // Reads of records as they were written: by their ids, and all in the order of those.
 #include <algorithm>
-#include <cassert>
 #include <map>
 #include <utility>
 #include <vector>
@@ -15,10 +14,10 @@
 #include "daemon/api/current_weight.h"
 #include "daemon/api/entry_pages.h"
 #include "daemon/api/search/search_budget.h"
+#include "daemon/api/search/search_call.h"
 #include "daemon/api/search/search_response.h"
 #include "storage/base/origin.h"
 #include "storage/base/text.h"
-#include "storage/query/item_matcher.h"
 
 namespace trifecta::daemon::algolia {
 namespace {
@@ -55,7 +54,7 @@ struct WantedRecord {
 Status ReadRecords(const IndexCall& call, const Index& index,
                    std::span<WantedRecord* const> wanted) {
   const auto read = [&](const Scope& scope) -> Result<bool> {
-    TRIFECTA_RETURN_IF_ERROR(CheckIsNoReplica(scope));
+    TRIFECTA_RETURN_IF_ERROR(Collections::CheckIsNoReplica(scope));
     std::vector<std::string> keys;
     for (const WantedRecord* const one : wanted) keys.push_back(scope.KeyOf(one->id));
     TRIFECTA_RETURN_IF_ERROR(call.VisitStates(
@@ -88,28 +87,26 @@ Result<std::string> ReadAsHit(const IndexCall& call, const WantedRecord& wanted)
   TRIFECTA_RETURN_IF_ERROR(AddKeyFilters(*call.request.grant, &query));
   query.search.budget = NewSearchBudget(call.context, call.request, 1);
   const auto read = [&](const Scope& scope) -> Result<std::string> {
-    if (scope.record.Get(net::kIndexSetting).empty()) return NotAnIndexForKeys();
-    TRIFECTA_RETURN_IF_ERROR(CheckIsNoReplica(scope));
-    query.search.SetScope(scope);
+    if (!scope.schema->is_index()) return NotAnIndexForKeys();
+    TRIFECTA_RETURN_IF_ERROR(Collections::CheckIsNoReplica(scope));
     Result<storage::SearchPlan> plan = CompileQuery(&query, scope);
     if (!plan.ok()) return plan.status();
-    assert(std::holds_alternative<storage::TermQuery>(plan->query));  // the collection has items
-    const storage::TermQuery terms = std::get<storage::TermQuery>(plan->query);
-    SearchResult result{{}, std::move(*plan), {}};
     const std::string key = scope.KeyOf(wanted.id);
-    const auto take = [&](size_t /*i*/, const Lookup& state) {
-      storage::ItemMatcher matcher(terms.parsed.get(), 0);
-      if (state.live() && matcher.KeyOf(key, state.weight, state.value.bytes()).matches())
-        result.page.Add({key, state});
+    Lookup stored;
+    const auto take = [&stored](size_t /*i*/, const Lookup& state) {
+      stored = state;
       return Status::Ok();
     };
     TRIFECTA_RETURN_IF_ERROR(call.VisitStates(std::vector<std::string_view>{key}, take));
-    if (result.page.empty()) return std::string("null");
-    TRIFECTA_RETURN_IF_ERROR(VeilSentHits(query.search, 0, 1, &result));
+    if (!stored.live()) return std::string("null");
+    const Result<VisibleResult> result =
+        SearchCall::SearchEntry(query.search, scope, std::move(*plan), {key, stored});
+    if (!result.ok()) return result.status();
+    if (result->page().empty()) return std::string("null");
     std::string json;
-    ResponseMeter meter(result);
-    const WordState& state = result.page.state(0);
-    HitWriter(query, terms, &meter, &json)
+    ResponseMeter meter(*result);
+    const WordState& state = result->page().state(0);
+    HitWriter(query, *result, std::get<storage::TermQuery>(result->plan().query), &meter, &json)
         .Append({wanted.id, state.value.bytes()},
                 CurrentWeight(state, call.context.clock->WallMilliseconds()), nullptr, false);
     return json;
@@ -203,7 +200,7 @@ Result<std::string> Browse(IndexCall& call) {
   if (!scope.ok()) return scope.status();
   if (cursor->generation.value_or(scope->generation) != scope->generation)
     return InvalidArgument("cursor: the index has been replaced since; start again");
-  TRIFECTA_RETURN_IF_ERROR(CheckIsNoReplica(*scope));
+  TRIFECTA_RETURN_IF_ERROR(Collections::CheckIsNoReplica(*scope));
   const Result<std::vector<storage::Clause>> clauses = FiltersOf(query, *scope);
   if (!clauses.ok()) return clauses.status();
   const size_t size = query.length || std::ranges::count(query.given, "hitsPerPage") > 0

@@ -83,10 +83,6 @@ std::optional<Index> PrimaryOf(const net::IndexSetting& index) {
   return index.primary.empty() ? std::nullopt : std::optional(IndexNamed(index.primary));
 }
 
-Status CheckIsNoReplica(const Scope& scope) {
-  return Collections::CheckIsNoReplica(scope.name, scope.record);
-}
-
 Status AdoptReplicas(IndexCall& call, const net::IndexSetting& after) {
   const std::vector<std::string> names = after.Replicas();
   if (!names.empty() && !after.primary.empty())

@@ -11,13 +11,11 @@
 namespace trifecta::daemon::algolia {
 
 inline net::IndexSetting IndexSettingOf(const CatalogRecord& record) {
-  return *net::IndexSetting::Of(record.Get(net::kIndexSetting));
+  return net::IndexSetting::Of(record.Get(net::kIndexSetting));
 }
 
 // Nothing unless it is a replica.
 std::optional<Index> PrimaryOf(const net::IndexSetting& index);
-// For the routes that read or write records.
-Status CheckIsNoReplica(const Scope& scope);
 
 // Makes replicas of all that `after`, the coming setting of the call's index, lists. If one cannot
 // be a replica, none becomes one.

@@ -283,9 +283,7 @@ Status ApplyDefaults(const JsonValue& settings, Query* query) {
 }
 
 Status AddKeyFilters(const net::Grant& grant, Query* query) {
-  query->search.has_key = grant.is_search_key;
-  query->search.key_tags = grant.tags;
-  query->search.key_doubt = grant.doubt;
+  query->search.viewer = Viewer(grant);
   query->signed_index = SignedIndexOf(grant, query->collection, query->index);
   if (grant.filters.empty()) return Status::Ok();
   Result<Clauses> parsed = ParseSignedFilters(grant.filters);

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -54,18 +55,17 @@ struct Query {
   std::string facet, facet_query;
   size_t facet_hits_max = 10;
 
-  // If the request names a replica: its collection, its sort, and the paths that it hides.
-  // `collection` is the primary then.
+  // If the request names a replica: its collection and its schema. `collection` is the primary
+  // then.
   std::string replica;
-  std::vector<std::string> replica_sort, replica_hidden;
+  replication::SchemaPtr replica_schema;
 
   // CompileQuery sets these.
-  std::vector<std::string> sort;  // see net::IndexSetting::Sort
-  bool has_whole_records = false;
-  bool shows_only_records = false;        // see IsNativeIndex
-  size_t reach = 0;                       // the number of hits that its pages cover
-  std::vector<std::string> uncounted;     // facets that it must not show
-  std::vector<std::string> hidden_words;  // which the search finds, but the result omits
+  replication::SchemaPtr schema;
+  std::vector<std::string> sort;           // see net::IndexSetting::Sort
+  size_t reach = 0;                        // the number of hits that its pages cover
+  std::span<const std::string> uncounted;  // facets that it must not show
+  std::vector<std::string> hidden_words;   // which the search finds, but the result omits
 
   HitTotal total;  // once the search has its result
 

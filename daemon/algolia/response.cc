@@ -99,15 +99,15 @@ Status AppendFacetHits(const Query& query, const storage::MatchCounts& counts,
 
 }  // namespace
 
-Status AppendResult(const Query& query, const SearchResult& result, uint64_t now,
+Status AppendResult(const Query& query, const VisibleResult& result, uint64_t now,
                     std::chrono::milliseconds took, std::atomic<size_t>* hit_bytes,
                     std::string* body) {
   ResponseMeter meter(result);
   if (query.is_facet_search)
-    return AppendFacetHits(query, *result.page.counts(), took, &meter, body);
+    return AppendFacetHits(query, *result.page().counts(), took, &meter, body);
   storage::Page shown;
-  if (!query.hidden_words.empty()) shown = WithoutHiddenWords(query, result.page);
-  const storage::Page& page = query.hidden_words.empty() ? result.page : shown;
+  if (!query.hidden_words.empty()) shown = WithoutHiddenWords(query, result.page());
+  const storage::Page& page = query.hidden_words.empty() ? result.page() : shown;
   const size_t begin = query.first_hit(), end = std::min(query.end_hit(), page.size());
   constexpr size_t kFramingBytes = 256;  // usually enough for a hit, and for the rest of the result
   constexpr size_t kCopies = 3;          // a value, and its highlights with their framing
@@ -116,9 +116,9 @@ Status AppendResult(const Query& query, const SearchResult& result, uint64_t now
     bytes += kFramingBytes + kCopies * SearchedBytesOf(page.state(i).value.bytes());
   body->reserve(bytes);
 
-  const Result<storage::TermQuery> terms = TermsToHighlight(result.plan);
+  const Result<storage::TermQuery> terms = TermsToHighlight(result.plan());
   if (!terms.ok()) return terms.status();
-  HitWriter hits(query, *terms, &meter, body);
+  HitWriter hits(query, result, *terms, &meter, body);
   body->append(R"({"hits":[)");
   for (size_t i = begin; i < end; ++i) {
     const WordState& state = page.state(i);
@@ -134,7 +134,7 @@ Status AppendResult(const Query& query, const SearchResult& result, uint64_t now
                  " MiB; lower hitsPerPage, or name fewer attributesToHighlight"));
     }
   }
-  AppendTotals(query, result.plan, page, &body->append("]"));
+  AppendTotals(query, result.plan(), page, &body->append("]"));
   StrAppend(body, R"(,"processingTimeMS":)", took.count(), R"(,"params":"query=)",
             net::PercentEncode(query.text), R"(","index":)");
   AppendJsonString(body, query.index);

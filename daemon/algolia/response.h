@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "daemon/algolia/request.h"
-#include "daemon/coordinator/requests.h"
+#include "daemon/api/search/visible_result.h"
 #include "net/http/http.h"
 
 namespace trifecta::daemon::algolia {
@@ -20,7 +20,7 @@ inline constexpr size_t kHitBytesMax = size_t{32} << 20;
 // Appends the result of `query.search`. `now` is in milliseconds since 1970. The searches of a
 // request add to one `hit_bytes`, and fail with kInvalidArgument once it exceeds kHitBytesMax.
 // kTimeout if the plan's deadline or budget ends first.
-Status AppendResult(const Query& query, const SearchResult& result, uint64_t now,
+Status AppendResult(const Query& query, const VisibleResult& result, uint64_t now,
                     std::chrono::milliseconds took, std::atomic<size_t>* hit_bytes,
                     std::string* body);
 

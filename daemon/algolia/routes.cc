@@ -5,6 +5,7 @@
 #include <atomic>
 #include <chrono>
 #include <cstddef>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -22,7 +23,7 @@
 #include "daemon/api/credential.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/search/search_budget.h"
-#include "daemon/api/search/search_response.h"
+#include "daemon/api/search/search_call.h"
 #include "daemon/api/visitors/query_log.h"
 #include "daemon/api/visitors/visitor_limits.h"
 #include "storage/base/clock.h"
@@ -61,119 +62,103 @@ std::vector<QueryNote> NotesOf(const ApiContext& context, const net::Request& re
 }
 
 // Each search fills in its own outcome, and the last one to finish responds.
-class Batch : public std::enable_shared_from_this<Batch> {
- public:
-  // There is at least one query. `is_list`: the results are wrapped in an object.
-  Batch(std::vector<Query> queries, bool is_list, const net::Request& request,
-        const CallOptions& options, const ApiContext& context)
-      : queries_(std::move(queries)),
-        notes_(NotesOf(context, request, queries_)),
-        grant_(*request.grant),
-        is_list_(is_list),
-        options_(options),
-        context_(context),
-        outcomes_(queries_.size()),
-        left_(queries_.size()) {}
-
-  void Start(const net::ResponseCallback& respond) {
-    respond_ = respond;
-    if (is_list_) outcomes_.front().json = R"({"results":[)";
-    for (size_t i = 0; i < queries_.size(); ++i) Run(i);
-  }
-
- private:
+struct Batch {
   struct Outcome {
     Status status;
     std::string json;
-    bool has_found_replica = false;  // so the search starts again, in the primary
   };
 
-  void Run(size_t i) {
-    CallOptions options = options_;
-    if (i + 1 < queries_.size()) options.trace = nullptr;  // a trace has one writer
-    context_.coordinator->collections().Search(
-        {queries_[i].collection}, [this, i](const Scope& scope) { return Compile(i, scope); },
-        options,
-        [self = shared_from_this(), i](const Status& status, SearchResult&& result) {
-          self->Finish(i, status, std::move(result));
-        });
+  net::Response Join() {
+    std::vector<Outcome> all = std::move(outcomes);  // freed before the response is copied
+    net::Response response;
+    for (const Query& query : queries) {
+      if (!AuthorizeCollection(grant, query.collection, net::Permission::kSearch, &response))
+        return response;
+    }
+    size_t bytes = 1;
+    for (size_t i = 0; i < all.size(); ++i) {
+      if (!all[i].status.ok()) return SearchProblem(context, queries[i], all[i].status);
+      bytes += all[i].json.size() + 1;
+    }
+    response.body = std::move(all.front().json);
+    if (is_list) response.body.reserve(bytes);
+    for (size_t i = 1; i < all.size(); ++i) response.body.append(",").append(all[i].json);
+    if (is_list) response.body.append("]}");
+    return response;
   }
 
+  const ApiContext& context;
+  std::vector<Query> queries;  // at least one
+  std::vector<QueryNote> notes;
+  const net::Grant grant;
+  const bool is_list;  // the results are wrapped in an object
+  const CallOptions options;
+  net::ResponseCallback respond{};
+  std::vector<Outcome> outcomes = std::vector<Outcome>(queries.size());
+  std::atomic<size_t> left = queries.size(), hit_bytes = 0;
+};
+
+class BatchSearch final : public SearchCall {
+ public:
+  BatchSearch(const std::shared_ptr<Batch>& batch, size_t i, const CallOptions& options)
+      : SearchCall(batch->context, {batch->queries[i].collection}, options,
+                   std::move(batch->notes[i])),
+        batch_(batch),
+        query_(batch->queries[i]),
+        outcome_(batch->outcomes[i]) {}
+
+ private:
+  SearchRequest& request() override { return query_.search; }
+
   bool MaySearch(std::string_view collection) const {
-    return grant_.For(collection) >= net::Permission::kSearch;
+    return batch_->grant.For(collection) >= net::Permission::kSearch;
   }
 
   // The right to search a replica is that to search its primary, so only the scope tells it. Join
   // explains a refusal.
-  Result<storage::SearchPlan> Compile(size_t i, const Scope& scope) {
-    Query& query = queries_[i];
-    const auto index = net::IndexSetting::Of(scope.record.Get(net::kIndexSetting));
-    const std::optional<Index> primary = query.replica.empty() ? PrimaryOf(*index) : std::nullopt;
-    if (primary && (MaySearch(primary->collection) || MaySearch(query.collection))) {
-      query.replica = std::exchange(query.collection, primary->collection);
-      query.replica_sort = index->Sort();
-      if (const Mapping mapping = scope.record.mapping();
-          query.search.has_key && ConcealsParts(mapping.fields))
-        query.replica_hidden = mapping.Parse()->hidden;
-      query.signed_index = SignedIndexOf(grant_, primary->collection, primary->name);
-      outcomes_[i].has_found_replica = true;
-      return Status(StatusCode::kConflict, "it is a replica");
+  Result<storage::SearchPlan> Compile(const Scope& scope) override {
+    const std::optional<Index> primary =
+        query_.replica.empty() ? PrimaryOf(scope.schema->index) : std::nullopt;
+    if (primary && (MaySearch(primary->collection) || MaySearch(query_.collection))) {
+      query_.replica = std::exchange(query_.collection, primary->collection);
+      query_.replica_schema = scope.schema;
+      query_.signed_index = SignedIndexOf(batch_->grant, primary->collection, primary->name);
+      return Redirect(primary->collection);
     }
-    if (!MaySearch(query.collection)) return Status(StatusCode::kPermissionDenied, "refused");
-    notes_[i].SetScope(query.search, scope);
-    query.search.SetScope(scope);
-    return CompileQuery(&query, scope);
+    if (!MaySearch(query_.collection)) return Status(StatusCode::kPermissionDenied, "refused");
+    return CompileQuery(&query_, scope);
   }
 
-  void Finish(size_t i, Status status, SearchResult&& result) {
-    if (std::exchange(outcomes_[i].has_found_replica, false)) return Run(i);
-    if (status.ok()) status = CheckIsSorted(result);
-    SearchRequest& search = queries_[i].search;
-    if (status.ok()) status = search.distinct.Collect(search.format.limit, &result);
-    if (status.ok() && search.distinct.needs_more) return Run(i);
-    const auto took = std::chrono::ceil<std::chrono::milliseconds>(context_.clock->Monotonic() -
-                                                                   options_.read_at);
-    if (status.ok()) {
-      context_.query_log->Observe(std::move(notes_[i]), result);
-      if (!queries_[i].is_facet_search) queries_[i].total = TotalOf(queries_[i], result);
-      status = VeilSentHits(search, queries_[i].first_hit(), queries_[i].end_hit(), &result);
-    }
-    outcomes_[i].status =
-        status.ok() ? AppendResult(queries_[i], result, context_.clock->WallMilliseconds(), took,
-                                   &hit_bytes_, &outcomes_[i].json)
-                    : status;
-    if (--left_ == 0) respond_(Join());
+  Result<Hits> ChooseHits(const SearchResult& result) override {
+    TRIFECTA_RETURN_IF_ERROR(CheckIsSorted(result));
+    if (!query_.is_facet_search) query_.total = TotalOf(query_, result);
+    return Hits{query_.first_hit(), query_.end_hit()};
   }
 
-  net::Response Join() {
-    std::vector<Outcome> outcomes = std::move(outcomes_);  // freed before the response is copied
-    net::Response response;
-    for (const Query& query : queries_) {
-      if (!AuthorizeCollection(grant_, query.collection, net::Permission::kSearch, &response))
-        return response;
-    }
-    size_t bytes = 1;
-    for (size_t i = 0; i < outcomes.size(); ++i) {
-      if (!outcomes[i].status.ok()) return SearchProblem(context_, queries_[i], outcomes[i].status);
-      bytes += outcomes[i].json.size() + 1;
-    }
-    response.body = std::move(outcomes.front().json);
-    if (is_list_) response.body.reserve(bytes);
-    for (size_t i = 1; i < outcomes.size(); ++i) response.body.append(",").append(outcomes[i].json);
-    if (is_list_) response.body.append("]}");
-    return response;
+  void Respond(const Result<VisibleResult>& result) override {
+    trifecta::Clock& clock = *context().clock;
+    const auto took =
+        std::chrono::ceil<std::chrono::milliseconds>(clock.Monotonic() - batch_->options.read_at);
+    outcome_.status = result.ok() ? AppendResult(query_, *result, clock.WallMilliseconds(), took,
+                                                 &batch_->hit_bytes, &outcome_.json)
+                                  : result.status();
+    if (--batch_->left == 0) batch_->respond(batch_->Join());
   }
 
-  std::vector<Query> queries_;
-  std::vector<QueryNote> notes_;
-  const net::Grant grant_;
-  const bool is_list_;
-  const CallOptions options_;
-  const ApiContext& context_;
-  net::ResponseCallback respond_;
-  std::vector<Outcome> outcomes_;
-  std::atomic<size_t> left_, hit_bytes_ = 0;
+  const std::shared_ptr<Batch> batch_;
+  Query& query_;
+  Batch::Outcome& outcome_;
 };
+
+void StartBatch(const std::shared_ptr<Batch>& batch, const net::ResponseCallback& respond) {
+  batch->respond = respond;
+  if (batch->is_list) batch->outcomes.front().json = R"({"results":[)";
+  for (size_t i = 0; i < batch->queries.size(); ++i) {
+    CallOptions options = batch->options;
+    if (i + 1 < batch->queries.size()) options.trace = nullptr;  // a trace has one writer
+    std::make_shared<BatchSearch>(batch, i, options)->Run();
+  }
+}
 
 template <bool is_list>
 void Search(const ApiContext& context, const net::Request& sent, net::Response& response) {
@@ -210,11 +195,11 @@ void Search(const ApiContext& context, const net::Request& sent, net::Response& 
     if (const auto visitor = request.Query("visitor")) query.search.visitor = *visitor;
   }
   if (!context.visitors->AdmitSearches(request, queries->size(), &response)) return;
-  auto batch = std::make_shared<Batch>(std::move(*queries), is_list, request,
-                                       ForClientRead(request, *options), context);
-  response.later = [batch = std::move(batch)](const net::ResponseCallback& respond) {
-    batch->Start(respond);
-  };
+  std::vector<QueryNote> notes = NotesOf(context, request, *queries);
+  std::shared_ptr<Batch> batch(new Batch{context, std::move(*queries), std::move(notes),
+                                         *request.grant, is_list,
+                                         ForClientRead(request, *options)});
+  response.later = std::bind_front(StartBatch, std::move(batch));
 }
 
 }  // namespace

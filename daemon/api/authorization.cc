@@ -294,17 +294,11 @@ bool AuthorizeCollection(const net::Grant& grant, std::string_view collection, P
   return Admits(CheckPermission(grant, collection, needed), refusal);
 }
 
-Status CheckKeyIsCertain(std::string_view doubt, const Scope& scope) {
-  if (doubt.empty() || !HasExactTags(scope.record.Get(net::kFieldsSetting))) return Status::Ok();
-  return {StatusCode::kPermissionDenied,
-          StrCat("this collection has exact tags, and refuses the search key: ", doubt)};
-}
-
 bool AdmitKeyRequest(const ApiContext& context, const net::Request& request,
                      net::Response* refusal) {
   if (request.grant == nullptr || !request.grant->is_search_key) return true;
   const auto [collection, rest] = SplitCollectionPath(request.path);
-  const bool has_own_reach = !collection.empty() && rest == "/search";  // see LimitToKeyReach
+  const bool has_own_reach = !collection.empty() && rest == "/search";  // see Visibility::Reach
   for (const auto& parameter : request.query) {
     const std::string_view name = parameter.first;
     if (name == "after" || name == "order" || name == "generation") {

@@ -50,10 +50,6 @@ inline constexpr unsigned kKeyResultsMax = 100;
 inline constexpr std::string_view kWordsHaveNoTags =
     "this search key is restricted to tags, and words have none";
 
-// Exact tags decide access, so a collection that has some refuses a key with a Grant::doubt, as
-// kPermissionDenied.
-Status CheckKeyIsCertain(std::string_view doubt, const Scope& scope);
-
 // Appends the header lines, each preceded by CR LF, that let a page of any origin send a request
 // with a key and read the response, including a refusal. Nothing for other requests.
 void AppendKeyCorsHeaders(const AccessToken* tokens, const net::HttpHead& head, std::string* lines);

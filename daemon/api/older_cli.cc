@@ -21,9 +21,8 @@ bool HasOnlyImpliedNumbers(const CatalogRecord& record) {
   const auto index = net::IndexSetting::Of(record.Get(net::kIndexSetting));
   const Result<JsonValue> fields = ParseJson(record.Get(net::kFieldsSetting));
   net::IndexSetting none;
-  return fields.ok() && !index->HasSorts() &&
-         NamesInSetting(net::WithIndexSettings(*fields, *index, &none)[kNumbersMember.name])
-             .empty();
+  return fields.ok() && !index.HasSorts() &&
+         NamesInSetting(net::WithIndexSettings(*fields, index, &none)[kNumbersMember.name]).empty();
 }
 
 // Whether an index has its `key_reach` from Algolia's routes, and keys would get no more without.
@@ -123,8 +122,7 @@ Status OlderCli::CheckPolicy(const Scope& scope, const Entry& entry) const {
   if (protocol_ >= net::kWithheldSetting.protocol || !provenance.withholds || entry.value.empty())
     return Status::Ok();
   const ItemView item(TextOf(entry.word), entry.value.bytes());
-  if (!Veil(scope.mapping(), true, provenance).NeedsHistory(item, entry.weight))
-    return Status::Ok();
+  if (!scope.schema->veil_of_keys.NeedsHistory(item, entry.weight)) return Status::Ok();
   return Check(scope, {net::kWithheldSetting.protocol, "items that hold a withheld path"});
 }
 
@@ -145,7 +143,7 @@ Value OlderCli::EarlyBody(const Value& body) const {
 }
 
 Value OlderCli::EarlyBody(const Scope& scope, const Value& body) const {
-  if (protocol_ >= net::kDetailsProtocol || scope.record.mapping().fields.empty()) return body;
+  if (protocol_ >= net::kDetailsProtocol || !scope.schema->has_fields()) return body;
   const ItemView item({}, body.bytes());
   const Origin origin = Origin::Of(item);
   const bool has_own_numbers =

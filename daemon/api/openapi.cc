@@ -7,9 +7,9 @@
 
 #include "daemon/api/authorization.h"
 #include "daemon/api/credential.h"
-#include "daemon/api/search/context_parameters.h"
 #include "daemon/api/search/search_request.h"
 #include "net/api/collection_settings.h"
+#include "net/api/search_parameters.h"
 #include "storage/base/ascii.h"
 #include "storage/base/item_members.h"
 #include "storage/base/text.h"
@@ -693,9 +693,14 @@ void WriteParameters(JsonWriter* json) {
   for (const Parameter& parameter : kParameters) {
     WriteParameter(&json->Key(parameter.name), parameter, false);
   }
-  for (const auto table : {SearchParameterTable(), ContextParameterTable()}) {
-    for (const SearchParameter& parameter : table)
-      WriteParameter(&json->Key(parameter.name), parameter, false);
+  for (const SearchParameter& parameter : SearchParameterTable())
+    WriteParameter(&json->Key(parameter.name), parameter, false);
+  for (const net::ContextParameter& one : net::kContextParameters) {
+    const std::string list =
+        StrCat(R"({"type":"array","maxItems":)", one.most, R"(,"items":)", kString, '}');
+    const std::string_view usual = one.most > 1 ? list : one.placeholder.empty() ? kFlag : kString;
+    WriteParameter(&json->Key(one.name),
+                   {one.name, one.schema.empty() ? usual : one.schema, one.description}, false);
   }
   json->EndObject();
 }

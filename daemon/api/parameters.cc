@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "net/api/search_parameters.h"
 #include "net/limits.h"
 #include "storage/base/ascii.h"
 #include "storage/base/suggest.h"
@@ -26,6 +27,11 @@ std::string Joined(std::span<const std::string_view> names) {
     text.append(name);
   }
   return text;
+}
+
+bool MayRepeat(std::string_view name) {
+  const net::ContextParameter* const parameter = net::FindContextParameter(name);
+  return name == "tag" || (parameter != nullptr && parameter->most > 1);
 }
 
 }  // namespace
@@ -56,11 +62,9 @@ Status CheckParameterNames(const net::Request& request, std::span<const std::str
 Status CheckGivenOnce(const net::Request& request, std::span<const std::string_view> known) {
   if (request.query.size() < 2) return Status::Ok();
   for (const std::string_view name : known) {
-    constexpr std::string_view kRepeatable[] = {"tag",   "and_tag", "not_tag", "not_id",
-                                                "boost", "facet",   "range",   "stats"};
     if (std::count_if(request.query.begin(), request.query.end(),
                       [name](const auto& one) { return one.first == name; }) > 1 &&
-        std::ranges::count(kRepeatable, name) == 0) {
+        !MayRepeat(name)) {
       return {StatusCode::kInvalidArgument,
               StrCat("the query parameter ", name, " is given twice")};
     }

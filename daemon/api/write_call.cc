@@ -1,6 +1,7 @@
 #include "daemon/api/write_call.h"
 
 #include <algorithm>
+#include <cassert>
 #include <utility>
 
 #include "storage/base/decay.h"
@@ -63,31 +64,30 @@ bool IsPublished(const Scope& scope) { return scope.generation == scope.record.g
 
 // The body of an item that a client, or this node with earlier fields, has derived. Updates the
 // `weight` that is written with it, which may be kNoWeight.
-Value BodyOf(const Item& item, const Scope& scope, const Mapping& mapping, uint64_t* weight) {
+Value BodyOf(const Item& item, const Scope& scope, uint64_t* weight) {
   if (item.text.empty()) return EncodeWordValue(item);
   const uint32_t half_life = scope.settings.half_life_seconds;
-  const bool drops = (IsPublished(scope) || scope.is_temporary) && DiscardsPaths(mapping.fields);
-  const bool stamps =
-      mapping.revision != 0 && (!RecordOf(item).empty() || Rederives(mapping.fields));
+  const RecordRules& fields = *scope.schema->rules;
+  const bool drops = (IsPublished(scope) || scope.is_temporary) && !fields.discard.empty();
+  const bool stamps = fields.revision != 0 && (!RecordOf(item).empty() || fields.rederives);
   if (!drops && !stamps) return EncodeItem(item, half_life);
   const uint64_t revision = Origin::Of(item).revision;
-  if (revision != 0 && (revision >= mapping.revision || !IsPublished(scope)))
+  if (revision != 0 && (revision >= fields.revision || !IsPublished(scope)))
     return EncodeItem(item, half_life);
-  const auto fields = mapping.Parse();
   Item stamped = item;
-  if (drops) DropDiscarded(*fields, &stamped);
-  if (fields->rederives && IsPublished(scope) && !RecordOf(stamped).empty()) {
+  if (drops) DropDiscarded(fields, &stamped);
+  if (fields.rederives && IsPublished(scope) && !RecordOf(stamped).empty()) {
     uint64_t fading = kNoWeight;  // such a weight never follows the record
-    RederiveWritten(*fields, &stamped, half_life == 0 ? weight : &fading);
+    RederiveWritten(fields, &stamped, half_life == 0 ? weight : &fading);
   } else if (stamps) {
-    StampIfDerived(*fields, &stamped);
+    StampIfDerived(fields, &stamped);
   }
   return EncodeItem(stamped, half_life);
 }
 
-void SetBody(const Item& item, const Scope& scope, const Mapping& mapping, Mutation* mutation) {
+void SetBody(const Item& item, const Scope& scope, Mutation* mutation) {
   uint64_t weight = mutation->weight;
-  mutation->value = BodyOf(item, scope, mapping, &weight);
+  mutation->value = BodyOf(item, scope, &weight);
   if (!IsIncrement(mutation->kind)) mutation->weight = weight;
 }
 
@@ -115,6 +115,7 @@ Result<CheckedWrite> CheckWrite(const ItemObject& record, const WriteCall& call,
 
 void CompileWrite(std::string_view id, const ItemObject& record, const CheckedWrite& write,
                   const Scope& scope, trifecta::Clock* clock, MutationBatch* batch) {
+  assert(scope.schema->IsOf(scope.record, scope.protocol));
   const uint32_t half_life = scope.settings.half_life_seconds;
   Mutation mutation{.kind = write.kind, .key = id, .patch = record.patch};
   if (IsIncrement(write.kind)) {
@@ -124,15 +125,16 @@ void CompileWrite(std::string_view id, const ItemObject& record, const CheckedWr
                           ? *record.weight
                           : Decay(half_life).WeightOf(*record.weight, clock->WallMilliseconds());
   }
-  const Mapping mapping = scope.mapping();
+  const Mapping& mapping = scope.schema->mapping;
   const bool patches_record =
       record.patch && !record.patch->record.empty() && !mapping.fields.empty();
-  if (IsMerge(write.kind) || patches_record || (record.patch && HasExactTags(mapping.fields))) {
+  if (IsMerge(write.kind) || patches_record ||
+      (record.patch && !scope.schema->rules->exact.empty())) {
     mutation.value =
         replication::MergeSettings{half_life, mapping, IsMerge(write.kind) && record.patch->is_row}
             .Encode();
   } else if (MayCreate(write.kind)) {
-    SetBody(record.item, scope, mapping, &mutation);
+    SetBody(record.item, scope, &mutation);
   } else if (IsIncrement(write.kind) && record.item.expiry() != 0) {
     mutation.value = WithExpiry({}, record.item.expiry());
   }
@@ -147,11 +149,11 @@ void CompileWrite(std::string_view id, const ItemObject& record, const CheckedWr
   if (MayKeepHiddenWeight(mutation, record.item, scope)) derive(0);
   batch->Add(scope.lead, std::move(mutation));
   // The sweep may not have reached what the block remembered.
-  if (write.kind == MutationKind::kUnblockItem && Rederives(mapping.fields)) derive(kNoWeight);
+  if (write.kind == MutationKind::kUnblockItem && scope.schema->rules->rederives) derive(kNoWeight);
 }
 
 MutationBatch WithCurrentFields(Mutations mutations, const Scope& scope) {
-  const Mapping mapping = scope.mapping();
+  const Mapping& mapping = scope.schema->mapping;
   MutationBatch batch;
   for (Mutation one : mutations) {
     const bool has_settings = one.patch || one.kind == MutationKind::kDerive;
@@ -160,7 +162,7 @@ MutationBatch WithCurrentFields(Mutations mutations, const Scope& scope) {
       settings.mapping = mapping;
       one.value = settings.Encode();
     } else if (!has_settings && IsItemBody(one.value.bytes())) {
-      SetBody(ItemView(TextOf(one.key), one.value.bytes()).ToItem(), scope, mapping, &one);
+      SetBody(ItemView(TextOf(one.key), one.value.bytes()).ToItem(), scope, &one);
     }
     batch.Add({}, std::move(one));
   }

@@ -53,7 +53,7 @@ void KeepLowerCaseName(const CatalogRecord& record, net::SettingValues* values) 
       record.Get(OptionOf(net::kKeyReachSetting)).revision != 0 || !record.TakesLowerCaseName())
     return;
   const auto given = values->find(net::kIndexSetting.name);
-  net::IndexSetting index = *net::IndexSetting::Of(
+  net::IndexSetting index = net::IndexSetting::Of(
       given == values->end() ? record.Get(net::kIndexSetting) : given->second);
   index.takes_lower_case = true;
   if (Result<std::string> text = net::kIndexSetting.Parse(index.Json()); text.ok())
@@ -276,8 +276,8 @@ bool CatalogRecord::AwaitsSearchedAliases() const {
 
 bool CatalogRecord::TakesLowerCaseName() const {
   const auto index = net::IndexSetting::Of(Get(net::kIndexSetting));
-  return index->takes_lower_case || (Get(OptionOf(net::kKeyReachSetting)).revision == 0 &&
-                                     index->name != LowerCase(index->name));
+  return index.takes_lower_case || (Get(OptionOf(net::kKeyReachSetting)).revision == 0 &&
+                                    index.name != LowerCase(index.name));
 }
 
 std::vector<std::string> CatalogRecord::WithheldDetails() const {

@@ -237,8 +237,8 @@ namespace {
 bool KeepsReplicas(const CopyProgress& copy, const CatalogRecord& record) {
   const auto present = net::IndexSetting::Of(record.Get(net::kIndexSetting));
   const std::string_view next = net::kIndexSetting.In(copy.settings);
-  return present->primary.empty() &&
-         (next.empty() || net::IndexSetting::Of(next)->Replicas() == present->Replicas());
+  return present.primary.empty() &&
+         (next.empty() || net::IndexSetting::Of(next).Replicas() == present.Replicas());
 }
 
 }  // namespace
@@ -398,7 +398,7 @@ Status Collections::WriteWithBlocks(const CollectionRef& collection, Scope scope
       return ConfirmUnsealed(scope.name, scope.record, options);
     if (!record.ok()) return AfterPartStored(record.status());
     if (!record->exists || record->settings != scope.settings) return Status::Ok();  // dropped
-    Result<Scope> next = ScopeOf(collection, Access::kChangeWords, {*record}, protocol());
+    Result<Scope> next = ScopeOf(collection, Access::kChangeWords, {*record});
     if (!next.ok()) return AfterPartStored(next.status());
     scope = std::move(*next);
     MutationBatch copies, changes;

@@ -22,7 +22,7 @@ Status Collections::AbandonedGeneration(std::string_view name) {
 }
 
 Result<Scope> Collections::ScopeOf(const CollectionRef& collection, Access access,
-                                   const LeasedRecord& leased, net::ProtocolVersion protocol) {
+                                   const LeasedRecord& leased) const {
   const CatalogRecord& record = leased.record;
   const Generation generation = collection.generation.value_or(record.generation);
   if (generation < record.generation) return StaleGeneration(collection.name);
@@ -38,29 +38,28 @@ Result<Scope> Collections::ScopeOf(const CollectionRef& collection, Access acces
   if (access >= Access::kChangeWords && !collection.generation) {
     TRIFECTA_RETURN_IF_ERROR(CheckOnQuorum(record));
   }
+  Scope scope{.name = collection.name,
+              .lead = LeadOfWords(collection.name, generation),
+              .generation = generation,
+              .settings = record.settings,
+              .safe_until = leased.until,
+              .exists = record.exists,
+              .schema = schemas_.Get(collection.name, record, protocol()),
+              .record = record,
+              .learned_at = collection.generation ? replication::kNever : leased.learned_at,
+              .protocol = protocol()};
   if (access >= Access::kChangeWords) {
-    TRIFECTA_RETURN_IF_ERROR(CheckIsNoReplica(collection.name, record));
+    TRIFECTA_RETURN_IF_ERROR(CheckIsNoReplica(scope));
     TRIFECTA_RETURN_IF_ERROR(CheckUnsealed(collection.name, record));
   }
-  constexpr Option kRanking = replication::OptionOf(net::SettingNamed("ranking"));
-  Scope scope{collection.name,
-              LeadOfWords(collection.name, generation),
-              generation,
-              record.settings,
-              leased.until,
-              record.exists,
-              static_cast<storage::Ranking>(record.Get(kRanking).value),
-              record,
-              {},
-              collection.generation ? replication::kNever : leased.learned_at,
-              std::string(record.Get(net::SettingNamed("language"))),
-              protocol};
   if (generation == record.generation) return scope;
   const replication::Unpublished unpublished = replication::Unpublished::Of(record);
   if (unpublished.abandoned.contains(generation)) return AbandonedGeneration(collection.name);
   scope.is_temporary = unpublished.temporary.contains(generation);
-  if (CatalogRecord staged = record; unpublished.ApplyStaged(generation, &staged))
+  if (CatalogRecord staged = record; unpublished.ApplyStaged(generation, &staged)) {
+    scope.schema = schemas_.Get(scope.lead, staged, scope.protocol);
     scope.record = std::move(staged);
+  }
   return scope;
 }
 
@@ -86,24 +85,24 @@ void Collections::Resolve(const CollectionRef& collection, Access access,
     if (auto scope = LastKnownScope(collection, access)) return done(std::move(*scope));
   }
   const bool create = access == Access::kAddWords && !collection.generation;
-  catalog_.Get(collection.name, create ? std::optional(collection.type) : std::nullopt, options,
-               [this, collection, access, options, may_be_stale,
-                done = std::move(done)](const Result<LeasedRecord>& leased) {
-                 // A hidden generation takes its type from the record, so items need one.
-                 if (leased.ok() && !leased->record.exists && access == Access::kAddWords &&
-                     collection.type == CollectionType::kItems &&
-                     collection.generation >= leased->record.generation) {
-                   return catalog_.Get(
-                       collection.name, collection.type, options,
-                       [this, collection, access, done](const Result<LeasedRecord>& created) {
-                         done(created.ok() ? ScopeOf(collection, access, *created, protocol())
-                                           : created.status());
-                       });
-                 }
-                 if (leased.ok()) return done(ScopeOf(collection, access, *leased, protocol()));
-                 auto known = may_be_stale ? LastKnownScope(collection, access) : std::nullopt;
-                 done(known ? std::move(*known) : leased.status());
-               });
+  catalog_.Get(
+      collection.name, create ? std::optional(collection.type) : std::nullopt, options,
+      [this, collection, access, options, may_be_stale,
+       done = std::move(done)](const Result<LeasedRecord>& leased) {
+        // A hidden generation takes its type from the record, so items need one.
+        if (leased.ok() && !leased->record.exists && access == Access::kAddWords &&
+            collection.type == CollectionType::kItems &&
+            collection.generation >= leased->record.generation) {
+          return catalog_.Get(
+              collection.name, collection.type, options,
+              [this, collection, access, done](const Result<LeasedRecord>& created) {
+                done(created.ok() ? ScopeOf(collection, access, *created) : created.status());
+              });
+        }
+        if (leased.ok()) return done(ScopeOf(collection, access, *leased));
+        auto known = may_be_stale ? LastKnownScope(collection, access) : std::nullopt;
+        done(known ? std::move(*known) : leased.status());
+      });
 }
 
 std::optional<Result<Scope>> Collections::LastKnownScope(const CollectionRef& collection,
@@ -112,8 +111,7 @@ std::optional<Result<Scope>> Collections::LastKnownScope(const CollectionRef& co
   if (!known) return std::nullopt;
   return ScopeOf(
       collection, access,
-      {known->record, runtime_->LeaseNow() + replication::kCatalogLease, known->learned_at},
-      protocol());
+      {known->record, runtime_->LeaseNow() + replication::kCatalogLease, known->learned_at});
 }
 
 Result<Scope> Collections::ResolveAndWait(const CollectionRef& collection, Access access,
@@ -181,7 +179,6 @@ void Collections::LoadRules(const std::shared_ptr<PendingSearch>& search, Scope&
 }
 
 void Collections::SearchScope(const std::shared_ptr<PendingSearch>& search, Scope&& scope) try {
-  scope.protocol = runtime_->view()->ring->protocol;
   Result<storage::SearchPlan> plan = search->plan_for(scope);
   if (!plan.ok()) return search->done(plan.status(), {});
   coordinator_->Search(std::move(*plan), scope.ForRead(search->options),

@@ -39,11 +39,10 @@ Status Collections::CheckUnsealed(std::string_view name, const CatalogRecord& re
       .WithNothingDone();
 }
 
-Status Collections::CheckIsNoReplica(std::string_view name, const CatalogRecord& record) {
-  const std::string_view setting = record.Get(net::kIndexSetting);
-  const std::string primary = setting.empty() ? "" : net::IndexSetting::Of(setting)->primary;
+Status Collections::CheckIsNoReplica(const Scope& scope) {
+  const std::string& primary = scope.schema->index.primary;
   if (primary.empty()) return Status::Ok();
-  return InvalidArgument(StrCat("the index '", name,
+  return InvalidArgument(StrCat("the index '", scope.name,
                                 "' is a replica, and has no records of its own; "
                                 "use its primary '",
                                 primary, '\''))

@@ -53,7 +53,7 @@ Status NoteOwnPaths(const net::SettingValues& given, const CatalogRecord& record
   const std::string_view stored = record.Get(net::kIndexSetting);
   if (!fields.ok() || stored.empty() || given.contains(net::kIndexSetting.name))
     return Status::Ok();
-  net::IndexSetting index = *net::IndexSetting::Of(stored);
+  net::IndexSetting index = net::IndexSetting::Of(stored);
   index.NoteOwnFields({JsonValue::Object{{"hidden", (*fields)["hidden"]}}});
   const Result<std::string> text = net::kIndexSetting.Parse(index.Json());
   if (text.ok()) all->emplace(net::kIndexSetting.name, *text);
@@ -186,10 +186,9 @@ Result<CatalogRecord> Collections::Establish(const std::string& name,
 }
 
 Status Collections::CheckCanChange(const std::string& name, const CatalogRecord& record,
-                                   bool needs_items) {
+                                   bool needs_items) const {
   const CollectionType type = needs_items ? CollectionType::kItems : record.settings.type;
-  TRIFECTA_RETURN_IF_ERROR(
-      ScopeOf({name, {}, type}, Access::kReadWords, {record}, net::kProtocolVersion).status());
+  TRIFECTA_RETURN_IF_ERROR(ScopeOf({name, {}, type}, Access::kReadWords, {record}).status());
   TRIFECTA_RETURN_IF_ERROR(CheckOnQuorum(record));
   return CheckUnsealed(name, record);
 }

@@ -13,6 +13,7 @@
 #include <string_view>
 #include <vector>
 
+#include "daemon/catalog/schema.h"
 #include "daemon/coordinator/catalog_client.h"
 #include "daemon/coordinator/collection_counters.h"
 #include "daemon/coordinator/copy_progress.h"
@@ -20,7 +21,6 @@
 #include "daemon/coordinator/rule_store.h"
 #include "net/protocol_version.h"
 #include "storage/query/pins.h"
-#include "storage/query/ranking.h"
 #include "storage/query/synonyms.h"
 
 namespace trifecta::daemon {
@@ -28,6 +28,7 @@ namespace trifecta::daemon {
 using replication::CollectionSettings;
 using replication::CollectionType;
 using replication::Option;
+using replication::Schema;
 
 struct PublishIntent;
 
@@ -58,13 +59,12 @@ struct Scope {
   // Nothing of the generation is purged before this time of CatalogRuntime::LeaseNow.
   replication::Millis safe_until = replication::kNever;
   bool exists = true;  // false for a hidden generation of a new name, whose type is still open
-  storage::Ranking ranking = storage::Ranking::kWeight;
+  replication::SchemaPtr schema = Schema::None();  // of `record`
   CatalogRecord record{};              // has every setting: record.Get(net::SettingNamed("clicks"))
   net::PerRuleList<RulesPtr> rules{};  // only in the scope that Collections::Search passes
   // See LeasedRecord. Never, for a generation that the request names: its load may not have ended.
   replication::Millis learned_at = 0;
-  std::string language{};  // empty: none
-  // That of the cluster. For the default collection, only Collections::Search sets it.
+  // That of the cluster, except for the default collection.
   net::ProtocolVersion protocol = net::kProtocolVersion;
   // The generation is hidden, and `record` has the fields that it is to be published with.
   bool is_temporary = false;
@@ -77,8 +77,10 @@ struct Scope {
     return static_cast<const storage::Pins*>(rules[net::kPinList.index].get());
   }
 
-  // How records become items under that protocol.
-  Mapping mapping() const { return record.mapping(protocol); }
+  // Also replaces the schema, which it parses.
+  void SetRecord(const CatalogRecord& other) {
+    schema = std::make_shared<const Schema>(record = other, protocol);
+  }
 
   CallOptions ForRead(CallOptions options) const {
     options.learned_at = learned_at;
@@ -139,7 +141,7 @@ class Collections {
   // kConflict if the collection is sealed.
   static Status CheckUnsealed(std::string_view name, const CatalogRecord& record);
   // kInvalidArgument for a replica of an index of Algolia's, which has no entries.
-  static Status CheckIsNoReplica(std::string_view name, const CatalogRecord& record);
+  static Status CheckIsNoReplica(const Scope& scope);
   // Returns the callback for a write in `scope`. It passes the outcome to `done`, but as a failure
   // if the collection has been sealed meanwhile.
   OnWritten UnlessSealed(const Scope& scope, const CallOptions& options, OnWritten done);
@@ -277,8 +279,8 @@ class Collections {
   struct PendingSearch;
   static Status StaleGeneration(std::string_view name);
   static Status AbandonedGeneration(std::string_view name);
-  static Result<Scope> ScopeOf(const CollectionRef& collection, Access access,
-                               const LeasedRecord& leased, net::ProtocolVersion protocol);
+  Result<Scope> ScopeOf(const CollectionRef& collection, Access access,
+                        const LeasedRecord& leased) const;
   void SearchScope(const std::shared_ptr<PendingSearch>& search, Scope&& scope);
   // Gives the scope its lists from this index on, and searches it.
   void LoadRules(const std::shared_ptr<PendingSearch>& search, Scope&& scope, size_t first);
@@ -331,8 +333,8 @@ class Collections {
   Status ConfirmUnsealed(const std::string& name, const CatalogRecord& record,
                          const CallOptions& options);
   Status CheckCanStore(const net::Setting& setting, std::string_view text) const;
-  static Status CheckCanChange(const std::string& name, const CatalogRecord& record,
-                               bool needs_items);
+  Status CheckCanChange(const std::string& name, const CatalogRecord& record,
+                        bool needs_items) const;
   Status ReadOptions(std::span<replication::NamedRecord> records, const CallOptions& options);
   void Set(CatalogRecord* record, const auto& option, auto value) const {
     record->Set(option, value, runtime_->WallMilliseconds(), runtime_->RandomBits());
@@ -344,6 +346,7 @@ class Collections {
   net::PerRuleList<RuleStore> rules_;
   std::atomic<uint64_t> mapping_changes_ = 0;
   CollectionCounters counters_;
+  mutable replication::SchemaCache schemas_;
 };
 
 }  // namespace trifecta::daemon

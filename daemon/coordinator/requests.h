@@ -122,10 +122,6 @@ struct SearchResult {
   std::vector<std::string> missing;
   std::optional<storage::Pinning> pinning{};  // if the plan has pins
 
-  // Set by DrawVeil. By entry, up to all of them: the body that it has replaced, or none.
-  std::vector<Value> unveiled{};
-  bool hides_weights = false;
-
   // How many pinned items lead the page.
   size_t pinned() const { return pinning ? pinning->places.size() : 0; }
 };

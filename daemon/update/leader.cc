@@ -110,6 +110,7 @@ struct Leader::Round {
     if (request.stops && !is_read(0)) return;
     std::vector<MutationResult>& results = job->reply.results;
     results.resize(request.updates.size());
+    CarriedRules rules;
     for (size_t i = 0; i < results.size(); ++i) {
       if (request.stops && i > 0 && (!is_read(i) || results[i - 1].is_rejected()))
         return results.resize(i);
@@ -118,7 +119,8 @@ struct Leader::Round {
       if (ExpireIfDue(request.updates[i].key, reached, &states[key]))
         (*must_write)[key] = is_relied_on[key] = true;
       if (request.updates[i].kind != MutationKind::kDerive) is_relied_on[key] = true;
-      if (ApplyUpdate(request.updates[i], request.now, &states[key], &results[i], protocol)) {
+      if (ApplyUpdate(request.updates[i], request.now, &states[key], &results[i], protocol,
+                      &rules)) {
         (*must_write)[key] = true;
       }
       if ((*must_write)[key]) StampResult(stamp, FloorOf(stamp.ballot()), &results[i].state);

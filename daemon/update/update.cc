@@ -101,7 +101,7 @@ Status PatchStoredItem(const ItemPatch& patch, const RecordRules& fields, Stored
   return CheckExactTagsStay(before, stored->item, fields);
 }
 
-Result<StoredItem> PatchedItem(const Mutation& update, const Lookup& state,
+Result<StoredItem> PatchedItem(const Mutation& update, const Lookup& state, CarriedRules* rules,
                                std::optional<uint64_t>* merged_weight) {
   const ItemPatch& patch = *update.patch;
   if (update.value.empty()) {
@@ -111,20 +111,20 @@ Result<StoredItem> PatchedItem(const Mutation& update, const Lookup& state,
     if (!item.ok()) return item.status();
     return StoredItem{std::move(*item), state.weight};
   }
-  const auto fields = MergeSettings::Decode(update.value).mapping.Parse();
+  const RecordRules& fields = rules->Of(update);
   StoredItem stored = StoredItemOf(update, state);
   TRIFECTA_RETURN_IF_ERROR(patch.has_only_record
-                               ? MergePatchedRecord(patch, *fields, &stored, merged_weight)
-                               : PatchStoredItem(patch, *fields, &stored));
+                               ? MergePatchedRecord(patch, fields, &stored, merged_weight)
+                               : PatchStoredItem(patch, fields, &stored));
   return stored;
 }
 
-bool PatchEntry(const Mutation& update, uint64_t now, net::ProtocolVersion protocol, Lookup* state,
-                MutationResult* result) {
+bool PatchEntry(const Mutation& update, uint64_t now, net::ProtocolVersion protocol,
+                CarriedRules* rules, Lookup* state, MutationResult* result) {
   if (!state->live()) return false;
   const uint32_t half_life = HalfLifeOf(state->value.bytes());
   std::optional<uint64_t> merged_weight;
-  Result<StoredItem> stored = PatchedItem(update, *state, &merged_weight);
+  Result<StoredItem> stored = PatchedItem(update, *state, rules, &merged_weight);
   if (stored.ok() && update.patch->ttl != 0)
     stored->item.set_expiry(ExpiryAfter(update.patch->ttl, now));
   if (!stored.ok() || ProtocolNeedOf(stored->item).protocol > protocol) {
@@ -138,12 +138,13 @@ bool PatchEntry(const Mutation& update, uint64_t now, net::ProtocolVersion proto
   return true;
 }
 
-bool MergeIntoEntry(const Mutation& update, Lookup* state, MutationResult* result) {
+bool MergeIntoEntry(const Mutation& update, CarriedRules* rules, Lookup* state,
+                    MutationResult* result) {
   if (!state->live() && (state->blocked || !MayCreate(update.kind))) return false;
   const MergeSettings settings = MergeSettings::Decode(update.value);
   StoredItem stored = StoredItemOf(update, *state);
   const Status merged =
-      MergeRecord({update.patch->text, settings.is_row}, *settings.mapping.Parse(), &stored);
+      MergeRecord({update.patch->text, settings.is_row}, rules->Of(update), &stored);
   if (!merged.ok()) {
     result->problem = Value(merged.message());
     return false;
@@ -152,7 +153,7 @@ bool MergeIntoEntry(const Mutation& update, Lookup* state, MutationResult* resul
   return true;
 }
 
-bool DeriveEntry(const Mutation& update, Lookup* state) {
+bool DeriveEntry(const Mutation& update, CarriedRules* rules, Lookup* state) {
   const Mapping mapping = MergeSettings::Decode(update.value).mapping;
   const bool is_stale = HasStaleItem(*state, mapping.revision);
   if (!state->live() || !IsItemBody(state->value.bytes())) return false;
@@ -163,18 +164,18 @@ bool DeriveEntry(const Mutation& update, Lookup* state) {
       (RecordOf(ItemView({}, state->value.bytes())).empty() || (is_stale && half_life != 0));
   if (!is_stale && !takes_weight) return false;
   StoredItem stored = StoredItemOf(update, *state);
-  if (is_stale) Rederive(*mapping.Parse(), &stored);
+  if (is_stale) Rederive(rules->Of(update), &stored);
   MakeLive(stored, takes_weight ? update.weight : kNoWeight, half_life, state);
   assert(!HasStaleItem(*state, mapping.revision));  // or else a sweep would never end
   return true;
 }
 
-bool ChangeEntry(const Mutation& update, uint64_t now, net::ProtocolVersion protocol, Lookup* state,
-                 MutationResult* result) {
+bool ChangeEntry(const Mutation& update, uint64_t now, net::ProtocolVersion protocol,
+                 CarriedRules* rules, Lookup* state, MutationResult* result) {
   if (state->blocked && (update.spares_block || update.kind == MutationKind::kDerive)) {
     Lookup contents = RememberedBy(*state);
     if (contents.value.empty()) contents = {};  // it was absent
-    if (!ChangeEntry(update, now, protocol, &contents, result)) return false;
+    if (!ChangeEntry(update, now, protocol, rules, &contents, result)) return false;
     state->value = Remember(contents);
     return true;
   }
@@ -201,12 +202,12 @@ bool ChangeEntry(const Mutation& update, uint64_t now, net::ProtocolVersion prot
       *state = Lookup(WordState(state->version, true));
       return true;
     case MutationKind::kPatch:
-      return PatchEntry(update, now, protocol, state, result);
+      return PatchEntry(update, now, protocol, rules, state, result);
     case MutationKind::kMerge:
     case MutationKind::kMergeExisting:
-      return MergeIntoEntry(update, state, result);
+      return MergeIntoEntry(update, rules, state, result);
     case MutationKind::kDerive:
-      return DeriveEntry(update, state);
+      return DeriveEntry(update, rules, state);
     case MutationKind::kRemember:
       if (!state->blocked || !state->value.empty()) break;
       BlockEntry(update, state);
@@ -221,12 +222,20 @@ bool ChangeEntry(const Mutation& update, uint64_t now, net::ProtocolVersion prot
 
 }  // namespace
 
+const RecordRules& CarriedRules::Of(const Mutation& update) {
+  if (rules_ == nullptr || update.value != settings_)
+    rules_ = MergeSettings::Decode(settings_ = update.value).mapping.Parse();
+  return *rules_;
+}
+
 bool ApplyUpdate(const Mutation& update, uint64_t now, Lookup* state, MutationResult* result,
-                 net::ProtocolVersion protocol) {
+                 net::ProtocolVersion protocol, CarriedRules* rules) {
+  CarriedRules own;
   *result = {.existed = state->live()};
   [[maybe_unused]] const bool was_blocked = state->blocked;
   [[maybe_unused]] const Version version = state->version;
-  const bool changed = ChangeEntry(update, now, protocol, state, result);
+  const bool changed =
+      ChangeEntry(update, now, protocol, rules == nullptr ? &own : rules, state, result);
   assert(state->version == version);  // only the stamp orders a result
   assert(!(changed && result->is_rejected()));
   assert(!state->blocked || state->tombstone);

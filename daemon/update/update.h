@@ -2,17 +2,30 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 
 #include "daemon/replication/mutation.h"
 #include "net/protocol_version.h"
 
 namespace trifecta::replication {
 
+// The updates of a batch carry the same MergeSettings, whose fields this parses once.
+class CarriedRules {
+ public:
+  // Valid until the next call.
+  const RecordRules& Of(const Mutation& update);
+
+ private:
+  Value settings_;
+  std::shared_ptr<const RecordRules> rules_;
+};
+
 // Applies `update` to `state`, and returns whether that must be stored. The caller stamps it. `now`
 // is the wall clock in milliseconds, for weights that decay and for the ttl of a patch. A patch is
-// rejected if its result needs a later `protocol`.
+// rejected if its result needs a later `protocol`. `rules` may be null.
 bool ApplyUpdate(const Mutation& update, uint64_t now, Lookup* state, MutationResult* result,
-                 net::ProtocolVersion protocol = net::kProtocolVersion);
+                 net::ProtocolVersion protocol = net::kProtocolVersion,
+                 CarriedRules* rules = nullptr);
 
 // Whether the entry is an item from before this revision of the fields, or a block that remembers
 // one. A kDerive without a weight changes exactly these.

@@ -36,12 +36,15 @@ WriteRoute RouteOf(Mutations mutations, Consistency consistency) {
 AppliedBatch ApplyToStates(Mutations mutations, std::span<const Lookup> states, uint64_t now) {
   using enum MutationKind;
   AppliedBatch applied;
+  CarriedRules rules;
   std::unordered_map<std::string_view, Lookup> latest;
   for (size_t i = 0; i < mutations.size(); ++i) {
     const Mutation& given = mutations[i];
     Lookup& state = latest.try_emplace(given.key, states[i]).first->second;
     const uint64_t weight_read = state.weight;
-    if (!ApplyUpdate(given, now, &state, &applied.results.emplace_back())) continue;
+    if (!ApplyUpdate(given, now, &state, &applied.results.emplace_back(), net::kProtocolVersion,
+                     &rules))
+      continue;
     Mutation write{state.blocked ? kBlock : kDelete, given.key};
     if (state.live()) {
       write = {kPut, given.key, given.weight, state.value};

@@ -142,18 +142,15 @@ Status CheckSetting(std::string_view name, const JsonValue& value) {
 
 }  // namespace
 
-std::shared_ptr<const IndexSetting> IndexSetting::Of(std::string_view text) {
-  thread_local std::string last_text;
-  thread_local std::shared_ptr<const IndexSetting> last;
-  if (last == nullptr || text != last_text) {
-    const Result<JsonValue> json = ParseJson(last_text = text);
-    last = std::make_shared<const IndexSetting>(
-        json.ok() ? IndexSetting{std::string((*json)["name"].string()), (*json)["settings"],
-                                 (*json)["own"].object(), std::string((*json)["primary"].string()),
-                                 NamesInSetting((*json)["sorted"]), (*json)["lower_case"].boolean()}
-                  : IndexSetting());
-  }
-  return last;
+IndexSetting IndexSetting::Of(std::string_view text) {
+  const Result<JsonValue> json = ParseJson(text);
+  if (!json.ok()) return {};
+  return {std::string((*json)["name"].string()),
+          (*json)["settings"],
+          (*json)["own"].object(),
+          std::string((*json)["primary"].string()),
+          NamesInSetting((*json)["sorted"]),
+          (*json)["lower_case"].boolean()};
 }
 
 JsonValue IndexSetting::Json() const {
@@ -248,7 +245,7 @@ Status CheckIndexSetting(std::string_view json) {
   const Result<JsonValue> given = ParseJson(json);
   if (!given.ok()) return given.status();
   const JsonValue& settings = (*given)["settings"];
-  const IndexSetting index = *IndexSetting::Of(json);
+  const IndexSetting index = IndexSetting::Of(json);
   if (!CollectionOfIndex(index.name).ok() ||
       given->object().size() != index.Json().object().size() ||
       (!index.primary.empty() && !CollectionOfIndex(index.primary).ok()))

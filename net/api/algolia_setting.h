@@ -8,7 +8,6 @@
 // Some of these settings become parts of the setting `fields`, and some are defaults of searches.
 #pragma once
 
-#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -41,8 +40,8 @@ struct IndexSetting {
   std::vector<std::string> sorted{};
   bool takes_lower_case = false;  // "lower_case": see CatalogRecord::TakesLowerCaseName
 
-  // Of a result of Setting::Parse, or "". A thread parses nothing while it asks for the same text.
-  static std::shared_ptr<const IndexSetting> Of(std::string_view text);
+  // Of a result of Setting::Parse, or "".
+  static IndexSetting Of(std::string_view text);
   // For Setting::Parse.
   JsonValue Json() const;
 

@@ -142,10 +142,10 @@ std::string_view Setting::In(const SettingValues& values) const {
 }
 
 ProtocolVersion Setting::ProtocolOf(std::string_view text) const {
-  if (this == &kIndexSetting && IndexSetting::Of(text)->takes_lower_case) return kReloadProtocol;
+  if (this == &kIndexSetting && IndexSetting::Of(text).takes_lower_case) return kReloadProtocol;
   if (this == &kIndexSetting && !JsonMember(text, "own").empty()) return kPolicyProtocol;
   if (this == &kIndexSetting
-          ? IndexSetting::Of(text)->HasSorts()
+          ? IndexSetting::Of(text).HasSorts()
           : this == &kFieldsSetting && !JsonMember(text, kNumbersMember.name).empty())
     return kNumbersProtocol;
   if (this == &kFieldsSetting && !JsonMember(text, kNumberRepeatsName).empty())

@@ -11,68 +11,14 @@
 namespace trifecta {
 namespace {
 
-// Paths by their letters, each with a final dot. A name is looked up in one pass over its own
-// letters, however many paths there are.
-class PathTrie {
- public:
-  // Stands for an object of the record. It is the node at which the names of its members begin, or
-  // says that the paths cover all of them, or none.
-  using Place = uint32_t;
-  static constexpr Place kCovered = UINT32_MAX, kUntouched = 0;
-
-  explicit PathTrie(std::span<const std::string> paths) : paths_(paths.begin(), paths.end()) {
-    for (const std::string& path : paths) {
-      Place place = kRoot;
-      for (const wchar_t letter : path == kEveryPath ? L"" : LowerLetters(path) + L'.') {
-        if (ChildOf(place, letter) == kUntouched) {
-          nodes_.push_back({letter, kUntouched, nodes_[place].child});
-          nodes_[place].child = static_cast<Place>(nodes_.size() - 1);
-        }
-        place = ChildOf(place, letter);
-      }
-      nodes_[place].ends_path = true;
-    }
-  }
-
-  bool IsOf(std::span<const std::string> paths) const { return std::ranges::equal(paths_, paths); }
-  Place root() const { return nodes_[kRoot].ends_path ? kCovered : kRoot; }
-  // The place of a member's value. The name may have dots.
-  Place Below(Place place, std::string_view name) const {
-    for (bool is_done = false; !is_done && place != kCovered && place != kUntouched;) {
-      is_done = name.empty();
-      place = ChildOf(place, is_done ? L'.' : TakeLowerLetter(&name));
-      if (nodes_[place].ends_path) return kCovered;
-    }
-    return place;
-  }
-
- private:
-  static constexpr Place kRoot = 1;
-  struct Node {
-    wchar_t letter = 0;
-    Place child = kUntouched, sibling = kUntouched;
-    bool ends_path = false;
-  };
-
-  Place ChildOf(Place place, wchar_t letter) const {
-    assert(place != kUntouched && place < nodes_.size());
-    place = nodes_[place].child;
-    while (place != kUntouched && nodes_[place].letter != letter) place = nodes_[place].sibling;
-    return place;
-  }
-
-  std::vector<std::string> paths_;
-  std::vector<Node> nodes_ = std::vector<Node>(kRoot + 1);
-};
-
 // Copies JSON in one pass, without the members that paths cover.
 class PathFilter {
  public:
   // `paths` and `json` must outlive this object.
-  PathFilter(const PathTrie* paths, std::string_view json)
+  PathFilter(const PathSet* paths, std::string_view json)
       : paths_(*paths), rest_(json), copy_(json.size(), '\0'), end_(copy_.data()) {}
 
-  std::string Run(PathTrie::Place place) && {
+  std::string Run(PathSet::Place place) && {
     CopyValue(place, 0);
     copy_.resize(end_ - copy_.data());
     return std::move(copy_);
@@ -96,9 +42,9 @@ class PathFilter {
     end_ = std::ranges::copy(bytes, end_).out;
   }
 
-  void CopyValue(PathTrie::Place place, int arrays) {
+  void CopyValue(PathSet::Place place, int arrays) {
     const bool is_array = rest_.starts_with('[');
-    if (place == PathTrie::kUntouched || !(is_array || rest_.starts_with('{')))
+    if (place == PathSet::kUntouched || !(is_array || rest_.starts_with('{')))
       return Put(Take(EndOfPart(rest_)));
     if (is_array && arrays == kArraysMax) return Put(Take(EndOfPart(rest_)).size() > 1 ? "[]" : "");
     Put(Take(1));
@@ -112,7 +58,7 @@ class PathFilter {
     Put(Take(1));
   }
 
-  void CopyMember(PathTrie::Place place, int arrays) {
+  void CopyMember(PathSet::Place place, int arrays) {
     size_t end = 1;
     bool has_escapes = false;
     for (; end < rest_.size() && rest_[end] != '"'; ++end) {
@@ -124,7 +70,7 @@ class PathFilter {
     if (colon.empty()) return;
     place = has_escapes ? paths_.Below(place, Unescaped(quoted))
                         : paths_.Below(place, quoted.substr(1, quoted.size() - 2));
-    if (place == PathTrie::kCovered) return void(Take(EndOfPart(rest_)));
+    if (place == PathSet::kCovered) return void(Take(EndOfPart(rest_)));
     Put(quoted);
     *end_++ = ':';
     CopyValue(place, arrays);
@@ -135,7 +81,7 @@ class PathFilter {
     return std::string(name.ok() ? name->string() : quoted.substr(1, quoted.size() - 2));
   }
 
-  const PathTrie& paths_;
+  const PathSet& paths_;
   std::string_view rest_;
   std::string copy_;  // each of its bytes stands for one that has been taken
   char* end_;
@@ -164,12 +110,41 @@ bool AnyOverlaps(std::span<const std::string> paths, std::string_view path) {
       paths, [path](const auto& one) { return PathCovers(one, path) || PathCovers(path, one); });
 }
 
-std::string WithoutPaths(std::string_view json, std::span<const std::string> paths,
-                         std::string_view at) {
-  thread_local PathTrie trie(paths);  // the same paths apply to item after item
-  if (!trie.IsOf(paths)) trie = PathTrie(paths);
-  return PathFilter(&trie, WithoutJsonSpace(json))
-      .Run(at.empty() ? trie.root() : trie.Below(trie.root(), at));
+PathSet::PathSet(std::span<const std::string> paths) {
+  for (std::string_view path : paths) {
+    Place place = kRoot;
+    for (bool is_done = path == kEveryPath; !is_done;) {
+      is_done = path.empty();
+      const wchar_t letter = is_done ? L'.' : TakeLowerLetter(&path);
+      if (ChildOf(place, letter) == kUntouched) {
+        nodes_.push_back({letter, kUntouched, nodes_[place].child});
+        nodes_[place].child = static_cast<Place>(nodes_.size() - 1);
+      }
+      place = ChildOf(place, letter);
+    }
+    nodes_[place].ends_path = true;
+  }
+}
+
+PathSet::Place PathSet::ChildOf(Place place, wchar_t letter) const {
+  assert(place != kUntouched && place < nodes_.size());
+  place = nodes_[place].child;
+  while (place != kUntouched && nodes_[place].letter != letter) place = nodes_[place].sibling;
+  return place;
+}
+
+PathSet::Place PathSet::Below(Place place, std::string_view name) const {
+  for (bool is_done = false; !is_done && place != kCovered && place != kUntouched;) {
+    is_done = name.empty();
+    place = ChildOf(place, is_done ? L'.' : TakeLowerLetter(&name));
+    if (nodes_[place].ends_path) return kCovered;
+  }
+  return place;
+}
+
+std::string PathSet::RemoveFrom(std::string_view json, std::string_view at) const {
+  const Place root = nodes_[kRoot].ends_path ? kCovered : kRoot;
+  return PathFilter(this, WithoutJsonSpace(json)).Run(at.empty() ? root : Below(root, at));
 }
 
 }  // namespace trifecta

@@ -2,9 +2,11 @@
 // arrays, or is the name of one member. Letter case does not matter, and * is every path.
 #pragma once
 
+#include <cstdint>
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "storage/base/letter_case.h"
 
@@ -21,8 +23,39 @@ bool AnyCovers(std::span<const std::string> outers, std::string_view inner);
 // Whether one of `paths` covers `path`, or lies below it.
 bool AnyOverlaps(std::span<const std::string> paths, std::string_view path);
 
-// The valid `json` without the members that `paths` cover. It lies at the path `at` of its record.
-std::string WithoutPaths(std::string_view json, std::span<const std::string> paths,
-                         std::string_view at = {});
+// Paths by their letters, each with a final dot. A name is looked up in one pass over its own
+// letters, however many paths there are.
+class PathSet {
+ public:
+  // Stands for an object of the record. It is the node at which the names of its members begin, or
+  // says that the paths cover all of them, or none.
+  using Place = uint32_t;
+  static constexpr Place kCovered = UINT32_MAX, kUntouched = 0;
+
+  explicit PathSet(std::span<const std::string> paths = {});
+
+  // The valid `json` without the members that the paths cover. It lies at the path `at` of its
+  // record.
+  std::string RemoveFrom(std::string_view json, std::string_view at = {}) const;
+  // The place of a member's value. The name may have dots.
+  Place Below(Place place, std::string_view name) const;
+
+ private:
+  static constexpr Place kRoot = 1;
+  struct Node {
+    wchar_t letter = 0;
+    Place child = kUntouched, sibling = kUntouched;
+    bool ends_path = false;
+  };
+
+  Place ChildOf(Place place, wchar_t letter) const;
+
+  std::vector<Node> nodes_ = std::vector<Node>(kRoot + 1);
+};
+
+inline std::string WithoutPaths(std::string_view json, std::span<const std::string> paths,
+                                std::string_view at = {}) {
+  return PathSet(paths).RemoveFrom(json, at);
+}
 
 }  // namespace trifecta

@@ -259,15 +259,4 @@ FormerReads FieldsHistory::ReadsHiddenBy(std::string_view fields) const {
   return found;
 }
 
-std::shared_ptr<const FormerReads> FieldsHistory::ReadsHiddenBy(std::string_view text,
-                                                                std::string_view fields) {
-  thread_local std::string last_text, last_fields;
-  thread_local std::shared_ptr<const FormerReads> last;
-  if (last == nullptr || text != last_text || fields != last_fields) {
-    last = std::make_shared<const FormerReads>(
-        FieldsHistory(last_text = text).ReadsHiddenBy(last_fields = fields));
-  }
-  return last;
-}
-
 }  // namespace trifecta

@@ -5,7 +5,6 @@
 
 #include <cstdint>
 #include <map>
-#include <memory>
 #include <set>
 #include <string>
 #include <string_view>
@@ -59,9 +58,6 @@ class FieldsHistory {
   // All former reads, hidden or not, in the form of the setting `withheld`.
   std::string AllReads() const;
   FormerReads ReadsHiddenBy(std::string_view fields) const;
-  // The same for two texts. A thread parses nothing while it asks for the same ones.
-  static std::shared_ptr<const FormerReads> ReadsHiddenBy(std::string_view text,
-                                                          std::string_view fields);
 
  private:
   void MergeOldest();

@@ -20,11 +20,9 @@ constexpr std::string_view kMappingLists[] = {"exact",  "split",   "search",
                                               "hidden", "discard", "order"};
 constexpr std::string_view kDecimalName = "decimal", kRederiveName = "rederive";
 
-// In the text of a setting, only a member's name precedes a colon.
 bool HasFilledMember(std::string_view text, std::string_view name) {
-  const std::string key = StrCat('"', name, "\":");
-  const size_t at = text.find(key);
-  return at != std::string_view::npos && !text.substr(at + key.size()).starts_with("[]");
+  const std::string_view member = JsonMember(text, name);
+  return !member.empty() && member != "[]";
 }
 
 std::vector<std::string> ListInSetting(std::string_view text, std::string_view name) {
@@ -142,11 +140,9 @@ std::vector<std::string> NamesInSetting(const JsonValue& member) {
   return names;
 }
 
-bool HasExactTags(std::string_view text) { return HasFilledMember(text, "exact"); }
-
 bool HasOrder(std::string_view text) { return HasFilledMember(text, "order"); }
 
-bool Rederives(std::string_view text) { return text.find(R"("rederive":true)") < text.size(); }
+bool Rederives(std::string_view text) { return JsonMember(text, kRederiveName) == "true"; }
 
 bool ConcealsParts(std::string_view text) {
   return HasFilledMember(text, "hidden") || HasFilledMember(text, "search") || HasOrder(text);
@@ -180,7 +176,7 @@ std::vector<std::string> LiftedPaths(std::string_view stored, std::string_view n
 bool HasMappingMembers(std::string_view text) {
   const auto has = [text](std::string_view name) { return HasFilledMember(text, name); };
   return std::ranges::any_of(kMappingLists, has) || has(kDecimalName) || Rederives(text) ||
-         text.find(R"("id":[)") < text.size();
+         JsonMember(text, "id").starts_with('[');
 }
 
 JsonValue ReplacedFields(const JsonValue& stored, JsonValue given) {

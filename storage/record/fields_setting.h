@@ -29,7 +29,6 @@ Status CheckSomeFields(std::string_view json, bool is_whole);
 std::vector<std::string> NamesInSetting(const JsonValue& member);
 
 // These take a result of Setting::Parse, or "".
-bool HasExactTags(std::string_view text);
 bool HasOrder(std::string_view text);
 bool Rederives(std::string_view text);
 // Whether it has `hidden`, `search` or `order`.

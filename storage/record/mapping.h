@@ -18,7 +18,7 @@ struct Mapping {
   bool names_details = true;
   bool search_gives_aliases = false;
 
-  // A thread parses nothing while it asks for the same mapping.
+  // Requests take the result from their collection's Schema instead.
   std::shared_ptr<const RecordRules> Parse() const;
 };
 

@@ -74,14 +74,26 @@ std::string ShownDetailsNote(std::vector<std::string> paths, std::string_view fi
                 "it to \"hidden\"");
 }
 
-Veil::Veil(const Mapping& mapping, bool is_for_key, const Provenance& provenance)
-    : fields_(ConcealsParts(mapping.fields) ? mapping.Parse() : nullptr),
-      is_for_key_(is_for_key && fields_ != nullptr),
+Veil::Veil(const std::shared_ptr<const RecordRules>& rules, std::string_view fields,
+           const Provenance& provenance)
+    : fields_(rules->hidden.empty() && !rules->reads_any_member() ? nullptr : rules),
+      hidden_(rules->hidden),
       shows_details_(provenance.shows_details),
       known_from_(FieldsHistory::FirstRevision(provenance.history)) {
   if (!hides_any() || !provenance.withholds) return;
-  former_ = FieldsHistory::ReadsHiddenBy(provenance.history, mapping.fields);
-  if (former_->reads.empty()) former_ = nullptr;
+  FormerReads former = FieldsHistory(provenance.history).ReadsHiddenBy(fields);
+  if (!former.reads.empty()) former_ = std::make_shared<const FormerReads>(std::move(former));
+}
+
+Veil::Veil(const Mapping& mapping, bool is_for_key, const Provenance& provenance)
+    : Veil(mapping.Parse(), mapping.fields, provenance) {
+  if (is_for_key) *this = ForKeys();
+}
+
+Veil Veil::ForKeys() const {
+  Veil veil = *this;
+  veil.is_for_key_ = fields_ != nullptr;
+  return veil;
 }
 
 bool Veil::Hides(std::span<const std::string> paths) const {
@@ -113,10 +125,10 @@ bool Veil::HidesTag(std::string_view tag) const {
 
 std::string Veil::ShownValue(std::string_view value) const {
   const std::vector<std::string>& paths = fields_->values();
-  if (paths.size() != 1) return WithoutPaths(value, fields_->hidden);
+  if (paths.size() != 1) return hidden_.RemoveFrom(value);
   if (AnyCovers(fields_->hidden, paths[0])) return "";
   // A patch may have put further members there.
-  return WithoutPaths(WithoutPaths(value, fields_->hidden, paths[0]), fields_->hidden);
+  return hidden_.RemoveFrom(hidden_.RemoveFrom(value, paths[0]));
 }
 
 bool Veil::WasTagRead(std::string_view tag) const {
@@ -223,7 +235,7 @@ bool Veil::CoverDifferences(const ItemView& item, const Origin& origin, Item* sh
 std::set<std::string> Veil::SecretsOf(const ItemView& item) const {
   std::set<std::string> secrets, others;
   AddScalarsOf(RecordOf(item), 0, &secrets);
-  AddScalarsOf(WithoutPaths(RecordOf(item), fields_->hidden), 0, &others);
+  AddScalarsOf(hidden_.RemoveFrom(RecordOf(item)), 0, &others);
   std::erase_if(secrets, [&others](const std::string& one) { return others.contains(one); });
   return secrets;
 }

@@ -1,4 +1,4 @@
-// What searches show of an item. This alone decides it, for every route.
+// What searches show of an item.
 #pragma once
 
 #include <cstdint>
@@ -30,13 +30,17 @@ std::vector<std::string> DetailsOnceConcealedBy(std::string_view fields);
 // empty if they show none.
 std::string ShownDetailsNote(std::vector<std::string> paths, std::string_view fields);
 
-// Immutable, and cheap to copy.
+// Immutable.
 class Veil {
  public:
   // That of a collection without fields.
   Veil() = default;
+  // For the searches of tokens. `rules` are those of the setting `fields`.
+  Veil(const std::shared_ptr<const RecordRules>& rules, std::string_view fields,
+       const Provenance& provenance);
   // `is_for_key`: the searches are those of visitors.
   Veil(const Mapping& mapping, bool is_for_key, const Provenance& provenance = {});
+  Veil ForKeys() const;
 
   bool hides_weights() const {
     return is_for_key_ && (!fields_->order.empty() || Hides({&fields_->weight, 1}) || HadWeights());
@@ -100,6 +104,7 @@ class Veil {
   bool CoverEdits(const ItemView& item, const Origin& origin, Item* shown) const;
 
   std::shared_ptr<const RecordRules> fields_;  // null if they have no `hidden`, `search` or `order`
+  PathSet hidden_;
   bool is_for_key_ = false;                    // only with those
   std::shared_ptr<const FormerReads> former_;  // null if there are none
   bool shows_details_ = true;                  // see Provenance

@@ -25,9 +25,15 @@ namespace {
 void CheckHit(daemon::algolia::Query query, std::string_view value, storage::Ranking ranking) {
   daemon::Scope scope;
   scope.settings.type = daemon::CollectionType::kItems;
-  scope.ranking = ranking;
+  scope.record.exists = true;
+  scope.record.settings = scope.settings;
+  if (ranking == storage::Ranking::kRelevance) {
+    scope.record.Change(
+        {{"ranking", "relevance"}, {"fields", R"({"id":"objectID","text":"name","value":"*"})"}}, 1,
+        net::kProtocolVersion);
+  }
+  scope.schema = std::make_shared<daemon::Schema>(scope.record, net::kProtocolVersion);
   const auto plan = daemon::algolia::CompileQuery(&query, scope);
-  query.has_whole_records = ranking == storage::Ranking::kRelevance;
   if (!plan.ok()) return;
   if (plan->limit > daemon::algolia::kHitsMax + 1) std::abort();
   const bool is_json = !value.starts_with(kByteOrderMark) && CheckJson(value).ok();
@@ -41,7 +47,9 @@ void CheckHit(daemon::algolia::Query query, std::string_view value, storage::Ran
   result.page.set_counts(std::make_shared<storage::MatchCounts>(storage::CountPage(*plan, graded)));
   std::string json;
   std::atomic<size_t> bytes = 0;
-  if (!daemon::algolia::AppendResult(query, result, 0, {}, &bytes, &json).ok()) std::abort();
+  const auto visible = daemon::Visibility(*scope.schema, {}).Redact(result, 0, 1);
+  if (!visible.ok() || !daemon::algolia::AppendResult(query, *visible, 0, {}, &bytes, &json).ok())
+    std::abort();
   // The parser limits the depth, to which a result adds two levels.
   if (is_json && ParseJson(StrCat("[[", value, "]]")).ok() && !ParseJson(json).ok()) std::abort();
 }

@@ -275,8 +275,8 @@ class Bulk {
       reader_.AddWholeItems(call_.stop_on_error ? Leniency::kNone : Leniency::kOptional);
     if (!call_.fields.empty()) return TakeGivenFields();
     const auto adopt = [this] {
-      const Mapping mapping = writer_.scope().mapping();
-      if (!mapping.fields.empty()) reader_.SetFields(fields_ = mapping.Parse());
+      const Schema& schema = *writer_.scope().schema;
+      if (schema.has_fields()) reader_.SetFields(fields_ = schema.rules);
     };
     adopt();
     on_read_ = [this, adopt] {
@@ -293,9 +293,10 @@ class Bulk {
     Result<std::string> setting = SettingIn(scope, call_.fields);
     if (!setting.ok()) return InvalidArgument(StrCat("fields: ", setting.status().message()));
     given_ = std::move(*setting);
-    const Mapping mapping{
-        given_, WouldSplitTags(scope),         scope.mapping().keeps_records,
-        0,      scope.mapping().names_details, scope.mapping().search_gives_aliases};
+    Mapping mapping = scope.schema->mapping;
+    mapping.fields = given_;
+    mapping.splits_tags = WouldSplitTags(scope);
+    mapping.revision = 0;
     reader_.SetFields(fields_ = mapping.Parse());
     return Status::Ok();
   }

@@ -53,7 +53,10 @@ void BulkWriter::RereadSettings() {
   // After a failure, so does the next batch.
   const Result<Scope> current = coordinator_->collections().ResolveAndWait(
       {scope_.name, scope_.generation}, Access::kInspect, QuorumOptions());
-  if (current.ok() && current->record.has_items()) scope_.record = current->record;
+  if (!current.ok() || !current->record.has_items()) return;
+  scope_.record = current->record;
+  scope_.schema = current->schema;
+  scope_.protocol = current->protocol;
 }
 
 CallOptions BulkWriter::QuorumOptions() const {
@@ -77,7 +80,7 @@ bool BulkWriter::Takes(std::string_view id) const {
 void BulkWriter::Add(uint64_t line, std::string_view id, const ItemObject& record,
                      const CheckedWrite& write) {
   if (write.need.protocol > need_.protocol) need_ = write.need;
-  if (next_.empty()) next_revision_ = scope_.record.mapping().revision;
+  if (next_.empty()) next_revision_ = scope_.schema->mapping.revision;
   if (record.patch) next_lines_.push_back(line);
   // A batch of this size is part of a load. Growing step by step would touch twice the memory.
   if (next_.size() == 256) next_.Reserve(net::kBulkBatchWords, net::kBulkBatchBytes);
@@ -130,7 +133,7 @@ Status BulkWriter::SubmitNext(uint64_t last_line) {
   // A slow body may have held back these lines for any time.
   if (!next_.empty() && scope_.record.has_items()) {
     RereadSettings();
-    if (scope_.record.mapping().revision != next_revision_)
+    if (scope_.schema->mapping.revision != next_revision_)
       next_ = WithCurrentFields(next_.all(), scope_);
   }
   std::swap(storing_, next_);

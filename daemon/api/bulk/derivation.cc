@@ -20,7 +20,10 @@ namespace {
 class DerivationReport {
  public:
   DerivationReport(Coordinator* coordinator, const Scope& scope, const CallOptions& options)
-      : coordinator_(coordinator), scope_(scope), mapping_(scope.mapping()), options_(options) {}
+      : coordinator_(coordinator),
+        scope_(scope),
+        mapping_(scope.schema->mapping),
+        options_(options) {}
 
   Result<std::string> Write() {
     using storage::Clause;
@@ -83,7 +86,7 @@ class DerivationReport {
     for (size_t i = 0, errors = 0; i < page.size(); ++i) {
       StoredItem stored{ItemView(TextOf(page.word(i)), page.state(i).value.bytes()).ToItem()};
       const std::vector<std::string> parts = Origin::Of(stored.item).failed;
-      const std::vector<RecordFault> faults = Rederive(*mapping_.Parse(), &stored);
+      const std::vector<RecordFault> faults = Rederive(*scope_.schema->rules, &stored);
       for (const std::string& part : parts) {
         if (++errors > net::kBulkErrorsMax) break;
         json_.BeginObject().Key("id").String(stored.item.id).Key("member").String(part);

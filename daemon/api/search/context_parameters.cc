@@ -7,26 +7,13 @@
 #include <utility>
 
 #include "daemon/api/search/number_parameters.h"
+#include "net/api/search_parameters.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon {
 namespace {
 
 using storage::Clause;
-
-// Calls `kAdd(value, to)` for each occurrence of the parameter, and names it in errors.
-template <auto kAdd, size_t kMost = kTagParametersMax>
-Status ParseEachValue(const net::Request& from, std::string_view name, SearchRequest* to) {
-  size_t count = 0;
-  for (const auto& [other, value] : from.query) {
-    if (other != name) continue;
-    if (++count > kMost)
-      return InvalidArgument(StrCat(name, " is given more than ", kMost, " times"));
-    if (const Status added = kAdd(value, to); !added.ok())
-      return InvalidArgument(StrCat(name, "=", Shown(value), ": ", added.message()));
-  }
-  return Status::Ok();
-}
 
 // Negative unless it is a finite number.
 double AmountIn(std::string_view text) {
@@ -83,10 +70,10 @@ Status AddFacet(const std::string& value, SearchRequest* to) {
   return CheckTagName(value);
 }
 
-Status ParseTotal(const net::Request& from, std::string_view name, SearchRequest* to) {
-  const Result<size_t> choice = ChoiceParameter(from, name, {"false", "true"});
-  if (choice.ok() && *choice == 1) to->Count();
-  return choice.status();
+Status SetTotal(const std::string& value, SearchRequest* to) {
+  if (value == "true") to->Count();
+  return value == "true" || value == "false" ? Status::Ok()
+                                             : InvalidArgument("expected false or true");
 }
 
 // In these three, an empty value is that of a form's unused control.
@@ -105,7 +92,6 @@ Status AddRange(const std::string& value, SearchRequest* to) {
 
 Status SetSort(const std::string& value, SearchRequest* to) {
   if (value.empty()) return Status::Ok();
-  if (to->is_sorted()) return InvalidArgument("give it once, as in sort=-released,price");
   if (std::ranges::any_of(to->clauses, &Clause::lifts))
     return InvalidArgument("it cannot be combined with near or boost");
   Result<std::vector<storage::SortName>> names = ParseSortNames(value);
@@ -136,44 +122,48 @@ Status AddDistinctTag(const std::string& value, SearchRequest* to) {
   return SetDistinct({Distinct::kTag, value}, to);
 }
 
-constexpr std::string_view kRepeatedString =
-    R"({"type":"array","maxItems":32,"items":{"type":"string"}})";
-
-constexpr SearchParameter kContextParameters[] = {
-    {{"near", R"({"type":"string","example":"48.14,11.58"})",
-      "With relevance: favor the items near this latitude and longitude."},
-     ParseEachValue<AddNear>},
-    {{"within", R"({"type":"number","minimum":0})", "Only items within so many meters of near."},
-     ParseEachValue<AddWithin>},
-    {{"boost", kRepeatedString,
-      "With relevance: TAG:FACTOR multiplies the score of items with that tag."},
-     ParseEachValue<AddBoost, storage::kBoostsMax>},
-    {{"and_tag", kRepeatedString, "Only items with this tag, even beside another of its name."},
-     ParseEachValue<AddClause<Clause::kAnyTag>>},
-    {{"not_tag", kRepeatedString, "Leave out the items with this tag."},
-     ParseEachValue<AddClause<Clause::kNoTag>>},
-    {{"not_id", kRepeatedString, "Leave out the item with this id."},
-     ParseEachValue<AddClause<Clause::kNoId>>},
-    {{"facet", R"({"type":"array","maxItems":16,"items":{"type":"string"}})",
-      "Count the matches by the values of the tags with this name."},
-     ParseEachValue<AddFacet, kFacetParametersMax>},
-    {{"total", kFlag, "Count the matches."}, ParseTotal},
-    {{"range", kRepeatedString, "NAME=LOW..HIGH: only items whose number lies in this range."},
-     ParseEachValue<AddRange>},
-    {{"sort", R"({"type":"string","example":"-released,price"})",
-      "Order the counted matches by up to three numbers; a minus descends."},
-     ParseEachValue<SetSort>},
-    {{"stats", R"({"type":"array","maxItems":16,"items":{"type":"string"}})",
-      "The least, the greatest and the sum of this number among the counted matches."},
-     ParseEachValue<AddStats, kStatsParametersMax>},
-    {{"distinct", kFlag, "Keep only the best item of each text, ignoring case."},
-     ParseEachValue<AddDistinctText>},
-    {{"distinct_tag", kString, "Keep only the best item of each value of the tag with this name."},
-     ParseEachValue<AddDistinctTag>},
+struct ValueParser {
+  const net::ContextParameter& parameter;
+  Status (*add)(const std::string& value, SearchRequest* to);
 };
+
+constexpr ValueParser ParserOf(std::string_view name, decltype(ValueParser::add) add) {
+  return {*net::FindContextParameter(name), add};
+}
+
+// In this order, because some depend on earlier ones.
+constexpr ValueParser kValueParsers[] = {
+    ParserOf("near", AddNear),
+    ParserOf("within", AddWithin),
+    ParserOf("boost", AddBoost),
+    ParserOf("and_tag", AddClause<Clause::kAnyTag>),
+    ParserOf("not_tag", AddClause<Clause::kNoTag>),
+    ParserOf("not_id", AddClause<Clause::kNoId>),
+    ParserOf("facet", AddFacet),
+    ParserOf("total", SetTotal),
+    ParserOf(net::kRangeName, AddRange),
+    ParserOf(net::kSortName, SetSort),
+    ParserOf(net::kStatsName, AddStats),
+    ParserOf("distinct", AddDistinctText),
+    ParserOf("distinct_tag", AddDistinctTag),
+};
+static_assert(std::size(kValueParsers) == std::size(net::kContextParameters));
+static_assert(net::FindContextParameter("boost")->most == storage::kBoostsMax);
 
 }  // namespace
 
-std::span<const SearchParameter> ContextParameterTable() { return kContextParameters; }
+Status ParseContextParameters(const net::Request& from, SearchRequest* to) {
+  for (const auto& [parameter, add] : kValueParsers) {
+    size_t count = 0;
+    for (const auto& [name, value] : from.query) {
+      if (name != parameter.name) continue;
+      if (++count > parameter.most)
+        return InvalidArgument(StrCat(name, " is given more than ", parameter.most, " times"));
+      if (const Status added = add(value, to); !added.ok())
+        return InvalidArgument(StrCat(name, "=", Shown(value), ": ", added.message()));
+    }
+  }
+  return Status::Ok();
+}
 
 }  // namespace trifecta::daemon

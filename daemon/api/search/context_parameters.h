@@ -1,13 +1,10 @@
-// The parameters of a search that only named collections have: its clauses, counts and sort.
+// Parses the clauses, counts and sort of a search (net/api/search_parameters.h).
 #pragma once
-
-#include <span>
 
 #include "daemon/api/search/search_request.h"
 
 namespace trifecta::daemon {
 
-// They are parsed in this order.
-std::span<const SearchParameter> ContextParameterTable();
+Status ParseContextParameters(const net::Request& from, SearchRequest* to);
 
 }  // namespace trifecta::daemon

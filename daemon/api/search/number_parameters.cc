@@ -40,39 +40,15 @@ Result<std::vector<storage::SortName>> ParseSortNames(std::string_view text) {
 }
 
 Status CheckNumberIsListed(std::string_view name, const Scope& scope) {
-  const Mapping mapping = scope.record.mapping();
   // Before that protocol, the search fails with the names of the older nodes.
-  if (mapping.fields.empty() || scope.protocol < net::kNumbersProtocol ||
-      std::ranges::count(mapping.Parse()->members[kNumbersMember], name) > 0)
+  if (!scope.schema->has_fields() || scope.protocol < net::kNumbersProtocol ||
+      std::ranges::count(scope.schema->rules->members[kNumbersMember], name) > 0)
     return Status::Ok();
   return InvalidArgument(StrCat(
       Shown(name), " is not a number of this collection; add it to ",
-      scope.record.Get(net::kIndexSetting).empty()
+      !scope.schema->is_index()
           ? R"("numbers" in its fields, as 'trifecta collection fields --add numbers=NAME' does)"
           : "numericAttributesForFiltering, or send the settings of the index again"));
-}
-
-Status CheckNumbersOf(const SearchRequest& request, const Scope& scope) {
-  const auto check = [&](std::string_view parameter, std::string_view name,
-                         bool is_owners) -> Status {
-    if (request.has_key && !is_owners && request.veil.HidesNumber(name)) {
-      return {StatusCode::kPermissionDenied,
-              StrCat(parameter, ": this collection hides ", Shown(name), " from search keys")};
-    }
-    return CheckNumberIsListed(name, scope).WithContext(parameter);
-  };
-  for (const auto* const clauses : {&request.clauses, &request.signed_ranges}) {
-    for (const storage::Clause& clause : *clauses) {
-      for (const storage::NumberRange& range : clause.ranges)
-        TRIFECTA_RETURN_IF_ERROR(check("range", range.name, clauses == &request.signed_ranges));
-    }
-  }
-  if (request.count == nullptr) return Status::Ok();
-  for (const std::string& name : request.count->stats)
-    TRIFECTA_RETURN_IF_ERROR(check("stats", name, false));
-  for (const storage::SortName& one : request.count->sort.names)
-    TRIFECTA_RETURN_IF_ERROR(check("sort", one.name, request.has_owners_sort));
-  return Status::Ok();
 }
 
 }  // namespace trifecta::daemon

@@ -1,4 +1,4 @@
-// The parameters `range` and `sort`, and which numbers a search may use. Pure.
+// The parameters `range` and `sort`, and which numbers a collection has. Pure.
 #pragma once
 
 #include <string_view>
@@ -15,7 +15,5 @@ Result<std::vector<storage::SortName>> ParseSortNames(std::string_view text);
 
 // Fails with kInvalidArgument if the collection has fields, and they do not list the name.
 Status CheckNumberIsListed(std::string_view name, const Scope& scope);
-// The same for all numbers of the request. kPermissionDenied if its key must not use one.
-Status CheckNumbersOf(const SearchRequest& request, const Scope& scope);
 
 }  // namespace trifecta::daemon

@@ -1,5 +1,7 @@
 // Search of words by prefix and of items by terms, a page at a time; completion of tags; exact
 // counts.
+#include <algorithm>
+#include <cstdint>
 #include <memory>
 #include <utility>
 
@@ -7,11 +9,12 @@
 #include "daemon/api/entry_pages.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/routes.h"
-#include "daemon/api/search/context_parameters.h"
 #include "daemon/api/search/search_budget.h"
+#include "daemon/api/search/search_call.h"
 #include "daemon/api/search/search_cursor.h"
 #include "daemon/api/search/search_response.h"
-#include "daemon/api/visitors/query_log.h"
+#include "net/api/search_parameters.h"
+#include "storage/base/text.h"
 #include "storage/base/word.h"
 #include "storage/json/json.h"
 #include "storage/record/column_roles.h"
@@ -42,48 +45,45 @@ bool IsPlainWord(const ApiContext& context, const CollectionRef& collection,
   return named.ok() && !(named->live() && named->weight == cursor.score);
 }
 
-struct RunningSearch : std::enable_shared_from_this<RunningSearch> {
-  RunningSearch(const ApiContext& api, SearchRequest search)
-      : context(api), request(std::move(search)) {}
+class OwnSearch final : public SearchCall {
+ public:
+  OwnSearch(const ApiContext& context, CollectionRef collection, const CallOptions& options,
+            QueryNote note, SearchRequest request)
+      : SearchCall(context, std::move(collection), options, std::move(note)),
+        request_(std::move(request)) {}
 
-  void Run() {
-    // The second function keeps the search alive.
-    context.coordinator->collections().Search(
-        collection,
-        [this](const Scope& scope) -> Result<storage::SearchPlan> {
-          TRIFECTA_RETURN_IF_ERROR(Collections::CheckIsNoReplica(scope.name, scope.record));
-          TRIFECTA_RETURN_IF_ERROR(LimitToKeyReach(scope, &request));
-          note.SetScope(request, scope);
-          request.SetScope(scope);
-          if (request.format.names_value && !scope.mapping().fields.empty())
-            request.format.value_name = ValueNameOf(*scope.mapping().Parse());
-          return CompileSearch(request, scope);
-        },
-        options,
-        [self = shared_from_this()](const Status& status, SearchResult&& result) {
-          self->Finish(status, &result);
-        });
+  void Start(const net::ResponseCallback& respond) {
+    respond_ = respond;
+    Run();
   }
 
-  void Finish(Status status, SearchResult* result) {
+ private:
+  SearchRequest& request() override { return request_; }
+
+  Result<storage::SearchPlan> Compile(const Scope& scope) override {
+    TRIFECTA_RETURN_IF_ERROR(Collections::CheckIsNoReplica(scope));
+    SearchFormat& format = request_.format;
+    const size_t reach = Visibility(*scope.schema, request_.viewer).Reach(SIZE_MAX);
+    if (format.limit > reach && format.paged)
+      return Status(StatusCode::kPermissionDenied,
+                    StrCat("a search key allows a limit of at most ", reach));
+    format.limit = std::min(format.limit, reach);
+    if (format.names_value && scope.schema->has_fields())
+      format.value_name = ValueNameOf(*scope.schema->rules);
+    return CompileSearch(request_, scope);
+  }
+
+  void Respond(const Result<VisibleResult>& result) override {
     Response found;
-    if (status.ok()) status = request.distinct.Collect(request.format.limit, result);
-    if (status.ok()) {
-      if (request.distinct.needs_more) return Run();
-      context.query_log->Observe(std::move(note), *result);
-      status = VeilSentHits(request, 0, request.format.limit, result);
-    }
-    if (status.ok()) status = WriteSearchResult(request, *result, context.clock, &found.body);
-    respond(status.ok() ? std::move(found)
-                        : FailedSearchResponse(context, *request.budget, status));
+    const Status status = result.ok()
+                              ? WriteSearchResult(request_, *result, context().clock, &found.body)
+                              : result.status();
+    respond_(status.ok() ? std::move(found)
+                         : FailedSearchResponse(context(), *request_.budget, status));
   }
 
-  const ApiContext& context;
-  SearchRequest request;
-  CollectionRef collection;
-  CallOptions options;
-  QueryNote note;
-  net::ResponseCallback respond;
+  SearchRequest request_;
+  net::ResponseCallback respond_;
 };
 
 void StartSearch(const ApiContext& context, const Request& request, Result<SearchRequest> search,
@@ -93,19 +93,17 @@ void StartSearch(const ApiContext& context, const Request& request, Result<Searc
   if (Refuses(&response, collection.status(), search.status(), options.status())) return;
   options = ForClientRead(request, *options);
   options->partial = search->partial;
-  search->format.shows_boundaries = !request.grant->is_search_key;
+  search->viewer = Viewer(*request.grant);
   search->after_is_word = IsPlainWord(context, *collection, *search, *options);
   search->budget = NewSearchBudget(context, request, 1);
   if (collection->name.empty() || collection->generation) search->may_be_logged = false;
   const bool is_query =
       search->after.empty() && (search->count == nullptr || !search->count->value_text);
-  auto running = std::make_shared<RunningSearch>(context, std::move(*search));
-  running->collection = std::move(*collection);
-  running->options = *options;
-  if (is_query) running->note = QueryNote::Of(context, request, running->request);
-  response.later = [running = std::move(running)](const net::ResponseCallback& respond) {
-    running->respond = respond;
-    running->Run();
+  QueryNote note = is_query ? QueryNote::Of(context, request, *search) : QueryNote();
+  auto call = std::make_shared<OwnSearch>(context, std::move(*collection), *options,
+                                          std::move(note), std::move(*search));
+  response.later = [call = std::move(call)](const net::ResponseCallback& respond) {
+    call->Start(respond);
   };
 }
 
@@ -149,7 +147,7 @@ std::vector<ApiRoute> SearchRoutes() {
   const ApiRoute count{"GET", "/api/v1/count", Count, {"q", "consistency"}};
   ApiRoute named = InCollection(for_pages, "/api/v1/collections/*/search");
   named.parameters.emplace_back("tag");
-  for (const SearchParameter& parameter : ContextParameterTable())
+  for (const net::ContextParameter& parameter : net::kContextParameters)
     named.parameters.push_back(parameter.name);
   ApiRoute named_count = InCollection(count, "/api/v1/collections/*/count");
   named_count.parameters.emplace_back("tag");

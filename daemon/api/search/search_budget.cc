@@ -10,9 +10,9 @@ using storage::WorkBudget;
 
 std::shared_ptr<WorkBudget> NewSearchBudget(const ApiContext& context, const net::Request& request,
                                             size_t searches) {
-  const bool has_key = request.grant != nullptr && request.grant->is_search_key;
-  const uint64_t steps =
-      has_key ? context.visitors->search_budget() / WorkBudget::kStepTime : WorkBudget::kUnlimited;
+  const uint64_t steps = request.grant != nullptr && request.grant->is_search_key
+                             ? context.visitors->search_budget() / WorkBudget::kStepTime
+                             : WorkBudget::kUnlimited;
   return std::make_shared<WorkBudget>(
       steps, searches,
       [client = request.client](WorkBudget::TimePoint now) {

@@ -47,17 +47,14 @@ void RepeatAttempt(uint64_t attempt, storage::TermQuery* query) {
   if (query->parsed->relevance() != nullptr) query->tier_max = static_cast<unsigned>(attempt);
 }
 
-// Of the veiled entry `i`, but with all its numbers: a key cannot sort by a hidden one.
-std::string SortedCursor(const SearchResult& result, size_t i) {
+std::string SortedCursor(const SearchResult& result, size_t i, std::string_view item_numbers) {
   const auto& terms = std::get<storage::TermQuery>(result.plan.query);
   const storage::NumberSort& sort = result.plan.count->sort;
   const storage::Page& page = result.page;
-  const bool is_veiled = i < result.unveiled.size() && !result.unveiled[i].empty();
-  const Value& body = is_veiled ? result.unveiled[i] : page.state(i).value;
   std::string cursor =
       StrCat('s', terms.parsed->relevance() == nullptr ? terms.typos.allowed : terms.tier_max, ':',
              page.counts()->cost, ':', page.state(i).weight, ':', page.grading(i).length);
-  const storage::SortedNumbers numbers = sort.NumbersOf(ItemView({}, body.bytes()).numbers());
+  const storage::SortedNumbers numbers = sort.NumbersOf(item_numbers);
   for (size_t k = 0; k < sort.names.size(); ++k)
     StrAppend(&cursor, k == 0 ? ':' : ',',
               numbers[k] == kInfinity ? "inf" : FormatNumber(numbers[k]));
@@ -66,12 +63,14 @@ std::string SortedCursor(const SearchResult& result, size_t i) {
 
 }  // namespace
 
-std::optional<std::string> FormatCursor(const SearchResult& result, size_t shown) {
+std::optional<std::string> FormatCursor(const SearchResult& result, size_t shown,
+                                        std::string_view numbers) {
   if (result.pinning && shown <= result.pinned())
     return StrCat('p', result.pinning->places[shown - 1] + 1);
   const storage::SearchPlan& plan = result.plan;
   const storage::Page& page = result.page;
-  if (plan.count != nullptr && !plan.count->sort.empty()) return SortedCursor(result, shown - 1);
+  if (plan.count != nullptr && !plan.count->sort.empty())
+    return SortedCursor(result, shown - 1, numbers);
   const Entry last = page.entry(shown - 1);
   const std::string_view name = TextOf(last.word);
   if (!plan.is_ranked()) return std::string(name);

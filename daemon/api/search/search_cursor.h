@@ -23,7 +23,9 @@
 namespace trifecta::daemon {
 
 // The cursor after the first `shown` results. Nothing if the search has only one page.
-std::optional<std::string> FormatCursor(const SearchResult& result, size_t shown);
+// `numbers` are those of the last result, if it is an item.
+std::optional<std::string> FormatCursor(const SearchResult& result, size_t shown,
+                                        std::string_view numbers);
 
 // Empty text is the start.
 Status ParseWordCursor(std::string_view text, bool ranked, storage::Cursor* cursor);

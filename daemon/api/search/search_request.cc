@@ -2,14 +2,14 @@
 
 #include <algorithm>
 #include <array>
+#include <cassert>
 #include <cstdint>
 #include <utility>
 
-#include "daemon/api/authorization.h"
 #include "daemon/api/search/context_parameters.h"
 #include "daemon/api/search/number_parameters.h"
 #include "daemon/api/search/search_cursor.h"
-#include "daemon/api/search/veiled_result.h"
+#include "net/api/search_parameters.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
 
@@ -123,18 +123,9 @@ constexpr SearchParameter kSearchParameters[] = {
      }},
 };
 
-Status ParseSearchParameters(std::span<const SearchParameter> table, const net::Request& from,
-                             SearchRequest* to) {
-  for (const SearchParameter& parameter : table) {
-    if (from.Query(parameter.name))
-      TRIFECTA_RETURN_IF_ERROR(parameter.parse(from, parameter.name, to));
-  }
-  return Status::Ok();
-}
-
-Status CompileForWords(const SearchRequest& request, storage::SearchPlan* plan) {
-  if (!request.key_tags.empty())
-    return {StatusCode::kPermissionDenied, std::string(kWordsHaveNoTags)};
+Status CompileForWords(const SearchRequest& request, const Scope& scope,
+                       storage::SearchPlan* plan) {
+  TRIFECTA_RETURN_IF_ERROR(Visibility(*scope.schema, request.viewer).CheckSearchOfWords());
   if (!request.tags.empty() || (request.count != nullptr && request.count->value_text)) {
     return {StatusCode::kWrongCollectionType,
             "tag: this collection has words, and words have no tags"};
@@ -163,7 +154,7 @@ storage::Strictness StrictnessOf(const SearchRequest& request, const Scope& scop
   constexpr const net::Setting& kTolerance = net::SettingNamed("tolerance");
   if (scope.protocol < kTolerance.protocol) return {};
   const bool is_wide = (request.typos && !request.typos->automatic) ||
-                       request.is_wide.value_or(scope.record.Get(kTolerance) == "wide");
+                       request.is_wide.value_or(scope.schema->is_wide);
   storage::Strictness strictness = StrictnessOfCursor(after).value_or(
       storage::Strictness{is_wide ? storage::Strength::kFaint : storage::Strength::kWeak});
   strictness.corrects_less &= scope.protocol >= net::kDetailsProtocol;
@@ -173,12 +164,12 @@ storage::Strictness StrictnessOf(const SearchRequest& request, const Scope& scop
 std::optional<storage::RelevanceOptions> RelevanceOf(const SearchRequest& request,
                                                      const Scope& scope, std::string_view after) {
   // Without a lift, both rankings list all items alike, and that by weight is cheaper.
-  if (request.ranking.value_or(scope.ranking) == storage::Ranking::kWeight ||
+  if (request.ranking.value_or(scope.schema->ranking) == storage::Ranking::kWeight ||
       (request.text.empty() && std::ranges::none_of(request.clauses, &storage::Clause::lifts)))
     return std::nullopt;
   storage::RelevanceOptions options{request.match_all, scope.settings.half_life_seconds};
   if (scope.synonyms() != nullptr) options.synonyms = scope.synonyms()->For(request.text);
-  options.language = storage::LanguageOf(scope.language);
+  options.language = storage::LanguageOf(scope.schema->language);
   options.set_strictness(StrictnessOf(request, scope, after));
   options.has_former_rules = scope.protocol < net::kDetailsProtocol;
   options.has_narrow_rules = scope.protocol < net::kReloadProtocol;
@@ -217,26 +208,20 @@ std::shared_ptr<storage::CountRequest> WithAllMatches(
 
 Status CompileForItems(const SearchRequest& request, const Scope& scope,
                        storage::SearchPlan* plan) {
-  TRIFECTA_RETURN_IF_ERROR(CheckKeyIsCertain(request.key_doubt, scope));
+  auto allowed = Visibility(*scope.schema, request.viewer).ClausesOf(request);
+  if (!allowed.ok()) return allowed.status();
+  std::vector<storage::Clause>& clauses = *allowed;
   if (!request.is_ranked()) return InvalidArgument("items are always ranked; omit order");
-  if (request.veil.refuses_locations() &&
-      std::ranges::any_of(request.clauses, &storage::Clause::has_center))
-    return {StatusCode::kPermissionDenied, "this collection hides its locations from search keys"};
-  TRIFECTA_RETURN_IF_ERROR(CheckNumbersOf(request, scope));
+  TRIFECTA_RETURN_IF_ERROR(
+      request.VisitNumbers([&scope](std::string_view parameter, std::string_view name, bool) {
+        return CheckNumberIsListed(name, scope).WithContext(parameter);
+      }));
   const Distinct& distinct = request.distinct;
-  if (distinct.source == Distinct::kTag && request.has_key && request.veil.HidesTag(distinct.name))
-    return {StatusCode::kPermissionDenied, "this collection hides that tag from search keys"};
   if (distinct && !request.after.empty() && distinct.passed == 0)
     return InvalidArgument(R"(after: expected the "next" value of the previous distinct page)");
   if (distinct) plan->limit = distinct.MatchesFor(request.format.limit);
   std::string_view after = distinct ? "" : std::string_view(request.after);
   const bool is_pin_declined = TakeDeclinedPin(&after);
-  // The key's filters are separate from the request's, which can therefore only narrow them.
-  std::vector<storage::Clause> clauses = request.clauses;
-  clauses.insert(clauses.end(), request.signed_ranges.begin(), request.signed_ranges.end());
-  storage::AppendTagClauses(request.key_tags, &clauses);
-  storage::AppendTagClauses(request.tags, &clauses);
-  AddVeilClauses(request, &clauses);
   std::optional<storage::RelevanceOptions> relevance = RelevanceOf(request, scope, after);
   // By weight, `near` is only the center of a radius.
   if (!relevance &&
@@ -275,6 +260,21 @@ Status CompileForItems(const SearchRequest& request, const Scope& scope,
 
 }  // namespace
 
+Status SearchRequest::VisitNumbers(const NumberVisitor& visit) const {
+  for (const auto* const some : {&clauses, &signed_ranges}) {
+    for (const storage::Clause& clause : *some) {
+      for (const storage::NumberRange& range : clause.ranges)
+        TRIFECTA_RETURN_IF_ERROR(visit(net::kRangeName, range.name, some == &signed_ranges));
+    }
+  }
+  if (count == nullptr) return Status::Ok();
+  for (const std::string& name : count->stats)
+    TRIFECTA_RETURN_IF_ERROR(visit(net::kStatsName, name, false));
+  for (const storage::SortName& one : count->sort.names)
+    TRIFECTA_RETURN_IF_ERROR(visit(net::kSortName, one.name, has_owners_sort));
+  return Status::Ok();
+}
+
 std::span<const SearchParameter> SearchParameterTable() { return kSearchParameters; }
 
 Result<SearchRequest> ParseSearch(const net::Request& request, bool named) {
@@ -285,12 +285,15 @@ Result<SearchRequest> ParseSearch(const net::Request& request, bool named) {
     if (!named) return search.as_prefix;
     TRIFECTA_RETURN_IF_ERROR(ValidatePrefix(search.text).WithContext("q"));
   }
-  TRIFECTA_RETURN_IF_ERROR(ParseSearchParameters(kSearchParameters, request, &search));
+  for (const SearchParameter& parameter : kSearchParameters) {
+    if (request.Query(parameter.name))
+      TRIFECTA_RETURN_IF_ERROR(parameter.parse(request, parameter.name, &search));
+  }
   if (!search.is_ranked() && !search.is_literal()) {
     return InvalidArgument("fold and typos require ranked order; omit order");
   }
   if (!named) return search;
-  TRIFECTA_RETURN_IF_ERROR(ParseSearchParameters(ContextParameterTable(), request, &search));
+  TRIFECTA_RETURN_IF_ERROR(ParseContextParameters(request, &search));
   if (search.distinct) search.distinct.passed = ParseDistinctCursor(search.after);
   for (const auto& [name, value] : request.query) {
     if (name == "tag") search.tags.push_back(value);
@@ -299,9 +302,6 @@ Result<SearchRequest> ParseSearch(const net::Request& request, bool named) {
     return InvalidArgument(StrCat("the search has ", search.tags.size(), " tags, and the limit is ",
                                   kTagParametersMax));
   }
-  search.key_tags = request.grant->tags;
-  search.key_doubt = request.grant->doubt;
-  search.has_key = request.grant->is_search_key;
   return search;
 }
 
@@ -327,20 +327,8 @@ Result<SearchRequest> ParseTagCompletion(const net::Request& request) {
   return search;
 }
 
-size_t KeyReachOf(const Scope& scope) {
-  return ParseDecimal<size_t>(scope.record.Get(net::kKeyReachSetting)).value_or(kKeyResultsMax);
-}
-
-Status LimitToKeyReach(const Scope& scope, SearchRequest* request) {
-  const size_t reach = request->has_key ? KeyReachOf(scope) : SIZE_MAX;
-  if (request->format.limit > reach && request->format.paged)
-    return {StatusCode::kPermissionDenied,
-            StrCat("a search key allows a limit of at most ", reach)};
-  request->format.limit = std::min(request->format.limit, reach);
-  return Status::Ok();
-}
-
 Result<storage::SearchPlan> CompileSearch(const SearchRequest& request, const Scope& scope) {
+  assert(scope.schema->IsOf(scope.record, scope.protocol));
   // One result beyond the limit shows whether there is a next page.
   storage::SearchPlan plan{.prefix = scope.lead,
                            .limit = request.format.limit + (request.format.paged ? 1 : 0)};
@@ -348,7 +336,7 @@ Result<storage::SearchPlan> CompileSearch(const SearchRequest& request, const Sc
   plan.count = request.count;
   const bool has_items = scope.settings.type == CollectionType::kItems;
   TRIFECTA_RETURN_IF_ERROR(has_items ? CompileForItems(request, scope, &plan)
-                                     : CompileForWords(request, &plan));
+                                     : CompileForWords(request, scope, &plan));
   if (!plan.after.empty()) plan.after.key.insert(0, scope.lead);
   return plan;
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -11,23 +12,22 @@
 
 #include "daemon/api/parameters.h"
 #include "daemon/api/search/distinct.h"
+#include "daemon/api/search/visibility.h"
 #include "daemon/coordinator/collections.h"
 #include "storage/query/ranking.h"
 #include "storage/query/search_plan.h"
-#include "storage/record/veil.h"
 
 namespace trifecta::daemon {
 
-inline constexpr size_t kTagParametersMax = 32, kFacetParametersMax = 16, kStatsParametersMax = 16;
+inline constexpr size_t kTagParametersMax = 32;
 
 // What a response contains.
 struct SearchFormat {
   size_t limit = 10;
   bool weights = false, values = false, explain = false;
-  bool paged = false;            // it says where the next page begins
-  bool shows_boundaries = true;  // of the partitions that a partial search has skipped
+  bool paged = false;  // it says where the next page begins
   bool names_value = false;
-  std::string value_name{};  // see Veil; set once the collection is known
+  std::string value_name{};  // set once the collection is known
 };
 
 // A request, checked as far as that is possible without the type of its collection.
@@ -45,7 +45,7 @@ struct SearchRequest {
   bool partial = false;
   bool may_be_logged = true;
   std::string visitor;
-  std::vector<std::string> tags, key_tags;
+  std::vector<std::string> tags;
   std::vector<storage::Clause> clauses;  // beyond those
   // These two are the owner's choice, so they may use a hidden number.
   std::vector<storage::Clause> signed_ranges{};
@@ -54,16 +54,11 @@ struct SearchRequest {
   std::shared_ptr<storage::WorkBudget> budget{};   // may be null
   SearchFormat format;
   Distinct distinct{};
-  bool has_key = false;
-  std::string_view key_doubt;  // Grant::doubt
-  Veil veil{};
-  std::shared_ptr<const RecordRules> fields{};  // null unless the response depends on them
+  Viewer viewer{};
 
-  // Call it before CompileSearch.
-  void SetScope(const Scope& scope) {
-    veil = {scope.record.mapping(), has_key, scope.record.provenance()};
-    fields = veil.hides_any() ? scope.record.mapping().Parse() : nullptr;
-  }
+  // Calls `visit(parameter, name, is_owners)` for each number that it uses, until one call fails.
+  using NumberVisitor = std::function<Status(std::string_view, std::string_view, bool)>;
+  Status VisitNumbers(const NumberVisitor& visit) const;
   storage::CountRequest& Count() {
     if (count == nullptr) count = std::make_shared<storage::CountRequest>();
     return *count;
@@ -90,11 +85,6 @@ Result<SearchRequest> ParseSearch(const net::Request& request, bool named);
 void CompleteTags(std::string prefix, std::string text, size_t limit, SearchRequest* search);
 // The same for the parameters of the route that does so.
 Result<SearchRequest> ParseTagCompletion(const net::Request& request);
-
-// How many results of a search a key can get.
-size_t KeyReachOf(const Scope& scope);
-// Lowers the default limit to that, and refuses a greater one with kPermissionDenied.
-Status LimitToKeyReach(const Scope& scope, SearchRequest* request);
 
 // kPermissionDenied: the request's search key does not allow it.
 Result<storage::SearchPlan> CompileSearch(const SearchRequest& request, const Scope& scope);

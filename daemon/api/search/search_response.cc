@@ -10,8 +10,6 @@
 #include <vector>
 
 #include "daemon/api/current_weight.h"
-#include "daemon/api/search/search_cursor.h"
-#include "daemon/api/search/veiled_result.h"
 #include "storage/base/clock.h"
 #include "storage/base/key.h"
 #include "storage/base/tags.h"
@@ -70,79 +68,58 @@ std::string ExplanationJson(const storage::Explanation& explanation, const stora
   return json.EndObject().EndObject().Take();
 }
 
-// The whole item has matched, but the words that it shows must be those of `shown`, and those of
-// the details that still have `marks`.
-std::string Explain(const ItemView& whole, const ItemView& shown,
-                    std::span<const storage::MatchMark> marks, storage::ItemMatcher* matcher) {
-  storage::Explanation explanation = matcher->Explain(whole);
-  const bool shows_names = std::ranges::equal(whole.texts(), shown.texts());
-  for (storage::Explanation::Term& term : explanation.terms) {
-    const auto is_its_mark = [&](const storage::MatchMark& mark) {
-      return mark.kind == storage::MatchMark::kDetails &&
-             whole.details().data() + mark.begin == term.found.data();
-    };
-    if (term.in_details ? std::ranges::none_of(marks, is_its_mark) : !shows_names)
-      term.found = term.field = {};
-  }
-  return ExplanationJson(explanation,
-                         matcher->query().clauses().Judge(whole).value_or(storage::Lift()));
-}
-
 // Only the details that searches show have marks.
-void AppendMatchedFields(const ItemView& whole, std::span<const storage::MatchMark> marks,
-                         storage::ItemMatcher* matcher, std::string* to) {
+void AppendMatchedFields(const VisibleResult& result, size_t i, storage::ItemMatcher* matcher,
+                         std::string* to) {
   const size_t before = to->size();
-  matcher->HighlightEachDetail(
-      whole, marks, [&](std::string_view name, std::span<const std::string_view> pieces) {
-        to->append(to->size() == before ? R"(,"matched_fields":[{)" : ",{");
-        if (!name.empty()) {
-          AppendJsonString(&to->append(R"("name":)"), name);
-          to->push_back(',');
-        }
-        AppendJsonStrings(&to->append(R"("matched":)"), pieces);
-        to->push_back('}');
-      });
+  result.HighlightEachDetail(i, matcher,
+                             [&](std::string_view name, std::span<const std::string_view> pieces) {
+                               to->append(to->size() == before ? R"(,"matched_fields":[{)" : ",{");
+                               if (!name.empty()) {
+                                 AppendJsonString(&to->append(R"("name":)"), name);
+                                 to->push_back(',');
+                               }
+                               AppendJsonStrings(&to->append(R"("matched":)"), pieces);
+                               to->push_back('}');
+                             });
   if (to->size() > before) to->push_back(']');
 }
 
 // Appends the texts to the open array "results", and leaves the array "items" open.
-Status AppendFoundItems(const SearchResult& result, size_t count, bool explain, uint64_t now,
+Status AppendFoundItems(const VisibleResult& result, size_t count, bool explain, uint64_t now,
                         ResponseMeter* meter, std::string* body) {
-  const auto& terms = std::get<storage::TermQuery>(result.plan.query);
+  const auto& terms = std::get<storage::TermQuery>(result.plan().query);
   storage::ItemMatcher matcher(terms.parsed.get(), terms.typos.allowed);
   const storage::Clauses& clauses = terms.parsed->clauses();
   constexpr size_t kShownItemSteps = 100;
   std::string items;
   items.reserve(body->capacity());
   for (size_t i = 0; i < count; ++i) {
-    const WordState& state = result.page.state(i);
+    const WordState& state = result.page().state(i);
     if (!meter->Spend(matcher.TakeSteps() + kShownItemSteps, body->size() + items.size()))
       return storage::Deadline::Exceeded();
-    const ItemView item(TextOf(result.page.word(i)), state.value.bytes());
+    const ItemView item(TextOf(result.page().word(i)), state.value.bytes());
     if (i > 0) body->push_back(',');
     AppendJsonString(body, item.text());
     items.append(i > 0 ? ",{" : "{");
     AppendShownMembers(
         &items, item,
-        result.hides_weights ? std::nullopt : std::optional(CurrentWeight(state, now)));
+        result.hides_weights() ? std::nullopt : std::optional(CurrentWeight(state, now)));
     if (const auto meters = clauses.MetersTo(item)) StrAppend(&items, R"(,"distance":)", *meters);
     if (i < result.pinned()) items.append(R"(,"pinned":true)");
-    const auto marks = result.page.marks(i);
+    const auto marks = result.page().marks(i);
     AppendJsonStrings(&items.append(R"(,"matched":)"),
-                      matcher.Highlight(item, result.page.grading(i), marks));
+                      matcher.Highlight(item, result.page().grading(i), marks));
     if (const auto pieces = matcher.HighlightDetails(item, marks); !pieces.empty())
       AppendJsonStrings(&items.append(R"(,"matched_details":)"), pieces);
-    const auto whole = [&] {
-      const bool is_veiled = i < result.unveiled.size() && !result.unveiled[i].empty();
-      return ItemView(item.id(), (is_veiled ? result.unveiled[i] : state.value).bytes());
-    };
     if (std::ranges::count(marks, storage::MatchMark::kDetails, &storage::MatchMark::kind) > 0)
-      AppendMatchedFields(whole(), marks, &matcher, &items);
+      AppendMatchedFields(result, i, &matcher, &items);
     if (const auto missing = matcher.Missing(marks); !missing.empty())
       AppendJsonStrings(&items.append(R"(,"missing":)"), missing);
     if (explain && terms.parsed->relevance() != nullptr &&
-        result.page.grading(i).tier != storage::SortKey::kNoMatch)
-      StrAppend(&items, R"(,"explain":)", Explain(whole(), item, marks, &matcher));
+        result.page().grading(i).tier != storage::SortKey::kNoMatch)
+      StrAppend(&items, R"(,"explain":)",
+                ExplanationJson(result.Explain(i, &matcher), result.LiftOf(i)));
     items.push_back('}');
   }
   StrAppend(body, R"(],"items":[)", items);
@@ -157,14 +134,14 @@ void AppendWords(const storage::Page& page, size_t count, std::string* to) {
 }
 
 // The first sort criterion of each result. With relevance, each item explains itself instead.
-void AppendTiers(const SearchResult& result, size_t count, std::string* body) {
-  const auto* const terms = std::get_if<storage::TermQuery>(&result.plan.query);
-  if (!result.plan.is_ranked() || (terms != nullptr && terms->parsed->relevance() != nullptr))
+void AppendTiers(const VisibleResult& result, size_t count, std::string* body) {
+  const auto* const terms = std::get_if<storage::TermQuery>(&result.plan().query);
+  if (!result.plan().is_ranked() || (terms != nullptr && terms->parsed->relevance() != nullptr))
     return;
-  storage::Ranker ranker(&result.plan);
+  storage::Ranker ranker(&result.plan());
   body->append(R"(,"tiers":[)");
   for (size_t i = 0; i < count; ++i) {
-    StrAppend(body, i > 0 ? "," : "", ranker.KeyOf(result.page, i).tier);
+    StrAppend(body, i > 0 ? "," : "", ranker.KeyOf(result.page(), i).tier);
   }
   body->push_back(']');
 }
@@ -195,11 +172,10 @@ std::string CompletedTagsJson(const storage::MatchCounts& counts) {
 
 }  // namespace
 
-ResponseMeter::ResponseMeter(const SearchResult& result)
-    : budget_(result.plan.deadline.budget.get()), deadline_(result.plan.deadline) {
-  for (size_t i = 0; i < result.page.size(); ++i) page_bytes_ += result.page.state(i).value.size();
-  for (const Value& body : result.unveiled) page_bytes_ += body.size();
-}
+ResponseMeter::ResponseMeter(const VisibleResult& result)
+    : budget_(result.plan().deadline.budget.get()),
+      deadline_(result.plan().deadline),
+      page_bytes_(result.bytes()) {}
 
 bool ResponseMeter::Spend(size_t steps, size_t bytes) {
   constexpr size_t kBytesPerStep = 2;
@@ -213,34 +189,6 @@ Status ResponseMeter::Finish(size_t bytes) {
   const bool is_refused = !Spend(0, bytes) && budget_ != nullptr &&
                           (budget_->is_exhausted() || budget_->is_out_of_memory());
   return is_refused ? storage::Deadline::Exceeded() : Status::Ok();
-}
-
-Status VeilSentHits(const SearchRequest& request, size_t begin, size_t end, SearchResult* result) {
-  if (!std::holds_alternative<storage::TermQuery>(result->plan.query)) return Status::Ok();
-  constexpr size_t kVeiledItemSteps = 200, kBytesPerStep = 2, kTagFieldSteps = 4;
-  storage::Page& page = result->page;
-  const bool hides_any = request.veil.hides_any();
-  // A tag is compared with each hidden path and each field of tags, and so are the item's roles.
-  const size_t name_steps =
-      hides_any ? 2 * request.fields->hidden.size() + kTagFieldSteps * request.fields->tags().size()
-                : 0;
-  size_t steps = page.counts() == nullptr ? 0 : name_steps * page.counts()->tags.size();
-  for (size_t i = 0; i < page.size(); ++i) {
-    Value& body = page.state(i).value;
-    if (i < begin || i >= end) {
-      body = {};
-    } else if (hides_any) {
-      const ItemView item({}, body.bytes());
-      steps += kVeiledItemSteps + item.value().size() / kBytesPerStep +
-               name_steps * (1 + item.tags().size() + item.field(kDetailNamesField).size() / 8);
-      constexpr size_t kDerivationSteps = 1'000, kRecordByteSteps = 4;
-      if (request.veil.ReadsRecordOf(item))
-        steps += kDerivationSteps + kRecordByteSteps * RecordOf(item).size();
-    }
-  }
-  if (!storage::Deadline(result->plan.deadline).Spend(steps)) return storage::Deadline::Exceeded();
-  DrawVeil(request.veil, result);
-  return Status::Ok();
 }
 
 void AppendValueCounts(std::span<const storage::TagCount> tags, std::string* body) {
@@ -270,11 +218,11 @@ void AppendNumberStats(const storage::CountRequest& request, const storage::Matc
   body->push_back('}');
 }
 
-Status WriteSearchResult(const SearchRequest& request, const SearchResult& result,
+Status WriteSearchResult(const SearchRequest& request, const VisibleResult& result,
                          trifecta::Clock* clock, std::string* body) {
   const SearchFormat& format = request.format;
-  const storage::Page& page = result.page;
-  const storage::CountRequest* const count = result.plan.count.get();
+  const storage::Page& page = result.page();
+  const storage::CountRequest* const count = result.plan().count.get();
   ResponseMeter meter(result);
   if (count != nullptr && count->value_text) {
     *body = CompletedTagsJson(*page.counts());
@@ -283,7 +231,7 @@ Status WriteSearchResult(const SearchRequest& request, const SearchResult& resul
   const size_t shown = std::min(format.limit, page.size());
   size_t bytes = 64;
   for (size_t i = 0; i < shown; ++i) bytes += page.word(i).size() + page.state(i).value.size() + 4;
-  const bool has_items = std::holds_alternative<storage::TermQuery>(result.plan.query);
+  const bool has_items = result.has_items();
   body->reserve(has_items ? 3 * bytes : bytes);
 
   const uint64_t now = has_items ? clock->WallMilliseconds() : 0;
@@ -297,7 +245,7 @@ Status WriteSearchResult(const SearchRequest& request, const SearchResult& resul
   if (!format.value_name.empty())
     AppendJsonString(&body->append(R"(,"value_name":)"), format.value_name);
   if (format.explain) AppendTiers(result, shown, body);
-  if (format.weights && !result.hides_weights) {
+  if (format.weights && !result.hides_weights()) {
     body->append(R"(,"weights":[)");
     for (size_t i = 0; i < shown; ++i) {
       const WordState& state = page.state(i);
@@ -316,7 +264,7 @@ Status WriteSearchResult(const SearchRequest& request, const SearchResult& resul
   std::optional<std::string> next;
   if (shown < page.size()) {
     next = has_items && request.distinct ? StrCat('d', request.distinct.passed + shown)
-                                         : FormatCursor(result, shown);
+                                         : result.CursorAfter(shown);
   }
   if (next) {
     AppendJsonString(&body->append(R"(,"next":)"), *next);
@@ -324,10 +272,9 @@ Status WriteSearchResult(const SearchRequest& request, const SearchResult& resul
     body->append(R"(,"next":null)");
   }
   if (count != nullptr) AppendCounts(*count, *page.counts(), body);
-  if (!result.missing.empty()) {
+  if (!result.missing().empty()) {
     body->append(R"(,"complete":false,"missing":)");
-    // The boundaries of partitions are the beginnings of ids, whatever their tags.
-    AppendJsonStrings(body, format.shows_boundaries ? result.missing : std::vector<std::string>(1));
+    AppendJsonStrings(body, result.missing());
   }
   body->push_back('}');
   return meter.Finish(body->size());

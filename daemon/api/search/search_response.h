@@ -6,7 +6,7 @@
 #include <string>
 
 #include "daemon/api/search/search_request.h"
-#include "daemon/coordinator/requests.h"
+#include "daemon/api/search/visible_result.h"
 #include "storage/base/clock.h"
 #include "storage/match/deadline.h"
 
@@ -15,8 +15,8 @@ namespace trifecta::daemon {
 // Charges the writing of a response, as it grows, to the budget of its search.
 class ResponseMeter {
  public:
-  // `result` outlives it.
-  explicit ResponseMeter(const SearchResult& result);
+  // `result` must outlive this object.
+  explicit ResponseMeter(const VisibleResult& result);
 
   // Accounts for `steps` of other work, and for a response that has, or is about to have, `bytes`
   // in all. False: it is to be discarded, with Deadline::Exceeded.
@@ -30,12 +30,8 @@ class ResponseMeter {
   size_t page_bytes_ = 0, written_ = 0;
 };
 
-// Veils the entries from `begin` up to `end`, which the response has, and drops the bodies of the
-// other items. kTimeout if the plan's deadline or budget ends first.
-Status VeilSentHits(const SearchRequest& request, size_t begin, size_t end, SearchResult* result);
-
 // kTimeout if the plan's deadline or budget ends first.
-Status WriteSearchResult(const SearchRequest& request, const SearchResult& result,
+Status WriteSearchResult(const SearchRequest& request, const VisibleResult& result,
                          trifecta::Clock* clock, std::string* body);
 
 // Appends {VALUE:COUNT,...}.

@@ -13,6 +13,7 @@
 #include "daemon/api/collection_request.h"
 #include "daemon/api/entry_write.h"
 #include "daemon/api/parameters.h"
+#include "daemon/api/search/visibility.h"
 #include "daemon/api/visitors/visitor_limits.h"
 #include "storage/base/item.h"
 #include "storage/base/tags.h"
@@ -78,7 +79,8 @@ void Click(const ApiContext& context, const net::Request& request, net::Response
     return;
   }
   if (Refuses(&response, scope.status())) return;
-  if (const Status certain = CheckKeyIsCertain(request.grant->doubt, *scope); !certain.ok()) {
+  const Viewer viewer(*request.grant);
+  if (const Status certain = Visibility(*scope->schema, viewer).CheckIsCertain(); !certain.ok()) {
     response = net::ProblemResponse(403, "search_key_forbidden", certain.message());
     return;
   }

@@ -82,7 +82,7 @@ void QueryNote::SetScope(const SearchRequest& search, const Scope& scope) {
   if (query.log.empty()) return;
   query.collection = std::hash<std::string>()(scope.name);
   query.text = search.text;
-  query.is_filtered = !search.tags.empty() || !search.key_tags.empty() ||
+  query.is_filtered = !search.tags.empty() || search.viewer.has_tags() ||
                       !std::ranges::all_of(search.clauses, &storage::Clause::lifts);
 }
 

@@ -1,0 +1,57 @@
+#include "daemon/api/search/search_call.h"
+
+#include <cassert>
+#include <variant>
+
+#include "daemon/api/search/visibility.h"
+#include "daemon/coordinator/coordinator.h"
+#include "storage/query/item_matcher.h"
+
+namespace trifecta::daemon {
+
+void SearchCall::Run() {
+  context_.coordinator->collections().Search(
+      collection_,
+      [this](const Scope& scope) {
+        Result<storage::SearchPlan> plan = Compile(scope);
+        assert(!plan.ok() || !is_redirected_);
+        if (plan.ok()) note_.SetScope(request(), scope);
+        schema_ = scope.schema;
+        return plan;
+      },
+      options_,
+      [self = shared_from_this()](const Status& status, SearchResult&& result) {
+        self->Finish(status, std::move(result));
+      });
+}
+
+Status SearchCall::Redirect(std::string collection) {
+  collection_ = {std::move(collection)};
+  is_redirected_ = true;
+  return {StatusCode::kConflict, "another collection serves this search"};
+}
+
+void SearchCall::Finish(Status status, SearchResult&& result) {
+  if (std::exchange(is_redirected_, false)) return Run();
+  Distinct& distinct = request().distinct;
+  if (status.ok()) status = distinct.Collect(request().format.limit, &result);
+  if (!status.ok()) return Respond(status);
+  if (distinct.needs_more) return Run();
+  const Result<Hits> hits = ChooseHits(result);
+  if (!hits.ok()) return Respond(hits.status());
+  context_.query_log->Observe(std::move(note_), result);
+  assert(schema_ != nullptr);
+  Respond(Visibility(*schema_, request().viewer).Redact(std::move(result), hits->begin, hits->end));
+}
+
+Result<VisibleResult> SearchCall::SearchEntry(const SearchRequest& request, const Scope& scope,
+                                              storage::SearchPlan plan, const Entry& entry) {
+  assert(std::holds_alternative<storage::TermQuery>(plan.query) && !entry.tombstone);
+  SearchResult result{{}, std::move(plan), {}};
+  storage::ItemMatcher matcher(std::get<storage::TermQuery>(result.plan.query).parsed.get(), 0);
+  if (matcher.KeyOf(entry.word, entry.weight, entry.value.bytes()).matches())
+    result.page.Add(entry);
+  return Visibility(*scope.schema, request.viewer).Redact(std::move(result), 0, 1);
+}
+
+}  // namespace trifecta::daemon

@@ -1,0 +1,68 @@
+// The steps of a search, for every API: it resolves the collection, compiles and runs the plan,
+// collects distinct items, logs the query, and redacts the result. An API adds only what it has
+// parsed, and how it formats.
+#pragma once
+
+#include <cstddef>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "daemon/api/api.h"
+#include "daemon/api/search/search_request.h"
+#include "daemon/api/search/visible_result.h"
+#include "daemon/api/visitors/query_log.h"
+
+namespace trifecta::daemon {
+
+// It keeps itself alive while it runs. One thread at a time calls its methods.
+class SearchCall : public std::enable_shared_from_this<SearchCall> {
+ public:
+  virtual ~SearchCall() = default;
+
+  // Ends with one call of Respond, on any thread.
+  void Run();
+
+  // The result of the plan in a collection that has only this live item. It reads nothing.
+  static Result<VisibleResult> SearchEntry(const SearchRequest& request, const Scope& scope,
+                                           storage::SearchPlan plan, const Entry& entry);
+
+ protected:
+  // The entries of a result that the response has.
+  struct Hits {
+    size_t begin = 0, end = 0;
+  };
+
+  // `context` must outlive this object.
+  SearchCall(const ApiContext& context, CollectionRef collection, const CallOptions& options,
+             QueryNote note)
+      : context_(context),
+        collection_(std::move(collection)),
+        options_(options),
+        note_(std::move(note)) {}
+
+  const ApiContext& context() const { return context_; }
+  // For Compile, which must return the result: starts over in another collection.
+  Status Redirect(std::string collection);
+
+ private:
+  virtual SearchRequest& request() = 0;
+  // It may be called again, with another scope.
+  virtual Result<storage::SearchPlan> Compile(const Scope& scope) = 0;
+  // The result is not redacted yet, so nothing of its entries may be kept.
+  virtual Result<Hits> ChooseHits(const SearchResult& /*result*/) {
+    return Hits{0, request().format.limit};
+  }
+  virtual void Respond(const Result<VisibleResult>& result) = 0;
+
+  void Finish(Status status, SearchResult&& result);
+
+  const ApiContext& context_;
+  CollectionRef collection_;
+  const CallOptions options_;
+  QueryNote note_;
+  replication::SchemaPtr schema_;  // that the last plan was compiled with
+  bool is_redirected_ = false;
+};
+
+}  // namespace trifecta::daemon

@@ -1,0 +1,190 @@
+#include "daemon/api/search/visibility.h"
+
+#include <algorithm>
+#include <cassert>
+#include <memory>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "daemon/api/authorization.h"
+#include "daemon/api/search/search_request.h"
+#include "storage/base/key.h"
+#include "storage/base/text.h"
+#include "storage/match/deadline.h"
+
+namespace trifecta::daemon {
+namespace {
+
+Status Denied(std::string reason) { return {StatusCode::kPermissionDenied, std::move(reason)}; }
+
+void HideWeight(size_t i, storage::Page* page) {
+  page->state(i).weight = 0;
+  if (!page->is_graded(i)) return;
+  storage::Grading grading = page->grading(i);
+  grading.score = 0;
+  const std::vector marks(page->marks(i).begin(), page->marks(i).end());
+  page->SetGrading(i, grading, marks);
+}
+
+}  // namespace
+
+size_t Visibility::Reach(size_t of_tokens) const {
+  return viewer_.has_key_ ? schema_.key_reach.value_or(kKeyResultsMax) : of_tokens;
+}
+
+bool Visibility::MayUseNumber(std::string_view name) const {
+  return !viewer_.has_key_ || !veil_.HidesNumber(name);
+}
+
+std::span<const std::string> Visibility::FilterOnlyFacets() const {
+  return std::span(schema_.filter_only).first(viewer_.has_key_ ? schema_.filter_only.size() : 0);
+}
+
+Status Visibility::CheckIsCertain() const {
+  if (viewer_.doubt_.empty() || schema_.rules->exact.empty()) return Status::Ok();
+  return Denied(
+      StrCat("this collection has exact tags, and refuses the search key: ", viewer_.doubt_));
+}
+
+Status Visibility::CheckReplica(const replication::Schema& replica) const {
+  assert(!replica.index.primary.empty());
+  for (const std::string& path : replica.rules->hidden) {
+    if (!viewer_.has_key_ || AnyCovers(schema_.rules->hidden, path)) continue;
+    return Denied(
+        StrCat("this replica hides ", Shown(path),
+               ", but its primary does not; add it to the primary's unretrievableAttributes"));
+  }
+  return Status::Ok();
+}
+
+Status Visibility::CheckSearchOfWords() const {
+  return viewer_.has_tags() ? Denied(std::string(kWordsHaveNoTags)) : Status::Ok();
+}
+
+// The ranges that a key has signed and the sort of an index are the owner's choice.
+Status Visibility::CheckNumbers(const SearchRequest& request) const {
+  return request.VisitNumbers([this](std::string_view parameter, std::string_view name,
+                                     bool is_owners) {
+    return is_owners || MayUseNumber(name) ? Status::Ok()
+                                           : Denied(StrCat(parameter, ": this collection hides ",
+                                                           Shown(name), " from search keys"));
+  });
+}
+
+Result<std::vector<storage::Clause>> Visibility::ClausesOf(const SearchRequest& request) const {
+  using storage::Clause;
+  TRIFECTA_RETURN_IF_ERROR(CheckIsCertain());
+  const bool uses_locations = std::ranges::any_of(request.clauses, &Clause::has_center);
+  if (uses_locations && veil_.refuses_locations())
+    return Denied("this collection hides its locations from search keys");
+  TRIFECTA_RETURN_IF_ERROR(CheckNumbers(request));
+  const Distinct& distinct = request.distinct;
+  if (distinct.source == Distinct::kTag && viewer_.has_key_ && veil_.HidesTag(distinct.name))
+    return Denied("this collection hides that tag from search keys");
+
+  // The key's filters are separate from the request's, which can therefore only narrow them.
+  std::vector<Clause> clauses = request.clauses;
+  clauses.insert(clauses.end(), request.signed_ranges.begin(), request.signed_ranges.end());
+  storage::AppendTagClauses(viewer_.tags_, &clauses);
+  storage::AppendTagClauses(request.tags, &clauses);
+  const auto uses_tag = [&](const auto& is_former) {
+    const auto names_former = [&](const Clause& clause) {
+      return clause.kind != Clause::kNoId && !clause.has_marks() &&
+             std::ranges::any_of(clause.strings, is_former);
+    };
+    return std::ranges::any_of(clauses, names_former) ||
+           (request.count != nullptr && std::ranges::any_of(request.count->prefixes, is_former)) ||
+           (distinct.source == Distinct::kTag && is_former(distinct.name));
+  };
+  if (!veil_.NeedsCleanItems(uses_locations, uses_tag)) return clauses;
+  assert(viewer_.has_key_);
+  Clause clean{Clause::kAnyMark};
+  for (const uint64_t revision : veil_.CleanRevisions())
+    clean.strings.push_back(RevisionMark(revision));
+  clauses.insert(clauses.end(),
+                 {clean, Clause::HasMark(kRecordMark), Clause::LacksMark(kFailedMark)});
+  return clauses;
+}
+
+size_t Visibility::StepsFor(const storage::Page& page) const {
+  constexpr size_t kItemSteps = 200, kBytesPerStep = 2, kTagFieldSteps = 4;
+  constexpr size_t kDerivationSteps = 1'000, kRecordByteSteps = 4;
+  if (!veil_.hides_any()) return 0;
+  // A tag is compared with each hidden path and each field of tags, and so are the item's roles.
+  const size_t name_steps =
+      2 * schema_.rules->hidden.size() + kTagFieldSteps * schema_.rules->tags().size();
+  size_t steps = page.counts() == nullptr ? 0 : name_steps * page.counts()->tags.size();
+  for (size_t i = 0; i < page.size(); ++i) {
+    if (page.state(i).value.empty()) continue;
+    const ItemView item({}, page.state(i).value.bytes());
+    steps += kItemSteps + item.value().size() / kBytesPerStep +
+             name_steps * (1 + item.tags().size() + item.field(kDetailNamesField).size() / 8);
+    if (veil_.ReadsRecordOf(item))
+      steps += kDerivationSteps + kRecordByteSteps * RecordOf(item).size();
+  }
+  return steps;
+}
+
+void Visibility::RedactGrading(const ItemView& item, const Item& shown, size_t i,
+                               storage::Page* page) const {
+  assert(page->is_graded(i));
+  storage::Grading grading = page->grading(i);
+  const bool shows_match = grading.text == 0 ? shown.text == item.text() : !shown.aliases.empty();
+  if (!shows_match) grading.text = 0;
+  // The cursor has this length. Only tokens may follow a cursor, and they need the true one.
+  if (viewer_.has_key_ && shown.text != item.text()) grading.length = 0;
+  std::vector<storage::MatchMark> marks;
+  std::optional<std::vector<DetailView>> details;
+  const auto is_in_shown_detail = [&](const storage::MatchMark& mark) {
+    if (!details) details = veil_.ShownDetails(item);
+    const std::string_view marked = item.details().substr(mark.begin, mark.end - mark.begin);
+    const auto one = std::ranges::partition_point(
+        *details, [marked](const DetailView& own) { return own.text.end() < marked.end(); });
+    return one != details->end() && one->text.begin() <= marked.begin();
+  };
+  for (const storage::MatchMark& mark : page->marks(i)) {
+    if (mark.kind == storage::MatchMark::kDetails
+            ? is_in_shown_detail(mark)
+            : mark.kind != storage::MatchMark::kText || shows_match)
+      marks.push_back(mark);
+  }
+  page->SetGrading(i, grading, marks);
+}
+
+Result<VisibleResult> Visibility::Redact(SearchResult result, size_t begin, size_t end) const {
+  // The boundaries of partitions are the beginnings of ids, whatever their tags.
+  if (viewer_.has_key_ && !result.missing.empty()) result.missing = {""};
+  VisibleResult visible(std::move(result));
+  if (!visible.has_items()) return visible;
+  storage::Page& page = visible.result_.page;
+  for (size_t i = 0; i < page.size(); ++i) {
+    if (i < begin || i >= end) page.state(i).value = {};
+  }
+  if (!storage::Deadline(visible.plan().deadline).Spend(StepsFor(page)))
+    return storage::Deadline::Exceeded();
+  visible.hides_weights_ = veil_.hides_weights();
+  for (size_t i = 0; i < page.size(); ++i) {
+    const std::string_view body = page.state(i).value.bytes();
+    if (visible.hides_weights_) HideWeight(i, &page);
+    if (body.empty() || (!veil_.hides_any() && !body.starts_with(kTaggedBodyMark))) continue;
+    const ItemView item(TextOf(page.word(i)), body);
+    bool hides_weight = false;
+    const std::optional<Item> shown = veil_.Cover(item, &hides_weight);
+    if (hides_weight) HideWeight(i, &page);
+    assert(shown || !veil_.hides_any());
+    if (!shown) continue;
+    assert(shown->id == item.id() && RecordOf(*shown).empty());
+    if (page.is_graded(i)) RedactGrading(item, *shown, i, &page);
+    visible.stored_.resize(page.size());
+    visible.stored_[i] = std::exchange(page.state(i).value, EncodeItem(*shown, HalfLifeOf(body)));
+  }
+  if (!veil_.hides_any() || page.counts() == nullptr) return visible;
+  const auto counts = std::make_shared<storage::MatchCounts>(*page.counts());
+  std::erase_if(counts->tags,
+                [this](const storage::TagCount& one) { return veil_.HidesTag(one.tag); });
+  page.set_counts(counts);
+  return visible;
+}
+
+}  // namespace trifecta::daemon

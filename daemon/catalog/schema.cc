@@ -1,0 +1,81 @@
+#include "daemon/catalog/schema.h"
+
+#include <cassert>
+#include <utility>
+
+#include "storage/base/text.h"
+#include "storage/json/json_source.h"
+
+namespace trifecta::replication {
+
+Schema::Schema(CatalogRecord record, net::ProtocolVersion protocol)
+    : record_(std::move(record)),
+      protocol_(protocol),
+      mapping(record_.mapping(protocol)),
+      rules(mapping.Parse()),
+      veil_of_tokens(rules, mapping.fields, record_.provenance()),
+      veil_of_keys(veil_of_tokens.ForKeys()),
+      index(net::IndexSetting::Of(record_.Get(net::kIndexSetting))),
+      index_sort(index.Sort()),
+      filter_only(index.FilterOnly()),
+      ranking(
+          static_cast<storage::Ranking>(record_.Get(OptionOf(net::SettingNamed("ranking"))).value)),
+      is_wide(record_.Get(net::SettingNamed("tolerance")) == "wide"),
+      language(record_.Get(net::SettingNamed("language"))),
+      key_reach(ParseDecimal<size_t>(record_.Get(net::kKeyReachSetting))),
+      names_no_text_(JsonMember(mapping.fields, "text").empty()) {
+  assert(protocol >= 1 && protocol <= net::kProtocolVersion);
+  assert(has_fields() || !veil_of_keys.hides_any());
+  assert(veil_of_keys.hides_any() == !rules->hidden.empty());
+}
+
+SchemaPtr Schema::None() {
+  static const Schema kNone({}, net::kProtocolVersion);
+  return {SchemaPtr(), &kNone};  // its copies touch no shared counter
+}
+
+bool Schema::IsOf(const CatalogRecord& record, net::ProtocolVersion protocol) const {
+  return protocol == protocol_ && record.exists == record_.exists &&
+         record.settings == record_.settings && record.origin == record_.origin &&
+         record.options == record_.options;
+}
+
+size_t Schema::bytes() const {
+  // The shortest path takes four bytes of text, and becomes several strings and nodes of trees.
+  constexpr size_t kBytesPerTextByte = 32, kOverheadBytes = 512;
+  size_t text = 0;
+  for (const OptionState& option : record_.options) text += option.text.size();
+  return sizeof(Schema) + sizeof(RecordRules) + kOverheadBytes + kBytesPerTextByte * text;
+}
+
+SchemaPtr SchemaCache::Get(const std::string& name, const CatalogRecord& record,
+                           net::ProtocolVersion protocol) {
+  const auto find = [&](const Half& half) {
+    const auto found = half.by_name.find(name);
+    return found != half.by_name.end() && found->second->IsOf(record, protocol) ? found->second
+                                                                                : nullptr;
+  };
+  Half evicted;  // freed after the lock
+  MutexLock lock(&mutex_);
+  SchemaPtr schema = find(newer_);
+  if (schema != nullptr) return schema;
+  if ((schema = find(older_)) == nullptr) {
+    lock.Unlock();
+    schema = std::make_shared<const Schema>(record, protocol);
+    lock.Lock();
+  }
+  if (newer_.bytes + schema->bytes() > kBytesMax / 2)
+    evicted = std::exchange(older_, std::exchange(newer_, {}));
+  SchemaPtr& kept = newer_.by_name[name];
+  newer_.bytes += schema->bytes() - (kept == nullptr ? 0 : kept->bytes());
+  kept = schema;
+  assert(newer_.bytes + older_.bytes <= kBytesMax);
+  return schema;
+}
+
+size_t SchemaCache::bytes() const {
+  const MutexLock lock(&mutex_);
+  return newer_.bytes + older_.bytes;
+}
+
+}  // namespace trifecta::replication

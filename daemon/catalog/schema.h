@@ -1,0 +1,82 @@
+// A collection's settings as typed values. The catalog stores them as text, which is parsed once
+// for each change, and not by each request.
+#pragma once
+
+#include <cstddef>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <vector>
+
+#include "daemon/catalog/catalog.h"
+#include "net/api/algolia_setting.h"
+#include "storage/base/mutex.h"
+#include "storage/query/ranking.h"
+#include "storage/record/record_rules.h"
+#include "storage/record/veil.h"
+
+namespace trifecta::replication {
+
+class Schema;
+using SchemaPtr = std::shared_ptr<const Schema>;
+
+// Immutable.
+class Schema {
+  const CatalogRecord record_;  // first, because the other members point into it
+  const net::ProtocolVersion protocol_;
+
+ public:
+  // `protocol` is that of the cluster.
+  Schema(CatalogRecord record, net::ProtocolVersion protocol);
+  // That of a collection without settings.
+  static SchemaPtr None();
+
+  // Whether these arguments of the constructor would give the same schema.
+  bool IsOf(const CatalogRecord& record, net::ProtocolVersion protocol) const;
+  // An estimate of its memory, which errs on the high side.
+  size_t bytes() const;
+
+  bool has_fields() const { return !mapping.fields.empty(); }
+  // Whether it has the setting `algolia`.
+  bool is_index() const { return !record_.Get(net::kIndexSetting).empty(); }
+  // Whether Algolia's routes have made the collection, and its records alone are its items. Its
+  // hits then have no other members, and a record is refused if its item would lack a part.
+  bool is_native_index() const { return is_index() && names_no_text_; }
+
+  const Mapping mapping;
+  const std::shared_ptr<const RecordRules> rules;  // never null
+  const Veil veil_of_tokens, veil_of_keys;
+  const net::IndexSetting index;
+  const std::vector<std::string> index_sort, filter_only;  // of `index`
+  const storage::Ranking ranking;
+  const bool is_wide;                     // the tolerance
+  const std::string_view language;        // empty: none
+  const std::optional<size_t> key_reach;  // if it is set
+
+ private:
+  const bool names_no_text_;
+};
+
+// Keeps the schemas that were used last, within kBytesMax. Thread-safe.
+class SchemaCache {
+ public:
+  static constexpr size_t kBytesMax = size_t{16} << 20;
+
+  SchemaPtr Get(const std::string& name, const CatalogRecord& record,
+                net::ProtocolVersion protocol);
+  size_t bytes() const;
+
+ private:
+  struct Half {
+    std::unordered_map<std::string, SchemaPtr> by_name;
+    size_t bytes = 0;
+  };
+
+  mutable Mutex mutex_;
+  // When the newer half is full, it replaces the older one.
+  Half newer_ TRIFECTA_GUARDED_BY(mutex_), older_ TRIFECTA_GUARDED_BY(mutex_);
+};
+
+}  // namespace trifecta::replication
