@@ -7,17 +7,15 @@
 
 namespace trifecta {
 
-wchar_t LowerTwoByteLetter(uint8_t first, uint8_t second);
+wchar_t TakeLowerWideLetter(std::string_view* text);
 
-// The alphabets that have letter case take one or two bytes per letter in UTF-8.
+// A letter and its loose accents count as their composed form. An invalid byte is a letter.
 inline wchar_t TakeLowerLetter(std::string_view* text) {
   const auto first = static_cast<uint8_t>(text->front());
+  if (first >= 0x80 || (text->size() > 1 && static_cast<uint8_t>((*text)[1]) >= 0x80))
+    return TakeLowerWideLetter(text);
   text->remove_prefix(1);
-  if (first >= 'A' && first <= 'Z') return first - 'A' + 'a';
-  if (first >> 5 != 0b110 || text->empty()) return first;
-  const auto second = static_cast<uint8_t>(text->front());
-  text->remove_prefix(1);
-  return LowerTwoByteLetter(first, second);
+  return first >= 'A' && first <= 'Z' ? first - 'A' + 'a' : first;
 }
 
 // Removes the letters with which both begin.
