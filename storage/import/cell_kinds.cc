@@ -47,13 +47,6 @@ bool IsPartCode(std::string_view cell) {
   return !is_fraction && !IsDatePattern(pattern);
 }
 
-bool IsLetteredCode(std::string_view cell) {
-  if (!IsPartCode(cell)) return false;
-  const std::string pattern = PatternOf(cell);
-  return pattern.find('9') < pattern.size() && pattern.find('A') < pattern.size() &&
-         pattern.find('a') == std::string::npos && !(pattern[0] == '9' && pattern.ends_with("AAA"));
-}
-
 bool IsRoundedNumber(std::string_view cell) {
   const size_t mark = cell.find("E+");
   if (mark == std::string_view::npos) return false;

@@ -8,8 +8,6 @@ namespace trifecta {
 // A code that people type, such as AB-1042, 1219-150 or MMM. A date, a fraction and a hash are
 // none.
 bool IsPartCode(std::string_view cell);
-// One of those that has capital letters and digits, which no amount or phone number has.
-bool IsLetteredCode(std::string_view cell);
 
 // A long number as a spreadsheet saves it, without its last digits: 4.03601E+12.
 bool IsRoundedNumber(std::string_view cell);

@@ -95,7 +95,7 @@ constexpr std::string_view kConfidentialWords =
     " observacoes obs address street adresse strasse anschrift rue domicilio direccion endereco ";
 // A header such as PERS_NR or "Item no." names an id. A phone's or a passport's number is none.
 constexpr std::string_view kNumberWords =
-    " no nr num number nummer numero cod codigo ref id legajo matricule ";
+    " no nr num number nummer numero cod codigo codice kod ref id legajo matricule ";
 constexpr std::string_view kNumberedWords =
     " art part oem catalog catalogue stock inventory employee emp staff personnel serial"
     " katalog inventar lfd pers personal mitarbeiter employe inventaire empleado inventario"
@@ -251,8 +251,7 @@ bool MayPublishCodes(const RecordSample& sample, const SampledColumn& column,
                      const Fields& fields) {
   const auto has_addresses = [](const SampledColumn& one) { return one.Mostly(one.emails); };
   return !column.name.empty() && HasUniqueCodes(sample, column) && !IsPrivate(column, fields) &&
-         (ComesFirst(sample, column) || NamesItemNumber(column.name) ||
-          column.lettered_codes * 10 >= column.judged * 9) &&
+         (ComesFirst(sample, column) || NamesItemNumber(column.name)) &&
          !DescribesPeople(sample, fields) && std::ranges::none_of(sample.columns(), has_addresses);
 }
 
@@ -261,9 +260,8 @@ void AddPublicCodes(const RecordSample& sample, Fields* fields) {
   for (const SampledColumn& column : sample.columns()) {
     const bool is_id =
         IsSameName(column.field, fields->id) || !FindName(fields->id_parts, column.field).empty();
-    const bool is_searched = is_id ? HasUniqueCodes(sample, column)
-                                   : (ComesFirst(sample, column) || NamesItemNumber(column.name)) &&
-                                         MayPublishCodes(sample, column, *fields);
+    const bool is_searched =
+        is_id ? HasUniqueCodes(sample, column) : MayPublishCodes(sample, column, *fields);
     if (is_searched && !IsSearched(column, *fields) && !IsSameName(column.field, fields->weight))
       fields->members[kDetailsMember].push_back(column.field);
   }

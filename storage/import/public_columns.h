@@ -17,9 +17,8 @@ namespace trifecta {
 // Whether the column has a usual name for ids or codes, and neither links nor email addresses.
 bool IsPublicId(const SampledColumn& column);
 
-// Whether the cells are nearly unique codes, such as AB-1042, that a first load may show whatever
-// their header: they come first, have capital letters or are named like the number of a part, and
-// the table does not describe people.
+// Whether the cells are nearly unique codes, such as AB-1042, that a first load may show: they come
+// first or are named like the number of a part, and the table does not describe people.
 bool MayPublishCodes(const RecordSample& sample, const SampledColumn& column, const Fields& fields);
 // Adds the codes that are the id, come first, or are named like the number of a part, to the
 // details.

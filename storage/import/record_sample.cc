@@ -181,7 +181,6 @@ void RecordSample::AddCell(size_t index, std::string_view cell, bool is_scalar) 
   column.fractions +=
       is_figure && (has(".") || has(",")) && !WeightColumn().Parse(cell).ok() ? 1 : 0;
   column.part_codes += IsPartCode(cell) ? 1 : 0;
-  column.lettered_codes += IsLetteredCode(cell) ? 1 : 0;
   // Lists also number their rows "1.", "2." and so on.
   if (const auto number =
           ParseDecimal<uint64_t>(cell.substr(0, cell.size() - (cell.ends_with('.') ? 1 : 0)))) {

@@ -25,14 +25,14 @@ struct SampledColumn {
   // Of the first filled cells. Lists, objects and booleans are neither texts nor figures.
   size_t judged = 0, texts = 0, figures = 0, bytes = 0;
   size_t fractions = 0, codes = 0, links = 0, emails = 0;
-  size_t part_codes = 0, lettered_codes = 0;  // see cell_kinds.h
-  size_t bytes_min = SIZE_MAX, padded = 0;    // `padded` are numbers with a leading zero
-  size_t successors = 0;                      // of the number above, in a run from 0 or 1
-  uint64_t last_number = 0, number_max = 0;   // the latter of all cells; any other text is greatest
-  size_t lists = 0, objects = 0;              // JSON arrays of strings; cells that hold objects
-  std::vector<std::string> examples{};        // the beginnings of a few different cells
-  size_t strings = 0, array_literals = 0;     // of all JSON strings; see TextsOfArrayCell
-  bool has_counts = false;                    // see ColumnSample; only in tables
+  size_t part_codes = 0;                     // see cell_kinds.h
+  size_t bytes_min = SIZE_MAX, padded = 0;   // `padded` are numbers with a leading zero
+  size_t successors = 0;                     // of the number above, in a run from 0 or 1
+  uint64_t last_number = 0, number_max = 0;  // the latter of all cells; any other text is greatest
+  size_t lists = 0, objects = 0;             // JSON arrays of strings; cells that hold objects
+  std::vector<std::string> examples{};       // the beginnings of a few different cells
+  size_t strings = 0, array_literals = 0;    // of all JSON strings; see TextsOfArrayCell
+  bool has_counts = false;                   // see ColumnSample; only in tables
   bool has_locations = false;  // under a usual name for them, some cell has both coordinates
   bool has_header = true;
   bool is_concealed = false;       // see RecordSample::Conceal

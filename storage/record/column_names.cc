@@ -67,6 +67,10 @@ NameMatch MatchIdName(std::string_view name) {
   if (std::ranges::any_of(kIdNames, [name](auto usual) { return IsSameName(usual, name); }))
     return NameMatch::kWhole;
   const std::string words = WordsOfName(name), last = words.substr(words.rfind(' ') + 1);
+  constexpr std::string_view kSecrets[] = {"license", "licence", "api",       "access",
+                                           "secret",  "private", "activation"};
+  if (last == "key" && MatchName(OwnerInName(name), kSecrets) != NameMatch::kNone)
+    return NameMatch::kNone;
   const bool is_compound = last.size() > std::string_view("valid").size() && last.ends_with("id") &&
                            !last.ends_with("paid");
   const bool is_key =

@@ -389,6 +389,14 @@ TEST_CASE("repeated texts get a listed id from public columns, which later loads
   CHECK(loader.Again("", "title,cost\nDune,3\n", {}).status == 2);
 }
 
+TEST_CASE("a repeated name publishes no code that follows it under another header") {
+  CatalogLoader loader;
+  for (const char* header : {"passport", "door code", "coupon", "license key"}) {
+    CHECK(loader.Items(StrCat("name,", header, "\nAnn Lee,X4410021\nAnn Lee,X9983310\n")).dump ==
+          DumpedItem("Ann Lee", "Ann Lee") + DumpedItem("Ann Lee|2", "Ann Lee"));
+  }
+}
+
 TEST_CASE("namesakes are told apart by a record's number, but not by a private number") {
   CatalogLoader loader;
   const std::string rows = ";Vorname;Nachname\n7;Ada;King\n9;Ada;King\n";
