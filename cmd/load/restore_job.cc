@@ -153,11 +153,13 @@ class RestoreJob {
           merge_ && !log.empty() && net::kQueryLogSetting.In(shown->settings).empty() &&
           !out_.json()) {
         out_.Warn(
-            StrCat("--merge changes no setting; to log queries as in the backup, run 'trifecta "
+            StrCat("--merge leaves the setting query_log unchanged; to log queries as in the "
+                   "backup, run 'trifecta "
                    "collection set ",
                    name, " query_log ", log, "'"));
       }
-      if (!CheckPolicy(collection, shown->fields())) return false;
+      if (!(merge_ ? CheckMerge(collection, *shown) : CheckPolicy(collection, shown->fields())))
+        return false;
       words = shown->count;
     } else if (name.empty() && !merge_) {
       client_.Use({});
@@ -181,7 +183,7 @@ class RestoreJob {
   // Tells what becomes of the paths that only the `present` fields hide, discard or take exactly.
   bool CheckPolicy(const BackupCollection& collection, std::string_view present) {
     const std::string_view own = net::kFieldsSetting.In(collection.settings);
-    if (merge_ || (own.empty() && !replace_)) return true;
+    if (own.empty() && !replace_) return true;
     const Result<std::string> both = net::WithLastingListsOf(own, present);
     if (both.ok() && *both == own) return true;
     const std::string subject = StrCat("the backup of '", collection.name, "' ");
@@ -199,9 +201,38 @@ class RestoreJob {
                     : StrCat("the collection keeps ", paths, ", which ", subject,
                              "does not have; to remove them, use --replace --replace-policy"));
     if (mode_ != RestoreMode::kReplacePolicy) note += Escaped(UsesOfHiddenPaths(own, *both));
-    if (!out_.json()) out_.Warn(note);
-    totals_.notes.push_back(note);
+    Warn(std::move(note));
     return true;
+  }
+
+  // Tells what a merge does with the backup's settings.
+  bool CheckMerge(const BackupCollection& collection, const net::CollectionInfo& present) {
+    const std::string_view own = net::kFieldsSetting.In(collection.settings);
+    const std::string subject = StrCat("the backup of '", collection.name, '\'');
+    const Result<std::string> both = MergedFields(own, present.fields());
+    if (!both.ok()) {
+      refusal_ = {kExitRefused, "conflict",
+                  Escaped(StrCat("the items of ", subject,
+                                 " need its hidden, discard and exact: ", both.status().message())),
+                  "Change the collection's fields first, or use --replace."};
+      return false;
+    }
+    if (*both != present.fields()) {
+      Warn(Escaped(
+          StrCat("with the items of ", subject, ", the collection gets ",
+                 StrJoin(LastingPathsBeyond(own, present.fields()), ", "),
+                 UsesOfHiddenPaths(present.fields().empty() ? own : present.fields(), *both))));
+    }
+    if (const auto names = SettingsNotMerged(collection, present); !names.empty()) {
+      Warn(StrCat("--merge keeps the present ", StrJoin(names, ", "), ", unlike in ", subject,
+                  "; --replace restores all settings"));
+    }
+    return true;
+  }
+
+  void Warn(std::string note) {
+    if (!out_.json()) out_.Warn(note);
+    totals_.notes.push_back(std::move(note));
   }
 
   int FailEarly() {

@@ -4,7 +4,9 @@
 #include <string>
 #include <utility>
 
+#include "net/api/lasting_lists.h"
 #include "storage/base/text.h"
+#include "storage/json/json_source.h"
 #include "storage/record/field_path.h"
 #include "storage/record/fields_setting.h"
 
@@ -14,6 +16,10 @@ namespace {
 // Whether a node may have given it another text than its default, unasked.
 bool IsImplied(const net::Setting& setting) {
   return !setting.for_new.empty() || &setting == &net::kTagStringsSetting;
+}
+
+bool HasPrivateDetails(const net::SettingValues& settings) {
+  return net::kPrivateDetailsSetting.In(settings) == "true";
 }
 
 net::SettingValues DifferencesOf(const net::SettingValues& wanted,
@@ -47,10 +53,52 @@ net::SettingValues WantedSettings(const BackupCollection& collection,
   const std::string_view max_loss = net::kMaxLossSetting.In(present.settings);
   if (mode != RestoreMode::kReplacePolicy && !max_loss.empty())
     wanted[std::string(net::kMaxLossSetting.name)] = max_loss;
+  if (mode != RestoreMode::kReplacePolicy && HasPrivateDetails(present.settings))
+    wanted[std::string(net::kPrivateDetailsSetting.name)] = "true";
   return wanted;
 }
 
+// A conflict leaves the backup's lists in the fields, so that the node refuses them and says why.
+net::SettingValues PolicyToMerge(const BackupCollection& collection,
+                                 const net::CollectionInfo& present) {
+  net::SettingValues changes;
+  const std::string_view own = net::kFieldsSetting.In(collection.settings);
+  const Result<std::string> both = MergedFields(own, present.fields());
+  std::string fields = both.ok() ? *both : std::string(present.fields());
+  for (const std::string_view list : kLastingLists) {
+    if (!both.ok() && !JsonMember(own, list).empty())
+      fields = WithMember(fields, list, JsonMember(own, list));
+  }
+  if (fields != present.fields()) changes.emplace(net::kFieldsSetting.name, fields);
+  if (HasPrivateDetails(collection.settings) && !HasPrivateDetails(present.settings))
+    changes.emplace(net::kPrivateDetailsSetting.name, "true");
+  return changes;
+}
+
 }  // namespace
+
+Result<std::string> MergedFields(std::string_view of_backup, std::string_view present) {
+  if (!HasLastingLists(of_backup)) return std::string(present);
+  // The lists need roles beside them.
+  if (present.empty()) return WithMember(of_backup, "rederive", "");
+  Result<std::string> both = net::WithLastingListsOf(present, of_backup);
+  // A merge leaves the present items as they are, so their records keep what is discarded now.
+  if (!both.ok() || JsonMember(*both, "discard") == JsonMember(present, "discard")) return both;
+  return WithMember(*both, "rederive", "");
+}
+
+std::vector<std::string_view> SettingsNotMerged(const BackupCollection& collection,
+                                                const net::CollectionInfo& present) {
+  net::SettingValues after = PolicyToMerge(collection, present);
+  after.insert(present.settings.begin(), present.settings.end());
+  std::vector<std::string_view> names;
+  for (const net::Setting& setting : net::kSettings) {
+    if (collection.settings.contains(setting.name) && &setting != &net::kWithheldSetting &&
+        &setting != &net::kQueryLogSetting && setting.In(collection.settings) != setting.In(after))
+      names.push_back(setting.name);
+  }
+  return names;
+}
 
 net::CollectionInfo SettingsToCreate(const BackupCollection& collection) {
   net::CollectionInfo info = collection.info();
@@ -62,9 +110,10 @@ net::CollectionInfo SettingsToCreate(const BackupCollection& collection) {
 SettingsFor SettingsToRestore(BackupCollection collection, RestoreMode mode, bool items_follow) {
   if (items_follow) collection.settings = SettingsToCreate(collection).settings;
   return [collection = std::move(collection), mode](const net::CollectionInfo& present) {
-    net::SettingValues changes;
-    if (mode != RestoreMode::kMerge)
-      changes = DifferencesOf(WantedSettings(collection, present, mode), present, mode);
+    net::SettingValues changes =
+        mode == RestoreMode::kMerge
+            ? PolicyToMerge(collection, present)
+            : DifferencesOf(WantedSettings(collection, present, mode), present, mode);
     // The backup's items may be as old as the present ones.
     const std::string withheld = UnitedWithheld(net::kWithheldSetting.In(collection.settings),
                                                 net::kWithheldSetting.In(present.settings));

@@ -9,9 +9,9 @@ namespace trifecta::cmd {
 
 enum class RestoreMode {
   kIntoEmpty,
-  kMerge,          // an existing collection keeps its entries and settings
-  kReplace,        // what the backup lacks returns to its default, but for `hidden`, `discard`,
-                   // `exact` and `max_loss`
+  kMerge,  // an existing collection keeps its entries and settings, but gains the backup's policy:
+           // `hidden`, `discard`, `exact` and `private_details`
+  kReplace,  // what the backup lacks returns to its default, but for that policy and `max_loss`
   kReplacePolicy,  // those too are the backup's alone
 };
 constexpr bool Replaces(RestoreMode mode) { return mode >= RestoreMode::kReplace; }
@@ -21,8 +21,14 @@ net::CollectionInfo SettingsToCreate(const BackupCollection& collection);
 
 // The changes that give an existing collection the backup's settings. They leave the query log to
 // the caller, unless the mode removes it. While `items_follow`, they derive no items. For a merge,
-// they only tell what the backup's items may hold.
+// they only add the backup's policy, and tell what its items may hold.
 SettingsFor SettingsToRestore(BackupCollection collection, RestoreMode mode, bool items_follow);
+
+// The setting `fields` after a merge. Fails if a present role conflicts with a list of the backup.
+Result<std::string> MergedFields(std::string_view of_backup, std::string_view present);
+// The names of the backup's settings that the collection still lacks after a merge.
+std::vector<std::string_view> SettingsNotMerged(const BackupCollection& collection,
+                                                const net::CollectionInfo& present);
 
 // The end of a warning about the roles of the fields `own` through which searches depend on a path
 // that only the fields `both` hide. Empty if there is none.
