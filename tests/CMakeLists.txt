@@ -149,6 +149,8 @@ if(TRIFECTA_TESTS AND NOT TRIFECTA_SANITIZE)
   trifecta_add_model_test("a collection keeps what is acknowledged and hides what is hidden")
   trifecta_add_model_test("counts and sorts are exact during loads, checkpoints and kills"
                           --busy --seeds=2)
+  trifecta_add_model_test("a key cannot tell apart collections that differ only in private data"
+                          --twins --seeds=12)
   trifecta_add_script_test("the demo, with and without a terminal" demo_test.sh)
   trifecta_add_script_test("real word lists and a million URLs survive the loss of a node"
                            demo_checks.sh ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})

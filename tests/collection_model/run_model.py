@@ -19,6 +19,7 @@ from concurrent.futures import ThreadPoolExecutor, as_completed
 from pathlib import Path
 
 import busy_catalog
+import independence
 import invariants
 import replacements  # noqa: F401 (it registers its operations)
 from deployment import Deployment, Failure
@@ -56,6 +57,8 @@ def parse_arguments() -> argparse.Namespace:
                         help="use only requests that release 0.5.0 accepts")
     parser.add_argument("--busy", action="store_true",
                         help="instead, count and sort a large catalog while it is reloaded")
+    parser.add_argument("--twins", action="store_true",
+                        help="instead, compare two collections that differ only in private data")
     parser.add_argument("--verbose", action="store_true", help="also print the steps that pass")
     arguments = parser.parse_args()
     if "TRIFECTA_BIN" not in os.environ:
@@ -148,6 +151,25 @@ def run_busy_seeds(arguments: argparse.Namespace, directory: Path) -> bool:
     return True
 
 
+def run_twin_seeds(arguments: argparse.Namespace, directory: Path) -> bool:
+    """Seeds share their nodes, and run at once."""
+    size, failures = arguments.nodes or 1, 0
+    with (contextlib.closing(Deployment(Path(os.environ["TRIFECTA_BIN"]).resolve(),
+                                        directory / "twins", size)) as deployment,
+          ThreadPoolExecutor(THREADS[size]) as pool):
+        deployment.start()
+        all_twins = [independence.Twins(seed, deployment)
+                     for seed in range(arguments.first, arguments.first + arguments.seeds)]
+        for twins, run in [(one, pool.submit(one.run)) for one in all_twins]:
+            if error := run.exception():
+                failures += 1
+                print(f"seed {twins.seed}:", *twins.log, f"FAILED {describe(error)}",
+                      f"Repeat: --twins --first={twins.seed} --seeds=1 --nodes={size}", sep="\n  ")
+    print(f"{arguments.seeds - failures} of {arguments.seeds} seeds passed, with "
+          f"{sum(one.comparisons for one in all_twins)} comparisons")
+    return failures == 0
+
+
 def main() -> None:
     arguments = parse_arguments()
     invariants.skipped_checks.update(arguments.skip)
@@ -157,7 +179,8 @@ def main() -> None:
         signal.signal(number, lambda number, _: sys.exit(128 + number))
     directory = Path(tempfile.mkdtemp(prefix="trifecta-model-"))
     try:
-        if not (run_busy_seeds if arguments.busy else run_seeds)(arguments, directory):
+        run = run_busy_seeds if arguments.busy else run_twin_seeds if arguments.twins else run_seeds
+        if not run(arguments, directory):
             raise Failure("some seeds have failed")
     except Failure as failure:
         sys.exit(f"FAILED: {failure}; the data directories and logs are in {directory}")
