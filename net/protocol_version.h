@@ -55,7 +55,8 @@ inline constexpr ProtocolVersion kPolicyProtocol = 6;
 inline constexpr ProtocolVersion kDetailsProtocol = 6;
 // The first version with the numbers of items, ranges, sorting, statistics and totals of any size.
 inline constexpr ProtocolVersion kNumbersProtocol = 6;
-// The first version with the setting `max_loss`, and whose nodes report that they are catching up.
+// The first version with the setting `max_loss` and with masks, and whose nodes report that they
+// are catching up.
 inline constexpr ProtocolVersion kReloadProtocol = 7;
 
 // Whether a node whose version is `node` can read a ring of version `ring` and serve under it.

@@ -89,6 +89,7 @@ std::optional<Error> Inputs::Look(Which which) {
 // Later inputs with the same columns must give the ids that the first one does.
 void Inputs::Remember(const ListKind& kind) {
   LoadHistory& history = options_.target.history;
+  if (!kind.chosen.empty()) all_chosen_.insert(kind.chosen);
   if (!setting_.empty() || kind.setting.empty()) return;
   setting_ = kind.setting;
   unsearched_ = kind.unsearched;

@@ -7,6 +7,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -45,6 +46,8 @@ class Inputs {
 
   // The fields that Check chose first, as a setting; empty if it chose none.
   const std::string& setting() const { return setting_; }
+  // Those of each input, also where they follow the collection's.
+  const std::set<std::string>& all_chosen() const { return all_chosen_; }
   // See UnsearchedColumn; of the same input.
   const std::string& unsearched() const { return unsearched_; }
   // What Check said about tables, and its notes.
@@ -74,6 +77,7 @@ class Inputs {
   uint64_t size_ = 0;
   bool pipes_ = false;
   std::string with_items_, setting_, unsearched_;
+  std::set<std::string> all_chosen_;
   std::string told_;       // what the last input was said to be
   size_t told_count_ = 0;  // of how many something was said
   std::vector<std::string> told_lines_, notes_;

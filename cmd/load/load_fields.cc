@@ -8,6 +8,7 @@
 #include "storage/base/origin.h"
 #include "storage/base/text.h"
 #include "storage/json/json_source.h"
+#include "storage/record/fields_history.h"
 #include "storage/record/fields_setting.h"
 #include "storage/record/veil.h"
 
@@ -52,6 +53,7 @@ std::string LoadFields::SettingOver(std::string_view stored) const {
 std::optional<Error> LoadFields::Choose(const Inputs& inputs) {
   const bool has_policy = options_.fields.has_policy();
   unsearched_ = inputs.unsearched();
+  read_ = inputs.all_chosen();
   if (options_.target.history.is_first || (has_policy && stored_.empty()))
     roles_ = inputs.setting();
   if (roles_.empty() && !has_policy) return std::nullopt;
@@ -80,8 +82,13 @@ std::optional<RecordRules> LoadFields::InForce() const {
   const std::string& setting = chosen_.empty() ? stored_ : chosen_;
   if (setting.empty()) return std::nullopt;
   const LoadTarget& target = options_.target;
-  return *Mapping{setting, target.splits_tags,   false,
-                  0,       target.names_details, target.search_gives_aliases}
+  return *Mapping{setting,
+                  target.splits_tags,
+                  false,
+                  0,
+                  target.names_details,
+                  target.search_gives_aliases,
+                  target.gives_leaves}
               .Parse();
 }
 
@@ -130,10 +137,29 @@ SettingsFor LoadFields::ChangesWithReads() const {
   };
 }
 
+bool LoadFields::NoteEdits() {
+  const std::optional<net::CollectionInfo>& collection = options_.target.collection;
+  if (!collection || !options_.target.notes_edits || options_.dry_run) return true;
+  FieldsHistory history("");
+  for (const std::string& fields : read_)
+    history.NoteChange(fields, 1, chosen_.empty() ? stored_ : chosen_, 2);
+  std::string reads = history.AllReads();
+  // An update only looks its ids up.
+  if (options_.fields.patches && !reads.empty()) reads = WithMember(reads, "id", "");
+  if (MembersOf(reads).empty()) return true;
+  net::Client& client = context_.client();
+  // It needs every partition, and only saves a change that would wait for the leases.
+  const Result<std::string> known = client.FormerReads(collection->name);
+  if (known.ok() && UnitedWithheld(*known, reads) == *known) return true;
+  return client
+      .ChangeCollection(collection->name, {{"withheld", WithMember(reads, kEditsName, "true")}})
+      .ok();
+}
+
 bool LoadFields::Store() {
-  if (!Changes()) return true;
+  if (!Changes()) return NoteEdits();
   const std::string& name = context_.settings().collection;
-  if (!ChangeSettings(&context_.client(), name, ChangesWithReads())) return false;
+  if (!ChangeSettings(&context_.client(), name, ChangesWithReads()) || !NoteEdits()) return false;
   if (const auto changed = context_.client().FindCollection(name); changed.ok() && *changed) {
     if (std::string note = WithheldNote(**changed); !note.empty()) note_(std::move(note));
   }

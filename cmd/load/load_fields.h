@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -45,6 +46,9 @@ class LoadFields {
   std::string SettingOver(std::string_view stored) const;
   // Null if nothing changes.
   SettingsFor Changes() const;
+  // Tells the collection which columns the load reads beyond its fields, so that `hidden` finds the
+  // parts that they give.
+  bool NoteEdits();
   void DescribeVisible(const ItemObject& first) const;
   bool StopsDeriving(std::string_view stored) const;
 
@@ -52,8 +56,9 @@ class LoadFields {
   const LoadOptions& options_;
   const Note note_;
   const std::string stored_;
-  std::string roles_;   // of the inputs; empty if the collection keeps its own
-  std::string chosen_;  // empty if the load changes none
+  std::set<std::string> read_;  // the fields by which the inputs are read
+  std::string roles_;           // of the inputs; empty if the collection keeps its own
+  std::string chosen_;          // empty if the load changes none
   std::string unsearched_;
 };
 

@@ -34,7 +34,10 @@ uint64_t ProtocolOfCluster(net::Client& client, const std::string& name) {
     const Result<JsonValue> json = ParseJson(*cluster);
     return json.ok() ? (*json)["protocol_version"].number() : 0;
   }
-  // A scoped token cannot read that. A patch of an absent item tells as much, and changes nothing.
+  // A scoped token cannot read that.
+  if (const Result<uint64_t> stated = client.Protocol(); stated.ok() && *stated != 0)
+    return *stated;
+  // An older node does not state it. A patch of an absent item tells as much, and changes nothing.
   const auto is_too_new = [](const net::Problem& problem) {
     return problem.http_status == 400 || problem.NeedsUpgrade();
   };
@@ -95,6 +98,10 @@ LoadTarget FindLoadTarget(net::Client& client, const std::string& name,
   target.names_details = spoken >= net::kDetailsProtocol;
   target.search_gives_aliases = spoken >= net::kReloadProtocol && target.collection &&
                                 !target.collection->settings.contains("ranking");
+  target.notes_edits = spoken >= net::kReloadProtocol && (adds || flags.patches);
+  target.gives_leaves =
+      spoken < net::kReloadProtocol ||
+      (target.collection && target.collection->settings.contains(net::kIndexSetting.name));
   const uint64_t protocol = adds && (!has_tags || !flags.exact.empty() || flags.has_policy())
                                 ? spoken
                                 : net::kMappingProtocol;

@@ -145,8 +145,10 @@ Status CheckSpellingIn(const Scope& scope, std::string_view index) {
 
 void RequireDerivedItems(const Schema& schema, std::vector<storage::Clause>* clauses) {
   if (schema.mapping.revision == 0) return;
-  clauses->push_back(storage::Clause::HasMark(RevisionMark(schema.mapping.revision)));
-  clauses->push_back(storage::Clause::LacksMark(kFailedMark));
+  storage::Clause derived{storage::Clause::kAnyMark};
+  std::ranges::transform(schema.revisions_of_tags, std::back_inserter(derived.strings),
+                         RevisionMark);
+  clauses->insert(clauses->end(), {derived, storage::Clause::LacksMark(kFailedMark)});
 }
 
 Result<storage::SearchPlan> CompileQuery(Query* query, const Scope& scope) {

@@ -16,8 +16,8 @@ Status CheckIsSorted(const SearchResult& result);
 // net::CheckIndexSpelling for this collection.
 Status CheckSpellingIn(const Scope& scope, std::string_view index);
 
-// Leaves out the items that are stale or have failed. They may lack a tag that their record has,
-// and would pass its negation.
+// Leaves out the items that have failed, or whose tags are stale. They may lack a tag that their
+// record has, and would pass its negation.
 void RequireDerivedItems(const Schema& schema, std::vector<storage::Clause>* clauses);
 
 }  // namespace trifecta::daemon::algolia

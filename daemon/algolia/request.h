@@ -61,7 +61,7 @@ struct Query {
   replication::SchemaPtr replica_schema;
 
   // CompileQuery sets these.
-  replication::SchemaPtr schema;
+  replication::SchemaPtr schema = replication::Schema::None();
   std::vector<std::string> sort;           // see net::IndexSetting::Sort
   size_t reach = 0;                        // the number of hits that its pages cover
   std::span<const std::string> uncounted;  // facets that it must not show

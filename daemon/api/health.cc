@@ -136,6 +136,10 @@ void MetricsText(const ApiContext& context, const Request& request, Response& re
 void Version(const ApiContext& context, const Request&, Response& response) {
   response.body =
       JsonWriter().BeginObject().Key("version").String(context.version).EndObject().Take();
+  if (context.readiness->serves()) {
+    response.headers.emplace_back("Trifecta-Protocol",
+                                  std::to_string(context.coordinator->collections().protocol()));
+  }
 }
 
 }  // namespace

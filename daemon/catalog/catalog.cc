@@ -14,6 +14,7 @@
 #include "storage/base/crc32c.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
+#include "storage/json/json_source.h"
 
 namespace trifecta::replication {
 namespace {
@@ -166,9 +167,11 @@ std::string_view CatalogRecord::Get(const net::Setting& setting) const {
 }
 
 Mapping CatalogRecord::mapping(net::ProtocolVersion protocol) const {
-  Mapping mapping{.fields = Get(net::kFieldsSetting),
-                  .splits_tags = Get(net::kTagStringsSetting) == "split",
-                  .names_details = protocol >= net::kDetailsProtocol};
+  Mapping mapping{
+      .fields = Get(net::kFieldsSetting),
+      .splits_tags = Get(net::kTagStringsSetting) == "split",
+      .names_details = protocol >= net::kDetailsProtocol,
+      .gives_leaves = protocol < net::kReloadProtocol || !Get(net::kIndexSetting).empty()};
   if (mapping.fields.empty()) return mapping;
   mapping.search_gives_aliases =
       protocol >= net::kReloadProtocol && Get(kRankingSetting) == "weight";
@@ -215,6 +218,15 @@ void CatalogRecord::Change(net::SettingValues values, Generation revision,
                            std::optional<std::string_view> fields_of_items) {
   const Generation former = mapping_revision();
   assert(revision > former);
+  // Such items say that they are edited, so the others need not become stale.
+  if (const std::string reads(net::kWithheldSetting.In(values));
+      !JsonMember(reads, kEditsName).empty()) {
+    values.erase(std::string(net::kWithheldSetting.name));
+    Change(std::move(values), revision, protocol, fields_of_items);
+    FieldsHistory history(provenance().history);
+    history.Add(reads, mapping_revision());
+    return SetHistory(history, revision);
+  }
   if (protocol >= net::kReloadProtocol) KeepLowerCaseName(*this, &values);
   const auto text_of = [&](const net::Setting& setting) {
     return values.contains(setting.name) ? setting.In(values) : Get(setting);
@@ -229,6 +241,8 @@ void CatalogRecord::Change(net::SettingValues values, Generation revision,
   const bool sets_fields =
       protocol >= net::kDetailsProtocol && values.contains(net::kFieldsSetting.name);
   const bool awaited_names = sets_fields && AwaitsDetailNames();
+  const bool changes_only_fields = !fields_of_items && !awaited_names && !names_withheld &&
+                                   text_of(net::kTagStringsSetting) == Get(net::kTagStringsSetting);
   if (sets_fields) ShowDetails(revision);
   FieldsHistory history(provenance().history);
   if (names_withheld) history.Release(Get(net::kFieldsSetting));
@@ -249,6 +263,8 @@ void CatalogRecord::Change(net::SettingValues values, Generation revision,
   if (protocol < net::kPolicyProtocol || (mapping_revision() == former && !names_withheld)) return;
   history.NoteChange(before, fields_of_items ? mapping_revision() : former,
                      Get(net::kFieldsSetting), mapping_revision());
+  if (protocol >= net::kReloadProtocol && changes_only_fields)
+    history.NoteIfSameTags(before, Get(net::kFieldsSetting), mapping_revision());
   if (names_withheld) history.Add(withheld, mapping_revision());
   SetHistory(history, revision);
 }

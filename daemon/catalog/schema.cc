@@ -3,6 +3,7 @@
 #include <cassert>
 #include <utility>
 
+#include "daemon/replication/veil_mask.h"
 #include "storage/base/text.h"
 #include "storage/json/json_source.h"
 
@@ -15,6 +16,10 @@ Schema::Schema(CatalogRecord record, net::ProtocolVersion protocol)
       rules(mapping.Parse()),
       veil_of_tokens(rules, mapping.fields, record_.provenance()),
       veil_of_keys(veil_of_tokens.ForKeys()),
+      mask(MakeMask(false)),
+      rejecting_mask(MakeMask(true)),
+      revisions_of_tags(
+          FieldsHistory(record_.provenance().history).RevisionsWithTagsOf(mapping.revision)),
       index(net::IndexSetting::Of(record_.Get(net::kIndexSetting))),
       index_sort(index.Sort()),
       filter_only(index.FilterOnly()),
@@ -27,6 +32,16 @@ Schema::Schema(CatalogRecord record, net::ProtocolVersion protocol)
   assert(protocol >= 1 && protocol <= net::kProtocolVersion);
   assert(has_fields() || !veil_of_keys.hides_any());
   assert(veil_of_keys.hides_any() == !rules->hidden.empty());
+}
+
+std::shared_ptr<const storage::ItemMask> Schema::MakeMask(bool rejects) const {
+  const Provenance provenance = record_.provenance();
+  if (protocol_ < net::kReloadProtocol || !provenance.withholds) return nullptr;
+  return std::make_shared<const VeilMask>(mapping, provenance.history, rejects);
+}
+
+std::vector<storage::Clause> Schema::ClausesOfCleanItems() const {
+  return replication::ClausesOfCleanItems(veil_of_keys);
 }
 
 SchemaPtr Schema::None() {
@@ -45,7 +60,9 @@ size_t Schema::bytes() const {
   constexpr size_t kBytesPerTextByte = 32, kOverheadBytes = 512;
   size_t text = 0;
   for (const OptionState& option : record_.options) text += option.text.size();
-  return sizeof(Schema) + sizeof(RecordRules) + kOverheadBytes + kBytesPerTextByte * text;
+  const size_t copies = mask == nullptr ? 1 : 3;
+  return sizeof(Schema) +
+         copies * (sizeof(RecordRules) + kOverheadBytes + kBytesPerTextByte * text);
 }
 
 SchemaPtr SchemaCache::Get(const std::string& name, const CatalogRecord& record,

@@ -13,6 +13,8 @@
 #include "daemon/catalog/catalog.h"
 #include "net/api/algolia_setting.h"
 #include "storage/base/mutex.h"
+#include "storage/query/clause.h"
+#include "storage/query/item_mask.h"
 #include "storage/query/ranking.h"
 #include "storage/record/record_rules.h"
 #include "storage/record/veil.h"
@@ -38,6 +40,9 @@ class Schema {
   // An estimate of its memory, which errs on the high side.
   size_t bytes() const;
 
+  // Only while `veil_of_keys` has former reads: see replication::ClausesOfCleanItems.
+  std::vector<storage::Clause> ClausesOfCleanItems() const;
+
   bool has_fields() const { return !mapping.fields.empty(); }
   // Whether it has the setting `algolia`.
   bool is_index() const { return !record_.Get(net::kIndexSetting).empty(); }
@@ -48,6 +53,11 @@ class Schema {
   const Mapping mapping;
   const std::shared_ptr<const RecordRules> rules;  // never null
   const Veil veil_of_tokens, veil_of_keys;
+  // See VeilMask, without and with rejections. Null unless items may hold a hidden path, and the
+  // cluster has kReloadProtocol.
+  const std::shared_ptr<const storage::ItemMask> mask, rejecting_mask;
+  // Their items have the tags that the fields give now. There is at least one.
+  const std::vector<uint64_t> revisions_of_tags;
   const net::IndexSetting index;
   const std::vector<std::string> index_sort, filter_only;  // of `index`
   const storage::Ranking ranking;
@@ -56,6 +66,8 @@ class Schema {
   const std::optional<size_t> key_reach;  // if it is set
 
  private:
+  std::shared_ptr<const storage::ItemMask> MakeMask(bool rejects) const;
+
   const bool names_no_text_;
 };
 

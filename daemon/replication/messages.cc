@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "daemon/replication/message_fields.h"
+#include "daemon/replication/veil_mask.h"
 #include "storage/base/key.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
@@ -85,12 +86,18 @@ std::vector<storage::Clause> ReadClauses(FieldReader* from, bool with_kinds) {
   for (Clause& clause : clauses) {
     if (with_kinds)
       clause.kind =
-          static_cast<Clause::Kind>(from->Number(Clause::kAnyRange, "unknown kind of clause"));
+          static_cast<Clause::Kind>(from->Number(Clause::kMask, "unknown kind of clause"));
     clause.strings.resize(from->Count(strings_left, 1, "too many tags"));
     strings_left -= clause.strings.size();
     for (std::string& string : clause.strings)
       string = clause.kind == Clause::kNoId ? from->Text(kWordBytesMax)
                                             : from->Bytes(kTagBytesMax, "a tag is too long");
+    if (clause.kind == Clause::kMask) {
+      // Each would be parsed before the query refuses a second one.
+      if (std::ranges::count(clauses, Clause::kMask, &Clause::kind) > 1)
+        from->Fail("several masks");
+      clause.mask = VeilMask::Decode(from->Bytes(VeilMask::kBytesMax, "the mask is too long"));
+    }
     if (clause.kind == Clause::kBoost) clause.factor = storage::NumberOfLog(from->Varint());
     if (clause.kind == Clause::kAnyRange)
       clause.ranges.resize(from->Count(ranges_left, 1, "too many ranges"));

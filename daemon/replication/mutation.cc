@@ -12,7 +12,7 @@ namespace {
 
 // These may precede the fields of MergeSettings, in this order, from kMappingProtocol on.
 constexpr char kWholeTagsMark = 'w', kKeptRecordsMark = 'k', kRowMark = 'c', kRevisionMark = 'r';
-constexpr char kNamedDetailsMark = 'n', kSearchedAliasesMark = 'a';
+constexpr char kNamedDetailsMark = 'n', kSearchedAliasesMark = 'a', kNoLeavesMark = 'l';
 
 }  // namespace
 
@@ -31,6 +31,7 @@ Value MergeSettings::Encode() const {
   if (is_row) bytes.push_back(kRowMark);
   if (mapping.names_details) bytes.push_back(kNamedDetailsMark);
   if (mapping.search_gives_aliases) bytes.push_back(kSearchedAliasesMark);
+  if (!mapping.gives_leaves) bytes.push_back(kNoLeavesMark);
   if (mapping.revision != 0) PutVarint(&bytes.append(1, kRevisionMark), mapping.revision);
   return Value(bytes.append(mapping.fields));
 }
@@ -46,6 +47,7 @@ MergeSettings MergeSettings::Decode(const Value& value) {
   settings.is_row = takes(kRowMark);
   settings.mapping.names_details = takes(kNamedDetailsMark);
   settings.mapping.search_gives_aliases = takes(kSearchedAliasesMark);
+  settings.mapping.gives_leaves = !takes(kNoLeavesMark);
   if (takes(kRevisionMark)) settings.mapping.revision = from.Varint();
   settings.mapping.fields = from.rest();
   return settings;

@@ -10,6 +10,7 @@
 #include "storage/base/text.h"
 #include "storage/base/word.h"
 #include "storage/json/json_source.h"
+#include "storage/record/fields_history.h"
 
 namespace trifecta::net {
 namespace {
@@ -143,6 +144,7 @@ std::string_view Setting::In(const SettingValues& values) const {
 
 ProtocolVersion Setting::ProtocolOf(std::string_view text) const {
   if (this == &kIndexSetting && IndexSetting::Of(text).takes_lower_case) return kReloadProtocol;
+  if (this == &kWithheldSetting && !JsonMember(text, kEditsName).empty()) return kReloadProtocol;
   if (this == &kIndexSetting && !JsonMember(text, "own").empty()) return kPolicyProtocol;
   if (this == &kIndexSetting
           ? IndexSetting::Of(text).HasSorts()

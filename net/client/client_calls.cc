@@ -504,6 +504,12 @@ Result<std::string> Client::Ring() { return Document("/api/v1/ring"); }
 Result<std::string> Client::LastRepair() { return Document("/api/v1/cluster/repair"); }
 Result<std::string> Client::Version() { return Document("/version"); }
 
+Result<uint64_t> Client::Protocol() {
+  const auto reply = Call(MakeCall("GET", "/version", {}), {});
+  if (!reply.ok()) return reply.status();
+  return ParseDecimal<uint64_t>(reply->Header("trifecta-protocol")).value_or(0);
+}
+
 Result<std::string> Client::Ready(bool* ready) {
   auto reply = Call(MakeCall("GET", "/ready", {}), {.any_status = true});
   if (!reply.ok()) return reply.status();

@@ -158,7 +158,8 @@ Status ItemCount::ScanAll() {
     Rows all = arena.AndNot(clauses.required(), clauses.excluded());
     if (only != nullptr) all = arena.And(all, rows.OfLists(only->lists()));
     for (uint32_t blocks = kFirstBlocks; !all.empty() && GoesOn(0); blocks *= 4)
-      AddRows(source, Narrow(source, all.TakeFront(blocks), &clauses, &arena));
+      TRIFECTA_RETURN_IF_ERROR(
+          AddMatches(source, Narrow(source, all.TakeFront(blocks), &clauses, &arena), &arena));
     return Status::Ok();
   });
 }
@@ -182,7 +183,8 @@ Status ItemCount::ScanByWeight() {
           ++count;
         }
       }
-      AddRows(source, Narrow(source, Rows(found), nullptr, &arena));
+      TRIFECTA_RETURN_IF_ERROR(
+          AddMatches(source, Narrow(source, Rows(found), nullptr, &arena), &arena));
     }
     return Status::Ok();
   });
@@ -227,7 +229,8 @@ Status ItemCount::ScanWithRelevance(const QueryEdges& graph, const IndexSource& 
     const Rows window = rest.TakeFront(blocks);
     const Rows certain = arena.AndNot(find(window, PathSearch::Finds::kCertain),
                                       arena.Or(joined, part.clauses.excluded()));
-    AddRows(source, Narrow(source, certain, &part.clauses, &arena));
+    TRIFECTA_RETURN_IF_ERROR(
+        AddMatches(source, Narrow(source, certain, &part.clauses, &arena), &arena));
     if (!GoesOn(0)) break;
     Rows others = arena.Or(find(window, PathSearch::Finds::kPossible), arena.And(window, coded));
     others = arena.AndNot(arena.AndNot(others, certain), part.clauses.excluded());
@@ -295,6 +298,27 @@ void ItemCount::ExpectRows(const IndexSource& source, size_t rows) {
   Result<ExcludedRows> found = FindExcludedRows(layers_.view(), lead_, query_.parsed->clauses());
   if (found.ok()) excluded_ = std::move(*found);
   read_ids_ = 0;
+}
+
+Status ItemCount::AddMatches(const IndexSource& source, Rows rows, RowArena* arena) {
+  const ItemMask* const mask = query_.parsed->clauses().mask();
+  // A query without a text matches whatever is left of an item.
+  if (mask == nullptr || (query_.parsed->text().empty() && !mask->may_reject())) {
+    AddRows(source, rows);
+    return Status::Ok();
+  }
+  if (mask->whole_items() != nullptr) {
+    PartRows part(&source.part, false, cache_, arena);
+    const ClauseRows whole(mask->whole_items(), &part);
+    const Rows proven = arena->AndNot(arena->And(rows, whole.required()), whole.excluded());
+    AddRows(source, proven);
+    rows = arena->AndNot(rows, proven);
+  }
+  for (std::vector<uint32_t> ranks; !rows.empty() && GoesOn(0); ranks.clear()) {
+    rows.TakeFront(kBlocksAtOnce).Visit([&ranks](uint32_t rank) { ranks.push_back(rank); });
+    TRIFECTA_RETURN_IF_ERROR(MatchRows(source, ranks));
+  }
+  return Status::Ok();
 }
 
 void ItemCount::AddRows(const IndexSource& source, Rows rows) {

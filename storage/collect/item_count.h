@@ -59,7 +59,9 @@ class ItemCount {
   void ExpectRows(const IndexSource& source, size_t rows);
   // Returns the rows of `block` that are the current state of an item that may be counted.
   uint64_t CurrentBits(const IndexSource& source, RowBlock block);
-  // These rows match.
+  // These rows match, unless the query has a mask.
+  Status AddMatches(const IndexSource& source, Rows rows, RowArena* arena);
+  // These match.
   void AddRows(const IndexSource& source, Rows rows);
   // These may match.
   Status MatchRows(const IndexSource& source, std::span<const uint32_t> ranks);

@@ -37,8 +37,8 @@ class ItemResults {
 
   // Whether the row is not the current state of its item.
   bool IsSuperseded(const Candidate& row);
-  // Offers a row whose bound is its key.
-  void Offer(const Candidate& row);
+  // Offers a row whose bound is its key, unless the query has a mask.
+  Status Offer(const Candidate& row);
   // Reads and matches the items of rows that are not superseded. Lookups that run together wait for
   // memory together, so it is best called with about batch_size() of them.
   Status Verify(std::span<const Candidate> candidates);

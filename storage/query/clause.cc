@@ -82,6 +82,11 @@ Status Clauses::Add(const Clause& clause) {
     if (++ranges_ > kQueryRangesMax)
       return InvalidArgument(StrCat("the query has more than ", kQueryRangesMax, " ranges"));
   }
+  if (clause.kind == Clause::kMask) {
+    if (mask_ != nullptr || clause.mask == nullptr)
+      return InvalidArgument("a query takes one mask");
+    mask_ = clause.mask.get();
+  }
   if (!clause.has_center()) return Status::Ok();
   const Position center = Position::Of(clause.center);
   if (center_.is_set() && center_.axes != center.axes)
@@ -122,12 +127,6 @@ std::optional<Lift> Clauses::Judge(const ItemView& item) const {
   for (size_t i = 0; i < boosts_.size(); ++i)
     tagged |= std::ranges::count(item.tags(), boosts_[i].tag) > 0 ? 1U << i : 0;
   return Lift{BoostOf(tagged), *nearness};
-}
-
-Lift Clauses::GreatestLift() const {
-  uint32_t raising = 0;
-  for (size_t i = 0; i < boosts_.size() && boosts_[i].factor > 1; ++i) raising |= 1U << i;
-  return {BoostOf(raising), is_near_ ? NearnessOf(0) : 0};
 }
 
 std::optional<uint64_t> Clauses::MetersTo(const ItemView& item) const {

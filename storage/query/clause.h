@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <limits>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -14,6 +15,7 @@
 
 #include "storage/base/item.h"
 #include "storage/base/position.h"
+#include "storage/query/item_mask.h"
 #include "storage/relevance/lift.h"
 
 namespace trifecta::storage {
@@ -45,7 +47,8 @@ struct Clause {
     kAnyMark,
     kNoMark,
     kNoTagInAnyCase,
-    kAnyRange
+    kAnyRange,
+    kMask
   };
 
   static Clause AnyTag(std::vector<std::string> tags) { return {kAnyTag, std::move(tags)}; }
@@ -57,6 +60,9 @@ struct Clause {
   static Clause LacksMark(std::string_view mark) { return {kNoMark, {std::string(mark)}}; }
   static Clause AnyRange(std::vector<NumberRange> ranges) {
     return {.kind = kAnyRange, .ranges = std::move(ranges)};
+  }
+  static Clause Mask(std::shared_ptr<const ItemMask> mask) {
+    return {.kind = kMask, .mask = std::move(mask)};
   }
   static Clause Near(Location center) { return {.kind = kNear, .center = center}; }
   static Clause Within(Location center, uint32_t meters) {
@@ -78,6 +84,7 @@ struct Clause {
   Location center{};  // the same in all clauses of a query
   uint32_t meters = 0;
   std::vector<NumberRange> ranges{};
+  std::shared_ptr<const ItemMask> mask{};  // only ItemMatcher applies it
 };
 
 // kNoTagInAnyCase excludes the tags that have the name of one of its own, and a value for which
@@ -104,10 +111,11 @@ class Clauses {
   // Whether protocol 3 can express them.
   bool only_require_tags() const;
   size_t ranges() const { return ranges_; }
+  // May be null.
+  const ItemMask* mask() const { return mask_; }
 
   // Nothing if the item is rejected.
   std::optional<Lift> Judge(const ItemView& item) const;
-  Lift GreatestLift() const;
   // From the center, if both it and the item's location exist.
   std::optional<uint64_t> MetersTo(const ItemView& item) const;
 
@@ -136,6 +144,7 @@ class Clauses {
   std::vector<Clause> list_;
   std::vector<Boost> boosts_;
   size_t ranges_ = 0;
+  const ItemMask* mask_ = nullptr;  // of one of `list_`
   Position center_;
   bool is_near_ = false;
   std::optional<uint64_t> radius_;

@@ -43,7 +43,10 @@ unsigned ItemMatcher::ErrorsIn(size_t term, std::string_view word) {
 }
 
 std::optional<unsigned> ItemMatcher::ErrorsOf(const ItemView& item) {
-  if (!query_->clauses().Judge(item)) return std::nullopt;
+  return query_->clauses().Judge(item) ? ErrorsOfTerms(item) : std::nullopt;
+}
+
+std::optional<unsigned> ItemMatcher::ErrorsOfTerms(const ItemView& item) {
   const size_t count = query_->terms().size();
   least_.assign(count, kNoMatch);
   unsigned sum = static_cast<unsigned>(count) * kNoMatch;
@@ -79,16 +82,32 @@ SortKey ItemMatcher::KeyOf(std::string_view key, uint64_t weight, std::string_vi
     steps_ += clause.strings.size() * (1 + item.tags().size() / 3);
   if (const size_t ranges = query_->clauses().ranges(); ranges > 0)
     steps_ += ranges * (1 + item.numbers().size() / 16);
-  if (relevance_) {
-    const std::optional<Lift> lift = query_->clauses().Judge(item);
-    if (!lift) return row;
-    row = relevance_->KeyOf(item, row);
-    return query_->clauses().lifts() && row.matches()
-               ? lift->Apply(row, query_->relevance()->decay())
-               : row;
+  const std::optional<Lift> lift = query_->clauses().Judge(item);
+  if (!lift) return row;
+  if (query_->clauses().mask() == nullptr) return Rank(item, *lift, row);
+  const std::optional<ItemView> masked = Masked(item);
+  if (!masked) return row;
+  // Any constant would hide the length, but only the greatest stays within the index's bounds.
+  if (masked->text() != item.text()) row.length = kItemTextBytesMax;
+  return Rank(*masked, *lift, row);
+}
+
+std::optional<ItemView> ItemMatcher::Masked(const ItemView& item) {
+  using enum ItemMask::Verdict;
+  const ItemMask* const mask = query_->clauses().mask();
+  const auto verdict = mask == nullptr ? kWhole : mask->Apply(item, &masked_, &steps_);
+  if (verdict == kRejected) return std::nullopt;
+  return verdict == kWhole ? item : ItemView(item.id(), masked_.bytes());
+}
+
+SortKey ItemMatcher::Rank(const ItemView& item, const Lift& lift, SortKey row) {
+  if (!relevance_) {
+    row.tier = ErrorsOfTerms(item).value_or(SortKey::kNoMatch);
+    return row;
   }
-  row.tier = ErrorsOf(item).value_or(SortKey::kNoMatch);
-  return row;
+  row = relevance_->KeyOf(item, row);
+  return query_->clauses().lifts() && row.matches() ? lift.Apply(row, query_->relevance()->decay())
+                                                    : row;
 }
 
 Grading ItemMatcher::Describe(const SortKey& key, std::vector<MatchMark>* marks) {

@@ -46,7 +46,10 @@ class ItemMatcher {
   SortKey KeyOf(std::string_view key, uint64_t weight, std::string_view value);
   // For the entry of the last KeyOf, which returned `key`. Appends its marks.
   Grading Describe(const SortKey& key, std::vector<MatchMark>* marks);
-  // With relevance only. It matches the item again.
+  // The item as KeyOf matches it, under the query's mask; nothing if that rejects it. Valid until
+  // the next call of either.
+  std::optional<ItemView> Masked(const ItemView& item);
+  // With relevance only. It matches a result of Masked again.
   Explanation Explain(const ItemView& item);
 
   // The text, or the alias that matches best, cut into pieces of which every second one matched.
@@ -79,6 +82,9 @@ class ItemMatcher {
   static constexpr unsigned kNoMatch = kQueryErrorsMax + 1;
   using Extent = std::pair<size_t, size_t>;
 
+  // These two are for an item that has passed the clauses.
+  SortKey Rank(const ItemView& item, const Lift& lift, SortKey row);
+  std::optional<unsigned> ErrorsOfTerms(const ItemView& item);
   void SetExtents(std::span<const MatchMark> marks, MatchMark::Kind kind);
   // Without relevance: sets `extents_`, and returns the text that they are in.
   std::string_view Locate(const ItemView& item);
@@ -103,6 +109,7 @@ class ItemMatcher {
   std::vector<Extent> extents_, other_extents_;
   std::vector<std::string_view> pieces_;
   std::vector<MatchMark> marks_;
+  Value masked_;  // the body of the last item that was masked
   size_t steps_ = 0;
 };
 

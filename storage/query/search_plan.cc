@@ -38,6 +38,7 @@ void PutClauses(std::span<const Clause> clauses, bool with_kinds, std::string* t
     if (with_kinds) PutVarint(to, clause.kind);
     PutVarint(to, clause.strings.size());
     for (const std::string& string : clause.strings) PutBytes(to, string);
+    if (clause.kind == Clause::kMask) PutBytes(to, clause.mask->bytes());
     if (clause.kind == Clause::kBoost) PutVarint(to, LogOf(clause.factor));
     if (clause.has_center()) to->append(clause.center.Encode());
     if (clause.kind == Clause::kWithin) PutVarint(to, clause.meters);

@@ -21,6 +21,12 @@ constexpr auto kMatchedRoles = std::span(kReadingRoles).first<4>();
 constexpr auto kRankedRoles = std::span(kReadingRoles).subspan<4, 2>();
 // Beside a former "search":"*", the paths that it has skipped.
 constexpr std::string_view kSkippedPaths = "hidden";
+// Lists the roles that a change has left as they were.
+constexpr std::string_view kSameRoles = "same";
+// The members of the fields that cannot affect a tag.
+constexpr std::string_view kMembersBesideTags[] = {"text",    "aliases", "details", "search",
+                                                   "weight",  "order",   "value",   "location",
+                                                   "expires", "numbers", "hidden",  "rederive"};
 // Precedes a role whose paths only the items of a hidden generation may still hold.
 constexpr char kReleasedMark = '-';
 // Each clean revision is a list that a search reads.
@@ -35,14 +41,15 @@ RoleReads RoleReadsIn(const JsonValue& object) {
   RoleReads reads;
   for (const auto& [role, paths] : object.object()) {
     const std::string_view name = std::string_view(role).substr(role.starts_with(kReleasedMark));
-    if (role != kSkippedPaths && std::ranges::count(kReadingRoles, name) == 0) continue;
+    if (role != kSkippedPaths && role != kSameRoles && std::ranges::count(kReadingRoles, name) == 0)
+      continue;
     for (std::string& path : NamesInSetting(paths)) reads[role].insert(std::move(path));
   }
   return reads;
 }
 
 bool IsInForce(std::string_view role) {
-  return role != kSkippedPaths && !role.starts_with(kReleasedMark);
+  return role != kSkippedPaths && role != kSameRoles && !role.starts_with(kReleasedMark);
 }
 
 void WidenToEveryPath(RoleReads* reads) {
@@ -102,7 +109,8 @@ bool AddHiddenRead(const std::string& role, const std::string& read, const RoleR
                           (is_ranked && AnyRoleNames(present, kRankedRoles, narrower));
     // Of these roles, searches show only the text and the aliases.
     if (is_asked && role != "text" && role != "aliases") continue;
-    found->affects_searches |= role == "id" || ((is_matched || is_ranked) && !is_asked);
+    found->affects_matches |= is_matched && !is_asked;
+    found->affects_ranks |= role == "id" || ((is_ranked || role == "text") && !is_asked);
     found->reads[role].insert(role == "tags" ? read : narrower);
     is_hidden = true;
   }
@@ -114,6 +122,7 @@ bool AddHiddenRead(const std::string& role, const std::string& read, const RoleR
 Status CheckWithheldSetting(std::string_view json) {
   const JsonValue reads = ObjectIn(json);
   for (const auto& [role, paths] : reads.object()) {
+    if (role == kEditsName && paths.boolean()) continue;
     if (std::ranges::count(kReadingRoles, role) == 0 || paths.array().empty() ||
         NamesInSetting(paths).size() != paths.array().size())
       return InvalidArgument(R"(expected lists of paths by role, as in {"value":["cost"]})");
@@ -122,7 +131,7 @@ Status CheckWithheldSetting(std::string_view json) {
 }
 
 std::string UnitedWithheld(std::string_view a, std::string_view b) {
-  FormerReads all{RoleReadsIn(ObjectIn(a)), false, {}};
+  FormerReads all{RoleReadsIn(ObjectIn(a))};
   for (auto& [role, paths] : RoleReadsIn(ObjectIn(b))) all.reads[role].merge(paths);
   return all.Text();
 }
@@ -163,13 +172,16 @@ std::string FieldsHistory::Text() const {
 }
 
 uint64_t FieldsHistory::FirstRevision(std::string_view text) {
-  return DecodeGeneration(text.substr(text.empty() ? 0 : 2, kGenerationBytes)).value_or(UINT64_MAX);
+  if (!text.starts_with(R"({")")) return UINT64_MAX;
+  return DecodeGeneration(text.substr(2, kGenerationBytes)).value_or(UINT64_MAX);
 }
 
 void FieldsHistory::MergeOldest() {
   assert(changes_.size() > 1);
   RoleReads oldest = std::move(changes_.extract(changes_.begin()).mapped());
   RoleReads& next = changes_.begin()->second;
+  // It refers to the preceding revision, which is gone.
+  for (RoleReads* reads : {&oldest, &next}) reads->erase(std::string(kSameRoles));
   if (oldest.contains("search") && next.contains("search")) {
     for (RoleReads* reads : {&oldest, &next}) reads->erase(std::string(kSkippedPaths));
   }
@@ -199,6 +211,26 @@ void FieldsHistory::NoteChange(std::string_view before, uint64_t former, std::st
   for (const std::string& path : NamesInSetting(new_fields["hidden"])) {
     if (!AnyCovers(skipped, path)) change["search"].insert(path);
   }
+}
+
+void FieldsHistory::NoteIfSameTags(std::string_view before, std::string_view after,
+                                   uint64_t revision) {
+  const auto change = changes_.find(revision);
+  if (before.empty() || after.empty() || change == changes_.end()) return;
+  std::string a(before), b(after);
+  for (const std::string_view member : kMembersBesideTags) {
+    a = WithMember(a, member, "");
+    b = WithMember(b, member, "");
+  }
+  if (a == b) change->second[std::string(kSameRoles)] = {"tags"};
+}
+
+std::vector<uint64_t> FieldsHistory::RevisionsWithTagsOf(uint64_t revision) const {
+  std::vector<uint64_t> revisions = {revision};
+  for (auto at = changes_.find(revision); at != changes_.end() && at != changes_.begin() &&
+                                          RoleReadsPath(at->second, kSameRoles, "tags");)
+    revisions.push_back((--at)->first);
+  return revisions;
 }
 
 void FieldsHistory::Add(std::string_view withheld, uint64_t revision) {

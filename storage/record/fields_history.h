@@ -17,6 +17,10 @@ namespace trifecta {
 // Paths by role, such as {"value":["cost"],"tags":["c=cost"]}.
 using RoleReads = std::map<std::string, std::set<std::string>, std::less<>>;
 
+// With this member, a request for the setting `withheld` only adds to the history: coming writes
+// will edit items by those paths.
+inline constexpr std::string_view kEditsName = "edits";
+
 // Checks the setting `withheld`, which is a RoleReads. `json` is a valid object.
 Status CheckWithheldSetting(std::string_view json);
 
@@ -26,11 +30,12 @@ std::string UnitedWithheld(std::string_view a, std::string_view b);
 // The hidden paths that items of earlier fields may hold.
 struct FormerReads {
   RoleReads reads;
-  // One of them decides what a query matches or how it ranks, and the fields no longer ask for
-  // that.
-  bool affects_searches = false;
+  // One of them decides what a query matches, and the fields no longer ask for that.
+  bool affects_matches = false;
+  // The same for how items rank, or what they are called, which no mask can undo.
+  bool affects_ranks = false;
   // The revisions of the fields that read none of them, in ascending order.
-  std::vector<uint64_t> clean_revisions;
+  std::vector<uint64_t> clean_revisions{};
 
   // The setting `withheld`.
   std::string Text() const;
@@ -48,6 +53,8 @@ class FieldsHistory {
   // Notes that the fields `before`, of revision `former`, have become `after` at `revision`.
   void NoteChange(std::string_view before, uint64_t former, std::string_view after,
                   uint64_t revision);
+  // After NoteChange, notes whether both fields give a record the same tags.
+  void NoteIfSameTags(std::string_view before, std::string_view after, uint64_t revision);
   // Notes that items from before `revision` may hold the paths of the setting `withheld`.
   void Add(std::string_view withheld, uint64_t revision);
   // Forgets the changes before `revision`, once no item is older.
@@ -58,6 +65,8 @@ class FieldsHistory {
   // All former reads, hidden or not, in the form of the setting `withheld`.
   std::string AllReads() const;
   FormerReads ReadsHiddenBy(std::string_view fields) const;
+  // `revision`, and the earlier ones whose items are known to have the same tags.
+  std::vector<uint64_t> RevisionsWithTagsOf(uint64_t revision) const;
 
  private:
   void MergeOldest();

@@ -413,8 +413,9 @@ class RecordConverter {
     if (!IsJson(field) && !field.content.empty()) tags = {StrCat(name, '=', field.content)};
     if (IsJson(field) && !field.exact_values.empty()) {
       // Replicas of an earlier protocol derive no leaves.
-      const Status read = AppendExactTags(name, field.exact_values,
-                                          fields_.names_details ? kLeafDepthMax : 1, &tags);
+      const Status read =
+          AppendExactTags(name, field.exact_values,
+                          fields_.names_details && fields_.gives_leaves ? kLeafDepthMax : 1, &tags);
       if (!read.ok()) return invalid(read);
     }
     for (const std::string& tag : tags) {

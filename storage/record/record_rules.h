@@ -41,6 +41,9 @@ struct RecordRules : Fields {
   bool names_details = true;   // false before kDetailsProtocol
   // For a collection that ranks by weight, which searches no details; from kReloadProtocol on.
   bool search_gives_aliases = false;
+  // An object in an exact tag gives a tag for each member, as Algolia's facets do. From
+  // kReloadProtocol on, only in an index.
+  bool gives_leaves = true;
 
   // Whether a new item keeps its record.
   bool has_records() const { return keeps_records && (whole_record || !discards_all()); }

@@ -51,6 +51,11 @@ bool HasAnyWhole(std::string_view text, const std::set<std::string>& parts) {
   return std::ranges::any_of(parts, [text](const auto& one) { return HasWhole(text, one); });
 }
 
+size_t DerivationStepsOf(const ItemView& item) {
+  constexpr size_t kDerivationSteps = 1'000, kRecordByteSteps = 4;
+  return kDerivationSteps + kRecordByteSteps * RecordOf(item).size();
+}
+
 }  // namespace
 
 std::vector<std::string> DetailsOnceConcealedBy(std::string_view fields) {
@@ -107,13 +112,13 @@ bool Veil::HidesTag(std::string_view tag) const {
   bool is_mapped = false, hides_unmapped = AnyCovers(fields_->hidden, name);
   for (const std::string& field : fields_->tags()) {
     const std::string_view given = NameOfTag(field);
-    const auto reads_hidden = [&] {
-      return AnyOverlaps(fields_->hidden, FieldPath(kTagsMember, field));
-    };
-    if (!given.empty() && IsLeafTag(tag, given) && fields_->IsExact(field) && reads_hidden())
+    const std::string_view path = FieldPath(kTagsMember, field);
+    // Whatever the fields say now, an object may have given the tag by one of its members.
+    if (!given.empty() && IsLeafTag(tag, given) &&
+        AnyOverlaps(fields_->hidden, StrCat(path, name.substr(given.size()))))
       return true;
     if (!given.empty() && !IsSameName(given, name) && InNfc(std::string(given)) != name) continue;
-    const bool is_hidden = reads_hidden();
+    const bool is_hidden = AnyOverlaps(fields_->hidden, path);
     // A field of whole tags may give any name that no other field gives.
     hides_unmapped |= given.empty() && is_hidden;
     if (given.empty()) continue;
@@ -163,7 +168,8 @@ bool Veil::MayHoldFormerRead(const ItemView& item, const Origin& origin,
   return std::ranges::any_of(origin.edited, [this, role](std::string_view edit) {
     if (edit.starts_with('='))
       return role == kDetailsMember.name && AnyOverlaps(fields_->hidden, edit.substr(1));
-    if (role != kTagsMember.name) return edit == role && FindItemMember(role) != nullptr;
+    if (role != kTagsMember.name)
+      return edit == role && (role == "text" || FindItemMember(role) != nullptr);
     return edit.starts_with('+') && WasTagRead(edit.substr(1));
   });
 }
@@ -175,6 +181,68 @@ bool Veil::MayHoldFormerRead(const ItemView& item, uint64_t weight) const {
          std::ranges::any_of(former_->reads, [&](const auto& one) {
            return MayHoldFormerRead(item, origin, one.first);
          });
+}
+
+bool Veil::MayFilterByFormerRead(const ItemView& item) const {
+  const Origin origin = Origin::Of(item);
+  return MayHoldFormerRead(item, origin, kTagsMember.name) ||
+         MayHoldFormerRead(item, origin, kLocationMember.name);
+}
+
+// Only `search` gives no edits.
+bool Veil::MasksOnlyStaleItems() const {
+  return former_ != nullptr && !WasRead("id") && !WasRead("text") &&
+         !WasRead(kAliasesMember.name) && !WasRead(kDetailsMember.name);
+}
+
+bool Veil::HasPresentText(const ItemView& item, const Origin& origin, size_t* steps) const {
+  // Most texts are one of these members, which is far quicker to see.
+  for (const std::string_view usual : {"name", "title", "label"}) {
+    const std::string_view json = JsonMember(RecordOf(item), usual);
+    if (json.size() == item.text().size() + 2 && json.substr(1).starts_with(item.text()) &&
+        !AnyCovers(fields_->hidden, usual))
+      return true;
+  }
+  *steps += DerivationStepsOf(item);
+  return PresentTextOf(item, origin) == item.text();
+}
+
+std::optional<Item> Veil::Mask(const ItemView& item, size_t* steps) const {
+  if (former_ == nullptr || !former_->affects_matches) return std::nullopt;
+  const Origin origin = Origin::Of(item);
+  const auto may_hold = [&](std::string_view role) {
+    return MayHoldFormerRead(item, origin, role);
+  };
+  const bool is_stale = may_hold("search");
+  const bool masks_text = may_hold("text") || (is_stale && origin.Has(Origin::kSearchedText) &&
+                                               !HasPresentText(item, origin, steps));
+  const bool masks_aliases =
+      !item.aliases().empty() &&
+      (may_hold(kAliasesMember.name) || (is_stale && origin.Has(Origin::kSearchedAliases)));
+  std::string details;
+  if (is_stale || may_hold(kDetailsMember.name)) {
+    for (const DetailView& one : DetailsOf(item)) {
+      if (!one.name.empty() && !WasDetailRead(one.name)) continue;
+      if (details.empty()) details = item.details();
+      details.replace(one.text.data() - item.details().data(), one.text.size(), one.text.size(),
+                      ' ');
+    }
+  }
+  if (!masks_text && !masks_aliases && details.empty()) return std::nullopt;
+  Item masked{std::string(item.id()), std::string(masks_text ? " " : item.text())};
+  if (!masks_aliases) masked.aliases.assign(item.aliases().begin(), item.aliases().end());
+  masked.set_field(kDetailsMember.number, details.empty() ? item.details() : details);
+  masked.set_field(kDetailNamesField, item.field(kDetailNamesField));
+  return masked;
+}
+
+bool Veil::WasDetailRead(std::string_view name) const {
+  return std::ranges::any_of(former_->reads, [name](const auto& one) {
+    return (one.first == "search" || one.first == kDetailsMember.name) &&
+           std::ranges::any_of(one.second, [name](const std::string& path) {
+             return PathCovers(path, name) || PathCovers(name, path);
+           });
+  });
 }
 
 bool Veil::NeedsHistory(const ItemView& item, uint64_t weight) const {
@@ -208,6 +276,14 @@ void Veil::CoverFormerReads(const ItemView& item, const Origin& origin, Item* sh
       shown->Set(member, {});
     }
   }
+}
+
+std::string Veil::PresentTextOf(const ItemView& item, const Origin& origin) const {
+  if (RecordOf(item).empty()) return std::string(item.id());
+  Result<ItemObject> derived =
+      Derive({RecordOf(item), origin.Has(Origin::kRow)}, *fields_, Leniency::kAll, IgnoreNote);
+  return derived.ok() && !derived->item.text.empty() ? std::move(derived->item.text)
+                                                     : std::string(item.id());
 }
 
 bool Veil::CoverDifferences(const ItemView& item, const Origin& origin, Item* shown) const {
@@ -260,10 +336,13 @@ bool Veil::IsCurrent(const ItemView& item, const Origin& origin) const {
   return origin.revision >= fields_->revision && origin.failed.empty() && !RecordOf(item).empty();
 }
 
-bool Veil::ReadsRecordOf(const ItemView& item) const {
+size_t Veil::StepsToCover(const ItemView& item) const {
   const Origin origin = Origin::Of(item);
-  return hides_any() && !RecordOf(item).empty() &&
-         (!origin.edited.empty() || (!IsCurrent(item, origin) && origin.revision < known_from_));
+  const bool reads_record =
+      hides_any() && !RecordOf(item).empty() &&
+      (!origin.edited.empty() || (!IsCurrent(item, origin) && (origin.revision < known_from_ ||
+                                                               origin.Has(Origin::kSearchedText))));
+  return reads_record ? DerivationStepsOf(item) : 0;
 }
 
 bool Veil::ConcealsDetails(const ItemView& item) const {
@@ -315,7 +394,7 @@ std::optional<Item> Veil::Cover(const ItemView& item, bool* hides_weight) const 
   const Origin origin = Origin::Of(item);
   const bool is_current = IsCurrent(item, origin);
   if (origin.Has(Origin::kSearchedText) && (!is_current || origin.IsEdited("text")))
-    shown.text = shown.id;
+    shown.text = PresentTextOf(item, origin);
   if (origin.Has(Origin::kSearchedAliases) && (!is_current || origin.IsEdited(kAliasesMember.name)))
     shown.aliases.clear();
   if (former_ != nullptr) CoverFormerReads(item, origin, &shown);

@@ -59,19 +59,33 @@ class Veil {
   std::optional<Item> Cover(const ItemView& item, bool* hides_weight = nullptr) const;
   // If Cover returns an item, that has no details. A search may still show these, one by one.
   std::vector<DetailView> ShownDetails(const ItemView& item) const;
-  // Whether Cover reads the item's record, which costs as much as deriving it.
-  bool ReadsRecordOf(const ItemView& item) const;
+  // The work that Cover spends on the item's record, in the steps of storage::Deadline.
+  size_t StepsToCover(const ItemView& item) const;
 
   // The following are about items that earlier fields may have given a path that is hidden now.
 
-  // Whether a key's search would depend on such a path, by its text, its ranking, its use of
-  // locations, or a tag that `uses_tag` accepts. It must then find only items that have a record,
-  // no failed part, and one of CleanRevisions.
-  bool NeedsCleanItems(bool uses_locations, const auto& uses_tag) const {
+  // Whether a key's search would depend on such a path, by its ranking, or by its use of locations
+  // or of a tag that `uses_tag` accepts. It must then find only items that have a record, no failed
+  // part, and one of CleanRevisions.
+  bool RanksByFormerRead() const {
+    return is_for_key_ && former_ != nullptr && former_->affects_ranks;
+  }
+  bool FiltersByFormerRead(bool uses_locations, const auto& uses_tag) const {
     return is_for_key_ && former_ != nullptr &&
-           (former_->affects_searches || (uses_locations && WasRead(kLocationMember.name)) ||
+           ((uses_locations && WasRead(kLocationMember.name)) ||
             uses_tag([this](std::string_view tag) { return WasTagRead(tag); }));
   }
+  // Whether the item's tags or location may hold such a path, which an edit can have left there.
+  bool MayFilterByFormerRead(const ItemView& item) const;
+  // Whether a key's query could match such a path, so that it must match results of Mask.
+  bool MatchesFormerRead() const {
+    return is_for_key_ && former_ != nullptr && former_->affects_matches;
+  }
+  // The text, aliases and details of the item, with spaces for the words that may come from such a
+  // path. Nothing if there are none. Adds the work of reading its record to `steps`.
+  std::optional<Item> Mask(const ItemView& item, size_t* steps) const;
+  // Whether Mask leaves alone the items that have a record, no failed part, and a clean revision.
+  bool MasksOnlyStaleItems() const;
   // Never empty.
   std::vector<uint64_t> CleanRevisions() const;
   // Whether a part of the item may hold such a path.
@@ -94,6 +108,10 @@ class Veil {
   // An empty `tag` stands for any.
   bool WasTagRead(std::string_view tag) const;
   bool MayHoldFormerRead(const ItemView& item, const Origin& origin, std::string_view role) const;
+  bool WasDetailRead(std::string_view name) const;
+  bool HasPresentText(const ItemView& item, const Origin& origin, size_t* steps) const;
+  // The text that the fields make of the item's record, or else its id.
+  std::string PresentTextOf(const ItemView& item, const Origin& origin) const;
   // Removes from `shown` what earlier fields may have made of a path that is hidden now.
   void CoverFormerReads(const ItemView& item, const Origin& origin, Item* shown) const;
   // The same where no history tells, by comparing the item with what the fields make of its record.

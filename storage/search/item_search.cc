@@ -105,7 +105,7 @@ Status ItemSearch::Scan(const IndexSource& source, IndexScan* scan, unsigned err
       if (is_past || errors >= errors_end || source.IsDead(rank)) continue;
       if (!deadline_.Spend(kRowSteps)) return Deadline::Exceeded();
       if (const SortKey key = key_of(source.Row(rank), errors); results_.WouldEnter(key)) {
-        results_.Offer({key, &source, rank});
+        TRIFECTA_RETURN_IF_ERROR(results_.Offer({key, &source, rank}));
       } else if (source.is_sorted()) {
         errors_end = errors;
       }

@@ -1,6 +1,7 @@
 // What loads and restores leave of a collection's `hidden`, `discard` and `exact`.
 #include <algorithm>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "storage/base/text.h"
@@ -75,6 +76,61 @@ TEST_CASE_METHOD(PolicyNode, "restore --merge withholds what the backup's fields
   CHECK(Restore({"--merge"}).status == 0);
   CHECK(Shown("withheld") == R"({"value":["cost"]})");
   CHECK(Ok({"-C", "shop", "search", "--values", "drill"}) == "Drill\tnull\n");
+}
+
+TEST_CASE_METHOD(PolicyNode, "restore --merge brings the backup's policy to a recreated name") {
+  SetFields(R"({"id":"sku","text":"name","value":"*","hidden":["cost"],"discard":["html"]})");
+  Ok({"collection", "set", "shop", "private_details", "true"});
+  Ok({"-C", "shop", "load", "--format", "csv"}, kRows);
+  backup = Ok({"backup", "-"});
+  Ok({"collection", "drop", "shop", "--yes"});
+  Ok({"-C", "shop", "add", "Saw", "--id", "2"});
+  if (GENERATE(false, true)) SetFields(R"({"id":"sku","text":"name","hidden":["ean"]})");
+  const ToolResult merged = Restore({"--merge"});
+  CHECK(merged.status == 0);
+  CHECK(Mentions(merged.output, "the collection gets hidden 'cost', discard 'html'"));
+  CHECK(Shown("private_details") == "true");
+  const std::string found = Ok({"-C", "shop", "search", "--values", ""});
+  CHECK(Mentions(found, "Drill"));
+  CHECK(Mentions(found, "Saw"));
+  CHECK_FALSE(Mentions(found, "77"));
+}
+
+TEST_CASE_METHOD(PolicyNode, "a merge whose policy conflicts with a present role writes nothing") {
+  SetFields(R"({"id":"sku","text":"name","hidden":["ean"]})");
+  backup = Ok({"backup", "-"});
+  Ok({"-C", "shop", "del", "1"});
+  SetFields(R"({"id":"sku","text":"ean","hidden":[]})");
+  const std::string before = Contents();
+  CHECK(Restore({"--merge"}).status == 4);
+  CHECK(Contents() == before);
+}
+
+TEST_CASE_METHOD(PolicyNode, "a merge names the other settings that it does not restore") {
+  SetFields(R"({"id":"sku","text":"ean"})");
+  CHECK(Mentions(Restore({"--merge"}).output, "--merge keeps the present fields"));
+}
+
+TEST_CASE_METHOD(PolicyNode, "only --replace-policy makes private details public again") {
+  Ok({"collection", "set", "shop", "private_details", "true"});
+  CHECK(Restore({"--replace"}).status == 0);
+  CHECK(Shown("private_details") == "true");
+  CHECK(Restore({"--replace", "--replace-policy"}).status == 0);
+  CHECK(Shown("private_details") == "false");
+}
+
+TEST_CASE_METHOD(PolicyNode, "a path that only a later load's flag has read is hidden too") {
+  const auto [flag, role] = GENERATE(std::pair("--alias-field", R"({"aliases":["codes"]})"),
+                                     std::pair("--tag-field", R"({"tags":["codes"]})"));
+  Ok({"-C", "shop", "load", "--format", "csv", flag, "codes"},
+     "sku,name,cost,codes\n1,Drill,77,\"north,south\"\n");
+  test::RawClient client(port());
+  CHECK(Mentions(client.Get("/api/v1/collections/shop/derivation").body, R"("done":true)"));
+  SetFields(R"({"id":"sku","text":"name","value":"cost","hidden":["codes"]})");
+  CHECK(Shown("withheld") == role);
+  const std::string found = Ok({"--json", "-C", "shop", "search", "drill"});
+  CHECK(Mentions(found, "Drill"));
+  CHECK_FALSE(Mentions(found, "north"));
 }
 
 TEST_CASE_METHOD(PolicyNode, "a restore warns if its fields search a path that stays hidden") {

@@ -150,6 +150,7 @@ class Preview {
 
   RecordRules Given() const {
     RecordRules given = *Mapping{given_, WouldSplitTags(scope_)}.Parse();
+    given.gives_leaves = scope_.schema->is_index();
     given.keeps_records = !scope_.exists || stored_.keeps_records || stored_.fields.empty();
     return given;
   }
@@ -181,7 +182,8 @@ class Preview {
     for (const std::string& path : LiftedPaths(stored_.fields, setting_))
       Note({StrCat('\'', path, "' is no longer hidden or discarded"), Finding::kPublicValue,
             "value", path});
-    const Mapping mapping{setting_, WouldSplitTags(scope_), true, stored_.revision + 1};
+    Mapping mapping{setting_, WouldSplitTags(scope_), true, stored_.revision + 1};
+    mapping.gives_leaves = scope_.schema->is_index();
     fields_ = mapping.Parse();
     veil_ = Veil(mapping, true);
     return true;

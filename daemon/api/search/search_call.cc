@@ -37,6 +37,7 @@ void SearchCall::Finish(Status status, SearchResult&& result) {
   if (status.ok()) status = distinct.Collect(request().format.limit, &result);
   if (!status.ok()) return Respond(status);
   if (distinct.needs_more) return Run();
+  Visibility::NoteOmissions(&result);
   const Result<Hits> hits = ChooseHits(result);
   if (!hits.ok()) return Respond(hits.status());
   context_.query_log->Observe(std::move(note_), result);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cassert>
+#include <iterator>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -97,19 +98,32 @@ Result<std::vector<storage::Clause>> Visibility::ClausesOf(const SearchRequest& 
            (request.count != nullptr && std::ranges::any_of(request.count->prefixes, is_former)) ||
            (distinct.source == Distinct::kTag && is_former(distinct.name));
   };
-  if (!veil_.NeedsCleanItems(uses_locations, uses_tag)) return clauses;
-  assert(viewer_.has_key_);
-  Clause clean{Clause::kAnyMark};
-  for (const uint64_t revision : veil_.CleanRevisions())
-    clean.strings.push_back(RevisionMark(revision));
-  clauses.insert(clauses.end(),
-                 {clean, Clause::HasMark(kRecordMark), Clause::LacksMark(kFailedMark)});
+  const bool filters = veil_.FiltersByFormerRead(uses_locations, uses_tag);
+  const bool matches = veil_.MatchesFormerRead();
+  assert(viewer_.has_key_ || !(filters || matches));
+  // Nodes of an earlier protocol know no masks, and `distinct` compares the stored texts.
+  const bool can_mask = schema_.mask != nullptr && distinct.source != Distinct::kText;
+  if (filters || veil_.RanksByFormerRead() || (matches && !can_mask))
+    std::ranges::move(schema_.ClausesOfCleanItems(), std::back_inserter(clauses));
+  if ((filters || matches) && schema_.mask != nullptr)
+    clauses.push_back(Clause::Mask(filters ? schema_.rejecting_mask : schema_.mask));
   return clauses;
+}
+
+void Visibility::NoteOmissions(SearchResult* result) {
+  const auto* const terms = std::get_if<storage::TermQuery>(&result->plan.query);
+  // Only ClausesOf requires a record.
+  if (terms == nullptr || result->page.counts() == nullptr ||
+      std::ranges::count(terms->parsed->clauses().list(), storage::Clause::HasMark(kRecordMark)) ==
+          0)
+    return;
+  const auto counts = std::make_shared<storage::MatchCounts>(*result->page.counts());
+  counts->Limit(storage::MatchCounts::kNothing);
+  result->page.set_counts(counts);
 }
 
 size_t Visibility::StepsFor(const storage::Page& page) const {
   constexpr size_t kItemSteps = 200, kBytesPerStep = 2, kTagFieldSteps = 4;
-  constexpr size_t kDerivationSteps = 1'000, kRecordByteSteps = 4;
   if (!veil_.hides_any()) return 0;
   // A tag is compared with each hidden path and each field of tags, and so are the item's roles.
   const size_t name_steps =
@@ -120,8 +134,7 @@ size_t Visibility::StepsFor(const storage::Page& page) const {
     const ItemView item({}, page.state(i).value.bytes());
     steps += kItemSteps + item.value().size() / kBytesPerStep +
              name_steps * (1 + item.tags().size() + item.field(kDetailNamesField).size() / 8);
-    if (veil_.ReadsRecordOf(item))
-      steps += kDerivationSteps + kRecordByteSteps * RecordOf(item).size();
+    steps += veil_.StepsToCover(item);
   }
   return steps;
 }

@@ -61,6 +61,9 @@ class Visibility {
   // a hidden path in items of earlier fields.
   Result<std::vector<storage::Clause>> ClausesOf(const SearchRequest& request) const;
 
+  // Makes the counts lower bounds if those clauses may have left items out.
+  static void NoteOmissions(SearchResult* result);
+
   // Redacts the entries from `begin` up to `end`, which the response has, and drops the bodies of
   // the other items. kTimeout if the plan's deadline or budget ends first.
   Result<VisibleResult> Redact(SearchResult result, size_t begin, size_t end) const;

@@ -30,7 +30,8 @@ std::optional<std::string> VisibleResult::CursorAfter(size_t shown) const {
 // The whole item has matched, but the words that it shows must be those of the redacted one, and
 // those of the details that still have marks.
 storage::Explanation VisibleResult::Explain(size_t i, storage::ItemMatcher* matcher) const {
-  const ItemView whole = StoredItem(i), shown(whole.id(), page().state(i).value.bytes());
+  const ItemView stored = StoredItem(i), shown(stored.id(), page().state(i).value.bytes());
+  const ItemView whole = matcher->Masked(stored).value_or(shown);
   storage::Explanation explanation = matcher->Explain(whole);
   const bool shows_names = std::ranges::equal(whole.texts(), shown.texts());
   for (storage::Explanation::Term& term : explanation.terms) {

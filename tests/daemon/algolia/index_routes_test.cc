@@ -530,6 +530,21 @@ TEST_CASE_METHOD(IndexApi, "the negation of a secured key ignores the case of a 
   CHECK(Query("")["nbHits"].number() == 3);
 }
 
+TEST_CASE_METHOD(IndexApi, "a negation distrusts a stale item only if its tags may be stale") {
+  Set(R"("attributesForFaceting":["status"])");
+  Save({R"({"objectID":"1","status":"live","n":1,"kind":"secret"})"});
+  const auto found_after = [this](std::string_view member, std::string_view paths) {
+    const std::string fields = WithMember(WithMember(Fields(), "rederive", ""), member, paths);
+    Admin("PATCH", "team-a", StrCat(R"({"fields":)", fields, '}'));
+    credential = SecuredKeyOf("restrictIndices=Team-A&filters=NOT status:draft");
+    return Ids();
+  };
+  CHECK(found_after("numbers", R"(["n"])") == "1");
+  CHECK(found_after("hidden", R"(["n"])") == "1");
+  CHECK(found_after("tags", R"(["status","kind"])").empty());
+  CHECK(found_after("numbers", R"(["m"])").empty());
+}
+
 TEST_CASE_METHOD(IndexApi, "a search may have its key in the body, but not a token") {
   Set(R"("attributesForFaceting":["n"])");
   SaveNumbered(3, "a");

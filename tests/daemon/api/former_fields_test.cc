@@ -114,18 +114,27 @@ TEST_CASE_METHOD(FormerApi, "a former alias that search still names finds its it
   CheckShowsNoSecret();
 }
 
-TEST_CASE_METHOD(FormerApi, "an item that is written again returns, and withheld then clears") {
+TEST_CASE_METHOD(FormerApi, "withheld clears once the item is written again") {
   Create(R"("aliases":["maker.email"])");
   SetRoles(hidden);
   Keep();
   CHECK(Withheld() == R"({"aliases":["maker.email"]})");
-  CHECK(Found("q=lamp", "results") == "[]");
+  CHECK(Found("q=lamp", "results") == R"(["Lamp"])");
+  CHECK(Found("q=marker", "results") == "[]");
   Load();
   for (int i = 0; i < 3; ++i) SetRoles(StrCat(R"("tags":["t)", i, R"("])"));
   CHECK(Found("q=lamp", "results") == R"(["Lamp"])");
   Keep();
   CHECK(Withheld().empty());
   CHECK(Found("q=lamp", "results") == R"(["Lamp"])");
+}
+
+TEST_CASE_METHOD(FormerApi, "under protocol 6, a key finds no item that may match a hidden path") {
+  UseProtocol(6);
+  Create(R"("aliases":["maker.email"])");
+  SetRoles(hidden);
+  CHECK(Found("q=lamp", "results") == "[]");
+  CHECK(Found("q=lamp&total=true", "exhaustive") == "false");
 }
 
 TEST_CASE_METHOD(FormerApi, "a former role is remembered after any number of changes") {

@@ -164,7 +164,8 @@ TEST_CASE_METHOD(KeptApi, "what is hidden later is at once in no response to a s
     for (const char* secret : {"marker", "\"er\"", ">er", "7654321", "12.3456"})
       CHECK(response.body.find(secret) == std::string::npos);
   }
-  CHECK(Part(AsVisitor("GET", native + "search?q=&tag=cost%3Dmarker"), "results") == R"(["1"])");
+  CHECK(Part(AsVisitor("GET", native + "search?q=&tag=cost%3Dmarker"), "results") ==
+        R"(["Drill"])");
   CHECK(AsVisitor("GET", native + "search?q=&near=12,7").status == 403);
 }
 

@@ -286,8 +286,8 @@ TEST_CASE_METHOD(TenantApi, "an exact tag is its member byte for byte, or the re
   CHECK(TagsOf(R"("o":{"team":"blue"})") == "owner=blue");
   CHECK(TagsOf(R"("o.team":"red")") == "owner=red");
   CHECK(TagsOf(R"("o":[{"team":"a"},{"team":["b"]}])") == "owner=a|owner=b");
-  CHECK(TagsOf(R"("team":{"$ne":"red"})") == "team.$ne=red");
-  CHECK(TagsOf(R"("team":[["red"],{"name":"red"}])") == "team=red|team.name=red");
+  CHECK(TagsOf(R"("team":{"$ne":"red"})") == "rejected");
+  CHECK(TagsOf(R"("team":[["red"],{"name":"red"}])") == "rejected");
   const std::string longest = StrCat(R"("team":")", std::string(kTagBytesMax, 'x'), '"');
   for (const char* bad :
        {R"("team":"red\n")", R"("team":{"a=b":"red"})", R"("Team":"red")",

@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "daemon/algolia/highlighter.h"
+#include "daemon/api/search/visibility.h"
 #include "tests/daemon/api/index_fixture.h"
 
 namespace trifecta::test {
@@ -157,7 +158,9 @@ TEST_CASE("A long query is charged to a key's budget, even if nothing has its te
 TEST_CASE("A highlighter matches no further strings once its budget is used up") {
   daemon::SearchResult result;
   result.plan.deadline.budget = std::make_shared<storage::WorkBudget>(1);
-  daemon::ResponseMeter meter(result);
+  const auto visible = daemon::Visibility(*replication::Schema::None(), {}).Redact(result, 0, 0);
+  REQUIRE(visible.ok());
+  daemon::ResponseMeter meter(*visible);
   const daemon::algolia::Query query;
   const storage::TermQuery terms{*storage::ItemQuery::Parse("x")};
   daemon::algolia::Highlighter highlighter(query, terms, &meter);

@@ -2,6 +2,7 @@
 #include "daemon/replication/digest_table.h"
 #include "daemon/replication/messages.h"
 #include "daemon/replication/round_messages.h"
+#include "daemon/replication/veil_mask.h"
 #include "daemon/update/update_messages.h"
 #include "storage/base/key.h"
 #include "storage/base/limits.h"
@@ -124,6 +125,13 @@ TEST_CASE("The settings of a merge say whether search gives aliases") {
       MergeSettings::Decode(MergeSettings{0, {"{}"}}.Encode()).mapping.search_gives_aliases);
 }
 
+TEST_CASE("The settings of a merge say whether an exact tag takes an object") {
+  const Value bytes = MergeSettings{0, {.fields = "{}", .gives_leaves = false}}.Encode();
+  CHECK(bytes.bytes().substr(4) == "nl{}");
+  CHECK_FALSE(MergeSettings::Decode(bytes).mapping.gives_leaves);
+  CHECK(MergeSettings::Decode(MergeSettings{0, {"{}"}}.Encode()).mapping.gives_leaves);
+}
+
 TEST_CASE("A merge has the form of protocol 4, with its half-life and fields") {
   Mutation merge{MutationKind::kMerge,
                  "c",
@@ -227,6 +235,16 @@ ScanRequest ItemScanRequest() {
 TEST_CASE("The bytes of item searches are fixed") {
   CheckGolden(ItemScanRequest(),
               "01 03 01 fd01 ac02 020173 00 0a 0e 00 00 00 02596f 02 ac02 02 02 0161 0162 01 0163");
+}
+
+TEST_CASE("The bytes of a mask are fixed") {
+  ScanRequest scan = ItemScanRequest();
+  const auto mask = std::make_shared<const VeilMask>(Mapping{"{}"}, "h", true);
+  scan.plan.query =
+      storage::TermQuery{*storage::ItemQuery::Parse("Yo", {storage::Clause::Mask(mask)})};
+  CheckGolden(scan,
+              "01 03 01 fd01 ac02 020173 00 0a 2e 00 00 00 02596f 02 ac02 01 0a 00 0a 01 0168 "
+              "00000000 6e 7b7d");
 }
 
 TEST_CASE("The bytes of a search by relevance are fixed") {
