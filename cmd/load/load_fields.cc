@@ -141,9 +141,9 @@ bool LoadFields::NoteEdits() {
   const std::optional<net::CollectionInfo>& collection = options_.target.collection;
   if (!collection || !options_.target.notes_edits || options_.dry_run) return true;
   FieldsHistory history("");
-  for (const std::string& fields : read_)
-    history.NoteChange(fields, 1, chosen_.empty() ? stored_ : chosen_, 2);
-  std::string reads = history.AllReads();
+  const std::string& in_force = chosen_.empty() ? stored_ : chosen_;
+  for (const std::string& fields : read_) history.NoteChange(fields, 1, in_force, 2);
+  std::string reads = WithoutUnseenReads(history.AllReads(), in_force);
   // An update only looks its ids up.
   if (options_.fields.patches && !reads.empty()) reads = WithMember(reads, "id", "");
   if (MembersOf(reads).empty()) return true;

@@ -133,6 +133,13 @@ TEST_CASE_METHOD(PolicyNode, "a path that only a later load's flag has read is h
   CHECK_FALSE(Mentions(found, "north"));
 }
 
+TEST_CASE_METHOD(PolicyNode, "a flag may ask to search, filter or rank by a path that is hidden") {
+  SetFields(R"({"id":"sku","text":"name","value":"cost","hidden":["sold"]})");
+  const char* const flag = GENERATE("--detail-field", "--tag-field", "--weight-field");
+  Ok({"-C", "shop", "load", "--format", "csv", flag, "sold"}, "sku,name,cost,sold\n1,Drill,7,55\n");
+  CHECK(Shown("withheld").empty());
+}
+
 TEST_CASE_METHOD(PolicyNode, "a restore warns if its fields search a path that stays hidden") {
   SetFields(R"({"id":"sku","text":"name","details":["ean"],"tags":["t=team"]})");
   backup = Ok({"backup", "-"});

@@ -163,7 +163,10 @@ class Twins:
 
     def load(self) -> None:
         records, suffix = self.random_records(), self.random.choice(["csv", "ndjson"])
-        flags = self.random.choice(FLAGS) + self.random.choice([[], [], ["--sync", "--yes"]])
+        asking = [[flag, column] for flag in ("--detail-field", "--tag-field")
+                  for column in self.secrets if self.is_hiding]
+        flags = self.random.choice([one for one in FLAGS if one not in asking])
+        flags = flags + self.random.choice([[], [], ["--sync", "--yes"]])
 
         def run(name: str, twin: int) -> None:
             lines = "".join(json.dumps(nested(one)) + "\n" for one in records(twin))
