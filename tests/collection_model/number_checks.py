@@ -14,8 +14,11 @@ from roles import names, reads
 class NumberChecks:
     """To keep a step short, each check draws one of its keys and few of its requests."""
 
-    def __init__(self, caller: Caller, model: Model, ids: set[str], random: Random) -> None:
-        """The items with these `ids` follow the present fields."""
+    def __init__(self, caller: Caller, model: Model, ids: set[str], random: Random,
+                 withholds: bool) -> None:
+        """The items with these `ids` follow the present fields. If the collection `withholds`, a
+        key may miss others."""
+        self.withholds = withholds
         self.caller = caller
         self.model = model
         self.random = random
@@ -84,7 +87,8 @@ class NumberChecks:
         route = native("search?q=&total=true&limit=1")
         least, most = len(self._known_values(key, "price")), len(self._possible_ids(key))
         result = self._ask(route, key)[1]
-        expect("counted", least <= result["total"] <= most and result["exhaustive"],
+        is_marked = result["exhaustive"] or self.withholds
+        expect("counted", least <= result["total"] <= most and is_marked,
                f"{key.kind} has {least} to {most} items, but gets {result} from {route}")
 
     def _check_sorted(self) -> None:

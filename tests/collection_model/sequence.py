@@ -254,4 +254,4 @@ class Sequence:
         for check in (invariants.check_found, invariants.check_named):
             check(reader, model, ids)
         if model.has_protocol_6:
-            NumberChecks(reader, model, ids, random).run()
+            NumberChecks(reader, model, ids, random, snapshot.withholds).run()

@@ -243,7 +243,7 @@ TEST_CASE("The bytes of a mask are fixed") {
   scan.plan.query =
       storage::TermQuery{*storage::ItemQuery::Parse("Yo", {storage::Clause::Mask(mask)})};
   CheckGolden(scan,
-              "01 03 01 fd01 ac02 020173 00 0a 2e 00 00 00 02596f 02 ac02 01 0a 00 0a 01 0168 "
+              "01 03 01 fd01 ac02 020173 00 0a 8e 00 00 00 02596f 02 ac02 01 0a 00 0a 01 0168 "
               "00000000 6e 7b7d");
 }
 
