@@ -13,6 +13,7 @@
 #include "tests/support/canned_server.h"
 #include "tests/support/catch.h"
 #include "tests/support/raw_client.h"
+#include "tests/support/sanitizers.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -20,7 +21,8 @@ namespace {
 constexpr std::chrono::seconds kWarmUpPatience{90};  // below the bound of the wait
 
 struct RestartedShop {
-  static constexpr int kRecords = 7'000;
+  // Three sanitized nodes on a busy machine cannot store a larger batch within its deadline.
+  static constexpr int kRecords = test::kSanitized ? 700 : 7'000;
 
   RestartedShop() {
     for (int i = 0; i < 3; ++i) {
