@@ -29,7 +29,8 @@ FLAGS = [*(["--alias-field", column] for column in TEXTS),
          *(["--detail-field", column] for column in TEXTS),
          ["--tag-field", "codes"], ["--tag-field", "by=codes"], ["--value-field", "cost"],
          ["--value-field", "memo"], ["--location-field", "geo"], ["--expires-field", "until"],
-         ["--number-field", "cost"], ["--field", "name", "--join-field", "memo"], ["--field", "memo"]]
+         ["--number-field", "cost"], ["--field", "name", "--join-field", "memo"],
+         ["--field", "memo"]]
 Action = Callable[[str, int], object]  # for the collection of one twin
 
 
@@ -71,8 +72,9 @@ class Twins:
         self.log: list[str] = []
 
     def run(self) -> None:
-        later = [self.save, self.load, self.load, self.change_fields, self.back_up, self.restore,
-                 self.recover, self.delete_by_filter, self.patch]
+        later: list[Callable[[], object]] = [
+            self.save, self.load, self.load, self.change_fields, self.back_up, self.restore,
+            self.recover, self.delete_by_filter, self.patch]
         steps = self.random.choices(later, k=STEPS)
         steps.insert(self.random.randrange(STEPS // 2), self.hide)
         with contextlib.closing(self.caller):
@@ -105,8 +107,9 @@ class Twins:
     def random_fields(self, hides: bool) -> Json:
         random = self.random
         texts = [column for column in TEXTS if not (hides and column in self.secrets)] + ["brand"]
-        fields = {"id": "objectID", "exact": ["team"], "tags": ["team", "brand", "colors"],
-                  "value": "*", "numbers": ["price", "cost"], "rederive": random.random() < 0.4}
+        fields: Json = {
+            "id": "objectID", "exact": ["team"], "tags": ["team", "brand", "colors"],
+            "value": "*", "numbers": ["price", "cost"], "rederive": random.random() < 0.4}
         if self.is_index or random.random() < 0.3:
             fields["search"] = "*"
         if not self.is_index:
