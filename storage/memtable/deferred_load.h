@@ -10,8 +10,9 @@ namespace trifecta::storage {
 struct DeferredLoad {
   enum class Step { kDefer, kCheckpoint, kIndex };
 
-  // A large load ends with a checkpoint, and a small one with a run. It ends when its batches stop,
-  // or when a search needs its items.
+  // When its batches stop, a large load ends with a checkpoint, and a small one with a run. A
+  // search that needs its items gets a run at once, because a checkpoint would first write them to
+  // disk.
   Step NextStep() const;
 
   uint64_t records, memtable_entries;

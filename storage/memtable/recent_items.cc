@@ -247,7 +247,7 @@ void RecentItems::CloseRuns() {
 bool RecentItems::is_crowded() const {
   const Snapshot& now = snapshot();
   return list_.size() - now.tail.index > std::max(kShortTail, now.idle_tail) ||
-         now.small_runs() > 2 * kSmallRunsMax;
+         now.small_runs() > 2 * kSmallRunsMax || (is_wanted() && now.deferred.records > 0);
 }
 
 void RecentItems::Publish(std::unique_ptr<Snapshot> next) {

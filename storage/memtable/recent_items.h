@@ -123,7 +123,8 @@ class RecentItems : public std::enable_shared_from_this<RecentItems> {
   }
   uint64_t unindexed() const { return tail_size() + snapshot().deferred.records; }
   bool has_runs_to_merge() const { return snapshot().small_runs() > kSmallRunsMax; }
-  // Whether searches suffer from the tail or from small runs, so that Index should run at once.
+  // Whether searches suffer from the tail, from small runs or from deferred records, so that Index
+  // should run at once.
   bool is_crowded() const;
   // Whether a search has had to scan deferred records since they were last indexed.
   bool is_wanted() const { return is_wanted_.load(std::memory_order_relaxed); }

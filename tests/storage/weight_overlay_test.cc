@@ -124,6 +124,7 @@ TEST_CASE_METHOD(OverlaidSegment,
     CHECK(Best("item", by_relevance) == "1998");
     CHECK(Best("lamp", by_relevance) == "1999");
     CHECK(memtable.items()->is_wanted() == is_deferred);
+    CHECK(memtable.items()->is_crowded() == is_deferred);
     CHECK(IndexTail(std::nullopt).deferred.records == 0);
   }
 }
@@ -142,7 +143,7 @@ TEST_CASE_METHOD(OverlaidSegment, "Deferred records are as old as their writes")
   CHECK((snapshot.deferred.first_at == deferred));
 }
 
-TEST_CASE("A large load ends with a checkpoint, and a small or overdue one with a run") {
+TEST_CASE("A large load ends with a checkpoint, and a small, searched or overdue one with a run") {
   using namespace std::chrono_literals;
   using enum DeferredLoad::Step;
   const DeferredLoad going_on{100'000, 110'000, 2s, 50ms, false, false};
@@ -153,7 +154,7 @@ TEST_CASE("A large load ends with a checkpoint, and a small or overdue one with 
   };
   CHECK(going_on.NextStep() == kDefer);
   CHECK(step_if([](auto& load) { load.pause = 1s; }) == kCheckpoint);
-  CHECK(step_if([](auto& load) { load.is_wanted = true; }) == kCheckpoint);
+  CHECK(step_if([](auto& load) { load.is_wanted = true; }) == kIndex);
   CHECK(step_if([](auto& load) { load.pause = 1s, load.is_checkpointing = true; }) == kDefer);
   CHECK(step_if([](auto& load) { load.is_wanted = load.is_checkpointing = true; }) == kIndex);
   CHECK(step_if([](auto& load) { load.pause = 1s, load.records = 5'000; }) == kIndex);
