@@ -14,7 +14,7 @@ namespace trifecta::storage {
 namespace {
 
 constexpr size_t kRunItemsMin = 16;
-// In a smaller write, an item that keeps its body is a click, which goes into an overlay.
+// In a smaller write, an item with only another weight or value goes into an overlay.
 constexpr size_t kLoadEntriesMin = 256;
 
 // A large batch would burden even the first search after a quiet hour. A small one may be a group
@@ -46,7 +46,8 @@ void BatchRuns::Choose(const View& view, const SearchedLeads& searched,
     if (before.known && !Adds(entries[i], before)) continue;
     const Entry merged = before.known ? Entry(key, Merged(entries[i], before)) : entries[i];
     if (!IsItemBody(merged.value.bytes()) || !Memtable::GetsSlot(merged, record, older[i]) ||
-        (entries.size() < kLoadEntriesMin && merged.value == older[i].value))
+        (entries.size() < kLoadEntriesMin &&
+         AreIndexedAlike(merged.value.bytes(), older[i].value.bytes())))
       continue;
     const uint64_t place = entries.size() < kRunItemsMin ? Shadow::kUnknownPlace
                                                          : PlaceOfOlderItem(view, key, older[i]);

@@ -318,6 +318,14 @@ ItemView::ItemView(std::string_view id, std::string_view body) : id_(id) {
   value_ = from.rest();
 }
 
+bool AreIndexedAlike(std::string_view a, std::string_view b) {
+  assert(IsItemBody(a));
+  const auto before_value = [](std::string_view body) {
+    return body.substr(0, body.size() - ItemView({}, body).value().size());
+  };
+  return a == b || (IsItemBody(b) && before_value(a) == before_value(b));
+}
+
 Item ItemView::ToItem() const {
   return {std::string(id_),
           std::string(text()),

@@ -127,6 +127,9 @@ uint32_t TextLengthOf(std::string_view id, std::string_view body);
 // The size of a body without the record that it keeps, which no search reads.
 size_t SearchedBytesOf(std::string_view body);
 
+// Whether two bodies of items are the same apart from their values, which no index holds.
+bool AreIndexedAlike(std::string_view a, std::string_view b);
+
 // The fields of a body, which must outlive the view. The value of a word reads as an item whose
 // text is its id, and a malformed body as one that has nothing else.
 class ItemView {

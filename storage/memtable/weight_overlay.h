@@ -1,4 +1,5 @@
-// The records of a memtable whose bodies a segment part has indexed already, as after a click.
+// The records of a memtable whose bodies a segment part has indexed already, as after a click or
+// a change of the value alone.
 //
 // Such a record needs no tokens of its own: a search finds it through the lists of its old row.
 // The new weights need not fall with the ranks, so a scan ends only when no later row can enter its

@@ -159,7 +159,7 @@ RecentItems::KnownBodies FindKnownBodies(const View& view, const RecentItems::Re
     if (!OlderLookup(view).Find(keys, older).ok()) continue;
     for (size_t i = 0; i < keys.size(); ++i) {
       const std::string_view key = keys[i].word, body = records[first + i]->value();
-      if (!IsItemBody(body) || body != older[i].value.bytes()) continue;
+      if (!IsItemBody(body) || !AreIndexedAlike(body, older[i].value.bytes())) continue;
       // The row of a key in the frozen memtable may still have an earlier body.
       if (view.frozen != nullptr && view.frozen->Find(key, HashBytes(key)) != nullptr) continue;
       known.rows[first + i] =
