@@ -88,7 +88,6 @@ std::string Explanation(const JsonValue& explain) {
   StrAppend(&text, "  total cost ", ExplainedCost(explain));
   if (!explain["strength"].is_null()) StrAppend(&text, ", ", ExplainedValue(explain["strength"]));
   if (explain["exact_name"].boolean()) text += ", exact name";
-  if (explain["exact_code"].boolean()) text += ", exact code";
   for (const auto& [name, factor] : explain["factors"].object()) {
     StrAppend(&text, ", ", Escaped(name), " x", ExplainedValue(factor));
   }

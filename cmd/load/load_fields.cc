@@ -62,8 +62,7 @@ std::optional<Error> LoadFields::Choose(const Inputs& inputs) {
   const Result<std::string> text = CheckedFields(SettingOver(stored_));
   if (text.ok()) {
     if (*text != stored_) chosen_ = *text;
-    if (const auto& present = options_.target.collection;
-        present && !chosen_.empty() && options_.target.names_details) {
+    if (const auto& present = options_.target.collection; present && !chosen_.empty()) {
       const std::string note = ShownDetailsNote(present->withheld_details, chosen_);
       if (!note.empty()) note_(Escaped(note));
     }
@@ -82,13 +81,8 @@ std::optional<RecordRules> LoadFields::InForce() const {
   const std::string& setting = chosen_.empty() ? stored_ : chosen_;
   if (setting.empty()) return std::nullopt;
   const LoadTarget& target = options_.target;
-  return *Mapping{setting,
-                  target.splits_tags,
-                  false,
-                  0,
-                  target.names_details,
-                  target.search_gives_aliases,
-                  target.gives_leaves}
+  return *Mapping{setting, target.splits_tags,          false,
+                  0,       target.search_gives_aliases, target.gives_leaves}
               .Parse();
 }
 
@@ -168,7 +162,7 @@ bool LoadFields::Store() {
 
 void LoadFields::DescribeVisible(const ItemObject& first) const {
   constexpr size_t kListedMax = 30;
-  RecordRules fields = *Mapping{chosen_, false, true}.Parse();
+  const RecordRules fields = *Mapping{chosen_, false, true}.Parse();
   const Veil veil({chosen_, false, true}, true);
   const Value body = EncodeItem(first.item);
   Item shown = veil.Cover(ItemView(first.item.id, body.bytes())).value_or(first.item);
@@ -176,8 +170,6 @@ void LoadFields::DescribeVisible(const ItemObject& first) const {
   shown.set_field(kDetailNamesField, "");
   note_("visitors see the first item as " +
         Escaped(ItemJson({shown, veil.hides_weights() ? std::nullopt : first.weight})));
-  if (!options_.target.names_details && (veil.hides_any() || !fields.search.empty()))
-    fields.members[kDetailsMember].clear();
   std::vector<std::string> labels;
   for (const std::string& name : fields.Columns()) {
     std::string label =

@@ -635,14 +635,11 @@ int RunLoadJob(Context& context, const LoadOptions& options) {
   all.prints_json = context.out().json();
   all.target = FindLoadTarget(context.client(), context.settings().collection, options);
   all.fields.splits_all = all.target.splits_tags;
-  all.fields.names_details = all.target.names_details;
   all.fields.search_gives_aliases = all.target.search_gives_aliases;
   all.fields.gives_leaves = all.target.gives_leaves;
   const bool adds = options.op == net::BulkOp::kAdd;
   all.fields.keeps_records = all.target.keeps_records && (adds || options.fields.patches);
   if (adds && !options.stop) all.fields.leniency = Leniency::kOptional;
-  // A cluster that is being upgraded keeps no records anyway.
-  if (!all.target.has_mapping_protocol && all.fields.discards_all()) all.fields.discard.clear();
   return LoadJob(&context, all).Run();
 }
 

@@ -15,11 +15,8 @@ struct LoadOptions;
 struct LoadTarget {
   std::optional<net::Problem> problem;            // why nothing is known
   std::optional<net::CollectionInfo> collection;  // none if it does not exist
-  bool has_records_protocol = true;               // see net::kRecordsProtocol
-  bool has_mapping_protocol = true;               // may be wrong unless the load has a policy
   bool splits_tags = false;                       // see Fields::splits_all
   bool keeps_records = false;                     // likewise
-  bool names_details = true;                      // likewise
   bool search_gives_aliases = false;              // likewise
   bool gives_leaves = false;                      // likewise
   bool notes_edits = false;  // the collection is to learn which columns the flags read
@@ -33,9 +30,5 @@ struct LoadTarget {
 
 // Changes nothing.
 LoadTarget FindLoadTarget(net::Client& client, const std::string& name, const LoadOptions& options);
-
-// A higher one may count as kDetailsProtocol, and a lower one as kUpdateProtocol. A token that is
-// limited to the collection `name` suffices.
-uint64_t ProtocolOfCluster(net::Client& client, const std::string& name);
 
 }  // namespace trifecta::cmd

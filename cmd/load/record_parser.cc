@@ -25,9 +25,6 @@ constexpr size_t kRecordNotesMax = 30;
 // Ids whose repetition is noticed. They take about 10 MB.
 constexpr size_t kRememberedIdsMax = 250'000;
 
-// The limits of tags before net::kRecordsProtocol.
-constexpr size_t kEarlyTagCountMax = 16, kEarlyTagBytesMax = 1024;
-
 Status RemoveBlockMember(std::optional<bool>* blocked) {
   if (std::exchange(*blocked, std::nullopt) != true) return Status::Ok();
   return InvalidArgument("--sync does not change blocks; load this line without it");
@@ -165,22 +162,13 @@ void RecordParser::NoteIfWhole(const Line& line) {
   Note(line.number, kWholeItemsNote);
 }
 
-// Makes room for the tag of a sync, and applies the limits of a cluster that is being upgraded.
-Status RecordParser::FitToCluster(const Line& line, Item* item) {
-  const bool is_early = !options_.target.has_records_protocol;
+void RecordParser::MakeRoomForSyncTag(const Line& line, Item* item) {
   const std::string& tag = options_.sync.tag;
-  if (!is_early && tag.empty()) return Status::Ok();
-  const size_t count = is_early ? kEarlyTagCountMax : kItemTagsMax;
-  const size_t bytes = is_early ? kEarlyTagBytesMax : kItemTagBytesMax;
+  if (tag.empty()) return;
   const NoteSink note = [&](const Finding& found) { Note(line.number, WithAdvice(found)); };
-  SkipSurplusTags(count, bytes, note, &item->tags);
-  if (!tag.empty() && std::ranges::count(item->tags, tag) == 0) {
-    SkipSurplusTags(count - 1, bytes - tag.size(), note, &item->tags);
-  }
-  if (!is_early || item->value.size() <= kValueBytesMax) return Status::Ok();
-  return {StatusCode::kInvalidValue,
-          StrCat("the value has ", item->value.size(), " bytes as JSON, and the limit is ",
-                 kValueBytesMax, " until all nodes are upgraded")};
+  SkipSurplusTags(kItemTagsMax, kItemTagBytesMax, note, &item->tags);
+  if (std::ranges::count(item->tags, tag) == 0)
+    SkipSurplusTags(kItemTagsMax - 1, kItemTagBytesMax - tag.size(), note, &item->tags);
 }
 
 Status RecordParser::FitToSync(ItemLine* parsed) const {
@@ -265,7 +253,7 @@ Status RecordParser::TakeItem(const Line& line, std::string_view text, ItemLine*
     return {StatusCode::kInvalidWord, StrCat(kind_.table->Label(*kind_.table->word), " is empty")};
   if (adds_row && item.text.empty() && !kind_.fields.word.empty())
     return InvalidArgument(StrCat("no text in \"", kind_.fields.word, '"'));
-  if (adds_row) TRIFECTA_RETURN_IF_ERROR(FitToCluster(line, &parsed->object.item));
+  if (adds_row) MakeRoomForSyncTag(line, &parsed->object.item);
   TRIFECTA_RETURN_IF_ERROR(FitToOperation(options_.op, parsed));
   if (options_.syncs) {
     TRIFECTA_RETURN_IF_ERROR(FitToSync(parsed));
@@ -276,7 +264,9 @@ Status RecordParser::TakeItem(const Line& line, std::string_view text, ItemLine*
     DropDiscarded(*in_force_, &parsed->object.item);
     parsed->verbatim = false;
   }
-  if (notes_edits_ && !parsed->verbatim) NoteEditsAgainst(*in_force_, &parsed->object);
+  if (notes_edits_ && !parsed->verbatim) {
+    NoteEditsAgainst(*in_force_, &parsed->object);
+  }
   if (!item.text.empty() && RecordOf(item).empty()) NoteIfWhole(line);
   for (const RecordFault& fault : object.faults) {
     if (!fault.is_noted) sink_.ReportFault(line.number, DescribeFault(fault));

@@ -68,7 +68,7 @@ class RecordParser {
   Status TakeDumpedRecord(const Line& line, std::string_view text, ItemObject dumped);
   Status AddRecordToPatch(ItemObject* patch) const;
   void NoteIfWhole(const Line& line);
-  Status FitToCluster(const Line& line, Item* item);
+  void MakeRoomForSyncTag(const Line& line, Item* item);
   Status FitToSync(ItemLine* parsed) const;
   Status TakeText(const Line& line, std::string_view text);
   Status TakeWord(const Line& line, ItemObject* entry);

@@ -116,7 +116,7 @@ class RestoreJob {
       checked_ = true;
       return !refusal_ && CheckTarget({});
     }
-    // This also fails, before anything is sent, if the cluster is too old for format 2.
+    if (!client_.Protocol().ok()) return FailCall();
     std::string after;
     do {
       const auto page = client_.ListCollections(selected_, after);
@@ -307,9 +307,7 @@ class RestoreJob {
 
   // Visitors must not see the details that the backup's release has kept from them.
   void KeepDetailsPrivate(BackupCollection* collection) {
-    if (!precedes_names_ || DetailsOnceConcealedBy(collection->info().fields()).empty() ||
-        ProtocolOfCluster(client_, collection->name) < net::kDetailsProtocol)
-      return;
+    if (!precedes_names_ || DetailsOnceConcealedBy(collection->info().fields()).empty()) return;
     collection->settings.emplace(net::kPrivateDetailsSetting.name, "true");
   }
 

@@ -26,8 +26,7 @@ net::SettingValues DifferencesOf(const net::SettingValues& wanted,
                                  const net::CollectionInfo& present, RestoreMode mode) {
   const net::SettingValues& stored = present.settings;
   // A change of the fields may imply one of another setting.
-  const bool names_implied =
-      net::kFieldsSetting.In(wanted) != present.fields() && !present.etag.empty();
+  const bool names_implied = net::kFieldsSetting.In(wanted) != present.fields();
   net::SettingValues changes;
   for (const net::Setting& setting : net::kSettings) {
     const bool is_given = wanted.contains(setting.name);
@@ -117,8 +116,7 @@ SettingsFor SettingsToRestore(BackupCollection collection, RestoreMode mode, boo
     // The backup's items may be as old as the present ones.
     const std::string withheld = UnitedWithheld(net::kWithheldSetting.In(collection.settings),
                                                 net::kWithheldSetting.In(present.settings));
-    if (!withheld.empty() && (mode != RestoreMode::kMerge || !present.etag.empty()))
-      changes.emplace(net::kWithheldSetting.name, withheld);
+    if (!withheld.empty()) changes.emplace(net::kWithheldSetting.name, withheld);
     NoteFormerReads(net::kFieldsSetting.In(collection.settings), present, &changes);
     return changes;
   };
@@ -154,15 +152,9 @@ bool ClearPolicy(net::Client* client, const BackupCollection& collection, Restor
 }
 
 bool RestoreSettings(net::Client* client, const BackupCollection& collection, RestoreMode mode) {
-  bool may_imply = false;
-  const auto differences = [&](const net::CollectionInfo& present) {
-    net::SettingValues changes =
-        DifferencesOf(WantedSettings(collection, present, mode), present, mode);
-    may_imply = changes.contains("fields") && present.etag.empty();
-    return changes;
-  };
-  return ChangeSettings(client, collection.name, differences) &&
-         (!may_imply || ChangeSettings(client, collection.name, differences));
+  return ChangeSettings(client, collection.name, [&](const net::CollectionInfo& present) {
+    return DifferencesOf(WantedSettings(collection, present, mode), present, mode);
+  });
 }
 
 bool RestoreRules(net::Client* client, const BackupCollection& collection, RestoreMode mode) {

@@ -49,7 +49,7 @@ std::string KeepingPolicy(std::string_view fields, std::string_view present) {
 
 void NoteFormerReads(std::string_view fields_of_items, const net::CollectionInfo& present,
                      net::SettingValues* values) {
-  const auto after = net::WithImpliedSettings(*values, present.settings, net::kProtocolVersion);
+  const auto after = net::WithImpliedSettings(*values, present.settings);
   if (present.etag.empty() || !after.ok()) return;
   FieldsHistory history("");
   history.NoteChange(fields_of_items, 1,
@@ -116,29 +116,13 @@ bool StagedGeneration::Publish(net::Client* client, bool force, std::chrono::mil
   const auto send = [&](const Present& present) {
     was_read = true;
     const net::SettingValues values = present ? settings_for_(*present) : net::SettingValues();
-    if (values.empty()) return publish();
-    return present->etag.empty() ? PublishInSteps(client, *present, publish)
-                                 : publish(values, present->etag);
+    return values.empty() ? publish() : publish(values, present->etag);
   };
   bool is_published = settings_for_ && SendWithPresent(client, scope_.collection, send);
   // Without settings to change, the publish waits for a cluster that cannot be read just now.
   if (!was_read && !changes_settings_) is_published = publish();
   may_abandon_ &= !is_published;
   return is_published;
-}
-
-// No sweep may apply one setting to the other's items, and hidden paths must precede their items.
-bool StagedGeneration::PublishInSteps(net::Client* client, const net::CollectionInfo& present,
-                                      const std::function<bool()>& publish) const {
-  const std::string next(net::kFieldsSetting.In(settings_for_(present)));
-  if (!next.empty() && (Rederives(present.fields()) || Rederives(next) || HasLastingLists(next))) {
-    const std::string interim = WithMember(next, "rederive", "");
-    const Result<std::string> both = net::WithLastingListsOf(interim, present.fields());
-    if (!client->ChangeCollection(scope_.collection, {{"fields", both.ok() ? *both : interim}})
-             .ok())
-      return false;
-  }
-  return publish() && ChangeSettings(client, scope_.collection, settings_for_);
 }
 
 void StagedGeneration::Abandon(net::ClientOptions options) const {

@@ -56,10 +56,6 @@ class StagedGeneration {
   void Abandon(net::ClientOptions options) const;
 
  private:
-  // For a cluster that has nodes of release 0.5.0.
-  bool PublishInSteps(net::Client* client, const net::CollectionInfo& present,
-                      const std::function<bool()>& publish) const;
-
   net::Scope scope_;
   SettingsFor settings_for_;
   bool changes_settings_ = false;  // as Begin found them

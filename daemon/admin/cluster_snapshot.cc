@@ -196,11 +196,12 @@ void JudgeRing(const ClusterSnapshot& cluster, ClusterHealth* health) {
 
 // Differences are there for hours at most, while nodes are upgraded one after the other.
 void JudgeVersions(const ClusterSnapshot& cluster, ClusterHealth* health) {
-  if (cluster.ring->protocol < net::kUpdateProtocol) {
+  if (cluster.ring->protocol < net::kProtocolFloor) {
     health->healthy = false;
     health->notes.emplace_back(
-        "increments and other updates are refused while the cluster uses the protocol of an older "
-        "release; it switches once a majority is up and every running node is upgraded");
+        "updates and changes of collections are refused while the cluster uses the protocol of an "
+        "older "
+        "release; it switches once a majority is up and upgraded");
   }
   std::map<std::pair<net::ProtocolVersion, std::string>, size_t> releases;
   for (const NodeSnapshot& node : cluster.nodes) {

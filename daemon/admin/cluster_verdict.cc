@@ -48,7 +48,7 @@ std::string_view WhatWorks(const ClusterSnapshot& cluster, const ClusterHealth& 
                ? "reads work, some writes are refused"
                : "reads work, writes are refused";
   }
-  return cluster.ring->protocol < net::kUpdateProtocol
+  return cluster.ring->protocol < net::kProtocolFloor
              ? "reads work, updates are refused, other writes work"
              : "all data can be read and written";
 }

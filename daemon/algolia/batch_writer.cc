@@ -39,11 +39,8 @@ Result<WriteTarget> BatchWriter::Open(std::string_view name) {
   for (const Target& earlier : targets_) {
     if (!*scope) TRIFECTA_RETURN_IF_ERROR(net::CheckIndexSpelling(name, earlier.index.name));
   }
-  const net::ProtocolVersion protocol = call_.collections().protocol();
-  RecordRules fields = *(
-      *scope
-          ? (*scope)->schema->rules
-          : Mapping{net::kIndexFields, false, true, 0, protocol >= net::kDetailsProtocol}.Parse());
+  RecordRules fields =
+      *(*scope ? (*scope)->schema->rules : Mapping{net::kIndexFields, false, true}.Parse());
   targets_.push_back({std::move(*index), std::move(*scope), std::move(fields)});
   return Open(name);
 }

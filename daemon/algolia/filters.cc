@@ -401,8 +401,7 @@ Result<std::vector<storage::Clause>> ResolveComparisons(Clauses comparisons, con
         tags.strings.empty() ? listed : CheckTagsAreMapped({&tags, 1}, *scope.schema);
     if (mapped.ok() && !tags.strings.empty()) {
       of_tags.push_back(std::move(one));
-    } else if (one.ranges.empty() || !listed.ok() ||
-               (!tags.strings.empty() && scope.protocol < net::kNumbersProtocol)) {
+    } else if (one.ranges.empty() || !listed.ok()) {
       return mapped;
     } else {
       of_numbers.push_back(storage::Clause::AnyRange(std::move(one.ranges)));

@@ -20,16 +20,13 @@
 namespace trifecta::daemon::algolia {
 namespace {
 
-net::SettingValues SettingsOfNewIndex(const Index& index, net::ProtocolVersion protocol) {
-  net::SettingValues values = {
-      {"ranking", "relevance"},
-      {"fields", std::string(net::kIndexFields)},
-      {"tag_strings", "whole"},
-      {"records", "true"},
-      {"algolia", *net::kIndexSetting.Parse(net::IndexSetting{index.name}.Json())}};
-  if (protocol >= net::kKeyReachSetting.protocol)
-    values.emplace(net::kKeyReachSetting.name, StrCat(net::kKeyReachMax));
-  return values;
+net::SettingValues SettingsOfNewIndex(const Index& index) {
+  return {{"ranking", "relevance"},
+          {"fields", std::string(net::kIndexFields)},
+          {"tag_strings", "whole"},
+          {"records", "true"},
+          {"algolia", *net::kIndexSetting.Parse(net::IndexSetting{index.name}.Json())},
+          {std::string(net::kKeyReachSetting.name), StrCat(net::kKeyReachMax)}};
 }
 
 Status CheckTakesRecords(const Index& index, const Scope& scope) {
@@ -160,8 +157,7 @@ Result<CatalogRecord> IndexCall::Establish(const Index& which) const {
   if (!found.ok()) return found.status();
   Result<CatalogRecord> record =
       *found ? collections().ReadRecord(which.collection, Part())
-             : collections().Establish(which.collection,
-                                       SettingsOfNewIndex(which, collections().protocol()), Part());
+             : collections().Establish(which.collection, SettingsOfNewIndex(which), Part());
   if (!record.ok()) return record;
   Scope established;
   established.SetRecord(*record);
@@ -173,8 +169,7 @@ Result<CatalogRecord> IndexCall::Preview(const Index& which) const {
   const Result<std::optional<Scope>> found = FindWritable(which);
   if (!found.ok()) return found.status();
   Result<CatalogRecord> record = collections().ReadRecord(which.collection, Part());
-  if (record.ok() && !*found)
-    record->Establish(SettingsOfNewIndex(which, collections().protocol()), 0);
+  if (record.ok() && !*found) record->Establish(SettingsOfNewIndex(which), 0);
   return record;
 }
 

@@ -13,6 +13,7 @@
 #include "daemon/api/current_weight.h"
 #include "daemon/api/entry_pages.h"
 #include "daemon/api/publishing.h"
+#include "daemon/api/write_call.h"
 #include "daemon/catalog/unpublished.h"
 #include "storage/base/crc32c.h"
 #include "storage/base/text.h"
@@ -125,12 +126,9 @@ class IndexCopy {
     } else if (is_same && is_pending && !starts_over) {
       return Status::Ok();
     } else {
-      if (call_.collections().protocol() >= net::kPolicyProtocol) {
-        if (is_hidden && last->source == source_.name)
-          (void)call_.collections().Abandon(destination_.collection, last->generation,
-                                            call_.Part());
-        (void)call_.collections().AbandonIdle(destination_.collection, call_.Part());
-      }
+      if (is_hidden && last->source == source_.name)
+        (void)call_.collections().Abandon(destination_.collection, last->generation, call_.Part());
+      (void)call_.collections().AbandonIdle(destination_.collection, call_.Part());
       TRIFECTA_RETURN_IF_ERROR(Begin(*record, *settings, last->generation));
     }
     return Fill(*record);
@@ -387,8 +385,7 @@ Result<std::string> CopyOrMove(IndexCall& call) {
       (*body)["scope"].is_null() ? std::vector<std::string>() : ParseNameList((*body)["scope"]);
   if (!scope.ok()) return scope.status().WithContext("scope");
   if (is_move && !scope->empty()) return InvalidArgument("scope: it applies only to a copy");
-  TRIFECTA_RETURN_IF_ERROR(
-      call.collections().CheckProtocol(net::kMappingProtocol, "copies of indexes"));
+  TRIFECTA_RETURN_IF_ERROR(call.context.coordinator->CheckProtocol(kNeedOfRecords));
   TRIFECTA_RETURN_IF_ERROR(CheckReplicasStay(call, *destination, is_move));
   TRIFECTA_RETURN_IF_ERROR(
       scope->empty()

@@ -35,7 +35,7 @@ storage::CountRequest CountOf(const Query& query, bool has_items) {
 
 // Those of the facets that are numbers, and that the client may see.
 std::vector<std::string> StatsOf(const Query& query, const Scope& scope) {
-  if (query.facets.empty() || scope.protocol < net::kNumbersProtocol) return {};
+  if (query.facets.empty()) return {};
   const RecordRules& fields = *scope.schema->rules;
   const Visibility visibility(*scope.schema, query.search.viewer);
   std::vector<std::string> names =
@@ -71,8 +71,7 @@ Status AddComparisons(const Query& query, const Scope& scope, SearchRequest* sea
   if (negations.empty()) return Status::Ok();
   RequireDerivedItems(*scope.schema, &search->clauses);
   // Algolia ignores the case of values, so a key that it would obey must not fail open here.
-  if (scope.protocol >= net::kPolicyProtocol)
-    search->clauses.push_back({storage::Clause::kNoTagInAnyCase, std::move(negations)});
+  search->clauses.push_back({storage::Clause::kNoTagInAnyCase, std::move(negations)});
   return Status::Ok();
 }
 
@@ -161,8 +160,7 @@ Result<storage::SearchPlan> CompileQuery(Query* query, const Scope& scope) {
   if (!has_items && !query->search.clauses.empty()) return CompileWithHiddenWords(query, scope);
   SearchRequest search = query->search;
   TRIFECTA_RETURN_IF_ERROR(AddComparisons(*query, scope, &search));
-  if (query->is_facet_search || scope.protocol < net::kContextProtocol)
-    return CompileSearch(search, scope);
+  if (query->is_facet_search) return CompileSearch(search, scope);
   if (has_items && scope.schema->ranking == storage::Ranking::kRelevance) {
     search.clauses.insert(search.clauses.end(), query->boosts.begin(), query->boosts.end());
   } else if (query->center && !query->radius && query->sort.empty()) {

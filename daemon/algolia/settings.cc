@@ -40,10 +40,6 @@ Result<net::SettingValues> ChangesOf(const IndexCall& call, const CatalogRecord&
   net::IndexSetting after{
       stored.name.empty() ? index.name : stored.name, std::move(settings), {}, stored.primary};
   after.takes_lower_case = stored.takes_lower_case;
-  if (after.HasSorts()) {
-    TRIFECTA_RETURN_IF_ERROR(
-        call.collections().CheckProtocol(net::kNumbersProtocol, "replicas and sorted indexes"));
-  }
   Result<std::vector<std::string>> sorted = SortedPathsOf(call, after);
   if (!sorted.ok()) return sorted.status();
   after.sorted = std::move(*sorted);
@@ -52,35 +48,32 @@ Result<net::SettingValues> ChangesOf(const IndexCall& call, const CatalogRecord&
     return net::kFieldsSetting.Parse(
         Tidied(net::WithIndexSettings(fields, before, &after, gives_numbers)));
   };
-  Result<std::string> text = parse(call.collections().protocol() >= net::kNumbersProtocol);
+  Result<std::string> text = parse(true);
   // Settings that an earlier release took may leave no room for numbers, or name a discarded path.
   if (!text.ok() && !after.HasSorts()) text = parse(false);
   if (!text.ok()) return text.status();
-  if (call.collections().protocol() < net::kPolicyProtocol) after.own.clear();
   if (!after.settings.is_null()) {
     const Result<std::string> own = net::kIndexSetting.Parse(after.Json());
     if (!own.ok()) return own.status();
     if (*own != record.Get(net::kIndexSetting)) changes.emplace(net::kIndexSetting.name, *own);
     // A collection that becomes an index now must not pass for one of release 0.5.0.
     if (stored.name.empty() && index.name != LowerCase(index.name) &&
-        record.Get(net::kKeyReachSetting).empty() &&
-        call.collections().protocol() >= net::kKeyReachSetting.protocol)
+        record.Get(net::kKeyReachSetting).empty())
       changes.emplace(net::kKeyReachSetting.name, StrCat(kKeyResultsMax));
   }
   const std::string_view former = record.Get(net::kFieldsSetting);
   if (WithMember(*text, "rederive", "") != WithMember(former, "rederive", ""))
     changes.emplace(net::kFieldsSetting.name, NamingLastingLists(*text, former));
-  return net::WithImpliedSettings(changes, record.Shown(), net::kMappingProtocol);
+  return net::WithImpliedSettings(changes, record.Shown());
 }
 
 // `given` are the settings that a request names. The reach stays unless they have one.
-Result<net::SettingValues> WithKeyReach(const IndexCall& call, const JsonValue& given,
+Result<net::SettingValues> WithKeyReach(const JsonValue& given,
                                         Result<net::SettingValues> changes) {
   const JsonValue& limit = given[net::kPaginationLimitName];
   const auto* const number = std::get_if<int64_t>(&limit.value_);
   if (!changes.ok() || !given.object().contains(net::kPaginationLimitName) ||
-      (number == nullptr && !limit.is_null()) ||
-      call.collections().protocol() < net::kKeyReachSetting.protocol)
+      (number == nullptr && !limit.is_null()))
     return changes;
   const int64_t most = net::kKeyReachMax;
   changes->insert_or_assign(
@@ -96,7 +89,7 @@ Result<net::SettingValues> MergeSettings(const IndexCall& call, const Index& ind
   TRIFECTA_RETURN_IF_ERROR(after.Merge(given));
   Query query;
   TRIFECTA_RETURN_IF_ERROR(ApplyDefaults(after.settings, &query));
-  return WithKeyReach(call, given,
+  return WithKeyReach(given,
                       ChangesOf(call, record, index, before, after.settings, FieldsOf(record)));
 }
 
@@ -186,7 +179,7 @@ Result<net::SettingValues> SettingsFrom(const IndexCall& call, const CatalogReco
     changes->insert_or_assign(std::string(strings.name), source.Get(strings));
   // A source of an earlier release has the limit among its settings, but not in effect.
   if (source.Get(net::kKeyReachSetting).empty()) return changes;
-  return WithKeyReach(call, IndexSettingOf(source).settings, std::move(changes));
+  return WithKeyReach(IndexSettingOf(source).settings, std::move(changes));
 }
 
 }  // namespace trifecta::daemon::algolia

@@ -79,7 +79,6 @@ void WriteNodes(const ClusterSnapshot& cluster, JsonWriter* json) {
 // too many for that, the result includes block indexes and generations that are not current.
 Result<uint64_t> CountNamed(Coordinator* coordinator, const CallOptions& options) {
   constexpr size_t kCollectionsMax = 256;
-  if (!coordinator->CheckHasCollections().ok()) return 0;
   Result<uint64_t> entries = coordinator->Count(kCollectionsLead, options);
   if (!entries.ok() || *entries == 0) return entries;
   const auto listed = coordinator->collections().List("", "", kCollectionsMax + 1, options);

@@ -198,8 +198,7 @@ void ShowCollection(const ApiContext& context, const Request& request,
       });
   if (Refuses(&response, body.status())) return;
   response.body = *body;
-  if (context.coordinator->collections().protocol() >= net::kPolicyProtocol)
-    response.headers.emplace_back("ETag", std::move(tag));
+  response.headers.emplace_back("ETag", std::move(tag));
 }
 
 void DropCollection(const ApiContext& context, const Request& /*request*/,

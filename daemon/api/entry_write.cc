@@ -42,7 +42,7 @@ net::Response RespondTo(const ApiContext& context, const SingleWrite& write, con
   }
   if (done.problem.bytes() == replication::kAwaitsUpgrade) {
     const Status behind =
-        context.coordinator->CheckProtocol({net::kRecordsProtocol, "items of this size"});
+        context.coordinator->CheckProtocol({net::kProtocolVersion, "items of this size"});
     return net::ResponseFor(
         {StatusCode::kUnavailable, (behind.ok() ? done.Rejection() : behind).message()});
   }

@@ -87,7 +87,6 @@ Status OlderCli::CheckBackup(Collections* collections, const Scope& scope,
   }
   if (scope.settings.type != CollectionType::kItems) return Status::Ok();
   for (const net::RuleList& list : net::kRuleLists) {
-    if (!collections->CheckProtocol(list.protocol, list.name).ok()) continue;
     const Result<RulesPtr> rules = collections->ReadRules(scope.name, list, options);
     if (!rules.ok()) return rules.status();
     if (*rules == nullptr || (*rules)->groups().empty()) continue;

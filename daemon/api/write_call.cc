@@ -47,13 +47,12 @@ MutationKind KindOfWrite(const ItemObject& record, const WriteCall& call, bool i
   return is_item ? kUnblockItem : kUnblockWord;
 }
 
+// A cluster without a majority cannot reach the floor, and still takes the puts that it did.
 ProtocolNeed NeedOfWrite(const ItemObject& record, MutationKind kind, bool is_item) {
   if (kind == MutationKind::kDelete) return {};
-  if (kind == MutationKind::kPatch) return ProtocolNeedOf(*record.patch);
-  if (IsMerge(kind)) return record.patch->is_row ? kNeedOfOrigins : kNeedOfRecords;
+  if (kind != MutationKind::kPut) return {net::kProtocolFloor, "updates"};
   ProtocolNeed need;
   if (!record.item.value.empty()) need = {net::kCollectionsProtocol, "values"};
-  if (kind != MutationKind::kPut) need = {net::kUpdateProtocol, "updates"};
   if (!record.lifetime().empty()) need = kExpiresMember.needs;
   if (!is_item) return need;
   return std::ranges::max(need, ProtocolNeedOf(record.item), {}, &ProtocolNeed::protocol);

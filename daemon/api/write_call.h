@@ -27,7 +27,7 @@ struct WriteCall {
   bool may_create() const { return operation == kAdd || (operation == kIncrement && !existing); }
 };
 
-inline constexpr ProtocolNeed kNeedOfRecords{net::kRecordsProtocol, "writes of records"};
+inline constexpr ProtocolNeed kNeedOfRecords{net::kProtocolFloor, "writes of records"};
 
 struct CheckedWrite {
   MutationKind kind;

@@ -97,10 +97,10 @@ bool IsInRange(size_t option, const OptionState& state) {
                                  : !setting.Choice(state.value).empty() && state.text.empty();
 }
 
-std::vector<std::string> CatalogKeys(std::span<const std::string_view> names, bool with_options) {
+std::vector<std::string> CatalogKeys(std::span<const std::string_view> names) {
   std::vector<std::string> keys;
   keys.reserve(names.size());
-  for (const std::string_view name : names) AppendCatalogKeys(name, with_options, &keys);
+  for (const std::string_view name : names) AppendCatalogKeys(name, &keys);
   return keys;
 }
 
@@ -128,17 +128,16 @@ Status ReadCatalogStates(std::span<const std::string> keys, Millis deadline,
 }
 
 Result<std::vector<CatalogRecord>> DecodeRecords(std::span<const Lookup> states,
-                                                 std::span<const uint32_t> divergent,
-                                                 bool with_options) {
-  const size_t stride = with_options ? 1 + kOptionCount : 1;
+                                                 std::span<const uint32_t> divergent) {
+  constexpr size_t kStride = 1 + kOptionCount;
   std::vector<CatalogRecord> records;
-  records.reserve(states.size() / stride);
-  for (size_t i = 0; i < states.size(); i += stride) {
-    const Result<CatalogRecord> record = DecodeRecord(states.subspan(i, stride));
+  records.reserve(states.size() / kStride);
+  for (size_t i = 0; i < states.size(); i += kStride) {
+    const Result<CatalogRecord> record = DecodeRecord(states.subspan(i, kStride));
     if (!record.ok()) return record.status();
     records.push_back(*record);
   }
-  for (const uint32_t place : divergent) records[place / stride].on_quorum = false;
+  for (const uint32_t place : divergent) records[place / kStride].on_quorum = false;
   return records;
 }
 
@@ -170,7 +169,6 @@ Mapping CatalogRecord::mapping(net::ProtocolVersion protocol) const {
   Mapping mapping{
       .fields = Get(net::kFieldsSetting),
       .splits_tags = Get(net::kTagStringsSetting) == "split",
-      .names_details = protocol >= net::kDetailsProtocol,
       .gives_leaves = protocol < net::kReloadProtocol || !Get(net::kIndexSetting).empty()};
   if (mapping.fields.empty()) return mapping;
   mapping.search_gives_aliases =
@@ -231,36 +229,29 @@ void CatalogRecord::Change(net::SettingValues values, Generation revision,
   const auto text_of = [&](const net::Setting& setting) {
     return values.contains(setting.name) ? setting.In(values) : Get(setting);
   };
-  const bool has_aliases =
-      protocol >= net::kReloadProtocol && RederivesSearchedAliases(text_of(net::kFieldsSetting));
-  const bool changes_aliases = has_aliases && text_of(kRankingSetting) != Get(kRankingSetting);
+  const std::string_view fields = text_of(net::kFieldsSetting);
+  const bool pairs_ranking = protocol >= net::kReloadProtocol &&
+                             (RederivesSearchedAliases(fields) || RederivesBeyondAscii(fields));
+  const bool changes_ranking = pairs_ranking && text_of(kRankingSetting) != Get(kRankingSetting);
   const std::string before(fields_of_items.value_or(Get(net::kFieldsSetting)));
   const std::string_view withheld = net::kWithheldSetting.In(values);
   const bool names_withheld =
       values.contains(net::kWithheldSetting.name) && withheld != Get(net::kWithheldSetting);
-  const bool sets_fields =
-      protocol >= net::kDetailsProtocol && values.contains(net::kFieldsSetting.name);
+  const bool sets_fields = values.contains(net::kFieldsSetting.name);
   const bool awaited_names = sets_fields && AwaitsDetailNames();
   const bool changes_only_fields = !fields_of_items && !awaited_names && !names_withheld &&
                                    text_of(net::kTagStringsSetting) == Get(net::kTagStringsSetting);
   if (sets_fields) ShowDetails(revision);
   FieldsHistory history(provenance().history);
   if (names_withheld) history.Release(Get(net::kFieldsSetting));
-  for (const net::Setting& setting : kOptionSettings) {
-    const std::string text(text_of(setting));
-    // What `withheld` names is in all present items, so they must become stale.
-    const bool is_renewed =
-        &setting == &net::kFieldsSetting && (fields_of_items || awaited_names || changes_aliases ||
-                                             (names_withheld && !withheld.empty()));
-    if (text == Get(setting) && !is_renewed) continue;
-    const std::vector<std::string> choices = setting.Choices();
-    SetAt(OptionOf(setting),
-          static_cast<uint8_t>(std::ranges::find(choices, text) - choices.begin()),
-          choices.empty() ? text : "", revision);
-  }
-  if (has_aliases && mapping_revision() != former && AwaitsSearchedAliases())
-    SetAt(OptionOf(kRankingSetting), Get(OptionOf(kRankingSetting)).value, "", mapping_revision());
-  if (protocol < net::kPolicyProtocol || (mapping_revision() == former && !names_withheld)) return;
+  // What `withheld` names is in all present items, so they must become stale.
+  SetValues(
+      values, revision,
+      fields_of_items || awaited_names || changes_ranking || (names_withheld && !withheld.empty()));
+  if (pairs_ranking && mapping_revision() != former && AwaitsPresentRules())
+    SetAt(OptionOf(kRankingSetting), Get(OptionOf(kRankingSetting)).value, "",
+          mapping_revision() + 1);
+  if (mapping_revision() == former && !names_withheld) return;
   history.NoteChange(before, fields_of_items ? mapping_revision() : former,
                      Get(net::kFieldsSetting), mapping_revision());
   if (protocol >= net::kReloadProtocol && changes_only_fields)
@@ -271,7 +262,19 @@ void CatalogRecord::Change(net::SettingValues values, Generation revision,
 
 void CatalogRecord::ChangeForGeneration(const net::SettingValues& values, Generation revision) {
   SetAt(OptionOf(net::kWithheldSetting), 0, "", revision);
-  Change(values, revision, net::kMappingProtocol);
+  SetValues(values, revision, !net::kWithheldSetting.In(values).empty());
+}
+
+void CatalogRecord::SetValues(const net::SettingValues& values, Generation revision,
+                              bool renews_fields) {
+  for (const net::Setting& setting : kOptionSettings) {
+    const std::string text(values.contains(setting.name) ? setting.In(values) : Get(setting));
+    if (text == Get(setting) && !(renews_fields && &setting == &net::kFieldsSetting)) continue;
+    const std::vector<std::string> choices = setting.Choices();
+    SetAt(OptionOf(setting),
+          static_cast<uint8_t>(std::ranges::find(choices, text) - choices.begin()),
+          choices.empty() ? text : "", revision);
+  }
 }
 
 bool CatalogRecord::MayMatchHiddenPaths() const {
@@ -284,10 +287,11 @@ bool CatalogRecord::AwaitsDetailNames() const {
   return !fields->search.empty() || !fields->members[kDetailsMember].empty();
 }
 
-bool CatalogRecord::AwaitsSearchedAliases() const {
-  return Get(kRankingSetting) == "weight" &&
-         Get(OptionOf(kRankingSetting)).revision != mapping_revision() &&
-         RederivesSearchedAliases(Get(net::kFieldsSetting));
+bool CatalogRecord::AwaitsPresentRules() const {
+  const std::string_view fields = Get(net::kFieldsSetting);
+  return Get(OptionOf(kRankingSetting)).revision != mapping_revision() + 1 &&
+         ((Get(kRankingSetting) == "weight" && RederivesSearchedAliases(fields)) ||
+          RederivesBeyondAscii(fields));
 }
 
 bool CatalogRecord::TakesLowerCaseName() const {
@@ -319,18 +323,18 @@ void CatalogRecord::SetHistory(FieldsHistory history, Generation revision) {
     SetAt(OptionOf(net::kWithheldSetting), 0, withheld, revision);
 }
 
-void CatalogRecord::Create(const CollectionSettings& fixed, net::ProtocolVersion protocol,
-                           uint64_t wall_milliseconds, uint64_t random) {
+void CatalogRecord::Create(const CollectionSettings& fixed, uint64_t wall_milliseconds,
+                           uint64_t random) {
   exists = true;
   settings = fixed;
   for (const net::Setting& setting : kOptionSettings) {
-    if (!setting.for_new.empty() && protocol >= setting.protocol && Takes(setting))
+    if (!setting.for_new.empty() && Takes(setting))
       Set(setting, setting.for_new, wall_milliseconds, random);
   }
 }
 
 void CatalogRecord::Establish(const net::SettingValues& values, uint64_t wall_milliseconds) {
-  if (!exists) Create({CollectionType::kItems}, net::kMappingProtocol, wall_milliseconds, 0);
+  if (!exists) Create({CollectionType::kItems}, wall_milliseconds, 0);
   if (!has_items() || !mapping().fields.empty()) return;
   for (const net::Setting& setting : kOptionSettings) {
     if (values.contains(setting.name) && Get(setting) == setting.default_text())
@@ -412,9 +416,9 @@ std::string OptionKey(std::string_view name, Option option) {
   return StrCat(kOptionsPrefix, name, '/', LetterOfOption(static_cast<size_t>(option)));
 }
 
-void AppendCatalogKeys(std::string_view name, bool with_options, std::vector<std::string>* keys) {
+void AppendCatalogKeys(std::string_view name, std::vector<std::string>* keys) {
   keys->push_back(CatalogKey(name));
-  for (size_t i = 0; with_options && i < kOptionCount; ++i)
+  for (size_t i = 0; i < kOptionCount; ++i)
     keys->push_back(OptionKey(name, static_cast<Option>(i)));
 }
 
@@ -430,7 +434,7 @@ Result<CatalogRecord> DecodeRecord(std::span<const Lookup> states) {
 std::vector<Entry> EncodeRecords(std::span<const NamedRecord> records,
                                  std::vector<std::string>* keys) {
   keys->clear();
-  for (const NamedRecord& one : records) AppendCatalogKeys(one.name, true, keys);
+  for (const NamedRecord& one : records) AppendCatalogKeys(one.name, keys);
   std::vector<Entry> entries;
   auto key = keys->begin();
   for (const NamedRecord& one : records) {
@@ -470,7 +474,7 @@ Result<CatalogRecord> DecodeChange(std::string_view bytes) {
 
 Result<CatalogRecord> StoredRecord(const storage::Store& store, std::string_view name) {
   std::vector<Lookup> states;
-  for (const std::string& key : CatalogKeys({&name, 1}, true)) {
+  for (const std::string& key : CatalogKeys({&name, 1})) {
     Result<Lookup> state = store.Get(key);
     if (!state.ok()) return state.status();
     states.push_back(std::move(*state));
@@ -505,9 +509,8 @@ Result<Generation> ParseGenerationToken(std::string_view name, std::string_view 
 }
 
 Result<std::vector<CatalogRecord>> ReadRecords(std::span<const std::string_view> names,
-                                               Millis deadline, const RunOperation& run,
-                                               bool with_options) {
-  const std::vector<std::string> keys = CatalogKeys(names, with_options);
+                                               Millis deadline, const RunOperation& run) {
+  const std::vector<std::string> keys = CatalogKeys(names);
   std::vector<Lookup> states;
   std::vector<uint32_t> divergent;
   TRIFECTA_RETURN_IF_ERROR(ReadCatalogStates(keys, deadline, run, &states, &divergent));
@@ -524,17 +527,16 @@ Result<std::vector<CatalogRecord>> ReadRecords(std::span<const std::string_view>
     TRIFECTA_RETURN_IF_ERROR(read->status());
     states[place] = read->lookup();
   }
-  return DecodeRecords(states, divergent, with_options);
+  return DecodeRecords(states, divergent);
 }
 
 Result<std::vector<CatalogRecord>> PeekRecords(std::span<const std::string_view> names,
-                                               Millis deadline, const RunOperation& run,
-                                               bool with_options) {
+                                               Millis deadline, const RunOperation& run) {
   std::vector<Lookup> states;
   std::vector<uint32_t> divergent;
   TRIFECTA_RETURN_IF_ERROR(
-      ReadCatalogStates(CatalogKeys(names, with_options), deadline, run, &states, &divergent));
-  return DecodeRecords(states, divergent, with_options);
+      ReadCatalogStates(CatalogKeys(names), deadline, run, &states, &divergent));
+  return DecodeRecords(states, divergent);
 }
 
 Status WriteRecords(std::span<const NamedRecord> records, Millis deadline, Stamper* stamper,

@@ -84,7 +84,7 @@ struct CatalogRecord {
   Generation generation = 0;
   bool exists = false;
   CollectionSettings settings{};
-  // The generation of the last drop under kRelevanceProtocol. A creation and a publish keep it.
+  // The generation of the last drop since release 0.3.0. A creation and a publish keep it.
   Generation origin = 0;
   std::array<OptionState, kOptionCount> options{};  // as stored; they merge one by one
   // Not stored. False if ReadRecords could not write the record to a quorum.
@@ -130,7 +130,7 @@ struct CatalogRecord {
   // The same with `revision`, if that is high enough.
   void SetAt(Option option, uint8_t value, std::string_view text, Generation revision);
   // Stores those of `values` that differ, with `revision`, which exceeds mapping_revision().
-  // `values` is a result of net::WithImpliedSettings. Under a protocol with histories, it notes
+  // `values` is a result of net::WithImpliedSettings. It notes
   // what the fields no longer read: those that are stored, unless `fields_of_items` names others.
   // Then the fields get the revision in any case.
   void Change(net::SettingValues values, Generation revision, net::ProtocolVersion protocol,
@@ -138,6 +138,8 @@ struct CatalogRecord {
   // Gives it the mapping that it will have once a generation is published with `values`. The result
   // must not be stored.
   void ChangeForGeneration(const net::SettingValues& values, Generation revision);
+  // Only stores them. With `renews_fields`, the fields get the revision even if they stay.
+  void SetValues(const net::SettingValues& values, Generation revision, bool renews_fields);
   // Also updates the setting `withheld`.
   void SetHistory(FieldsHistory history, Generation revision);
   // Before there were histories, "search":"*" also read hidden paths. Such fields have a history
@@ -146,14 +148,15 @@ struct CatalogRecord {
   // Whether its items follow fields that have last changed before details had names, and so are to
   // be derived once more.
   bool AwaitsDetailNames() const;
-  // Whether it ranks by weight, and is to be derived once more so that `search` gives aliases. From
-  // kReloadProtocol on, such fields get the same revision as the ranking.
-  bool AwaitsSearchedAliases() const;
+  // Whether it is to be derived once more, because kReloadProtocol gives it aliases, or recognizes
+  // more of its hidden names. From then on, the ranking gets the revision after that of such
+  // fields.
+  bool AwaitsPresentRules() const;
   // Whether it is an index that release 0.5.0 has stored, which also accepts its name in lower
   // case. Only those lack `key_reach`. When one gets that setting, the setting `algolia` notes its
   // age.
   bool TakesLowerCaseName() const;
-  // Whether its fields were set under kDetailsProtocol. If earlier ones conceal anything, their
+  // Whether its fields were set by release 0.6.0 or later. If earlier ones conceal anything, their
   // owner has relied on searches omitting all details.
   bool HasFieldsForNames() const { return Get(Option::kHistory).value != 0; }
   // The paths of the details that searches omit only until the fields are set again.
@@ -161,8 +164,7 @@ struct CatalogRecord {
   // Ends that.
   void ShowDetails(Generation revision);
   // Makes it exist, with what a new collection gets under that protocol.
-  void Create(const CollectionSettings& fixed, net::ProtocolVersion protocol,
-              uint64_t wall_milliseconds, uint64_t random);
+  void Create(const CollectionSettings& fixed, uint64_t wall_milliseconds, uint64_t random);
   // Makes it a collection of items, unless it exists. If that has no fields, it gets `values` in
   // place of its defaults, with revisions so low that any concurrent change supersedes them.
   void Establish(const net::SettingValues& values, uint64_t wall_milliseconds);
@@ -188,7 +190,7 @@ WordState EncodeRecord(const CatalogRecord& record);
 Result<CatalogRecord> DecodeRecord(const Lookup& state);
 
 // The keys of a name: that of its record, then those of its options.
-void AppendCatalogKeys(std::string_view name, bool with_options, std::vector<std::string>* keys);
+void AppendCatalogKeys(std::string_view name, std::vector<std::string>* keys);
 // Decodes the states of those keys.
 Result<CatalogRecord> DecodeRecord(std::span<const Lookup> states);
 // The entries of the records and of their options that were ever set. They point into `keys`.
@@ -217,15 +219,13 @@ Result<Generation> ParseGenerationToken(std::string_view name, std::string_view 
 
 // Reads a quorum of each record, and writes those that differ to a quorum before it returns, so
 // that no later read sees an older one. If that fails, as on full disks, all replicas are read and
-// the records are not `on_quorum`. `deadline` is absolute. Options need kRelevanceProtocol.
+// the records are not `on_quorum`. `deadline` is absolute.
 Result<std::vector<CatalogRecord>> ReadRecords(std::span<const std::string_view> names,
-                                               Millis deadline, const RunOperation& run,
-                                               bool with_options = false);
+                                               Millis deadline, const RunOperation& run);
 // The same without any write: a record on which the quorum differs is merely not `on_quorum`, and
 // must not be used.
 Result<std::vector<CatalogRecord>> PeekRecords(std::span<const std::string_view> names,
-                                               Millis deadline, const RunOperation& run,
-                                               bool with_options = false);
+                                               Millis deadline, const RunOperation& run);
 // Merges the records, whose names are distinct, into a write quorum. After a failure they may still
 // take effect.
 Status WriteRecords(std::span<const NamedRecord> records, Millis deadline, Stamper* stamper,

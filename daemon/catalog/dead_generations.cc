@@ -46,7 +46,7 @@ Result<std::vector<WordRange>> FindDeadRanges(std::span<const StoredCollection> 
                                               const RunOperation& run) {
   std::vector<std::string_view> names;
   for (const StoredCollection& one : stored) names.push_back(one.name);
-  const Result<std::vector<CatalogRecord>> records = ReadRecords(names, deadline, run, true);
+  const Result<std::vector<CatalogRecord>> records = ReadRecords(names, deadline, run);
   if (!records.ok()) return records.status();
   std::vector<NamedRecord> superseding;
   std::vector<WordRange> dead;

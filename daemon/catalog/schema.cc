@@ -29,7 +29,7 @@ Schema::Schema(CatalogRecord record, net::ProtocolVersion protocol)
       language(record_.Get(net::SettingNamed("language"))),
       key_reach(ParseDecimal<size_t>(record_.Get(net::kKeyReachSetting))),
       names_no_text_(JsonMember(mapping.fields, "text").empty()) {
-  assert(protocol >= 1);
+  assert(protocol >= net::kProtocolFloor);
   assert(has_fields() || !veil_of_keys.hides_any());
   assert(veil_of_keys.hides_any() == !rules->hidden.empty());
 }

@@ -131,8 +131,7 @@ Status FormerWords::ImportSettings(const storage::Store& store, const std::strin
       values.erase(std::string(setting.name));
   }
   // New fields would get whole strings.
-  if (values.contains(net::kFieldsSetting.name) &&
-      collections.CheckProtocol(net::kTagStringsSetting.protocol, "").ok())
+  if (values.contains(net::kFieldsSetting.name))
     values.emplace(net::kTagStringsSetting.name, former->Get(net::kTagStringsSetting));
   const auto warn = [&](std::string_view what, const Status& status) {
     parts_.logger->Warning(
@@ -171,12 +170,9 @@ Status FormerWords::Translate(const storage::Store& store, const storage::Page& 
   for (size_t i = 0; i < page.size(); ++i) {
     const Entry entry = page.entry(i);
     if (entry.tombstone && !entry.blocked) continue;
-    if (storage::IsExtended(entry)) {
-      TRIFECTA_RETURN_IF_ERROR(parts_.coordinator->CheckHasCollections());
-    }
-    if (storage::HoldsExpiry(entry.value.bytes())) {
-      TRIFECTA_RETURN_IF_ERROR(parts_.coordinator->CheckProtocol(kExpiresMember.needs));
-    }
+    if (storage::IsExtended(entry))
+      TRIFECTA_RETURN_IF_ERROR(
+          parts_.coordinator->CheckProtocol({net::kProtocolFloor, "values and blocks"}));
     if (entry.word.starts_with(kOptionsPrefix) || entry.word.starts_with(kSynonymsLead)) continue;
     if (entry.word.starts_with(kCatalogLead)) {
       TRIFECTA_RETURN_IF_ERROR(ImportSettings(store, std::string(TextOf(entry.word))));

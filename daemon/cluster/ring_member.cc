@@ -181,7 +181,7 @@ replication::StatusReply RingMember::OwnReply() const {
 }
 
 bool RingMember::IsSwitching() const {
-  return node_.gate->view()->IsAboutToServeUpdates() && !node_.protocol->disk_full();
+  return node_.gate->view()->IsAboutToReachFloor() && !node_.protocol->disk_full();
 }
 
 bool RingMember::IsAboutToBeReady() const {
@@ -228,7 +228,7 @@ ClusterSnapshot RingMember::LocalSnapshot() {
   }
   if (cluster_.token != nullptr) snapshot.refused_peer = cluster_.token->RefusedPeer();
   // The protocol thread knows who is alive.
-  node_.protocol->PostAndWait([&snapshot](Topology* topology, Millis now) {
+  node_.protocol->PostAndWait([this, &snapshot](Topology* topology, Millis now) {
     const Millis corrected = topology->CorrectedTime(now);
     for (NodeSnapshot& node : snapshot.nodes) {
       const net::KnownNode* known = topology->members().Find(node.member.id);
@@ -239,7 +239,8 @@ ClusterSnapshot RingMember::LocalSnapshot() {
       }
       if (known == nullptr || node.self) continue;
       node.liveness = known->record.liveness;
-      if (net::IsLive(node.liveness) && !net::Speaks(node.protocol, snapshot.ring->protocol)) {
+      if (net::IsLive(node.liveness) &&
+          !net::IsRecentEnough(node.protocol, cluster_.protocol, snapshot.ring->protocol)) {
         node.fault = PeerFault::kTooOld;
       }
       if (known->heard_at > 0) node.heard_ms_ago = corrected - std::min(known->heard_at, corrected);

@@ -117,7 +117,6 @@ Result<size_t> BlockList::KeepBlocks(bool changes_items, MutationBatch* batch) {
 
 Result<std::unordered_set<std::string_view>> BlockList::Find(Mutations mutations) {
   std::unordered_set<std::string_view> blocked;
-  if (!coordinator_->CheckHasCollections().ok()) return blocked;
   CallOptions options = options_;
   options.consistency = std::min(options.consistency, Consistency::kQuorum);
   const Result<SearchResult> index = coordinator_->SearchAndWait(
@@ -168,7 +167,7 @@ Status BlockList::VisitIndex(std::string_view prefix, std::string after, const V
 
 Result<storage::Page> BlockList::List(std::string_view prefix, std::string after, size_t limit) {
   storage::Page blocks;
-  if (limit == 0 || !coordinator_->CheckHasCollections().ok()) return blocks;
+  if (limit == 0) return blocks;
   const auto add = [&](std::string_view key, const WordState& indexed, const Lookup& state) {
     const Lookup own = RememberedBy(state);
     if (state.blocked) blocks.Add({key, own.known ? own : indexed});

@@ -184,8 +184,7 @@ Result<std::vector<CatalogRecord>> CatalogClient::Fetch(const Queue* queue,
     CatalogRecord& record = created[places[waiter.name]];
     if (queue == &reading_ || !waiter.create || record.exists) continue;
     record.on_quorum = true;
-    record.Create({*waiter.create}, runtime_->view()->ring->protocol, runtime_->WallMilliseconds(),
-                  0);
+    record.Create({*waiter.create}, runtime_->WallMilliseconds(), 0);
     writes.push_back({waiter.name, record});
     observers.push_back(waiter.observer);
   }

@@ -42,16 +42,15 @@ void Collections::Report(const std::string& name, const CatalogRecord& before,
 
 Result<CatalogRecord> Collections::Commit(const std::string& name, const CallOptions& options,
                                           const Edit& edit) {
-  const bool is_ordered = protocol() >= net::kPolicyProtocol;
   // What is decided is stored even if the client leaves.
   CallOptions decided = options;
   decided.client = nullptr;
   const auto store = [&](const CatalogRecord& record, uint64_t step) {
-    TRIFECTA_RETURN_IF_ERROR(catalog_.Write({name, record}, is_ordered ? decided : options));
+    TRIFECTA_RETURN_IF_ERROR(catalog_.Write({name, record}, decided));
     if (step % 2 == 1) (void)Advance(name, step + 1, {}, decided);
     return Status::Ok();
   };
-  Result<Lookup> last = is_ordered ? Advance(name, 0, {}, options) : Lookup();
+  Result<Lookup> last = Advance(name, 0, {}, options);
   if (!last.ok()) return last.status().WithNothingDone();
   while (true) {
     // It is read after the decision, so it has all earlier changes.
@@ -69,16 +68,14 @@ Result<CatalogRecord> Collections::Commit(const std::string& name, const CallOpt
     TRIFECTA_RETURN_IF_ERROR(edit(&next));
     if (next == *record) return next;
     assert(MergedRecord(next, *record) == next);
-    const uint64_t step = is_ordered ? (last->weight + 1) | 1 : 0;
-    if (is_ordered) {
-      const Value change = EncodeChange(*record, next);
-      last = Advance(name, step, change, options);
-      if (!last.ok()) return last.status();
-      if (last->weight != step || last->value != change) continue;
-    }
+    const uint64_t step = (last->weight + 1) | 1;
+    const Value change = EncodeChange(*record, next);
+    last = Advance(name, step, change, options);
+    if (!last.ok()) return last.status();
+    if (last->weight != step || last->value != change) continue;
     const Status stored = store(next, step);
     Report(name, *record, next, stored, options);
-    if (!stored.ok()) return is_ordered ? AfterPartStored(stored) : stored;
+    if (!stored.ok()) return AfterPartStored(stored);
     if (next.mapping().revision != record->mapping().revision ||
         next.generation != record->generation)
       ++mapping_changes_;

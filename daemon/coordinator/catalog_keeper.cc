@@ -22,7 +22,6 @@ replication::Millis CatalogKeeper::Step() {
     (void)Survey();
     survey_at_ = now_() + std::clamp(kIdleFactor * (now_() - began), kIntervalMin, kIntervalMax);
   }
-  if (collections_->protocol() < net::kPolicyProtocol) return survey_at_;
   for (const auto& [name, watch] : seals_) {
     if (now_() >= watch.due) LiftSeal(name, watch);
   }
@@ -91,9 +90,8 @@ void CatalogKeeper::RenewFields(const std::string& name) {
   const auto needs_renewal = [protocol](const CatalogRecord& record) {
     return Rederives(record.Get(net::kFieldsSetting)) &&
            (record.MayMatchHiddenPaths() || record.AwaitsDetailNames() ||
-            (protocol >= net::kReloadProtocol && record.AwaitsSearchedAliases()));
+            (protocol >= net::kReloadProtocol && record.AwaitsPresentRules()));
   };
-  if (protocol < net::kPolicyProtocol) return;
   const Result<CatalogRecord> stored = replication::StoredRecord(*store_, name);
   if (!stored.ok() || !needs_renewal(*stored)) return;
   (void)collections_->Commit(name, {}, [&](CatalogRecord* record) {

@@ -61,7 +61,7 @@ Result<Collections::Replacement> Collections::BeginGeneration(const std::string&
   Result<CatalogRecord> record = ReadRecord(name, options);
   if (!record.ok()) return record.status();
   Replacement begun{GenerationAfter(*record, runtime_)};
-  if (protocol() < net::kPolicyProtocol || record->mapping().fields.empty()) return begun;
+  if (record->mapping().fields.empty()) return begun;
   record = Commit(name, options, [&begun](CatalogRecord* latest) {
     constexpr Option kOption = Option::kUnpublished;
     latest->SetAt(kOption, 0, std::string(latest->stored(kOption).text.bytes()), begun.generation);
@@ -75,7 +75,6 @@ Result<Collections::Replacement> Collections::BeginGeneration(const std::string&
 Result<Collections::Replacement> Collections::BeginReplacement(const std::string& name,
                                                                const net::SettingValues& values,
                                                                const CallOptions& options) {
-  TRIFECTA_RETURN_IF_ERROR(CheckProtocol(net::kPolicyProtocol, "temporary generations"));
   TRIFECTA_RETURN_IF_ERROR(AbandonIdle(name, options));
   Replacement begun;
   const auto begin = [&](CatalogRecord* record) {
@@ -107,7 +106,6 @@ Result<Collections::Replacement> Collections::BeginReplacement(const std::string
 
 Status Collections::Abandon(const std::string& name, Generation generation,
                             const CallOptions& options) {
-  TRIFECTA_RETURN_IF_ERROR(CheckProtocol(net::kPolicyProtocol, "abandoned generations"));
   const auto abandon = [&](CatalogRecord* record) {
     if (generation == record->generation && record->exists) {
       return Status(StatusCode::kConflict,
@@ -158,7 +156,6 @@ Result<PublishIntent> Collections::ReadIntent(const std::string& name, const Cal
 }
 
 Result<CopyProgress> Collections::ReadCopy(const std::string& name, const CallOptions& options) {
-  if (protocol() < net::kMappingProtocol) return CopyProgress();
   const std::string key = CopyProgress::Key(name);
   const std::string_view view = key;
   const auto states = coordinator_->States({&view, 1}, options);
@@ -257,7 +254,7 @@ Status Collections::SwitchTo(const std::string& name, const PublishIntent& inten
     return {StatusCode::kConflict,
             StrCat("the settings of '", name, "' have changed during the copy; repeat it")};
   }
-  if (!record->exists) record->Create(created, protocol(), runtime_->WallMilliseconds(), 0);
+  if (!record->exists) record->Create(created, runtime_->WallMilliseconds(), 0);
   const Result<net::SettingValues> values =
       is_copy ? copy.settings : ValuesOf(name, {intent.settings, intent.if_match}, *record);
   if (!values.ok()) return values.status();
@@ -280,11 +277,9 @@ Status Collections::SwitchTo(const std::string& name, const PublishIntent& inten
   }
   const auto changed_at = [&](Generation revision) {
     CatalogRecord changed = *record;
-    if (protocol() >= net::kPolicyProtocol) {
-      FieldsHistory history(record->provenance().history);
-      history.ForgetBefore(generation);
-      changed.SetHistory(history, revision);
-    }
+    FieldsHistory history(record->provenance().history);
+    history.ForgetBefore(generation);
+    changed.SetHistory(history, revision);
     changed.Change(*values, revision, protocol(), fields_of_items);
     return changed;
   };
@@ -327,9 +322,6 @@ Status Collections::Publish(const std::string& name, Generation generation,
                             std::optional<uint64_t> expected, const CallOptions& options,
                             const SettingsChange& change, const CopyProgress* copy) {
   assert(copy == nullptr || (copy->generation == generation && change.values.empty()));
-  TRIFECTA_RETURN_IF_ERROR(CheckProtocol(net::kUpdateProtocol, "publishes"));
-  if (!change.values.empty() || !change.if_match.empty())
-    TRIFECTA_RETURN_IF_ERROR(CheckProtocol(net::kPolicyProtocol, "settings in a publish"));
   const Result<CatalogRecord> record = ReadRecord(name, options);
   if (!record.ok()) return record.status();
   if (record->generation > generation) return StaleGeneration(name);
@@ -358,7 +350,7 @@ Status Collections::Publish(const std::string& name, Generation generation,
   const Result<CatalogRecord> latest = CompletePublish(name, intent, options, copy);
   if (!latest.ok()) {
     const Status& status = latest.status();
-    if (status.code() == StatusCode::kConflict && protocol() >= net::kPolicyProtocol) {
+    if (status.code() == StatusCode::kConflict) {
       // A seal has come first. Once it is lifted, a block must not complete what was refused.
       const Status withdrawn = Announce(name, intent.Withdrawn(), options);
       if (!withdrawn.ok()) return AfterPartStored(withdrawn);
@@ -369,7 +361,7 @@ Status Collections::Publish(const std::string& name, Generation generation,
   TRIFECTA_RETURN_IF_ERROR(OutcomeOfWrite(name, record->origin, *latest));
   // Another request may have published it with other fields.
   if (!change.values.contains("fields")) return Status::Ok();
-  const auto wanted = net::WithImpliedSettings(change.values, latest->Shown(), protocol());
+  const auto wanted = net::WithImpliedSettings(change.values, latest->Shown());
   if (wanted.ok() && net::kFieldsSetting.In(*wanted) == latest->mapping().fields)
     return Status::Ok();
   return {StatusCode::kConflict,

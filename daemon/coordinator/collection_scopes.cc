@@ -76,7 +76,6 @@ struct Collections::PendingSearch {
 void Collections::Resolve(const CollectionRef& collection, Access access,
                           const CallOptions& options, OnScope done) {
   if (collection.name.empty()) return done(Scope());
-  if (Status ready = coordinator_->CheckHasCollections(); !ready.ok()) return done(ready);
   const bool has_last_resort = HasLastResort(runtime_->catch_up(), options);
   const bool may_be_stale = (options.consistency == Consistency::kOne || has_last_resort) &&
                             (access == Access::kInspect || access == Access::kReadWords);

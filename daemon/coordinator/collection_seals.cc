@@ -85,13 +85,10 @@ Result<HeldSeal> Collections::Seal(const std::string& name, Generation origin,
   const Result<CatalogRecord> sealed = Commit(name, options, [&](CatalogRecord* record) {
     if (!record->exists || record->origin != origin) return StaleGeneration(name);
     const Generation revision = NextRevision(*record);
-    std::string text;
-    if (protocol() >= net::kPolicyProtocol) {
-      // Attempts at one move share their seal.
-      text = record->is_sealed() && record->moving_to() == destination
-                 ? std::string(record->Get(Option::kSeal).text.bytes())
-                 : StrCat(EncodeGeneration(revision), destination);
-    }
+    // Attempts at one move share their seal.
+    const std::string text = record->is_sealed() && record->moving_to() == destination
+                                 ? std::string(record->Get(Option::kSeal).text.bytes())
+                                 : StrCat(EncodeGeneration(revision), destination);
     const OptionState& seal = record->Get(Option::kSeal);
     const bool is_fresh = replication::MillisecondsOf(revision) <
                           replication::MillisecondsOf(seal.revision) + kSealRenewal;
@@ -117,8 +114,6 @@ Status Collections::KeepSeal(HeldSeal* seal, const CallOptions& options) {
 }
 
 Status Collections::Unseal(const HeldSeal& seal, const CallOptions& options) {
-  // A node of release 0.5.0 drops its source without looking at the seal again.
-  TRIFECTA_RETURN_IF_ERROR(CheckProtocol(net::kPolicyProtocol, "lifted seals"));
   const auto lift = [&](CatalogRecord* record) {
     if (CheckSealHolds(seal, *record).ok())
       record->SetAt(Option::kSeal, 0, "", NextRevision(*record));

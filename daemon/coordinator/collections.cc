@@ -6,28 +6,16 @@
 
 #include "net/api/result_kind.h"
 #include "storage/base/ascii.h"
-#include "storage/base/group_id.h"
 #include "storage/base/item.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
-#include "storage/query/item_query.h"
 
 namespace trifecta::daemon {
 namespace {
 
 using replication::kOptionSettings;
 using replication::OptionOf;
-
-// Release 0.3.0 finds no word in such a member, and then cannot load any of the synonyms.
-bool HasOnlySigns(std::string member) {
-  for (const std::string_view sign : {"&", "＆", "×"}) {
-    for (size_t at = member.find(sign); at != std::string::npos; at = member.find(sign, at))
-      member.replace(at, sign.size(), " ");
-  }
-  return (*storage::ItemQuery::Parse(member, {}, storage::RelevanceOptions()))->relevance_terms() ==
-         0;
-}
 
 // A log that was restored or copied has lost its mark. Its owner may have edited some items.
 bool IsEmptyOrMostlyQueries(const storage::Page& sample) {
@@ -68,16 +56,15 @@ void Collections::AfterLeases(std::function<void()> done) {
 }
 
 Result<CatalogRecord> Collections::ReadRecord(const std::string& name, const CallOptions& options) {
-  TRIFECTA_RETURN_IF_ERROR(coordinator_->CheckHasCollections());
   TRIFECTA_RETURN_IF_ERROR(options.CheckTime(runtime_->Monotonic()));
   return catalog_.Read(name, options);
 }
 
 Status Collections::CheckCanStore(const net::Setting& setting, std::string_view text) const {
   const net::ProtocolVersion needed = setting.ProtocolOf(text);
-  return CheckProtocol(needed, needed > setting.protocol
-                                   ? StrCat("these ", setting.name)
-                                   : StrCat("settings such as ", setting.name));
+  return runtime_->view()->CheckProtocol(needed, needed > setting.protocol
+                                                     ? StrCat("these ", setting.name)
+                                                     : StrCat("settings such as ", setting.name));
 }
 
 Status Collections::PrepareLog(const std::string& name, const CatalogRecord& record,
@@ -121,8 +108,7 @@ Result<Collections::Creation> Collections::Create(const std::string& name,
                                                   const CallOptions& options) {
   Result<CatalogRecord> record = ReadRecord(name, options);
   if (!record.ok()) return record.status();
-  const Result<net::SettingValues> implied =
-      net::WithImpliedSettings(given, record->Shown(), protocol());
+  const Result<net::SettingValues> implied = net::WithImpliedSettings(given, record->Shown());
   if (!implied.ok()) return implied.status();
   const net::SettingValues& values = *implied;
   const auto differs = [&](const net::Setting& setting) {
@@ -132,7 +118,7 @@ Result<Collections::Creation> Collections::Create(const std::string& name,
   const auto create = [&](CatalogRecord* latest) {
     if (latest->exists) return Status::Ok();
     created = true;
-    latest->Create(settings, protocol(), runtime_->WallMilliseconds(), 0);
+    latest->Create(settings, runtime_->WallMilliseconds(), 0);
     for (const net::Setting& setting : kOptionSettings) {
       if (values.contains(setting.name) && latest->Get(setting) != setting.In(values))
         TRIFECTA_RETURN_IF_ERROR(CheckCanStore(setting, setting.In(values)));
@@ -169,12 +155,10 @@ Result<Collections::Creation> Collections::Create(const std::string& name,
 Result<CatalogRecord> Collections::Establish(const std::string& name,
                                              const net::SettingValues& values,
                                              const CallOptions& options) {
-  TRIFECTA_RETURN_IF_ERROR(CheckProtocol(net::kMappingProtocol, "new indexes"));
   const auto establish = [&](CatalogRecord* latest) {
     const bool had_fields = !latest->mapping().fields.empty();
     latest->Establish(values, runtime_->WallMilliseconds());
-    if (!had_fields && !latest->mapping().fields.empty() && protocol() >= net::kDetailsProtocol)
-      latest->ShowDetails(0);
+    if (!had_fields && !latest->mapping().fields.empty()) latest->ShowDetails(0);
     return Status::Ok();
   };
   Result<CatalogRecord> record = ReadRecord(name, options);
@@ -202,8 +186,6 @@ Result<net::SettingValues> Collections::ValuesOf(const std::string& name,
     TRIFECTA_RETURN_IF_ERROR(CheckCanStore(setting, setting.In(change.values)));
     needs_items |= setting.applies_to == net::Setting::kItems;
   }
-  if (!change.if_match.empty())
-    TRIFECTA_RETURN_IF_ERROR(CheckProtocol(net::kPolicyProtocol, "conditional changes"));
   TRIFECTA_RETURN_IF_ERROR(CheckCanChange(name, record, needs_items));
   if (!MeetsIfMatch(change.if_match, record)) {
     return Status(StatusCode::kPreconditionFailed,
@@ -211,10 +193,8 @@ Result<net::SettingValues> Collections::ValuesOf(const std::string& name,
                          "' have changed, so nothing was done; read them and their ETag again"))
         .WithNothingDone();
   }
-  Result<net::SettingValues> all =
-      net::WithImpliedSettings(change.values, record.Shown(), protocol());
-  if (all.ok() && protocol() >= net::kPolicyProtocol)
-    TRIFECTA_RETURN_IF_ERROR(NoteOwnPaths(change.values, record, &*all));
+  Result<net::SettingValues> all = net::WithImpliedSettings(change.values, record.Shown());
+  if (all.ok()) TRIFECTA_RETURN_IF_ERROR(NoteOwnPaths(change.values, record, &*all));
   return all;
 }
 
@@ -229,7 +209,6 @@ Result<CatalogRecord> Collections::Change(const std::string& name, const Setting
 
 Result<CatalogRecord> Collections::ChangeBy(const std::string& name, const ValuesFor& values_for,
                                             const CallOptions& options) {
-  TRIFECTA_RETURN_IF_ERROR(CheckProtocol(net::kRelevanceProtocol, "changes of settings"));
   Result<CatalogRecord> changed = Commit(name, options, [&](CatalogRecord* record) {
     const Result<net::SettingValues> values = values_for(*record);
     if (!values.ok()) return values.status();
@@ -260,7 +239,6 @@ Status Collections::CheckIdsStay(const std::string& name, const CatalogRecord& r
 
 Status Collections::ReplaceRules(const std::string& name, const net::RuleList& list,
                                  const storage::Rules& rules, const CallOptions& options) {
-  TRIFECTA_RETURN_IF_ERROR(CheckProtocol(list.protocol, list.name));
   while (true) {
     const Result<CatalogRecord> record = ReadRecord(name, options);
     Status stored = record.ok() ? StoreRules(name, *record, list, rules, options) : record.status();
@@ -271,7 +249,6 @@ Status Collections::ReplaceRules(const std::string& name, const net::RuleList& l
 Status Collections::EditRules(const std::string& name, const net::RuleList& list,
                               const std::function<void(net::RuleGroups* groups)>& edit,
                               const CallOptions& options) {
-  TRIFECTA_RETURN_IF_ERROR(CheckProtocol(list.protocol, list.name));
   while (true) {
     const Result<CatalogRecord> record = ReadRecord(name, options);
     Result<RulesPtr> rules =
@@ -289,12 +266,7 @@ Status Collections::StoreRules(const std::string& name, const CatalogRecord& rec
                                const net::RuleList& list, const storage::Rules& rules,
                                const CallOptions& options) {
   TRIFECTA_RETURN_IF_ERROR(CheckCanChange(name, record, true));
-  for (const std::vector<std::string>& group : rules.groups()) {
-    if (HasId(group))
-      TRIFECTA_RETURN_IF_ERROR(CheckProtocol(net::kMappingProtocol, "ids of synonyms"));
-    if (list == net::kSynonymList && std::ranges::any_of(group, HasOnlySigns))
-      TRIFECTA_RETURN_IF_ERROR(CheckProtocol(net::kLanguageProtocol, "signs as synonyms"));
-  }
+  TRIFECTA_RETURN_IF_ERROR(runtime_->view()->CheckFloor(list.name));
   const std::vector<Value> chunks = replication::EncodeChunks(rules);
   const Option option = OptionOf(list);
   CatalogRecord changed = record;
@@ -341,9 +313,9 @@ Status Collections::ReadOptions(std::span<replication::NamedRecord> records,
   };
   std::vector<std::string> keys;
   for (const auto& [name, record] : records) {
-    if (has_options(record)) replication::AppendCatalogKeys(name, true, &keys);
+    if (has_options(record)) replication::AppendCatalogKeys(name, &keys);
   }
-  if (keys.empty() || !runtime_->view()->HasRelevance()) return Status::Ok();
+  if (keys.empty()) return Status::Ok();
   const auto states =
       coordinator_->States(std::vector<std::string_view>(keys.begin(), keys.end()), options);
   if (!states.ok()) return states.status();
@@ -362,7 +334,6 @@ Result<std::vector<replication::NamedRecord>> Collections::List(std::string_view
                                                                 std::string_view after,
                                                                 size_t limit,
                                                                 const CallOptions& options) {
-  TRIFECTA_RETURN_IF_ERROR(coordinator_->CheckHasCollections());
   std::vector<replication::NamedRecord> found;
   storage::SearchPlan request{
       .prefix = replication::CatalogKey(prefix), .limit = limit, .values = true};
@@ -401,7 +372,7 @@ Result<bool> Collections::Drop(const std::string& name, const CallOptions& optio
 CatalogRecord Collections::Dropped(const CatalogRecord& record) const {
   CatalogRecord dropped{replication::NextGeneration(record.generation, runtime_->WallMilliseconds(),
                                                     runtime_->RandomBits())};
-  if (record.origin != 0 || runtime_->view()->HasRelevance()) dropped.origin = dropped.generation;
+  dropped.origin = dropped.generation;
   return dropped;
 }
 

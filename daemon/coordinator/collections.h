@@ -119,11 +119,6 @@ class Collections {
         rules_{RuleStore(net::kSynonymList, runtime, coordinator, &catalog_),
                RuleStore(net::kPinList, runtime, coordinator, &catalog_)} {}
 
-  // See ClusterView::CheckProtocol.
-  Status CheckProtocol(net::ProtocolVersion needed, std::string_view features) const {
-    return runtime_->view()->CheckProtocol(needed, features);
-  }
-
   // Never waits for another node. Calls `done` once, on any thread, possibly before returning.
   void Resolve(const CollectionRef& collection, Access access, const CallOptions& options,
                OnScope done);
@@ -254,7 +249,7 @@ class Collections {
                          const CallOptions& options, std::vector<MutationResult>* written);
 
   // Changes the latest record, and returns the result. If another change comes first, it runs
-  // `edit` again. Under net::kPolicyProtocol, a change that fails may still take effect, but not
+  // `edit` again. A change that fails may still take effect, but not
   // after a later one. See docs/internals/collections.md.
   using Edit = std::function<Status(CatalogRecord* record)>;
   Result<CatalogRecord> Commit(const std::string& name, const CallOptions& options,
@@ -264,7 +259,7 @@ class Collections {
   // Exceeds all revisions in the record.
   Generation NextRevision(const CatalogRecord& record) const;
   // That of the cluster.
-  net::ProtocolVersion protocol() const { return runtime_->view()->ring->protocol; }
+  net::ProtocolVersion protocol() const { return runtime_->view()->protocol(); }
 
   // How often this node has changed how a collection's records become items.
   uint64_t mapping_changes() const { return mapping_changes_; }

@@ -26,38 +26,6 @@ namespace {
 // when many replica sets have an unresponsive member.
 constexpr size_t kWriteThreadsMax = 64;
 
-// Older nodes neither index long tags nor accept them in a query.
-Status CheckTagLengths(const CoordinatorParts& parts, const auto& tags) {
-  constexpr size_t kShortBytesMax = 64;
-  if (std::ranges::all_of(tags,
-                          [](std::string_view tag) { return tag.size() <= kShortBytesMax; })) {
-    return Status::Ok();
-  }
-  return parts.gate->view()->CheckProtocol(net::kLongTagsProtocol, "tags of more than 64 bytes");
-}
-
-Status CheckPeersAccept(const CoordinatorParts& parts, const storage::SearchPlan& plan) {
-  const auto* const items = std::get_if<storage::TermQuery>(&plan.query);
-  if ((plan.count != nullptr && plan.count->has_numbers()) ||
-      (items != nullptr && items->parsed->clauses().ranges() > 0))
-    return parts.gate->view()->CheckProtocol(net::kNumbersProtocol,
-                                             "ranges, sorting and statistics");
-  if (plan.count != nullptr)
-    return parts.gate->view()->CheckProtocol(net::kContextProtocol, "counts of tags");
-  if (items == nullptr) return Status::Ok();
-  const storage::Clauses& clauses = items->parsed->clauses();
-  if (!clauses.only_require_tags())
-    return parts.gate->view()->CheckProtocol(net::kContextProtocol,
-                                             "exclusions, boosts and searches by location");
-  for (const storage::Clause& clause : clauses.list())
-    TRIFECTA_RETURN_IF_ERROR(CheckTagLengths(parts, clause.strings));
-  if (items->parsed->is_listing())
-    return parts.gate->view()->CheckProtocol(net::kListingProtocol, "counts and exports by tag");
-  if (!plan.has_relevance_or_many_terms()) return Status::Ok();
-  return parts.gate->view()->CheckProtocol(net::kRelevanceProtocol,
-                                           "relevance and queries of more than 8 terms");
-}
-
 // In ascending order.
 std::vector<net::NodeNumber> ReplicasOfKey(const replication::ClusterView& view,
                                            std::string_view key) {
@@ -139,7 +107,6 @@ void Coordinator::CatchUpFor(std::span<std::string_view> requests,
 }
 
 void Coordinator::Search(storage::SearchPlan plan, const CallOptions& options, OnFound done) {
-  if (const Status known = CheckPeersAccept(parts_, plan); !known.ok()) return done(known, {});
   plan.deadline.at = options.deadline;
   searches_.Search(std::move(plan), options, std::move(done));
 }

@@ -59,13 +59,10 @@ class Coordinator final : public KeySpace {
   // kUnavailable until the cluster has switched to that protocol.
   Status CheckProtocol(const ProtocolNeed& need) const {
     return need.protocol == 1 ? Status::Ok()
-                              : collections_.CheckProtocol(need.protocol, need.feature);
+                              : parts_.gate->view()->CheckProtocol(need.protocol, need.feature);
   }
 
   Collections& collections() { return collections_; }
-  // kUnavailable until the cluster's protocol has collections, values, blocks and inserts. None of
-  // them may be written before.
-  Status CheckHasCollections() const override { return parts_.gate->view()->CheckHasCollections(); }
 
   replication::Updater& updater() { return updater_; }
   replication::CatchUp& catch_up() { return catch_up_; }

@@ -9,7 +9,6 @@ class KeySpace {
  public:
   virtual ~KeySpace() = default;
   virtual void Search(storage::SearchPlan plan, const CallOptions& options, OnFound done) = 0;
-  virtual Status CheckHasCollections() const = 0;
   virtual Status WriteAndWait(Mutations mutations, const CallOptions& options,
                               std::vector<MutationResult>* written) = 0;
   virtual Result<std::vector<Lookup>> States(std::span<const std::string_view> words,

@@ -15,9 +15,8 @@ namespace trifecta::daemon {
 
 // Like a record, it has a constant version and merges to the greater one.
 struct PublishIntent {
-  Generation generation = 0;  // 0: nothing was ever announced
-  uint64_t milliseconds = 0;  // since 1970
-  // The rest needs net::kPolicyProtocol.
+  Generation generation = 0;      // 0: nothing was ever announced
+  uint64_t milliseconds = 0;      // since 1970
   net::SettingValues settings{};  // as requested; they take effect with the generation
   std::string if_match{};         // see Collections::Change
   // A later generation that was announced and then abandoned. The entry sorts by it.

@@ -29,13 +29,7 @@ void SystemRuntime::Wait(const std::function<void(Task)>& start) {
 Result<std::vector<replication::CatalogRecord>> SystemRuntime::ReadRecords(
     Reader read, std::span<const std::string_view> names, Millis deadline) {
   const auto alone = parts_.EnterIfAlone();
-  if (!alone) {
-    if (!view()->HasRelevance()) {
-      auto records = read(names, deadline, RunOn(parts_.runner), false);
-      if (!view()->HasRelevance()) return records;  // else the read has brought a later ring
-    }
-    return read(names, deadline, RunOn(parts_.runner), true);
-  }
+  if (!alone) return read(names, deadline, RunOn(parts_.runner));
   std::vector<replication::CatalogRecord> records;
   for (const std::string_view name : names) {
     const auto record = replication::StoredRecord(*parts_.store, name);
@@ -47,11 +41,13 @@ Result<std::vector<replication::CatalogRecord>> SystemRuntime::ReadRecords(
 
 Status SystemRuntime::WriteRecords(std::span<const replication::NamedRecord> records,
                                    Millis deadline) {
+  TRIFECTA_RETURN_IF_ERROR(view()->CheckFloor("changes of collections"));
   if (const auto alone = parts_.EnterIfAlone()) return parts_.local->WriteRecords(records);
   return replication::WriteRecords(records, deadline, parts_.stamper, RunOn(parts_.runner));
 }
 
 Status SystemRuntime::WriteEntries(std::span<const Entry> entries, Millis deadline) {
+  TRIFECTA_RETURN_IF_ERROR(view()->CheckFloor("changes of collections"));
   for (const Entry& entry : entries) parts_.stamper->Observe(entry.version);
   const auto write = std::make_shared<replication::WriteOperation>(entries, Consistency::kQuorum,
                                                                    deadline, parts_.stamper);

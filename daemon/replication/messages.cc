@@ -55,10 +55,9 @@ storage::RelevanceOptions ReadRelevance(FieldReader* from, uint8_t flags, unsign
   constexpr unsigned kCloseSpellings = storage::SearchPlan::kCloseSpellings;
   uint64_t rules = from->Number(kCloseSpellings + kCorrectsLess + kPresentRules + kRulesMax,
                                 "unknown rules of relevance");
-  options.has_former_rules = (rules & kPresentRules) == 0;
   options.corrects_less = (rules & kCorrectsLess) != 0;
   options.has_narrow_rules = (rules & kCloseSpellings) == 0;
-  if (options.has_former_rules && !options.has_narrow_rules) from->Fail("conflicting rules");
+  if ((rules & kPresentRules) == 0) from->Fail("the rules of relevance of release 0.5.0");
   if ((rules %= kPresentRules) > kRulesMax) from->Fail("unknown strength");
   options.match_all = rules % 2 == 1;
   options.strength_min = static_cast<storage::Strength>(rules / 2);

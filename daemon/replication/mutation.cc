@@ -10,7 +10,7 @@
 namespace trifecta::replication {
 namespace {
 
-// These may precede the fields of MergeSettings, in this order, from kMappingProtocol on.
+// These may precede the fields of MergeSettings, in this order.
 constexpr char kWholeTagsMark = 'w', kKeptRecordsMark = 'k', kRowMark = 'c', kRevisionMark = 'r';
 constexpr char kNamedDetailsMark = 'n', kSearchedAliasesMark = 'a', kNoLeavesMark = 'l';
 
@@ -29,7 +29,7 @@ Value MergeSettings::Encode() const {
   if (!mapping.splits_tags) bytes.push_back(kWholeTagsMark);
   if (mapping.keeps_records) bytes.push_back(kKeptRecordsMark);
   if (is_row) bytes.push_back(kRowMark);
-  if (mapping.names_details) bytes.push_back(kNamedDetailsMark);
+  bytes.push_back(kNamedDetailsMark);  // without it, release 0.6.0 would join the details
   if (mapping.search_gives_aliases) bytes.push_back(kSearchedAliasesMark);
   if (!mapping.gives_leaves) bytes.push_back(kNoLeavesMark);
   if (mapping.revision != 0) PutVarint(&bytes.append(1, kRevisionMark), mapping.revision);
@@ -45,7 +45,7 @@ MergeSettings MergeSettings::Decode(const Value& value) {
   settings.mapping.splits_tags = !takes(kWholeTagsMark);
   settings.mapping.keeps_records = takes(kKeptRecordsMark);
   settings.is_row = takes(kRowMark);
-  settings.mapping.names_details = takes(kNamedDetailsMark);
+  takes(kNamedDetailsMark);
   settings.mapping.search_gives_aliases = takes(kSearchedAliasesMark);
   settings.mapping.gives_leaves = !takes(kNoLeavesMark);
   if (takes(kRevisionMark)) settings.mapping.revision = from.Varint();

@@ -55,10 +55,9 @@ void CountOperation::Go(Millis now, Actions* actions) {
     again = cover_.IsAnswered();
     if (again && Compare()) return Proceed(now, actions);
   }
-  const bool default_only = prefix_.empty() && view().HasCollections();
   for (const size_t source : cover_.Choose()) {
     context().Ask(&cover_, source,
-                  Encode(DigestRequest{cover_.FencesOf(source), prefix_, default_only}), now,
+                  Encode(DigestRequest{cover_.FencesOf(source), prefix_, prefix_.empty()}), now,
                   actions);
   }
 }

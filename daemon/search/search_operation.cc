@@ -44,7 +44,6 @@ void SearchOperation::BeginScan(Millis now, Actions* actions) {
   }
   ++scans_;
   ScanSpec spec{plan_, {}, partial_, kSearchRepairsMax};
-  spec.plan.values = plan_.values && view().HasCollections();
   spec.partitions.assign(left_.begin(), left_.begin() + static_cast<ptrdiff_t>(count));
   left_.erase(left_.begin(), left_.begin() + static_cast<ptrdiff_t>(count));
   std::sort(spec.partitions.begin(), spec.partitions.end());

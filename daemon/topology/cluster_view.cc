@@ -70,12 +70,13 @@ Status ClusterView::CheckProtocol(net::ProtocolVersion needed, std::string_view 
   if (ring->protocol >= needed) return Status::Ok();
   std::vector<std::string> behind;
   for (const NodeView& node : nodes) {
-    if (node.number == self || (node.live ? node.protocol >= needed : node.is_search_node))
+    if (node.number == self || (node.live ? node.protocol >= std::max<net::ProtocolVersion>(
+                                                                 needed, net::kProtocolFloor + 1)
+                                          : node.is_search_node))
       continue;
     behind.push_back(node.live ? node.address : StrCat(node.address, " (down)"));
   }
-  const bool switches =
-      behind.empty() || (needed <= net::kUpdateProtocol && IsAboutToServeUpdates());
+  const bool switches = behind.empty() || (needed <= net::kProtocolFloor && IsAboutToReachFloor());
   const std::string remedy = switches
                                  ? "the cluster is about to switch; retry"
                                  : StrCat("upgrade and start these nodes: ", StrJoin(behind, ", "));
@@ -86,11 +87,12 @@ Status ClusterView::CheckProtocol(net::ProtocolVersion needed, std::string_view 
       .WithNothingDone();
 }
 
-bool ClusterView::IsAboutToServeUpdates() const {
-  if (ring->protocol >= net::kUpdateProtocol) return false;
-  for (const NodeView& node : nodes) {
-    if (node.live && node.protocol != 0 && node.protocol < net::kUpdateProtocol) return false;
-  }
+bool ClusterView::IsAboutToReachFloor() const {
+  const auto may_raise = [this](const NodeView& node) {
+    return node.live && !node.is_search_node &&
+           (node.number == self || node.protocol > net::kProtocolFloor);
+  };
+  if (ring->protocol >= net::kProtocolFloor || std::ranges::none_of(nodes, may_raise)) return false;
   const auto votes = std::ranges::count_if(ring->members, [this](const net::Member& member) {
     return net::Votes(member) && IsLive(member.number);
   });

@@ -3,6 +3,7 @@
 // followed by a later one; shared by all requests that began with it.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -24,7 +25,7 @@ using net::NodeNumber;
 // How many of a word's replicas must have answered before the client is.
 enum class Consistency { kOne, kQuorum, kAll };
 
-// Why a node is not ready while ClusterView::IsAboutToServeUpdates.
+// Why a node is not ready while ClusterView::IsAboutToReachFloor.
 inline constexpr std::string_view kSwitchingProtocols =
     "the cluster is switching from the protocol of an older release";
 
@@ -56,19 +57,17 @@ struct ClusterView {
   bool IsSole() const { return sole; }
   bool sole = false;  // kept by Finish
 
-  // Whether the cluster's protocol has named collections, values, blocks and conditional inserts.
-  bool HasCollections() const { return ring->protocol >= net::kCollectionsProtocol; }
-  Status CheckHasCollections() const {
-    return CheckProtocol(net::kCollectionsProtocol,
-                         "collections, values, blocks and conditional inserts");
-  }
-  bool HasRelevance() const { return ring->protocol >= net::kRelevanceProtocol; }
-  // Below protocol `needed`, kUnavailable says that `features` (a plural) are unavailable, and
-  // names the nodes that hold the protocol back.
+  // The version whose rules requests follow. Every live node speaks it.
+  net::ProtocolVersion protocol() const { return std::max(ring->protocol, net::kProtocolFloor); }
+  // If the ring is below `needed`, kUnavailable says that `features` (a plural) are unavailable,
+  // and names the nodes that hold the protocol back.
   Status CheckProtocol(net::ProtocolVersion needed, std::string_view features) const;
-  // Whether the ring is too old for updates, and will rise without an operator's help: a majority
-  // of the voters is live, and no live member is known to be too old.
-  bool IsAboutToServeUpdates() const;
+  Status CheckFloor(std::string_view features) const {
+    return CheckProtocol(net::kProtocolFloor, features);
+  }
+  // Whether the ring is below the floor, and will rise without an operator's help: a majority of
+  // the voters is live, and one of them has a later release than the floor's.
+  bool IsAboutToReachFloor() const;
 
   // How many of `copies` owners a read or a write needs: a majority, or the configured number, but
   // never more than there are copies.

@@ -44,9 +44,10 @@ bool MemberDirectory::IsLive(const NodeId& node) const {
   if (node == options_.self) return true;
   const net::KnownNode* known = gossip_.Find(node);
   if (known == nullptr) return presumed_.contains(node);
-  // A member that was cut off while the protocol rose still gossips, but cannot serve or vote.
+  // A member that is too old still gossips, but cannot serve or vote.
   return net::IsLive(known->record.liveness) &&
-         (!ring_ || net::Speaks(known->record.protocol, ring_->protocol));
+         (!ring_ ||
+          net::IsRecentEnough(known->record.protocol, options_.protocol, ring_->protocol));
 }
 
 bool MemberDirectory::IsPresumedLive(const NodeId& node) const {
@@ -108,7 +109,8 @@ std::vector<NodeId> MemberDirectory::Unresponsive() const {
 
 bool MemberDirectory::HasMajority() const {
   const std::vector<NodeId> voters = net::VotersOf(*ring_);
-  const auto alive = std::ranges::count_if(voters, [this](auto& voter) { return IsAlive(voter); });
+  const auto alive = std::ranges::count_if(
+      voters, [this](auto& voter) { return IsAlive(voter) && IsLive(voter); });
   return static_cast<size_t>(alive) >= net::Majority(voters.size());
 }
 

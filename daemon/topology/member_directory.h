@@ -30,7 +30,7 @@ class MemberDirectory {
   // Records where a former member was heard from: rings keep no address for it.
   void NoteFormerMember(const NodeId& node, const Address& address) { former_[node] = address; }
 
-  // Alive, suspect or presumed live, and not too old for the ring.
+  // Alive, suspect or presumed live, and not too old.
   bool IsLive(const NodeId& node) const;
   // Live only because nothing is known about it yet.
   bool IsPresumedLive(const NodeId& node) const;

@@ -328,7 +328,7 @@ void MemberMoves::Drive(Millis now) {
   const Member* driving = DrivingMember();
   if (driving == nullptr) return;
 
-  if (driving == own_ && RaisesForUpdates() && !parts_.ring_register->proposing()) {
+  if (RaisesToFloor() && !parts_.ring_register->proposing()) {
     return TryPropose(net::RaiseProtocol(*ring_), now);
   }
   if (session_ == 0) {
@@ -376,14 +376,18 @@ bool MemberMoves::AllSpeak(net::ProtocolVersion version) const {
   });
 }
 
-// Updates cannot wait for a dead member, or for the end of a change.
-bool MemberMoves::RaisesForUpdates() const {
-  if (ring_->protocol >= net::kUpdateProtocol || !parts_.directory->HasMajority()) return false;
-  return std::ranges::all_of(ring_->members, [this](const Member& member) {
-    if (member.state == MemberState::kLeft || !parts_.directory->IsLive(member.id)) return true;
+// Clients cannot wait for a dead member, or for the end of a change. The driving member may have
+// the floor's own release, which does not raise a ring so, and then a later member proposes.
+bool MemberMoves::RaisesToFloor() const {
+  if (ring_->protocol >= net::kProtocolFloor || parts_.options->protocol <= net::kProtocolFloor ||
+      !parts_.directory->HasMajority())
+    return false;
+  const auto first = std::ranges::find_if(ring_->members, [this](const Member& member) {
     const net::KnownNode* known = parts_.detector->members().Find(member.id);
-    return known != nullptr && known->record.protocol >= net::kUpdateProtocol;
+    return net::Votes(member) && parts_.directory->IsLive(member.id) &&
+           (&member == own_ || (known != nullptr && known->record.protocol > net::kProtocolFloor));
   });
+  return first != ring_->members.end() && &*first == own_;
 }
 
 bool MemberMoves::IsJoinerGone(Millis now) {

@@ -95,7 +95,7 @@ class MemberMoves {
   // Whether all replicas are alive, and they and the live search nodes can speak this version.
   bool AllSpeak(net::ProtocolVersion version) const;
   // Whether the driver is to raise a ring that is too old for updates.
-  bool RaisesForUpdates() const;
+  bool RaisesToFloor() const;
   // The document by which the node joins.
   Result<net::Ring> JoinOf(const net::NewMember& member) const;
   bool TakesPart() const;

@@ -423,7 +423,7 @@ std::string Topology::Waiting() const {
   if (ready_) return "";
   if (!ring_ && startup_.running()) return startup_.identity()->reason();
   if (!ring_) return joining_ ? joining_->Waiting() : "the node has not started yet";
-  if (const ViewPtr view = View(); view && view->IsAboutToServeUpdates()) {
+  if (const ViewPtr view = View(); view && view->IsAboutToReachFloor()) {
     return std::string(kSwitchingProtocols);
   }
   if (moves_.own() != nullptr && moves_.own()->state != MemberState::kJoining)
@@ -606,7 +606,7 @@ void Topology::CheckOwnMember() {
 
 void Topology::AnnounceReady(Millis now) {
   if (ready_ || moves_.own() == nullptr || moves_.own()->state == MemberState::kJoining) return;
-  if (now < switch_awaited_until_ && View()->IsAboutToServeUpdates()) return;
+  if (now < switch_awaited_until_ && View()->IsAboutToReachFloor()) return;
   if (clocks_.awaits_first(now)) return;
   ready_ = true;
   events_.push_back({.kind = Event::Kind::kReady, .ring = ring_});

@@ -38,7 +38,6 @@ bool IsResponsible(const ClusterView& view, uint32_t partition) {
 
 Millis DerivationSweeper::Step() {
   const Millis began = parts_.now();
-  if (parts_.view()->ring->protocol < net::kMappingProtocol) return kNever;
   if (busy_since_) {
     // A load may keep the index behind permanently.
     if (parts_.store->UnindexedItems() > kUnindexedItemsMax &&
@@ -68,7 +67,7 @@ Millis DerivationSweeper::Step() {
 
 Result<std::vector<CatalogRecord>> DerivationSweeper::Read(
     std::span<const std::string_view> names) const {
-  return ReadRecords(names, parts_.now() + kDerivationPatience, parts_.run, true);
+  return ReadRecords(names, parts_.now() + kDerivationPatience, parts_.run);
 }
 
 Status DerivationSweeper::Survey() {
@@ -87,9 +86,7 @@ Status DerivationSweeper::Survey() {
         const auto is_same = [&](const Pass& pass) {
           return pass.name == names[i] && pass.of_blocks == of_blocks;
         };
-        if (std::ranges::any_of(passes_, is_same) ||
-            (of_blocks && parts_.view()->ring->protocol < net::kPolicyProtocol))
-          continue;
+        if (std::ranges::any_of(passes_, is_same)) continue;
         // Unlike a listing, this reads only the index.
         storage::Page first;
         if (parts_.store->Search(PlanOfPass(names[i], record, of_blocks, false, 1), &first).ok() &&
@@ -138,7 +135,7 @@ bool DerivationSweeper::Advance(Pass* pass) {
   if (!records.ok() || !records->front().on_quorum) return false;
   const CatalogRecord& record = records->front();
   const ViewPtr view = parts_.view();
-  const Mapping mapping = record.mapping(view->ring->protocol);
+  const Mapping mapping = record.mapping(view->protocol());
   if (!Rederives(mapping.fields)) return false;
   if (record.generation != pass->record.generation ||
       mapping.revision != pass->record.mapping().revision)

@@ -36,7 +36,6 @@ uint64_t LeaderLinks::ClockAt(NodeNumber node, Millis time) const {
 }
 
 NodeNumber LeaderLinks::Successor(const ClusterView& view, const QuorumSet& set, Millis now) const {
-  if (view.ring->protocol < net::kClusterTimeProtocol) return view.self;
   const MutexLock lock(&mutex_);
   for (const NodeNumber node : set.first) {
     if (node == view.self || !view.IsLive(node)) continue;

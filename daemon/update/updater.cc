@@ -114,7 +114,7 @@ Status Updater::PauseUntil(Millis time) const {
 }
 
 Result<std::vector<MutationResult>> Updater::Apply(const UpdateRequest& request, Millis deadline) {
-  TRIFECTA_RETURN_IF_ERROR(runtime_.view()->CheckProtocol(net::kUpdateProtocol, "updates"));
+  TRIFECTA_RETURN_IF_ERROR(runtime_.view()->CheckFloor("updates"));
   std::vector<MutationResult> results(request.updates.size());
   bool may_be_applied = false;
   Attempts attempts{deadline};
@@ -193,8 +193,8 @@ UpdateReply Updater::Send(const ClusterView& view, UpdateRequest& request, Attem
   UpdateReply reply;
   int refusals = 0;
   do {
-    reply = is_remote ? Forward(view, leader, request, attempts)
-                      : route.queue.Submit({&request, deadline});
+    reply =
+        is_remote ? Forward(leader, request, attempts) : route.queue.Submit({&request, deadline});
     if (reply.ballot > known_ballot_) known_ballot_ = reply.ballot;
   } while (is_remote && reply.redirect == leader && ++refusals < kLateRefusalsMax);
   const Millis now = runtime_.now();
@@ -214,11 +214,9 @@ UpdateReply Updater::Send(const ClusterView& view, UpdateRequest& request, Attem
   return reply;
 }
 
-UpdateReply Updater::Forward(const ClusterView& view, NodeNumber leader, UpdateRequest& request,
-                             Attempts* attempts) {
+UpdateReply Updater::Forward(NodeNumber leader, UpdateRequest& request, Attempts* attempts) {
   const Millis began = runtime_.now(), void_at = began + attempts->lifetime;
-  if (view.ring->protocol >= net::kClusterTimeProtocol)
-    request.valid_until = links_.ClockAt(leader, void_at);
+  request.valid_until = links_.ClockAt(leader, void_at);
   const bool is_guarded = request.valid_until && attempts->refusals < kOvertakingsMax;
   request.lifetime = is_guarded ? attempts->lifetime : 0;
   // After `began`, so that no pause fits between the two.
@@ -248,7 +246,7 @@ std::string Updater::Serve(std::string_view bytes, Millis deadline) {
   const ViewPtr view = runtime_.view();
   UpdateRequest request;
   Status status = Decode(bytes, &request);
-  if (status.ok()) status = view->CheckProtocol(net::kUpdateProtocol, "updates under ballots");
+  if (status.ok()) status = view->CheckFloor("updates");
   if (view->IsSearchNode()) status = InvalidArgument("a search node leads no updates");
   if (!status.ok()) return EncodeRefusal({Refusal::kFailed, view->ring->epoch, status.message()});
   UpdateQueue& queue = RouteOf(*view, request.updates[0].key).queue;

@@ -56,8 +56,7 @@ class Updater {
   Target Delegate(const ClusterView& view, const QuorumSet& set, Target target) const;
   // One attempt, with updates of one replica set.
   UpdateReply Send(const ClusterView& view, UpdateRequest& request, Attempts* attempts);
-  UpdateReply Forward(const ClusterView& view, NodeNumber leader, UpdateRequest& request,
-                      Attempts* attempts);
+  UpdateReply Forward(NodeNumber leader, UpdateRequest& request, Attempts* attempts);
   Status PauseUntil(Millis time) const;
 
   const UpdateRuntime runtime_;

@@ -230,8 +230,7 @@ Result<SettingValues> ParseSettings(const JsonValue& object, bool is_new) {
   return values;
 }
 
-Result<SettingValues> WithImpliedSettings(SettingValues given, const SettingValues& stored,
-                                          ProtocolVersion protocol) {
+Result<SettingValues> WithImpliedSettings(SettingValues given, const SettingValues& stored) {
   TRIFECTA_RETURN_IF_ERROR(CheckOrderStandsAlone(given, stored));
   const auto fields_in = [](const SettingValues& values) {
     Result<JsonValue> json = ParseJson(kFieldsSetting.In(values));
@@ -253,7 +252,7 @@ Result<SettingValues> WithImpliedSettings(SettingValues given, const SettingValu
     if (Rederives(text->second)) given.emplace(kRecordsSetting.name, "true");
   }
   const bool has_tags = !NamesInSetting(after["tags"]).empty();
-  if (protocol >= kTagStringsSetting.protocol && has_tags == NamesInSetting(before["tags"]).empty())
+  if (has_tags == NamesInSetting(before["tags"]).empty())
     given.emplace(kTagStringsSetting.name, "");
   if (const auto how = given.find(kTagStringsSetting.name);
       how != given.end() && how->second.empty())

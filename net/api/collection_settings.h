@@ -158,8 +158,7 @@ Result<SettingValues> ParseSettings(const JsonValue& object, bool is_new);
 // ReplacedFields. Fields that rederive make it keep records. Fields that begin to give tags get
 // whole strings, so the default of that setting is left to the fields of earlier releases, whose
 // tags are in issued keys. kConflict: null would remove fields that hide paths.
-Result<SettingValues> WithImpliedSettings(SettingValues given, const SettingValues& stored,
-                                          ProtocolVersion protocol);
+Result<SettingValues> WithImpliedSettings(SettingValues given, const SettingValues& stored);
 // The settings among the members of a response, unchecked.
 SettingValues SettingsOfJson(const JsonValue& object);
 // Appends them to an open object.

@@ -314,7 +314,8 @@ class Client {
   Result<std::string> Nodes();
   Result<std::string> Ring();
   Result<std::string> Version();
-  // The protocol of the cluster, for any token. It is 0 if the node is older than kReloadProtocol.
+  // The protocol of the cluster, for any token. Fails if the node is older than kProtocolFloor,
+  // because such a node ignores parameters that keep paths private.
   Result<uint64_t> Protocol();
   // The body of /ready whatever its status; `ready` says which it was.
   Result<std::string> Ready(bool* ready);

@@ -507,7 +507,18 @@ Result<std::string> Client::Version() { return Document("/version"); }
 Result<uint64_t> Client::Protocol() {
   const auto reply = Call(MakeCall("GET", "/version", {}), {});
   if (!reply.ok()) return reply.status();
-  return ParseDecimal<uint64_t>(reply->Header("trifecta-protocol")).value_or(0);
+  if (const auto stated = ParseDecimal<uint64_t>(reply->Header("trifecta-protocol")))
+    return *stated;
+  // Release 0.N has protocol N.
+  const Result<JsonValue> json = ParseJson(reply->body);
+  if (!json.ok()) return NotOurs(json.status());
+  const std::string version((*json)["version"].string());
+  for (unsigned older = 1; older < kProtocolFloor; ++older) {
+    if (!version.starts_with(StrCat("0.", older, '.'))) continue;
+    return Unsupported(StrCat(version, ", and this CLI loads collections only into 0.",
+                              unsigned{kProtocolFloor}, ".0 or later"));
+  }
+  return uint64_t{kProtocolFloor};
 }
 
 Result<std::string> Client::Ready(bool* ready) {

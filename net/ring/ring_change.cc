@@ -390,7 +390,7 @@ Result<Ring> RaiseHorizon(const Ring& ring, uint64_t horizon) {
 }
 
 Result<Ring> RaiseProtocol(const Ring& ring) {
-  if (ring.protocol >= kUpdateProtocol) TRIFECTA_RETURN_IF_ERROR(CheckIdle(ring));
+  if (ring.protocol >= kProtocolFloor) TRIFECTA_RETURN_IF_ERROR(CheckIdle(ring));
   Ring next = Next(ring);
   ++next.protocol;
   // New fences make every node fetch this ring before it stores or reads anything that is new.

@@ -204,9 +204,8 @@ Status ItemCount::ScanWithRelevance(const QueryEdges& graph, const IndexSource& 
   RowArena arena(&deadline_, cache_);
   SearchedPart part(&source.part, &graph, &query_.parsed->clauses(), cache_, &arena);
   const bool has_details = part.has_details();
-  // No edges show the former rules, or whether the terms of a code are neighbors.
-  const bool proves_details =
-      has_details && !graph.query().options().has_former_rules && !graph.query().is_code();
+  // No edges show whether the terms of a code are neighbors.
+  const bool proves_details = has_details && !graph.query().is_code();
   const auto find = [&](const Rows& among, PathSearch::Finds finds) {
     PathSearch search(&graph, &arena, finds);
     search.Add({&part.edges}, among);
@@ -218,8 +217,7 @@ Status ItemCount::ScanWithRelevance(const QueryEdges& graph, const IndexSource& 
     }
     return found;
   };
-  const Rows coded = part.edges.WithCode(),
-             joined = (proves_details ? part.EdgesWithDetails() : part.edges).WithJoinedTerms();
+  const Rows joined = (proves_details ? part.EdgesWithDetails() : part.edges).WithJoinedTerms();
   Rows rest = part.clauses.required();
   if (rows != nullptr) rest = arena.And(rest, part.rows.OfLists(rows->lists()));
   // The limit is often reached within the first ranks. Doubtful rows come last, since the others
@@ -232,14 +230,15 @@ Status ItemCount::ScanWithRelevance(const QueryEdges& graph, const IndexSource& 
     TRIFECTA_RETURN_IF_ERROR(
         AddMatches(source, Narrow(source, certain, &part.clauses, &arena), &arena));
     if (!GoesOn(0)) break;
-    Rows others = arena.Or(find(window, PathSearch::Finds::kPossible), arena.And(window, coded));
+    Rows others = find(window, PathSearch::Finds::kPossible);
     others = arena.AndNot(arena.AndNot(others, certain), part.clauses.excluded());
     for (others = Narrow(source, others, &part.clauses, &arena);
          !others.empty() && GoesOn(kBlocksAtOnce);) {
       // Among so few rows, the search reads their records, which refuse most that lack a phrase.
       const Rows few = others.TakeFront(kBlocksAtOnce);
-      arena.Or(find(few, PathSearch::Finds::kPossible), arena.And(few, coded))
-          .Visit([&](uint32_t rank) { doubtful.push_back(rank); });
+      find(few, PathSearch::Finds::kPossible).Visit([&](uint32_t rank) {
+        doubtful.push_back(rank);
+      });
       if (doubtful.size() >
           kDoubtfulPerMatch * std::min(request_.matches_max, CountRequest::kUsualMatches))
         TRIFECTA_RETURN_IF_ERROR(MatchRows(source, std::exchange(doubtful, {})));

@@ -313,11 +313,7 @@ class FieldChooser : FieldDraft {
     if (fields_.weight.empty() && choice_.suggested.weight == kNoWeightField)
       fields_.weight = kNoWeightField;
     const size_t merged = id_doubt_.empty() ? 0 : ChooseListedId(sample_, &fields_);
-    if (merged > 0 && !NumberRepeats(merged)) {
-      choice_.doubt = id_doubt_;
-      choice_.suggested = {};
-      return;
-    }
+    if (merged > 0) NumberRepeats(merged);
     const bool is_about_id = choice_.doubt.kind == Finding::kNoUniqueId;
     const bool is_told = merged > 0 && is_about_id;
     if (is_about_id && !fields_.id_parts.empty()) {
@@ -330,9 +326,7 @@ class FieldChooser : FieldDraft {
     choice_.suggested = {};
   }
 
-  // Returns false while the cluster has nodes that lack the setting.
-  bool NumberRepeats(size_t merged) {
-    if (!given_.names_details) return false;
+  void NumberRepeats(size_t merged) {
     if (fields_.id.empty()) {
       fields_.id = fields_.word;
       fields_.id_parts = fields_.joined;
@@ -342,7 +336,7 @@ class FieldChooser : FieldDraft {
                                     " the id of an earlier one, so such ids end in |2, |3 and so "
                                     "on; later loads must sync or replace the whole file"),
                              Finding::kRemark, "id"});
-    return fields_.numbers_repeats = true;
+    fields_.numbers_repeats = true;
   }
 
   // "title,year" names two columns, unless one has that name.

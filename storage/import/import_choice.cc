@@ -168,7 +168,6 @@ ImportOptions ImportOptions::Following(const RecordRules& stored, TableUse use, 
   given.leniency = leniency;
   given.keeps_records = stored.keeps_records;
   given.revision = stored.revision;
-  given.names_details = stored.names_details;
   given.search_gives_aliases = stored.search_gives_aliases;
   given.gives_leaves = stored.gives_leaves;
   // No usual name adds to what the fields would derive again.

@@ -229,8 +229,7 @@ std::span<const std::string_view> ItemMatcher::Missing(std::span<const MatchMark
 }
 
 void ItemMatcher::MarkLike(const ItemView& hit, const Grading* grading) {
-  if (relevance_ && !query_->relevance()->options().has_former_rules)
-    marked_names_.assign(hit.texts().begin(), hit.texts().end());
+  if (relevance_) marked_names_.assign(hit.texts().begin(), hit.texts().end());
   if (grading != nullptr && (relevance_ || grading->tier == 0)) {
     marked_ = {grading->typos, grading->is_partial};
   } else if (!patterns_.empty()) {

@@ -22,7 +22,6 @@ inline std::string_view PrefixOfTag(std::string_view tag) {
 
 struct CountRequest {
   static constexpr size_t kPrefixesMax = 16, kValuesMax = 100'000, kStatsMax = 256;
-  // Protocols before net::kNumbersProtocol allow at most kManyMatches.
   static constexpr size_t kUsualMatches = 10'000, kManyMatches = 2'000'000,
                           kAllMatches = size_t{1} << 40;
   // In the encoding. DO NOT CHANGE.

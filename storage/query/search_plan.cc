@@ -68,13 +68,6 @@ bool SearchPlan::has_scattered_matches() const {
   return words != nullptr && (words->fold || words->typos.allowed > 0) && !TextOf(prefix).empty();
 }
 
-bool SearchPlan::has_relevance_or_many_terms() const {
-  constexpr size_t kTermsOfProtocol2 = 8;
-  const auto* const terms = std::get_if<TermQuery>(&query);
-  return terms != nullptr && (terms->parsed->relevance() != nullptr ||
-                              terms->parsed->terms().size() > kTermsOfProtocol2);
-}
-
 SearchPlan SearchPlan::After(Cursor cursor, size_t results) const {
   SearchPlan next = *this;
   next.after = std::move(cursor);
@@ -95,8 +88,7 @@ Strictness SearchPlan::StrictnessAfter(const Page& found) const {
   const RelevanceOptions& options = terms.parsed->relevance()->options();
   if (terms.tier_max != TierOf(0) || !after.empty() || found.empty() || options.is_wide())
     return options.strictness();
-  return {found.grading(0).has_whole_last ? Strength::kClose : options.strength_min,
-          !options.has_former_rules};
+  return {found.grading(0).has_whole_last ? Strength::kClose : options.strength_min, true};
 }
 
 std::optional<SearchPlan> SearchPlan::Relaxed(const Page& found) const {
@@ -182,9 +174,8 @@ void SearchPlan::Encode(std::string* to) const {
   const RelevanceOptions& options = relevance->options();
   PutFixed(to, static_cast<uint8_t>((options.match_all ? 1 : 0) +
                                     2 * static_cast<unsigned>(options.strength_min) +
-                                    (options.has_former_rules ? 0 : kPresentRules) +
-                                    (options.corrects_less ? kCorrectsLess : 0) +
-                                    (options.keeps_close_spellings() ? kCloseSpellings : 0)));
+                                    kPresentRules + (options.corrects_less ? kCorrectsLess : 0) +
+                                    (options.has_narrow_rules ? 0 : kCloseSpellings)));
   PutVarint(to, options.half_life_seconds);
   PutVarint(to, options.synonyms.size());
   for (const auto& [first, end, text, cost] : options.synonyms) {

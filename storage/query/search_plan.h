@@ -70,7 +70,7 @@ struct SearchPlan {
     kClauses = 128,  // of other kinds than Clause::kAnyTag
   };
 
-  // Bits among the rules of relevance; the first unless it has the former ones. DO NOT CHANGE.
+  // Bits among the rules of relevance; the first is always set. DO NOT CHANGE.
   static constexpr uint8_t kPresentRules = 8, kCorrectsLess = 16, kCloseSpellings = 32;
 
   std::string prefix{};
@@ -91,8 +91,6 @@ struct SearchPlan {
   bool is_ranked() const { return !std::holds_alternative<ByteRange>(query); }
   // Whether a match may lack the bytes of the prefix. Ranker::MayMatchBetween says where they lie.
   bool has_scattered_matches() const;
-  // Whether a node of release 0.2.0 refuses it.
-  bool has_relevance_or_many_terms() const;
 
   // The plan for so many further results.
   SearchPlan After(Cursor cursor, size_t results) const;

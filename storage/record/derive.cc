@@ -47,10 +47,6 @@ uint8_t CompleteDetails(RecordText record, const std::vector<MemberText>& member
   std::vector<Detail> details =
       was_fitted ? CopyOfDetails(item) : std::exchange(entry->unfitted_details, {});
   uint8_t flags = AddSearchedStrings(members, fields, &item, &details);
-  if (!fields.names_details) {
-    SetEarlyDetails(std::move(details), &item);
-    return flags;
-  }
   item.Set(kDetailsMember, {});
   // Most records need not be measured exactly.
   size_t room = RoomForDetails(item, details);

@@ -13,8 +13,6 @@
 namespace trifecta {
 namespace {
 
-constexpr ProtocolNeed kNeedOfPatches{3, "partial updates"};
-
 Status CheckPatchNames(dom::object object, std::string_view text) {
   static constexpr auto kNames = ItemNamesAnd("add_tags", "remove_tags");
   size_t index = 0;
@@ -63,7 +61,6 @@ Status ReadDetailChanges(dom::object root, ItemPatch* patch, Item* parts) {
   Result<std::vector<Detail>> details = ParseNamedDetails(root);
   if (!details.ok()) return details.status();
   const bool has_joined = std::exchange(patch->names[kDetailsMember], true);
-  patch->names_details = true;
   TakeNamedDetails(root, *details, parts);
   if (!root[kNamedDetailsName].is_object() ||
       (has_joined && parts->field(kDetailNamesField).empty()))
@@ -188,21 +185,6 @@ Result<Item> ApplyItemPatch(const ItemView& item, const ItemPatch& patch) {
   if (!RecordOf(item).empty()) NoteEdits(item.ToItem(), &patched);
   TRIFECTA_RETURN_IF_ERROR(ValidateItem(patched));
   return patched;
-}
-
-ProtocolNeed ProtocolNeedOf(const ItemPatch& patch) {
-  if (patch.names_details) return kNeedOfNamedDetails;
-  ProtocolNeed need = kNeedOfPatches;
-  if (!patch.record.empty()) need = kNeedOfOrigins;
-  for (const ItemMember& member : kItemMembers) {
-    if (patch.names[member] && member.needs.protocol > need.protocol) need = member.needs;
-  }
-  // A leader refuses a whole request if a patch in it exceeds the limits that it knows.
-  Item parts = patch.parts;
-  if (parts.value.size() > kValueBytesMax) parts.value = MergePatch({}, parts.value);
-  need = std::ranges::max(need, ProtocolNeedOf(parts), {}, &ProtocolNeed::protocol);
-  ChangeTags(patch, &parts.tags);
-  return std::ranges::max(need, ProtocolNeedOf(parts), {}, &ProtocolNeed::protocol);
 }
 
 }  // namespace trifecta

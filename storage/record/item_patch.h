@@ -27,7 +27,6 @@ struct ItemPatch {
   std::string record{};
   bool is_row = false;           // their strings are cells
   bool has_only_record = false;  // so it is a merge
-  bool names_details = false;    // it has the member "named_details"
   // Set if that is an object, unless "details" differs from it: see MergeNamedDetails.
   std::optional<std::vector<Detail>> detail_changes{};
   // Set if "numbers" is an object: the names that it replaces or removes.
@@ -41,9 +40,6 @@ Result<ItemObject> ParseItemPatch(std::string_view text, std::string_view known_
 // The patched item, or why it is invalid. Tags are replaced, then removed, then added. The changes
 // become edits of the item's origin. `patch.record` is left to the caller.
 Result<Item> ApplyItemPatch(const ItemView& item, const ItemPatch& patch);
-
-// At least the first protocol with patches. Even to remove a member, the leader must know it.
-ProtocolNeed ProtocolNeedOf(const ItemPatch& patch);
 
 // RFC 7396, for valid documents; an empty `target` is an absent one. Members keep their order, and
 // numbers and strings their spelling.

@@ -11,7 +11,6 @@ std::shared_ptr<const RecordRules> Mapping::Parse() const {
   parsed.splits_all = splits_tags;
   parsed.keeps_records = keeps_records;
   parsed.revision = revision;
-  parsed.names_details = names_details;
   parsed.search_gives_aliases = search_gives_aliases;
   parsed.gives_leaves = gives_leaves;
   return std::make_shared<const RecordRules>(std::move(parsed));

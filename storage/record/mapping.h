@@ -15,7 +15,6 @@ struct Mapping {
   bool splits_tags = true;  // the setting `tag_strings`
   bool keeps_records = false;
   uint64_t revision = 0;
-  bool names_details = true;
   bool search_gives_aliases = false;
   bool gives_leaves = true;
 

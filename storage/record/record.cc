@@ -332,31 +332,24 @@ class RecordConverter {
         return Invalid(field, "not valid UTF-8");
       for (std::string& text : *list) {
         if (record_.leniency != Leniency::kNone) std::ranges::replace_if(text, IsControl, ' ');
-        if (fields_.items && fields_.names_details && HasMarkup(text)) text = WithoutMarkup(text);
+        if (fields_.items && HasMarkup(text)) text = WithoutMarkup(text);
         // Exports keep a spreadsheet from reading a code as a number by writing ="0061054887".
-        if (fields_.items && fields_.names_details && !IsJson(field) && text.size() > 2 &&
-            text.starts_with("=\"") && text.find('"', 2) == text.size() - 1)
+        if (fields_.items && !IsJson(field) && text.size() > 2 && text.starts_with("=\"") &&
+            text.find('"', 2) == text.size() - 1)
           text = text.substr(2, text.size() - 3);
         // This is how databases export a missing cell.
-        const bool is_null = fields_.items && fields_.names_details && !IsJson(field) &&
-                             (text == "NULL" || text == "\\N");
+        const bool is_null = fields_.items && !IsJson(field) && (text == "NULL" || text == "\\N");
         if (text.empty() || is_null) continue;
         details.push_back(
             {std::string(IsValidUtf8(field.name) ? field.name : ""), std::move(text)});
       }
     }
-    bool is_cut = false;
-    if (fields_.names_details) {
-      const size_t room = RoomForDetails(item_, details);
-      if (!DetailsFit(details, room)) unfitted_details_ = details;
-      is_cut = FitDetails(room, &details);
-      SetDetails(std::move(details), &item_);
-    } else {
-      is_cut = SetEarlyDetails(std::move(details), &item_);
-    }
+    const size_t room = RoomForDetails(item_, details);
+    if (!DetailsFit(details, room)) unfitted_details_ = details;
+    const bool is_cut = FitDetails(room, &details);
+    SetDetails(std::move(details), &item_);
     if (is_cut) {
-      note_({StrCat('"', kDetailsMember.name, "\" has at most ",
-                    fields_.names_details ? kDetailsMember.bytes_max : kEarlyDetailsBytesMax,
+      note_({StrCat('"', kDetailsMember.name, "\" has at most ", kDetailsMember.bytes_max,
                     " bytes; longer texts are cut"),
              Finding::kLoss, kDetailsMember.name});
     }
@@ -412,10 +405,8 @@ class RecordConverter {
     std::vector<std::string> tags;
     if (!IsJson(field) && !field.content.empty()) tags = {StrCat(name, '=', field.content)};
     if (IsJson(field) && !field.exact_values.empty()) {
-      // Replicas of an earlier protocol derive no leaves.
-      const Status read =
-          AppendExactTags(name, field.exact_values,
-                          fields_.names_details && fields_.gives_leaves ? kLeafDepthMax : 1, &tags);
+      const Status read = AppendExactTags(name, field.exact_values,
+                                          fields_.gives_leaves ? kLeafDepthMax : 1, &tags);
       if (!read.ok()) return invalid(read);
     }
     for (const std::string& tag : tags) {

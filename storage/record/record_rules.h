@@ -38,7 +38,6 @@ struct RecordRules : Fields {
   bool splits_all = false;     // the strings of all tags are read like cells
   bool keeps_records = false;  // see also discards_all()
   uint64_t revision = 0;       // that items get, see Origin
-  bool names_details = true;   // false before kDetailsProtocol
   // For a collection that ranks by weight, which searches no details; from kReloadProtocol on.
   bool search_gives_aliases = false;
   // An object in an exact tag gives a tag for each member, as Algolia's facets do. From

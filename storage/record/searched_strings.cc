@@ -35,8 +35,7 @@ void CollectStrings(std::string_view json, const std::string& path, const Record
   } else if (auto texts = TextsOfJson(json);
              json.find_first_of("tf") != 0 && texts.ok() && !texts->empty()) {
     std::ranges::replace_if(texts->front(), IsControl, ' ');
-    if (fields.names_details && HasMarkup(texts->front()))
-      texts->front() = WithoutMarkup(texts->front());
+    if (HasMarkup(texts->front())) texts->front() = WithoutMarkup(texts->front());
     if (const std::string_view text = Trim(texts->front()); !text.empty())
       strings->push_back({path, std::string(text), json[0] != '"'});
   }
@@ -129,7 +128,9 @@ uint8_t AddSearchedStrings(const std::vector<MemberText>& record, const RecordRu
   if (item->text.empty()) item->text = item->id;
   const std::span searched(all.begin(), end);
   for (const SearchedString& one : searched) {
-    if (!AddsTo(*item, one)) continue;
+    // The alias of another path may be withheld later, so it cannot stand in for this one.
+    const bool may_be_alias = AnyCovers(fields.members[kAliasesMember], one.path);
+    if (may_be_alias ? !AddsTo(*item, one) : one.text.empty() || one.text == item->text) continue;
     details->push_back({one.path, one.text, fields.OnlySearches(one.path)});
     flags |= Origin::kSearchedDetails;
   }

@@ -20,7 +20,7 @@ struct Explanation {
   std::vector<Term> terms;
   unsigned cost = 0;
   Factors factors = 0;
-  bool equal = false, is_code = false;
+  bool equal = false;
   Strength strength = Strength::kClose;
 };
 

@@ -132,10 +132,4 @@ struct Grade {
   }
 };
 
-// These two are for RelevanceOptions::has_former_rules. The cost is that of each term in the
-// details.
-inline constexpr unsigned kFormerDetailsCost = 4;
-// Of an item whose details have the query as a code: it follows only the matches without a cost.
-inline constexpr Grade kCodeGrade{LevelOf(1)};
-
 }  // namespace trifecta::storage

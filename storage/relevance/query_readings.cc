@@ -80,7 +80,7 @@ class ReadingLister {
       list_.optional_term = terms_.size() - 1;
     list_.long_term = LongTermOf(terms_);
     list_.terms = terms_.size();
-    list_.is_code = !options_.has_former_rules && IsCode(text, terms_);
+    list_.is_code = IsCode(text, terms_);
     list_.readings.reserve(kUsualReadings * terms_.size() + 2 * options_.synonyms.size());
     list_.words.reserve(list_.readings.capacity());
     list_.words.assign(terms_.begin(), terms_.end());
@@ -258,8 +258,7 @@ class ReadingLister {
       const std::span name = std::span(terms_).subspan(first, end_ - 1);
       size_t characters = 0;
       for (const QueryWord& word : name) characters += CountCharacters(word.letters);
-      if (characters >= kCharactersMin)
-        Add(kName, options_.has_former_rules ? kPartialCostMin : kExtraTermCost, name, kWithWord);
+      if (characters >= kCharactersMin) Add(kName, kExtraTermCost, name, kWithWord);
     }
   }
 

@@ -67,9 +67,6 @@ struct Reading {
     if (source == TextPart::kProse) return applies_to_prose;
     return source == TextPart::kName || (kind != kPartial && kind != kName);
   }
-  bool applied_to_former_details() const {
-    return kind == kPrefix || kind == kPlural || kind == kArticle;
-  }
   // Whether a partial match, which is cheaper, takes its places and factors from this one.
   bool lends_places() const { return cost == kMissingCost && (kind == kTypo || kind == kDigits); }
 };

@@ -9,12 +9,9 @@ SortKey RelevanceMatcher::KeyOf(const ItemView& item, const SortKey& row) {
   needs_details_ = false;
   if (grade.level > LevelOf(0) && !item.details().empty()) {
     if (!with_details_) with_details_.emplace(&query_);
-    const bool is_former = query_.options().has_former_rules;
-    const Grade other = is_former
-                            ? with_details_->GradeByFormerRules(item, typos_)
-                            : with_details_->GradeWithDetails(item, typos_, CostMaxOf(grade.level));
+    const Grade other = with_details_->GradeWithDetails(item, typos_, CostMaxOf(grade.level));
     assert(other.level > LevelOf(0));
-    needs_details_ = is_former || other > grade;
+    needs_details_ = other > grade;
     if (needs_details_) grade = other;
   }
   if (grade == Grade()) return {SortKey::kNoMatch, row.score, row.length, row.key};

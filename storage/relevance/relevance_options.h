@@ -43,16 +43,13 @@ struct RelevanceOptions {
   bool puts_names_first = true;  // those that are the query; it follows from the clauses
   // Of a result. The tolerance `normal` begins with kWeak: see SearchPlan::StrictnessAfter.
   Strength strength_min = Strength::kFaint;
-  // Those of protocols before 6, which all nodes of a cluster must apply alike while it is
-  // upgraded. They find only words and prefixes in the details, and correct a code like any other
-  // query.
-  bool has_former_rules = false;
   // A term gets two typos only from six letters. Unless it has digits or a script without spaces,
   // it matches partially only if that is close. Beside other terms, it then needs all its triples
   // of letters, which Laufschuhe has for "schuhe".
   bool corrects_less = false;
-  // Those of protocol 6, likewise. No code and no term with digits gets a typo. With
-  // `corrects_less`, no term gets two typos, and even a single term needs all its triples.
+  // Those of protocol 6, which all nodes must apply alike while a cluster is upgraded. No code and
+  // no term with digits gets a typo. With `corrects_less`, no term gets two typos, and even a
+  // single term needs all its triples.
   bool has_narrow_rules = false;
 
   Strictness strictness() const { return {strength_min, corrects_less}; }
@@ -60,7 +57,7 @@ struct RelevanceOptions {
     strength_min = strictness.strength_min;
     corrects_less = strictness.corrects_less;
   }
-  bool keeps_close_spellings() const { return !has_former_rules && !has_narrow_rules; }
+  bool keeps_close_spellings() const { return !has_narrow_rules; }
   bool is_wide() const { return strength_min == Strength::kFaint; }
 };
 

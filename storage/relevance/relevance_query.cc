@@ -62,7 +62,7 @@ void RelevanceQuery::SetReadings(std::vector<Reading> readings) {
                        &reading);
     if (reading.kind == Reading::kPartial) {
       const QueryWord& term = words_[reading.first];
-      reading.is_of_code = !options_.has_former_rules && term.has_digits();
+      reading.is_of_code = term.has_digits();
       if (options_.corrects_less && !term.has_digits() && !term.unspaced) {
         reading.must_be_close = options_.keeps_close_spellings() && terms_ == 1;
         reading.needs_all_triples = !reading.must_be_close;
@@ -141,12 +141,6 @@ void RelevanceQuery::FindAccents(std::string_view text) {
 
 size_t RelevanceQuery::missing_max() const {
   return options_.match_all || is_code_ ? 0 : std::min(terms_ / 2, kMissingTermsMax);
-}
-
-bool RelevanceQuery::NeedsWholeDetails(const Reading& reading) const {
-  const QueryWord& word = WordsIn(reading)[0];
-  return reading.ending == Reading::kWithWord ||
-         CountCharacters(word.letters) < (word.unspaced ? 2U : 3U);
 }
 
 bool RelevanceQuery::IsSignificant(size_t first, size_t end) const {

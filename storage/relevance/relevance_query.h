@@ -60,18 +60,8 @@ class RelevanceQuery {
   // TextParts::identity of the items that rank first; empty if the query is too short for that.
   const std::string& identity() const { return identity_; }
   bool puts_identity_first() const { return options_.puts_names_first && !identity_.empty(); }
-
-  // These two are for RelevanceOptions::has_former_rules.
-
   // See QueryReadings::is_code.
   bool is_code() const { return is_code_; }
-  // Whether that identity may be a code (TextParts::BeginsCode).
-  bool may_be_code() const {
-    return options_.has_former_rules && !identity_.empty() &&
-           (terms_ > 1 || (terms_ == 1 && words_[0].has_digits()));
-  }
-  // Whether a reading matches only whole words of the details, where short prefixes abound.
-  bool NeedsWholeDetails(const Reading& reading) const;
 
  private:
   void SetReadings(std::vector<Reading> readings);

@@ -59,14 +59,6 @@ Grade TextMatch::GradeWithDetails(const ItemView& item, unsigned typos, unsigned
   return Judge(item, *price, true);
 }
 
-Grade TextMatch::GradeByFormerRules(const ItemView& item, unsigned typos) {
-  ReadNames(item.texts());
-  ReadDetails(item.details(), item.field(kDetailNamesField), &details_);
-  ReadDetail(item.details(), 0, TextPart::kShort);
-  const std::optional<Price> price = FindSteps({typos}, kCostMax, query_.missing_max());
-  return price ? Judge(item, *price, false) : Grade();
-}
-
 Grade TextMatch::Judge(const ItemView& item, const Price& price, bool with_details) {
   const auto [cost, missing, synonyms] = price;
   if (missing > 0 && !HasSignificantMatch()) return {};
@@ -84,10 +76,6 @@ Grade TextMatch::Judge(const ItemView& item, const Price& price, bool with_detai
   grade_ =
       Grade::Of(cost, factors_,
                 cost == 0 && query_.puts_identity_first() && text_.HasIdentity(query_.identity()));
-  if (cost > 0 && missing == 0 && HasCode()) {
-    factors_ = 0;
-    grade_ = kCodeGrade;
-  }
   if (const RelevanceOptions& options = query_.options();
       !options.is_wide() &&
       FindStrength() < (missing > 0 ? Strength::kClose : options.strength_min))
@@ -217,10 +205,6 @@ TextMatch::Step TextMatch::StepOf(std::span<const Reading> readings, Tolerance t
                                   bool is_retyped) {
   Step step = StepIn(plain_parts_, readings, tolerance, is_retyped);
   if (step.price.cost == 0 || plain_parts_ == text_.parts().size()) return step;
-  if (query_.options().has_former_rules) {
-    if (step.price.cost > kFormerDetailsCost) TryDetails(readings, &step);
-    return step;
-  }
   Step other = StepIn(text_.parts().size(), readings, tolerance, is_retyped);
   other.needs_prose = true;
   const auto price_of = [](const Step& one) { return std::tie(one.price.cost, one.price.missing); };
@@ -288,7 +272,7 @@ unsigned TextMatch::FindPlaces(std::span<const TextPart> parts, const Reading& r
     if (!place) continue;
     if (IsHalfOfSplit(*place)) {
       // In "fire fox firefox", this is the word that the third term needs.
-      halves += place->strict && !query_.options().has_former_rules ? 1 : 0;
+      halves += place->strict ? 1 : 0;
       continue;
     }
     if (reading.typos && part.source == TextPart::kProse && !place->whole) continue;
@@ -301,34 +285,6 @@ unsigned TextMatch::FindPlaces(std::span<const TextPart> parts, const Reading& r
                                [](const Place& place) { return !place.strict; }),
                 places_.end());
   return reading.cost;
-}
-
-void TextMatch::TryDetails(std::span<const Reading> readings, Step* step) {
-  const size_t first_place = places_.size();
-  for (const Reading& reading : readings) {
-    if (!reading.applied_to_former_details()) continue;
-    work_ += text_.parts().size() / 4;
-    const char initial = query_.WordsIn(reading)[0].letters[0];
-    const bool needs_whole = query_.NeedsWholeDetails(reading);
-    for (const TextPart& part : text_.parts().subspan(plain_parts_)) {
-      if (text_.letters()[part.begin] != initial) continue;
-      const auto place = MatchWords(reading, query_.WordsIn(reading), text_, part);
-      if (place && place->strict && (place->whole || !needs_whole)) places_.push_back(*place);
-    }
-  }
-  if (places_.size() == first_place) return;
-  *step = {.price = {kFormerDetailsCost},
-           .first_place = first_place,
-           .places = places_.size() - first_place,
-           .needs_prose = true};
-}
-
-bool TextMatch::HasCode() const {
-  return query_.may_be_code() &&
-         std::ranges::any_of(text_.parts().subspan(plain_parts_), [this](const TextPart& part) {
-           return text_.Letters(part, part.chunk_end) == query_.identity() &&
-                  text_.BeginsCode(part);
-         });
 }
 
 bool TextMatch::HasCodeInProse() const {
@@ -523,12 +479,8 @@ Explanation::Term TextMatch::ExplainStep(const Step& step, const ItemView& item)
 }
 
 Explanation TextMatch::Explain(const ItemView& item) const {
-  Explanation explanation{{},
-                          cost_,
-                          steps_.empty() ? 0 : factors_,
-                          grade_.level == 0,
-                          query_.may_be_code() && grade_ == kCodeGrade,
-                          FindStrength()};
+  Explanation explanation{
+      {}, cost_, steps_.empty() ? 0 : factors_, grade_.level == 0, FindStrength()};
   for (const Step& step : steps_) explanation.terms.push_back(ExplainStep(step, item));
   return explanation;
 }

@@ -25,11 +25,10 @@ class TextMatch {
   explicit TextMatch(const RelevanceQuery* query)
       : query_(*query), text_(query->options().language.simplifies_han) {}
 
-  // These three allow `typos` per term, and return the default if the item is no result.
+  // These two allow `typos` per term, and return the default if the item is no result.
   Grade GradeNames(const ItemView& item, unsigned typos);
   // Only an item that needs its details is a result, and only up to `cost_max`.
   Grade GradeWithDetails(const ItemView& item, unsigned typos, unsigned cost_max);
-  Grade GradeByFormerRules(const ItemView& item, unsigned typos);
 
   // Matches a text by itself, as a name or as a detail, however many terms it lacks. Returns
   // whether it has all. Of the following, only Describe applies then.
@@ -55,9 +54,9 @@ class TextMatch {
   struct Step {
     Price price;  // in a way, including the steps before it
     size_t first = 0, end = 0, first_place = 0, places = 0;
-    unsigned cost = 0;         // its own
-    bool needs_prose = false;  // with the former rules, the details
-    bool is_retyped = false;   // it or a step before it needs another layout
+    unsigned cost = 0;  // its own
+    bool needs_prose = false;
+    bool is_retyped = false;  // it or a step before it needs another layout
   };
 
   std::span<const Place> PlacesOf(const Step& step) const {
@@ -82,9 +81,6 @@ class TextMatch {
   unsigned FindPlaces(std::span<const TextPart> parts, const Reading& reading);
   // Of the way that FindSteps has found.
   Grade Judge(const ItemView& item, const Price& price, bool with_details);
-  // These two are for the former rules. The first replaces the step if the details match.
-  void TryDetails(std::span<const Reading> readings, Step* step);
-  bool HasCode() const;
   bool HasCodeInProse() const;
   bool IsInPieces(const Step& step) const {
     return step.places > 0 && PlacesOf(step)[0].reading->kind == Reading::kPartial;

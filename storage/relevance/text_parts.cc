@@ -255,12 +255,6 @@ std::string TextParts::Spelling(const TextPart& part, size_t end, bool with_grou
   return spelling;
 }
 
-bool TextParts::BeginsCode(const TextPart& part) const {
-  return part.begins >= TextPart::kChunk &&
-         (part.word_end < part.chunk_end ||
-          std::ranges::any_of(Letters(part, part.chunk_end), IsAsciiDigit));
-}
-
 const TextPart* TextParts::Next(const TextPart& part, size_t at) const {
   const TextPart* const end = parts_.data() + parts_.size();
   const TextPart* next = &part + 1;

@@ -68,8 +68,6 @@ class TextParts {
   bool ContinuesDigits(const TextPart& part) const;
   // The first part after `part` that begins at `at` or later, if its text has one.
   const TextPart* Next(const TextPart& part, size_t at) const;
-  // Whether the part begins a code, such as a SKU: a chunk that has a digit or several words.
-  bool BeginsCode(const TextPart& part) const;
   // What an equal query shares with the first text: its letters, or the text itself if it has none.
   std::string_view identity() const { return identity_; }
   // Whether any text has this identity, which is not empty.

@@ -53,11 +53,6 @@ BestFirst::BestFirst(const TermQuery& query, std::span<const IndexSource> source
     const Progress start = graph_.Start(true);
     set_queue_.Push(Bound(BoundOf(query_, best, start.cost, start.factors, lift)), sets_.size());
     sets_.push_back({{root, {}, start, 0, 0}, nullptr, {}});
-    AddSets({root,
-             arena_.And(required, part.edges.WithCode()),
-             {.factors = 0, .cost = CostMaxOf(kCodeGrade.level)},
-             0,
-             0});
   }
 }
 

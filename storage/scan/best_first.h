@@ -78,8 +78,7 @@ class BestFirst {
     Part* part;
     PathSearch::Root start;
   };
-  // The rows of one source that have completed a path, or that have the query as a code (see
-  // EdgeRows::WithCode).
+  // The rows of one source that have completed a path.
   struct Set {
     PathSearch::Path path;      // with the rows, and the factors that they may have
     const IndexSource* source;  // null: the set stands for the second root of the path's part

@@ -37,18 +37,11 @@ EdgeRows::EdgeRows(const QueryEdges* edges, PartRows* rows, bool with_details)
 EdgeRows::Found& EdgeRows::LookUpFirst(const Edge& edge) {
   constexpr size_t kLookupSteps = 30;
   Found& found = *(found_[edges_.IndexOf(edge)] = std::make_unique<Found>());
-  const bool is_former = with_details_ && query_.options().has_former_rules;
   edges_.VisitReadings(edge, [&](const Reading& reading, bool is_loose) {
     if (!arena_.Spend(kLookupSteps)) return;
-    finder_.Find(reading, is_loose, with_details_ && !is_former, &found.forms);
+    finder_.Find(reading, is_loose, with_details_, &found.forms);
     rows_.ChargeLookups();
   });
-  if (is_former && edge.cost == 0) {
-    for (const Reading& reading : query_.ReadingsIn(*edge.group)) {
-      if (reading.applied_to_former_details() && arena_.Spend(kLookupSteps))
-        finder_.FindByFormerRules(reading, &found.forms);
-    }
-  }
   found.may_be_in_prose = std::ranges::any_of(found.forms, &Form::may_be_in_prose);
   if (found.forms.empty() && edge.kind != Edge::kPartial) NoteEmpty(edge);
   return found;
@@ -339,14 +332,6 @@ EdgeMatch EdgeRows::Match(const Edge& edge, const WordRecord& record, uint32_t r
   match.is_typed = match.is_typed || !HasSynonym(edge) || RowsOf(edge, kTyped).Contains(rank);
   match.may_have_accents |= edge.has_accents && RowsOf(edge, kAccented).Contains(rank);
   return match;
-}
-
-Rows EdgeRows::WithCode() {
-  if (!query_.may_be_code() || edges_.cost_max() == 0) return {};
-  words_.clear();
-  finder_.FindLetters(kDetailsTokenMark, query_.identity(), true, &words_);
-  NormalizeSpans(&words_);
-  return rows_.OfWords(words_, kAnyWord);
 }
 
 Rows EdgeRows::WithJoinedTerms() {

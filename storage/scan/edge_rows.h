@@ -95,9 +95,6 @@ class EdgeRows {
   // cannot refute a partial match or a match in prose, so the row must come from Filter.
   EdgeMatch Match(const Edge& edge, const WordRecord& record, uint32_t rank, const Phrases& before);
 
-  // Returns a superset of the rows whose details have the whole query as a code, such as a SKU.
-  // Only RelevanceOptions::has_former_rules ranks those apart.
-  Rows WithCode();
   // Returns a superset of the rows that have two adjacent terms as one word, such as "newyork" for
   // "new york". In these rows, a certain edge may not hold: see TextMatch::IsHalfOfSplit.
   Rows WithJoinedTerms();

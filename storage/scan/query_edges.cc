@@ -96,8 +96,6 @@ Progress QueryEdges::Start(bool with_details) const {
   const Factors of_phrase = kPhrase | query_.exact_factor();
   if (!with_details) {
     start.factors |= of_phrase | kStart | (query_.puts_identity_first() ? kMayBeQuery : 0);
-  } else if (query_.options().has_former_rules) {
-    start.cost = kFormerDetailsCost;  // of one term; any further one only raises the true cost
   } else {
     start.factors |= of_phrase | kAnyShort;
     start.cost = kDetailsCost;

@@ -143,15 +143,6 @@ void WordFinder::FindWords(const Reading& reading, bool is_loose, Form::Side sid
                      reading.kind != Reading::kLayout && !MayBeCutWord(wanted_[0].text);
 }
 
-void WordFinder::FindByFormerRules(const Reading& reading, std::vector<Form>* forms) {
-  const QueryWord& word = query_.WordsIn(reading)[0];
-  wanted_.assign(1,
-                 {word.spelled(),
-                  query_.NeedsWholeDetails(reading) ? Reading::kWithWord : reading.EndingOf(word),
-                  WhereIs(word, false)});
-  AddForm(reading, Form::kDetails, forms);
-}
-
 // A part begins wherever letters and digits meet, and marked words run through the gaps among
 // digits. So only a space between letters has to be tried in each place.
 void WordFinder::FindSpellings(const Reading& reading, bool is_loose, Form::Side side,

@@ -56,8 +56,6 @@ class WordFinder {
   // Appends to `forms` the forms of `reading` in the names, and in the details too if
   // `with_details` is set. For `is_loose`, see Reading::may_be_loose.
   void Find(const Reading& reading, bool is_loose, bool with_details, std::vector<Form>* forms);
-  // Appends to `forms` the form of `reading` in the details, by RelevanceOptions::has_former_rules.
-  void FindByFormerRules(const Reading& reading, std::vector<Form>* forms);
 
   // Returns the words of the piece number `piece` of `form`, in ascending order. They are valid
   // until the next lookup.

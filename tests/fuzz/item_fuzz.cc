@@ -62,13 +62,13 @@ void CheckMarks(std::string_view text, ItemMatcher* matcher) {
 }
 
 // The index never underrates a match. Returns the item's sort key.
-SortKey CheckRelevance(const IndexedItem& item, std::string_view typed, bool has_former_rules) {
+SortKey CheckRelevance(const IndexedItem& item, std::string_view typed, bool has_narrow_rules) {
   const auto query = *ItemQuery::Parse(
       typed, {},
       RelevanceOptions{.language = kLanguageRows[typed.size() % kLanguageRows.size()],
                        .strength_min = static_cast<Strength>(item.body.size() % 3),
-                       .has_former_rules = has_former_rules,
-                       .corrects_less = item.body.size() % 2 == 0});
+                       .corrects_less = item.body.size() % 2 == 0,
+                       .has_narrow_rules = has_narrow_rules});
   ItemMatcher matcher(query.get(), 2);
   const SortKey key = matcher.KeyOf(item.key, item.weight, item.body);
   if (!key.matches()) return key;
@@ -108,10 +108,7 @@ void CheckValidItem(const Item& item, std::string_view lead, ItemMatcher* matche
   TRIFECTA_CHECK(found == errors);
   CheckHighlight(view, matcher);
   CheckMarks(item.text, matcher);
-  const bool has_former_rules = indexed.body.size() % 5 == 0;
-  CheckRelevance(indexed, matcher->query().text(), has_former_rules);
-  // The former rules charge "fire fox firefox" for its own text.
-  if (has_former_rules) TRIFECTA_CHECK(CheckRelevance(indexed, item.text, true).matches());
+  CheckRelevance(indexed, matcher->query().text(), indexed.body.size() % 5 == 0);
   TRIFECTA_CHECK(CheckRelevance(indexed, item.text, false).tier <= 1);
 
   // An item is found by its own text.

@@ -81,8 +81,8 @@ TEST_CASE("An order excludes a weight, a half-life and clicks, and awaits protoc
     CHECK_FALSE(CheckFieldsSetting(fields(bad)).ok());
   for (const SettingValues& other :
        {SettingValues{{"clicks", "true"}}, SettingValues{{"half_life", "7d"}}}) {
-    CHECK_FALSE(WithImpliedSettings({{"fields", ordered}}, other, kMappingProtocol).ok());
-    CHECK_FALSE(WithImpliedSettings(other, {{"fields", ordered}}, kMappingProtocol).ok());
+    CHECK_FALSE(WithImpliedSettings({{"fields", ordered}}, other).ok());
+    CHECK_FALSE(WithImpliedSettings(other, {{"fields", ordered}}).ok());
   }
 }
 

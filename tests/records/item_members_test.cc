@@ -75,16 +75,13 @@ TEST_CASE("Every item member needs a text, and is refused by name if it is too l
   }
 }
 
-TEST_CASE("An item and a patch need the protocol of their newest member") {
+TEST_CASE("An item needs the protocol of its newest member") {
   for (const ItemMember& member : kItemMembers) {
     CAPTURE(member.name);
     CHECK(member.needs.protocol <= net::kProtocolVersion);
     Item item{"7", "a"};
     item.Set(member, {test::MemberText(member, std::string(member.needs_above_bytes + 1, '1'))});
     CHECK(ProtocolNeedOf(item).feature == member.needs.feature);
-    const auto removal = ParseItemPatch(StrCat("{\"", member.name, "\":null}"), "7");
-    CHECK(ProtocolNeedOf(*removal->patch).protocol ==
-          std::max(member.needs.protocol, net::kUpdateProtocol));
   }
   CHECK(ProtocolNeedOf(Item{"7", "a", {}, {std::string(64, 't')}}).protocol == 1);
   CHECK(ProtocolNeedOf(Item{"7", "a", {}, {std::string(65, 't')}}).protocol == 3);
@@ -127,6 +124,22 @@ TEST_CASE("A body with a record has the golden bytes, and they are read") {
   const ItemView item("7", golden);
   CHECK(RecordOf(item) == R"({"name":"Drill","cost":"4"})");
   CHECK(Origin::Of(item) == Origin{0, Origin::kRow, 90, {"text", "-a=b"}, {"tags"}});
+}
+
+TEST_CASE("A body with the sources of its edits has the golden bytes, and they are read") {
+  const std::string members =
+      R"("id":"7","text":"Drill","tags":["c=4"],"record":{"name":"Drill","cost":"4"},)"
+      R"("origin":{"edited":["+c=4"],"sources":["tags=c=cost"]})";
+  const auto object = ParseItemObject('{' + members + '}');
+  REQUIRE(object.ok());
+  CHECK(ProtocolNeedOf(object->item).protocol == 7);
+  std::ifstream file(TRIFECTA_SOURCE "/tests/golden/item-body-3-sources", std::ios::binary);
+  const std::string golden(std::istreambuf_iterator<char>(file), {});
+  CHECK(EncodeItem(object->item).bytes() == golden);
+  std::string written;
+  AppendItemMembers(&written, {"7", golden}, std::nullopt);
+  AppendRecordMembers(&written, {"7", golden});
+  CHECK(written == members);
 }
 
 TEST_CASE("A body with named details has the golden bytes, and they are read") {

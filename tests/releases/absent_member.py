@@ -1,17 +1,17 @@
 """Upgrades clusters while an absent member has a release that is too old to run beside the new one.
 
-The others use its protocol, or at least 3, until it is upgraded. No acknowledged increment may be
-lost.
+The others use the protocol of the last release until it is upgraded. No acknowledged increment may
+be lost.
 """
 import contextlib
 import functools
 import json
 import signal
 
-from cluster import (UPDATE_PROTOCOL, Cluster, Node, Programs, RequestFailed, main, require,
+from cluster import (LAST_PROTOCOL, Cluster, Node, Programs, RequestFailed, main, require,
                      temporary_cluster, wait_until)
-from mixed_details import DETAILS_PROTOCOL, Books, require_protocol_6_refused
-from mixed_relevance import Spellings, require_later_features_refused
+from mixed_details import DETAILS_PROTOCOL, Books
+from mixed_relevance import Spellings
 from rolling_upgrade import HttpClient, Workload
 from updates import Updates
 
@@ -64,8 +64,6 @@ def cut_off_member(oldest: Programs, new: Programs) -> None:
         cluster.start(oldest)
         cluster.wait_until_healthy()
         counters.round(absent)
-        # The switch to protocol 3 renews the fences, and an older release cannot read that ring.
-        is_fenced = absent.protocol() < UPDATE_PROTOCOL
         for node in others:
             node.stop()
         absent.send("PUT", "/api/v1/words/lonely?weight=5&consistency=one")
@@ -76,9 +74,7 @@ def cut_off_member(oldest: Programs, new: Programs) -> None:
         # the driver has given up. If that member leads, one update fails and another takes over.
         for node in others:
             node.wait_until_ready()
-            require(node.protocol() >= UPDATE_PROTOCOL, f"{node.name} is ready before the switch")
-            if not is_fenced:
-                counters.attempt(node)
+            require(node.protocol() == LAST_PROTOCOL, f"{node.name} is ready before the switch")
             with contextlib.suppress(RequestFailed):
                 updates.round(node)
         updates.require_served(*others)
@@ -86,18 +82,13 @@ def cut_off_member(oldest: Programs, new: Programs) -> None:
 
         absent.send_signal(signal.SIGCONT)
         for node in others:
-            if is_fenced:
-                wait_until(
-                    lambda: f"upgrade trifectad on {absent.address}" in json.dumps(node.view()),
-                    f"{node.name} asks for the upgrade of {absent.name}")
-            else:
-                wait_until(lambda: str(node.view()["health"]) == "healthy",
-                           f"{node.name} has reached {absent.name}")
+            wait_until(lambda: f"upgrade trifectad on {absent.address}" in json.dumps(node.view()),
+                       f"{node.name} asks for the upgrade of {absent.name}")
             counters.attempt(absent)
             counters.round(node)
             counters.check(node)
         updates.require_served(*others)
-        for method in ("GET", "PUT") if is_fenced else ():
+        for method in ("GET", "PUT"):
             response = absent.request(method, f"/api/v1/words/{WORDS[0]}?timeout=1s")
             require(response.status >= 500, f"the old member reached a quorum: {response.body}")
 
@@ -122,23 +113,26 @@ def wait_for_quorum(*nodes: Node) -> None:
 
 
 def unswitched_cluster(oldest: Programs, previous: Programs, new: Programs) -> None:
-    """A dead member holds back the protocol, under which the others are upgraded and go back."""
+    """A dead member holds back the protocol, until one upgraded node raises it to the floor."""
     with temporary_cluster(3) as cluster:
         first, second, absent = cluster.nodes
         counters, updates = Counters(), Updates()
         cluster.start(oldest)
         cluster.wait_until_healthy()
         counters.round(first)
-        protocol = max(first.protocol(), UPDATE_PROTOCOL)
+        books = Books(first) if first.protocol() == DETAILS_PROTOCOL - 1 else None
         absent.kill()
         for node in (first, second):
             node.stop()
-        first.start(previous)
-        second.start(new)
+        for node in (first, second):
+            node.start(previous)
         wait_for_quorum(first, second)
+        require(first.protocol() < LAST_PROTOCOL, f"{previous.name} has switched by itself")
+        second.restart(new)  # the other one drives the changes of the ring
+        wait_for_quorum(first, second)
+        wait_until(lambda: first.protocol() == LAST_PROTOCOL, "the cluster is at the floor")
         updates.require_served(first, second)
         spellings = Spellings(first)
-        books = Books(first) if protocol == DETAILS_PROTOCOL - 1 else None
 
         for node, programs in (second, previous), (first, new), (second, new):
             other = first if node is second else second
@@ -152,14 +146,11 @@ def unswitched_cluster(oldest: Programs, previous: Programs, new: Programs) -> N
                 spellings.check(coordinator, ("one", "quorum"))
                 if books:
                     books.check(coordinator)
-                    require_protocol_6_refused(coordinator, new)
-                else:
-                    require_later_features_refused(coordinator)
-            require(node.protocol() == protocol, f"{node.name} has another protocol")
+            require(node.protocol() == LAST_PROTOCOL, f"{node.name} has another protocol")
         absent.start(new)
         finish(cluster, new, counters, updates, books)
         print(f"no write was lost while {previous.name} and the new programs used "
-              f"protocol {protocol}")
+              f"protocol {LAST_PROTOCOL}")
 
 
 def absent_member(oldest: Programs, previous: Programs, new: Programs) -> None:

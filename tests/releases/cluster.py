@@ -18,8 +18,6 @@ from typing import Any
 
 DEADLINE_SECONDS = 120
 POLL_SECONDS = 0.05
-# The lowest protocol version under which the new programs serve updates.
-UPDATE_PROTOCOL = 3
 # That of the last release, which alone may run beside the new programs.
 LAST_PROTOCOL = 6
 ENVIRONMENT = {

@@ -8,7 +8,7 @@ import itertools
 import json
 from typing import Any
 
-from cluster import Node, Programs, output_of, require, wait_until
+from cluster import Node, require, wait_until
 from mixed_relevance import all_pages
 from new_features import COLLECTIONS, NDJSON, expect, get
 
@@ -59,25 +59,6 @@ class Books:
 
 def pages_of_books(node: Node, query: str, consistency: str, limit: int) -> list[str]:
     return all_pages(node, query, consistency, limit, f"{COLLECTIONS}/books")
-
-
-def require_protocol_6_refused(node: Node, programs: Programs) -> None:
-    """Before the switch, what needs protocol 6 gets 503, but the CLI can replace a collection."""
-    for member in ({"named_details": {"a": "b"}}, {"details": "x" * 2049}):
-        expect(503, node, "PATCH", f"{COLLECTIONS}/books/items/0", json.dumps(member))
-    path = f"{COLLECTIONS}/policy"
-    for column in "cost", "margin":
-        output_of(node.command(programs, "-C", "policy", "load", "--items", "--replace",
-                               "--hide-field", column,
-                               stdin='{"id":"1","name":"Lamp","cost":7,"margin":2}\n'))
-    require(get(node, path)["fields"]["hidden"] == ["cost", "margin"], "a hidden path is lost")
-    generation = json.loads(expect(200, node, "POST", f"{path}/generations").body)["generation"]
-    expect(503, node, "PATCH", path, "{}", {"Content-Type": "application/json", "If-Match": "*"})
-    expect(503, node, "POST", f"{path}/generations?temporary=true")
-    expect(503, node, "DELETE", f"{path}/generations/{generation}")
-    expect(503, node, "POST", f"{path}/publish",
-           json.dumps({"generation": generation, "fields": {"text": "name"}}))
-    expect(200, node, "DELETE", path)
 
 
 def require_upgraded(node: Node) -> None:

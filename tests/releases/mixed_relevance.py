@@ -56,19 +56,3 @@ def all_pages(node: Node, query: str, consistency: str, limit: int, path: str = 
         if page["next"] is None:
             return found
         parameters["after"] = page["next"]
-
-
-def require_later_features_refused(node: Node) -> None:
-    """Under protocol 3 or 4, no node may store what the release of that protocol cannot read."""
-    for body in ('{"fields":{"text":"name","tags":["team"],"exact":["team"]}}',
-                 '{"fields":{"text":"name","tags":["team"],"split":["team"]}}',
-                 '{"tag_strings":"whole"}', '{"tolerance":"normal"}'):
-        expect(503, node, "PATCH", PATH, body)
-    if node.protocol() >= 4:
-        return
-    for method, path, body in (("PATCH", PATH, '{"language":"de"}'),
-                               ("PATCH", f"{PATH}/items/0", '{"location":{"lat":1,"lon":2}}'),
-                               ("PATCH", PATH, '{"query_log":"searches"}'),
-                               ("PUT", f"{PATH}/synonyms", '{"synonyms":[["&","and"]]}'),
-                               ("PUT", f"{PATH}/pins", '{"pins":[]}')):
-        expect(503, node, method, path, body)

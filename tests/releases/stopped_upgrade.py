@@ -3,7 +3,7 @@
 The other two must serve updates. A release that is too old to run beside the new programs is also
 refused in a rolling upgrade, and when the dead node returns with it.
 """
-from cluster import (LAST_PROTOCOL, UPDATE_PROTOCOL, Node, Programs, main, output_of, require,
+from cluster import (LAST_PROTOCOL, Node, Programs, main, output_of, require,
                      require_same_lines, run, temporary_cluster)
 from new_features import require_old_release_refuses, use_features
 from updates import Updates
@@ -56,7 +56,7 @@ def stopped_upgrade(old: Programs, new: Programs) -> None:
             second.start(programs)
             second.wait_until_ready()
             require_served(first, second)
-            require(first.protocol() == max(protocol, UPDATE_PROTOCOL),
+            require(first.protocol() == LAST_PROTOCOL,
                     "the dead node does not hold the latest protocol back")
             print(f"two nodes of three serve every word, and updates, with {programs.name}")
 

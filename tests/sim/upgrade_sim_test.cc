@@ -139,62 +139,83 @@ TEST_CASE("a stopped cluster skips releases, and switches once its dead node is 
   CHECK(world.broken().empty());
 }
 
-TEST_CASE("an old ring allows updates before its nodes are ready, though a member is dead") {
-  const auto old = GENERATE(as<net::ProtocolVersion>(), 1, 2);
+TEST_CASE("an old ring reaches the floor before its nodes are ready, though a member is dead") {
+  const auto old = GENERATE(as<net::ProtocolVersion>(), 1, 2, 3, 4, 5);
   TopologyWorld world(GENERATE(as<uint64_t>(), 1, 2, 3), kQuick);
   StartAt(&world, old);
   world.Crash(0);
   UpgradeTogether(&world, {1, 2});
   REQUIRE(world.network().RunUntilHolds(60'000, 1, [&] { return world.ready(1); }));
-  CHECK(world.topology(1).ring()->protocol == net::kUpdateProtocol);
+  CHECK(world.topology(1).ring()->protocol == net::kProtocolFloor);
   world.Start(0);
   world.network().RunFor(60'000);
   CHECK(Says(world.fatal(0), "is too old"));
-  CHECK(world.Newest()->protocol == net::kUpdateProtocol);
+  CHECK(world.Newest()->protocol == net::kProtocolFloor);
   UpgradeTogether(&world, {0});
   CHECK(RunUntilSpoken(&world, net::kProtocolVersion));
   CHECK(world.broken().empty());
 }
 
-TEST_CASE("an upgraded minority is ready, but keeps its old ring") {
+TEST_CASE("one upgraded node raises an old ring to the floor, also beside the previous release") {
+  TopologyWorld world(GENERATE(as<uint64_t>(), 1, 2, 3), kQuick);
+  StartAt(&world, net::kProtocolFloor - 1);
+  for (const NodeIndex node : UpTo(3)) world.Crash(node);
+  for (const NodeIndex node : {1, 2}) {
+    world.SetProtocol(node, net::kProtocolFloor);
+    world.Start(node);
+  }
+  world.network().RunFor(30'000);
+  REQUIRE(world.Newest()->protocol == net::kProtocolFloor - 1);
+  const NodeIndex upgraded = GENERATE(1, 2);
+  UpgradeTogether(&world, {upgraded});
+  REQUIRE(world.network().RunUntilHolds(60'000, 1, [&] { return world.ready(upgraded); }));
+  CHECK(world.topology(upgraded).ring()->protocol == net::kProtocolFloor);
+  CHECK(world.broken().empty());
+}
+
+TEST_CASE("an upgraded minority is ready, and keeps its old ring until it is recovered") {
+  const auto old = GENERATE(as<net::ProtocolVersion>(), 1, 2, 3, 4, 5);
   TopologyWorld world(1, kQuick);
-  StartAt(&world, net::kCollectionsProtocol);
+  StartAt(&world, old);
   for (const NodeIndex node : {0, 1}) world.Crash(node);
   UpgradeTogether(&world, {2});
   world.network().RunFor(15'000);
   CHECK(world.ready(2));
-  CHECK(world.Newest()->protocol == net::kCollectionsProtocol);
+  CHECK(world.Newest()->protocol == old);
+  REQUIRE(world.Recover(2, {0, 1}));
+  CHECK(RunUntilSpoken(&world, net::kProtocolVersion));
 }
 
 TEST_CASE("a member that was cut off with an old release counts as down until it is upgraded") {
   TopologyWorld world(1, kQuick);
-  StartAt(&world, net::kCollectionsProtocol);
+  StartAt(&world, GENERATE(as<net::ProtocolVersion>(), 2, 5));
   world.network().Partition({{1, 2}});
   UpgradeTogether(&world, {1, 2});
-  REQUIRE(RunUntilSpoken(&world, net::kUpdateProtocol));
+  REQUIRE(RunUntilSpoken(&world, net::kProtocolFloor));
   world.network().MendAll();
   world.network().RunFor(60'000);
   const net::NodeNumber old = world.Newest()->Find(world.id(0))->number;
   REQUIRE(net::IsLive(world.topology(1).members().Find(world.id(0))->record.liveness));
   CHECK_FALSE(world.topology(1).View()->IsLive(old));
-  CHECK(world.Newest()->protocol == net::kUpdateProtocol);
+  CHECK(world.Newest()->protocol == net::kProtocolFloor);
   UpgradeTogether(&world, {0});
   CHECK(RunUntilSpoken(&world, net::kProtocolVersion));
   CHECK(world.topology(1).View()->IsLive(old));
   CHECK(world.broken().empty());
 }
 
-TEST_CASE("an old ring allows updates without waiting for a join, which then completes") {
+TEST_CASE("an old ring reaches the floor without waiting for a join, which then completes") {
   using enum net::MoveStep;
   TopologyWorld world(GENERATE(as<uint64_t>(), 1, 2, 3), kQuick);
-  StartAt(&world, net::kCollectionsProtocol);
-  world.SetProtocol(world.Add({0, 1, 2}), net::kCollectionsProtocol);
+  const auto old = GENERATE(as<net::ProtocolVersion>(), 2, 5);
+  StartAt(&world, old);
+  world.SetProtocol(world.Add({0, 1, 2}), old);
   world.Start(3);
   REQUIRE(RunUntilStep(&world, GENERATE(kPlanned, kWriteBothReadOld, kStreaming)));
   world.Crash(3);
   UpgradeTogether(&world, UpTo(3));
   REQUIRE(world.network().RunUntilHolds(
-      60'000, 1, [&] { return world.Newest()->protocol == net::kUpdateProtocol; }));
+      60'000, 1, [&] { return world.Newest()->protocol == net::kProtocolFloor; }));
   CHECK(world.Newest()->change.has_value());
   world.SetProtocol(3, net::kProtocolVersion);
   world.Start(3);

@@ -193,7 +193,6 @@ TEST_CASE("With short details and prose, no item has a better grade than its bou
     const RelevanceOptions options{
         .language = kLanguageRows[test::Below(&random, kLanguageRows.size())],
         .strength_min = static_cast<Strength>(test::Below(&random, 3)),
-        .has_former_rules = test::Below(&random, 5) == 0,
         .corrects_less = test::Below(&random, 3) == 0};
     compared += CheckBounds(&texts, rows, typed, options);
   }

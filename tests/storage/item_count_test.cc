@@ -154,7 +154,6 @@ void CheckRandomCount(test::Twister* random, const Store& store, const Page& all
     relevance = RelevanceOptions{one_in(5), one_in(5) ? 1U : 0U};
     if (one_in(2)) relevance->language = kLanguageRows[test::Below(random, kLanguageRows.size())];
     relevance->strength_min = static_cast<Strength>(test::Below(random, 3));
-    relevance->has_former_rules = one_in(5);
     relevance->corrects_less = one_in(3);
     if (one_in(4)) relevance->synonyms.push_back({0, 1, RandomCountedText(random, all), 0});
     if (one_in(6)) clauses.push_back(Clause::Boost("t0=1", one_in(2) ? 9 : 0.1));

@@ -207,7 +207,7 @@ class ItemModel {
     Apply(batch);
   }
 
-  // Changes only the weights of some items, mostly upward.
+  // Changes only the weights of some items, mostly upward, and a few of their values.
   void Click(size_t count) {
     test::EntryMap batch;
     for (size_t i = 0; i < count; ++i) {
@@ -215,7 +215,13 @@ class ItemModel {
       if (known == model_.end() || known->second.tombstone) continue;
       const uint64_t weight =
           (i % 8 == 0 ? 0 : known->second.weight) + test::Below(&random_, 1 + (weights_ << i % 4));
-      batch[known->first] = WordState::Added({++time_, 1}, weight, known->second.value);
+      Value body = known->second.value;
+      if (i % 5 == 4 && IsItemBody(body.bytes())) {
+        Item item = ItemView(TextOf(known->first), body.bytes()).ToItem();
+        item.value = StrCat(time_);
+        body = EncodeItem(item, HalfLifeOf(body.bytes()));
+      }
+      batch[known->first] = WordState::Added({++time_, 1}, weight, body);
     }
     Apply(batch);
   }
@@ -284,7 +290,6 @@ class ItemModel {
     if (test::Below(&random_, 2) == 0)
       options.language = kLanguageRows[test::Below(&random_, kLanguageRows.size())];
     options.strength_min = static_cast<Strength>(test::Below(&random_, 3));
-    options.has_former_rules = test::Below(&random_, 5) == 0;
     options.corrects_less = test::Below(&random_, 3) == 0;
     options.has_narrow_rules = test::Below(&random_, 4) == 0;
     return options;

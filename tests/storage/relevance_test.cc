@@ -303,37 +303,12 @@ RelevanceCatalog::Row Detailed(const char* text, const char* details, uint64_t w
 TEST_CASE("a match in the details ranks after one in the text and before a typo, at any weight") {
   RelevanceCatalog catalog{
       {"Spare Battery"}, Detailed("Phone", "long battery life", 999), {"Buttery", kWeightMax}};
-  catalog.options = RelevanceOptions{.half_life_seconds = GENERATE(0U, 60U),
-                                     .has_former_rules = GENERATE(false, true)};
+  catalog.options = RelevanceOptions{.half_life_seconds = GENERATE(0U, 60U)};
   CHECK(catalog.Find("battery") == "Spare [Battery]; Phone / long [battery] life; [Buttery]");
   catalog.tier_max = TierOf(0);
   CHECK(catalog.Find("phone battery") == "[Phone] / long [battery] life");
   catalog.options.reset();
   CHECK(catalog.Find("life").empty());
-}
-
-TEST_CASE("by the former rules, details match words, plurals and longer prefixes, but no typos") {
-  RelevanceCatalog catalog{Detailed("TV", "LG remote 无线耳机")};
-  catalog.options->has_former_rules = true;
-  CHECK(catalog.Find("lg") == "TV / [LG] remote 无线耳机");
-  CHECK(catalog.Find("rem") == "TV / LG [rem]ote 无线耳机");
-  CHECK(catalog.Find("remotes") == "TV / LG [remote] 无线耳机");
-  CHECK(catalog.Find("无线") == "TV / LG remote [无线]耳机");
-  for (const char* typed : {"re", "rimote", "lgremote", "线"}) CHECK(catalog.Find(typed).empty());
-}
-
-TEST_CASE("by the former rules, a SKU finds its product before all but those named so") {
-  RelevanceCatalog catalog{Detailed("Cotton Shirt", "Acme TS-100"),
-                           Detailed("Trail Shoes 100", "SH-300", 999),
-                           Detailed("Shirt 100", "TS-101", 999),
-                           Detailed("Vest", "TS-1000", 999),
-                           Detailed("Small Shirt", "TS-100-S", 999),
-                           Detailed("Case", "for WH-5", 999),
-                           {"Sony WH-5"}};
-  catalog.options->has_former_rules = true;
-  CHECK(catalog.Find("TS-100", 1) == "Cotton Shirt / Acme [TS]-[100]");
-  CHECK(catalog.Find("ts100", 1) == "Cotton Shirt / Acme [TS-100]");
-  CHECK(catalog.Find("wh-5") == "Sony [WH]-[5]; Case / for [WH]-[5]");
 }
 
 RelevanceCatalog::Row Book(const char* text, const char* author, uint64_t weight = 0) {
@@ -483,8 +458,6 @@ TEST_CASE("a partial match of a term with digits is faint, unless it is inside a
   catalog.options->strength_min = Strength::kWeak;
   CHECK(catalog.Find("u7100") == "UN55N[U7100]FXZA");
   CHECK(catalog.Find("62062rsh").empty());
-  catalog.options->has_former_rules = true;
-  CHECK_FALSE(catalog.Find("62062rsh").empty());
 }
 
 TEST_CASE("a text that is no name of the hit is marked as a detail") {

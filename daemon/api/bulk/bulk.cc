@@ -288,7 +288,7 @@ class Bulk {
 
   // The items get no revision, as those that a client has derived.
   Status TakeGivenFields() {
-    TRIFECTA_RETURN_IF_ERROR(context_.coordinator->CheckProtocol(kNeedOfOrigins));
+    TRIFECTA_RETURN_IF_ERROR(context_.coordinator->CheckProtocol(kNeedOfRecords));
     const Scope& scope = writer_.scope();
     Result<std::string> setting = SettingIn(scope, call_.fields);
     if (!setting.ok()) return InvalidArgument(StrCat("fields: ", setting.status().message()));

@@ -100,9 +100,7 @@ Result<size_t> BulkWriter::Prepare() {
     next_ = MutationBatch(scope_.lead, next_.all());
   }
   if (!may_meet_blocks_) return 0;
-  const bool changes_items =
-      scope_.settings.type == CollectionType::kItems &&
-      coordinator_->CheckProtocol({net::kPolicyProtocol, "writes to blocked items"}).ok();
+  const bool changes_items = scope_.settings.type == CollectionType::kItems;
   return BlockList(coordinator_, scope_.lead, options).KeepBlocks(changes_items, &next_);
 }
 

@@ -44,7 +44,7 @@ class DerivationReport {
                                         failures->page.size() < net::kBulkErrorsMax));
     TRIFECTA_RETURN_IF_ERROR(WriteCount("no_record", Clause::LacksMark(kRecordMark), 0, false));
     const Clause cut = Clause::HasMark(kCutMark);
-    TRIFECTA_RETURN_IF_ERROR(WriteCount("cut", cut, 0, !mapping_.names_details));
+    TRIFECTA_RETURN_IF_ERROR(WriteCount("cut", cut, 0, false));
     WriteErrors(failures->page);
     return json_.EndObject().Take();
   }
@@ -57,9 +57,7 @@ class DerivationReport {
 
   // Only those that a sweep would derive.
   Result<uint64_t> CountStaleBlocks() const {
-    if (!Rederives(mapping_.fields) ||
-        !coordinator_->CheckProtocol({net::kPolicyProtocol, "derivations of blocks"}).ok())
-      return uint64_t{0};
+    if (!Rederives(mapping_.fields)) return uint64_t{0};
     return BlockList(coordinator_, scope_.lead, options_).CountStale(mapping_.revision);
   }
 
@@ -108,8 +106,7 @@ class DerivationReport {
 void ShowDerivation(const ApiContext& context, const net::Request& request,
                     net::Response& response) {
   Result<CollectionRef> collection = CollectionOf(request);
-  if (Refuses(&response, collection.status(), context.coordinator->CheckProtocol(kNeedOfOrigins)))
-    return;
+  if (Refuses(&response, collection.status())) return;
   collection->type = CollectionType::kItems;
   const CallOptions options = CallOptionsOf(request, Consistency::kQuorum);
   const Result<std::string> body = context.coordinator->collections().Read(

@@ -319,8 +319,7 @@ void RunPreview(const ApiContext& context, const net::Request& request, net::Res
   Result<std::vector<RoleChange>> changes =
       ParseRoleChanges(request.Query("roles").value_or("[]"), given);
   if (Refuses(&response, collection.status(), CheckTrialFields(given), truncated.status(),
-              replace.status(), changes.status(),
-              context.coordinator->CheckProtocol(kNeedOfOrigins)))
+              replace.status(), changes.status()))
     return;
   collection->type = CollectionType::kItems;
   Result<Scope> scope = context.coordinator->collections().ResolveAndWait(

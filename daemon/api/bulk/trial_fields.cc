@@ -21,8 +21,7 @@ Result<std::string> SettingIn(const Scope& scope, std::string_view json) {
   const Result<std::string> text =
       fields.ok() ? net::kFieldsSetting.Parse(*fields) : fields.status();
   if (!text.ok()) return text.status();
-  const auto all =
-      net::WithImpliedSettings({{"fields", *text}}, scope.record.Shown(), net::kMappingProtocol);
+  const auto all = net::WithImpliedSettings({{"fields", *text}}, scope.record.Shown());
   if (!all.ok()) return all.status();
   return std::string(net::kFieldsSetting.In(*all));
 }

@@ -40,8 +40,7 @@ Result<std::vector<storage::SortName>> ParseSortNames(std::string_view text) {
 }
 
 Status CheckNumberIsListed(std::string_view name, const Scope& scope) {
-  // Before that protocol, the search fails with the names of the older nodes.
-  if (!scope.schema->has_fields() || scope.protocol < net::kNumbersProtocol ||
+  if (!scope.schema->has_fields() ||
       std::ranges::count(scope.schema->rules->members[kNumbersMember], name) > 0)
     return Status::Ok();
   return InvalidArgument(StrCat(

@@ -151,14 +151,10 @@ Status CompileForWords(const SearchRequest& request, const Scope& scope,
 // A cursor keeps that of its first page, so that pages join up whatever changes between them.
 storage::Strictness StrictnessOf(const SearchRequest& request, const Scope& scope,
                                  std::string_view after) {
-  constexpr const net::Setting& kTolerance = net::SettingNamed("tolerance");
-  if (scope.protocol < kTolerance.protocol) return {};
   const bool is_wide = (request.typos && !request.typos->automatic) ||
                        request.is_wide.value_or(scope.schema->is_wide);
-  storage::Strictness strictness = StrictnessOfCursor(after).value_or(
+  return StrictnessOfCursor(after).value_or(
       storage::Strictness{is_wide ? storage::Strength::kFaint : storage::Strength::kWeak});
-  strictness.corrects_less &= scope.protocol >= net::kDetailsProtocol;
-  return strictness;
 }
 
 std::optional<storage::RelevanceOptions> RelevanceOf(const SearchRequest& request,
@@ -171,7 +167,6 @@ std::optional<storage::RelevanceOptions> RelevanceOf(const SearchRequest& reques
   if (scope.synonyms() != nullptr) options.synonyms = scope.synonyms()->For(request.text);
   options.language = storage::LanguageOf(scope.schema->language);
   options.set_strictness(StrictnessOf(request, scope, after));
-  options.has_former_rules = scope.protocol < net::kDetailsProtocol;
   options.has_narrow_rules = scope.protocol < net::kReloadProtocol;
   return options;
 }
@@ -192,17 +187,13 @@ void AddPins(const storage::Pins::Found& pin, size_t passed, bool is_declined,
   plan->pins = std::move(pins);
 }
 
-// A copy, which counts as many matches as the cluster's protocol allows. `given` may be null.
+// A copy, which counts all matches. `given` may be null.
 std::shared_ptr<storage::CountRequest> WithAllMatches(
-    const std::shared_ptr<storage::CountRequest>& given, const Scope& scope) {
+    const std::shared_ptr<storage::CountRequest>& given) {
   using storage::CountRequest;
   if (given == nullptr || given->value_text) return given;
   auto count = std::make_shared<CountRequest>(*given);
-  if (scope.protocol >= net::kNumbersProtocol) {
-    count->matches_max = CountRequest::kAllMatches;
-  } else if (count->prefixes.empty()) {  // older nodes would also count the tags of all matches
-    count->matches_max = CountRequest::kManyMatches;
-  }
+  count->matches_max = CountRequest::kAllMatches;
   return count;
 }
 
@@ -242,7 +233,7 @@ Status CompileForItems(const SearchRequest& request, const Scope& scope,
     if (terms.parsed->relevance_terms() > (terms.parsed->relevance_options().is_wide() ? 1 : 0))
       terms.tier_max = storage::TierOf(0);
   }
-  std::shared_ptr<storage::CountRequest> count = WithAllMatches(request.count, scope);
+  std::shared_ptr<storage::CountRequest> count = WithAllMatches(request.count);
   if (request.is_sorted()) {
     count->sort.limit = std::exchange(plan->limit, 1);
     TRIFECTA_RETURN_IF_ERROR(ParseSortedCursor(distinct ? "" : request.after, &terms, count.get()));

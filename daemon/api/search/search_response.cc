@@ -43,7 +43,6 @@ void WriteFactor(std::string_view name, uint64_t log, JsonWriter* json) {
 std::string ExplanationJson(const storage::Explanation& explanation, const storage::Lift& lift) {
   JsonWriter json;
   WriteCost(explanation.cost, &json.BeginObject());
-  if (explanation.is_code) json.Key("exact_code").Bool(true);
   json.Key("strength").String(storage::NameOf(explanation.strength));
   json.Key("exact_name").Bool(explanation.equal).Key("terms").BeginArray();
   for (const storage::Explanation::Term& term : explanation.terms) {

@@ -13,7 +13,7 @@ const WORD_MATCHES = ['equals the query', 'equals the query, ignoring case, acce
  * @param {number} weight
  * @param {boolean} decays
  */
-function relevanceReasons({ cost, exact_cost = cost, strength, exact_name, exact_code, terms, factors }, weight, decays) {
+function relevanceReasons({ cost, exact_cost = cost, strength, exact_name, terms, factors }, weight, decays) {
   const matches = terms.map(({ term, match, text, in: part, field: member = part, cost, exact_cost = cost }) =>
     `${quoted(term)}${text ? ' \u2192 ' + text : ''} (${match}${member ? ' in ' + member : ''}${cost ? ' +' + exact_cost : ''})`);
   const product = Object.values(factors).reduce((a, b) => a * b, 1);
@@ -21,7 +21,7 @@ function relevanceReasons({ cost, exact_cost = cost, strength, exact_name, exact
   // A decayed weight is reported rounded, so its product would not be what the node compares.
   const score = decays ? `Score: decayed weight of about ${number(weight)}`
     : `Score ${number((weight + 1) * product)}: (weight ${number(weight)} + 1)`;
-  return [...exact_name ? ['Exact name'] : [], ...exact_code ? ['Exact code, which follows only a cost of 0'] : [],
+  return [...exact_name ? ['Exact name'] : [],
     ...terms.length ? [`Cost ${exact_cost}: ${matches.join(', ')}`] : [],
     ...strength && strength !== 'close' ? [`A ${strength} match`] : [], score + named];
 }

@@ -268,21 +268,6 @@ TEST_CASE("records under their ids get a command that keeps all, and invalid one
   CHECK(loader.Load("", R"([{"name":"A","price":NaN}])", {"--items"}).Says("not valid JSON"));
 }
 
-TEST_CASE("before protocol 4, a load sends no fields, no details and at most 16 tags") {
-  const bool is_scoped = GENERATE(false, true);
-  test::CannedServer node([is_scoped](const test::CannedRequest& request) {
-    if (is_scoped && request.target == "/api/v1/cluster")
-      return test::Answer(403, R"({"code":"token_out_of_scope"})");
-    if (request.method == "PATCH") return test::Answer(400, R"({"code":"bad_request"})");
-    return test::Answer(200, R"({"protocol_version":3,"lines":1,"added":1})");
-  });
-  const std::string record = R"({"sku":"a","name":"A",)" + NumberedTags(17) + '}';
-  CHECK(RunAt(node, {"-C", "c", "load", "--items", "--no-wait"}, {.input = record}).status == 0);
-  for (const test::CannedRequest& request : node.requests())
-    CHECK_FALSE(Mentions(request.body, "fields"));
-  CHECK(node.requests().back().body == R"({"id":"a","text":"A",)" + NumberedTags(16) + "}\n");
-}
-
 TEST_CASE("a load with a wrong token reports the token, and gives no advice on columns") {
   test::CannedServer node([](const test::CannedRequest&) {
     return test::Answer(401, R"({"code":"unauthorized","detail":"the token is wrong"})");

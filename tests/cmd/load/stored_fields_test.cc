@@ -207,20 +207,17 @@ TEST_CASE("a restore keeps exact tags, and whether strings are split") {
   CHECK(restored.Contents() == loader.node.Contents());
 }
 
-TEST_CASE("before protocol 5, a load splits all strings, and refuses exact tags") {
-  test::CannedServer node([](const test::CannedRequest& request) {
-    if (request.method == "PATCH") return test::Answer(400, R"({"code":"bad_request"})");
-    return test::Answer(200, R"({"protocol_version":4,"lines":1,"added":1})");
+TEST_CASE("a load of items into a release before 0.6.0 is refused, and sends nothing") {
+  const std::string version = GENERATE("0.5.0", "0.6.0");
+  test::CannedServer node([&version](const test::CannedRequest&) {
+    return test::Answer(200, StrCat(R"({"version":")", version, R"(","lines":1,"added":1})"));
   });
-  const ToolOptions input{.input = R"({"id":1,"name":"a","team":"{red}"})"};
-  CHECK(
-      RunAt(node, {"-C", "c", "load", "--items", "--no-wait", "--tag-field=team"}, input).status ==
-      0);
-  for (const test::CannedRequest& request : node.requests())
-    CHECK_FALSE(Mentions(request.body, "split"));
-  CHECK(Mentions(node.requests().back().body, "team=red"));
-  CHECK(Mentions(RunAt(node, {"-C", "c", "load", "--exact-tag-field=team"}, input).error, "0.5.0"));
-  CHECK(node.requests().back().method == "PATCH");
+  const auto load =
+      RunAt(node, {"-C", "c", "load", "--items", "--no-wait"}, {.input = R"({"id":1,"name":"a"})"});
+  const bool is_refused = version == "0.5.0";
+  CHECK(load.status == (is_refused ? 4 : 0));
+  CHECK(Mentions(load.error, "0.6.0 or later") == is_refused);
+  CHECK((node.requests().back().method == "GET") == is_refused);
 }
 
 }  // namespace

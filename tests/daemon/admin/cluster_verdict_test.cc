@@ -60,7 +60,7 @@ TEST_CASE("a cluster is degraded until its recovery ends, since reads need every
 
 TEST_CASE("a cluster is degraded while its protocol is too old for updates") {
   net::Ring ring = RingOf(3, 3);
-  ring.protocol = net::kUpdateProtocol;
+  ring.protocol = net::kProtocolFloor;
   CHECK(HealthOf(SnapshotOf(ring)).healthy);
   --ring.protocol;
   CHECK_FALSE(HealthOf(SnapshotOf(ring)).healthy);

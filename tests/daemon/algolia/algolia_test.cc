@@ -504,17 +504,6 @@ TEST_CASE("Algolia's aroundLatLng favors near items, whose hits have a place and
   CHECK_THAT(api.Hit(R"("query":"sto")"), !Catch::Contains("lng"));
 }
 
-TEST_CASE(
-    "Before protocol 4, Algolia's facets and optional filters are ignored, but no filter is") {
-  AlgoliaApi api;
-  api.Admin("PATCH", "shop", R"({"ranking":"relevance"})");
-  api.UseProtocol(net::kContextProtocol - 1);
-  CHECK(api.Ids(R"("hitsPerPage":1,"facets":["*"],"optionalFilters":["vendor:Big Co"])") == "1");
-  for (const char* params :
-       {R"("filters":"NOT sale")", R"("aroundLatLng":"1,2")", R"("type":"facet","facet":"a")"})
-    CHECK(api.Query(params).status == 503);
-}
-
 TEST_CASE("Each request of an Algolia batch is authorized and counted by itself") {
   AlgoliaApi api;
   CHECK(api.Batch({"shop", "other"}).body ==

@@ -79,7 +79,7 @@ TEST_CASE_METHOD(IndexApi, "an empty collection of items becomes an index, and w
     CHECK(Send("POST", path, "{}").status == 400);
   CHECK(Send("DELETE", "queries").status == 400);
   CHECK(Admin("GET", "queries")["count"].number() == 1);
-  UseProtocol(net::kRecordsProtocol);
+  UseProtocol(net::kProtocolFloor - 1);
   CHECK(Send("POST", "New", "{}").status == 503);
 }
 
@@ -526,8 +526,6 @@ TEST_CASE_METHOD(IndexApi, "the negation of a secured key ignores the case of a 
         R"({"objectID":"3","status":"drafts","_tags":["Old"]})"});
   credential = SecuredKeyOf("restrictIndices=Team-A&filters=NOT status:draft AND NOT _tags:old");
   CHECK(Ids() == "3");
-  UseProtocol(net::kMappingProtocol);  // whose nodes know no such clause
-  CHECK(Query("")["nbHits"].number() == 3);
 }
 
 TEST_CASE_METHOD(IndexApi, "a negation distrusts a stale item only if its tags may be stale") {
@@ -610,13 +608,10 @@ TEST_CASE_METHOD(BlockedRecord,
   CHECK(Unblock() == restored);
 }
 
-TEST_CASE_METHOD(BlockedRecord,
-                 "a block keeps its item after writes that fail, and before protocol 6") {
+TEST_CASE_METHOD(BlockedRecord, "a block keeps its item after writes that fail") {
   CHECK(Send("POST", "Team-A/a/partial", R"({"team":"a\n"})").status == 400);
   CHECK(Call("PATCH", "/api/v1/collections/team-a/items/a", R"({"weight":1})", AsBearer("full"))
             .status == 404);
-  UseProtocol(net::kMappingProtocol);
-  Must("PUT", "Team-A/a", R"({"team":"blue"})");
   CHECK(Unblock() == R"(["team=red"]7)");
 }
 

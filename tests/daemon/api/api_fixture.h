@@ -255,6 +255,18 @@ class Api {
     gate.Install(std::make_shared<const replication::ClusterView>(view));
   }
 
+  // Creates a collection of items, or changes its settings, as release 0.5.0 did: without a
+  // history.
+  void SetAsRelease5(const std::string& name, const net::SettingValues& values) {
+    daemon::Collections& collections = coordinator->collections();
+    const auto set = [&](replication::CatalogRecord* record) {
+      if (!record->exists) record->Create({replication::CollectionType::kItems}, 1, 0);
+      record->SetValues(values, collections.NextRevision(*record), false);
+      return Status::Ok();
+    };
+    REQUIRE(collections.Commit(name, {}, set).ok());
+  }
+
   // The words of the store that begin with `prefix`, joined by blanks.
   std::string Words(std::string_view prefix = "") const {
     storage::Page page;

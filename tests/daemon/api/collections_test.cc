@@ -24,7 +24,7 @@ struct CollectionsApi : Api {
     ring.protocol = protocol;
     ring.epoch = 2;
     view.ring = std::make_shared<const net::Ring>(ring);
-    view.nodes.push_back({2, {}, "old:1", "", true, 0, protocol});
+    view.nodes.push_back({2, {}, "old:1", "", protocol >= net::kProtocolFloor, 0, protocol});
     gate.Install(std::make_shared<const replication::ClusterView>(view));
   }
   std::string NewGeneration(std::string_view name) {
@@ -131,16 +131,16 @@ TEST_CASE("Before its protocol, every option names the old nodes and stores noth
   for (const net::Setting& setting : replication::kOptionSettings) {
     INFO(setting.name);
     CollectionsApi api;
-    api.AddOldNode(setting.protocol - 1);
     REQUIRE(api.In("PUT", "/c", BodyWith(setting, setting.default_text(), "items")).status == 200);
+    api.AddOldNode(setting.protocol - 1);
     const std::string catalog = api.Words(kCatalogLead);
-    CHECK(catalog.find(OptionKey("c", replication::OptionOf(setting))) == std::string::npos);
     for (const net::Response& response :
          {api.In("PUT", "/d", BodyWith(setting, setting.example, "items")),
           api.In("PATCH", "/c", BodyWith(setting, setting.example)),
           api.In("PATCH", "/c", BodyWith(setting, ""))}) {
       CHECK(ProblemOf(response) == "503 unavailable");
-      CHECK(Json(response)["detail"].string().ends_with("old:1"));
+      CHECK(Json(response)["detail"].string().ends_with(
+          setting.protocol > net::kProtocolFloor ? "old:1" : "old:1 (down)"));
     }
     CHECK(api.Words(kCatalogLead) == catalog);
   }
@@ -185,23 +185,6 @@ TEST_CASE("A publish that follows a drop takes the half-life from its items") {
   CHECK(
       api.Read("/c") ==
       R"({"name":"c","type":"items","half_life":"7d","records":true,"tolerance":"normal","count":1})");
-}
-
-TEST_CASE(
-    "Under protocol 2, settings, synonyms and long tags name the old nodes and store nothing") {
-  CollectionsApi api;
-  api.AddOldNode(2);
-  REQUIRE(api.In("PUT", "/c", R"({"type":"items","ranking":"weight"})").status == 200);
-  const std::string tag(65, 't');
-  for (const net::Response& response :
-       {api.In("PUT", "/d", R"({"type":"items","ranking":"relevance"})"),
-        api.In("POST", "/c/items", StrCat(R"({"text":"a","tags":[")", tag, "\"]}")),
-        api.In("GET", "/c/search?q=a&tag=" + tag), api.In("PATCH", "/c", R"({"clicks":true})"),
-        api.In("PUT", "/c/synonyms", R"({"synonyms":[["a","b"]]})")}) {
-    CHECK(ProblemOf(response) == "503 unavailable");
-    CHECK(Json(response)["detail"].string().ends_with("old:1"));
-  }
-  CHECK(api.Words(kCatalogLead) + api.Words(kSynonymsLead) == replication::CatalogKey("c"));
 }
 
 TEST_CASE("A rejected write creates no collection") {
@@ -377,20 +360,19 @@ TEST_CASE("Until the protocol rises, new features name the old nodes and store n
   ring.protocol = 1;
   ring.epoch = 2;
   view.ring = std::make_shared<const net::Ring>(ring);
-  view.nodes.push_back({2, {}, "old:1", "", true, 0, 1});
+  view.nodes.push_back({2, {}, "old:1", "", false, 0, 1});
   view.nodes.push_back({3, {}, "new:1", "", true, 0, net::kProtocolVersion});
   api.gate.Install(std::make_shared<const replication::ClusterView>(view));
   const Headers ndjson = {{"content-type", "application/x-ndjson"}};
   for (const net::Response& response :
-       {api.In("GET", ""), api.In("PUT", "/shop"), api.In("DELETE", "/shop"),
-        api.In("PUT", "/shop/words/a"), api.In("GET", "/shop/search"),
+       {api.In("PUT", "/shop"), api.In("DELETE", "/shop"), api.In("PUT", "/shop/words/a"),
         api.In("POST", "/shop/items", R"({"text":"a"})"), api.In("POST", "/shop/bulk", "a\n"),
         api.Call("PUT", "/api/v1/words/a", R"({"value":1})"),
         api.Call("PUT", "/api/v1/words/a", R"({"blocked":true})"),
         api.Call("PUT", "/api/v1/words/a", "", {{"if-none-match", "*"}}),
         api.Call("POST", "/api/v1/bulk", R"({"word":"a","value":1})", ndjson)}) {
     CHECK(ProblemOf(response) == "503 unavailable");
-    CHECK(Json(response)["detail"].string().ends_with("these nodes: old:1"));
+    CHECK(Json(response)["detail"].string().ends_with("these nodes: old:1 (down)"));
   }
   CHECK(api.Words().empty());
   CHECK(api.Call("POST", "/api/v1/bulk", "a\n").status == 200);

@@ -103,17 +103,5 @@ TEST_CASE_METHOD(LocatedShop, "an invalid clause is refused with the name of its
   CHECK(Ids(all + "near=0,0&within=1&tag=sale", acme_key).empty());
 }
 
-TEST_CASE_METHOD(LocatedShop, "locations and clauses await protocol 4") {
-  UseProtocol(net::kUpdateProtocol);
-  for (const char* query :
-       {"near=0,0", "near=0,0&within=1&ranking=weight", "boost=sale:2", "not_tag=sale", "not_id=1"})
-    CHECK(Find(query).status == 503);
-  CHECK(Ids("tag=sale") == "1");
-  for (const char* method : {"PUT", "PATCH"})
-    CHECK(Call(method, "/api/v1/collections/shop/items/1",
-               R"({"text":"a","location":{"lat":0,"lon":0}})", AsBearer("full"))
-              .status == 503);
-}
-
 }  // namespace
 }  // namespace trifecta::test

@@ -22,6 +22,11 @@ struct DetailsApi : IndexApi {
     Admin("PUT", "team-a", R"({"type":"items","ranking":"relevance"})");
     if (!roles.empty()) SetRoles(roles);
   }
+  void CreateAsRelease5(std::string_view roles) {
+    const std::string fields = StrCat(R"({"id":"id","text":"title",)", roles, '}');
+    SetAsRelease5("team-a", {{"ranking", "relevance"},
+                             {"fields", *net::kFieldsSetting.Parse(*ParseJson(fields))}});
+  }
   JsonValue SetRoles(std::string_view roles) {
     return Admin("PATCH", "team-a", StrCat(R"({"fields":{"id":"id","text":"title",)", roles, "}}"));
   }
@@ -153,7 +158,7 @@ TEST_CASE_METHOD(DetailsApi, "a patched detail stays, while the others follow th
   Create(R"("details":["author","genres"])");
   Load();
   Patch(R"("named_details":{"note":"signed","genres":null})");
-  CHECK(Stored("origin") == R"({"edited":["=genres","=note"]})");
+  CHECK(Stored("origin") == R"({"edited":["=genres","=note"],"sources":[]})");
   SetRoles(R"("details":["buyer.name","genres"],"rederive":true)");
   const std::string line = Dump();
   REQUIRE_THAT(Request("POST", "bulk", line).body, Contains(R"("rejected":0)"));
@@ -170,7 +175,7 @@ TEST_CASE_METHOD(DetailsApi, "too many patched names count as an edit of all det
     for (const char* text : {R"("x")", "null"})
       Patch(StrCat(R"("named_details":{")", name, "\":", text, '}'));
   }
-  CHECK(Stored("origin") == R"({"edited":["details"]})");
+  CHECK(Stored("origin") == R"({"edited":["details"],"sources":[]})");
   CHECK(MatchedFields("tolkien") == kByTolkien);
 }
 
@@ -271,28 +276,10 @@ TEST_CASE_METHOD(DetailsApi, "on Algolia's routes, a later attribute ranks below
         "<em>canvas</em>");
 }
 
-TEST_CASE_METHOD(DetailsApi, "under protocol 5, details match and are derived as in 0.5.0") {
-  UseProtocol(5);
-  Create(R"("details":["author","genres"])");
-  Load();
-  CHECK(Stored("details") + Stored("named_details") == R"("J.R.R. Tolkien epic saga")");
-  CHECK(First("tolkein").empty());
-  CHECK_THAT(First("tolkien"), Contains(R"("exact_cost":0.5)"));
-  for (const char* method : {"PUT", "PATCH"}) {
-    CHECK(Request(method, "items/1", R"({"text":"a","named_details":{"a":"b"}})").status == 503);
-    const std::string text(kEarlyDetailsBytesMax + 1, 'x');
-    CHECK(Request(method, "items/1", StrCat(R"({"text":"a","details":")", text, "\"}")).status ==
-          503);
-  }
-  UseProtocol(6);
-  CHECK(MatchedFields("tolkein") == R"([{"matched":["J.R.R. ","Tolkien"," epic saga"]}])");
-}
-
 TEST_CASE_METHOD(DetailsApi, "details that were private before an upgrade wait for new fields") {
   const std::string_view roles = R"("details":["author"],"hidden":["buyer"])";
-  UseProtocol(5);
-  Create(roles);
   UseProtocol(6);
+  CreateAsRelease5(roles);
   Load();
   CheckFindsUnseen("tolkein", "author", "Tolkien");
   CHECK(JsonMember(Native("team-a"), "withheld_details") == R"(["author"])");
@@ -304,10 +291,10 @@ TEST_CASE_METHOD(DetailsApi, "details that were private before an upgrade wait f
 
 TEST_CASE_METHOD(DetailsApi, "items that follow their fields become stale once, to get names") {
   const net::ProtocolVersion created_under = GENERATE(5, 6);
-  UseProtocol(created_under);
-  Create(R"("details":["author"],"rederive":true)");
-  Load();
+  const std::string_view roles = R"("details":["author"],"rederive":true)";
   UseProtocol(6);
+  created_under == 5 ? CreateAsRelease5(roles) : Create(roles);
+  Load();
   replication::Millis now = 0;
   daemon::CatalogKeeper keeper{&store, coordinator.get(), &coordinator->collections(),
                                [&now] { return now += 700'000; }};

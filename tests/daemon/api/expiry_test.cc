@@ -138,9 +138,10 @@ TEST_CASE_METHOD(ExpiryApi, "a bad expiry is refused by name, and any awaits pro
     CHECK(refused.status == 400);
     CHECK(test::Json(refused)["detail"].string().find(member.substr(0, 5)) != std::string::npos);
   }
+  REQUIRE(Put("").status == 200);
   UseProtocol(net::kExpiryProtocol - 1);
-  CHECK(Put("").status == 200);
-  CHECK(Put(R"("ttl":5,)").status == 503);
+  CHECK(Put(R"("weight":1,)").status == 200);
+  CHECK(Put(R"("weight":1,"ttl":5,)").status == 503);
   CHECK(Send("PUT", R"({"increment":1,"expires":"2027-01-31T00:00:00Z"})").status == 503);
   if (is_item) CHECK(Send("PATCH", R"({"ttl":5})").status == 503);
 }

@@ -57,11 +57,5 @@ TEST_CASE_METHOD(FacetsApi, "a search key sees no value or count from outside it
     CHECK(Counted(target) == "403 search_key_forbidden");
 }
 
-TEST_CASE_METHOD(FacetsApi, "counts of tags await protocol 4") {
-  UseProtocol(net::kContextProtocol - 1);
-  for (const char* target : {"shop/search?facet=vendor", "shop/tags?name=vendor"})
-    CHECK(Counted(target) == "503 unavailable");
-}
-
 }  // namespace
 }  // namespace trifecta::test

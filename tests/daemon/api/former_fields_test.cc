@@ -24,6 +24,11 @@ struct FormerApi : IndexApi {
                  FieldsWith(roles), '}'));
     Load();
   }
+  void SetRolesAsRelease5(std::string_view roles) {
+    SetAsRelease5("team-a",
+                  {{"ranking", "relevance"},
+                   {"fields", *net::kFieldsSetting.Parse(*ParseJson(FieldsWith(roles)))}});
+  }
   void Load(std::string_view query = "") {
     Headers headers = AsBearer("full");
     headers.emplace_back("content-type", "application/x-ndjson");
@@ -236,9 +241,9 @@ TEST_CASE_METHOD(FormerApi, "the owner can say what older items hold, and that t
 TEST_CASE_METHOD(FormerApi, "without a history, an item shows only what its record gives now") {
   const std::string_view role = kFormerRoles[GENERATE(range(size_t{0}, std::size(kFormerRoles)))];
   CAPTURE(role);
-  UseProtocol(5);
-  Create(role);
-  SetRoles(StrCat(R"("value":"price",)", hidden));
+  SetRolesAsRelease5(role);
+  Load();
+  SetRolesAsRelease5(StrCat(R"("value":"price",)", hidden));
   CHECK(Withheld().empty());
   const std::string shown = Found("q=&explain=true");
   CHECK_THAT(shown, Catch::Contains(R"("id":"1")"));
@@ -249,9 +254,10 @@ TEST_CASE_METHOD(FormerApi, "without a history, an item shows only what its reco
 TEST_CASE_METHOD(FormerApi,
                  "items that may match hidden paths become stale once, after an upgrade") {
   const net::ProtocolVersion created_under = GENERATE(5, 6);
-  UseProtocol(created_under);
-  Create(StrCat(R"("search":"*","rederive":true,)", hidden));
+  const std::string roles = StrCat(R"("search":"*","rederive":true,)", hidden);
   UseProtocol(6);
+  created_under == 5 ? SetRolesAsRelease5(roles) : Create(roles);
+  Load();
   const auto revision = [this] {
     return coordinator->collections().ReadRecord("team-a", {})->mapping_revision();
   };
@@ -268,16 +274,99 @@ TEST_CASE_METHOD(FormerApi,
   CHECK_THAT(Found("q=lamp"), Catch::Contains(R"("id":"1")"));
 }
 
+TEST_CASE_METHOD(FormerApi, "items of protocol 6 become stale once if a hidden name is not ASCII") {
+  const net::ProtocolVersion created_under = GENERATE(6, 7);
+  const bool is_ascii = GENERATE(false, true);
+  UseProtocol(created_under);
+  Create(
+      StrCat(R"("search":"*","rederive":true,"hidden":[")", is_ascii ? "cost" : "giá vốn", "\"]"));
+  UseProtocol(7);
+  for (const bool is_first : {true, false}) {
+    Keep();
+    CHECK(Admin("GET", "team-a/derivation")["stale"].number() ==
+          (is_first && created_under == 6 && !is_ascii ? 1 : 0));
+    Load();
+  }
+}
+
 TEST_CASE_METHOD(FormerApi, "a patch of the value and of one number withholds no other number") {
   Create(R"("value":"*","numbers":["price","cost"],"hidden":["cost"])");
   Admin("PATCH", "team-a/items?id=1", R"({"value":{"seen":true},"numbers":{"rating":4}})");
   CHECK_THAT(Found("q=lamp"), Catch::Contains(R"("numbers":{"price":5,"rating":4})"));
 }
 
-TEST_CASE_METHOD(FormerApi, "an edited part is withheld if it repeats a hidden member") {
+TEST_CASE_METHOD(
+    FormerApi,
+    "an edit of protocol 6, which has no sources, is withheld if it repeats a hidden member") {
   Create(hidden);
+  UseProtocol(6);
   Admin("PATCH", "team-a/items/1", R"({"value":{"a":"marker@x"},"aliases":["Torch"]})");
+  UseProtocol(7);
+  Admin("PATCH", "team-a/items/1", R"({"add_tags":["sale"]})");
   CHECK_THAT(Found("q=lamp"), Catch::Contains("Torch") && !Catch::Contains("marker"));
+}
+
+TEST_CASE_METHOD(FormerApi, "a patch is shown even if it happens to repeat a hidden member") {
+  Create(hidden);
+  Admin("PATCH", "team-a/items/1", R"({"text":"Lamp 7654321"})");
+  Admin("PATCH", "team-a/items/1", R"({"add_tags":["7654321"],"weight":3})");
+  CHECK_THAT(Found("q=lamp&weights=true"), Catch::Contains(R"("text":"Lamp 7654321")") &&
+                                               Catch::Contains(R"("tags":["7654321"])") &&
+                                               Catch::Contains(R"("weight":3)"));
+}
+
+// As a dump of another collection has it, whose history stays behind.
+constexpr std::string_view kLampOfFlags =
+    R"({"id":"1","text":"Lamp","aliases":["converted"],"tags":["by=Ulm","c=7.6M"],"value":5,)"
+    R"("record":{"sku":"1","name":"Lamp","price":5,"cost":7654321,"home":"x","city":"Ulm"},)"
+    R"("origin":{"edited":["aliases","+by=Ulm","+c=7.6M","value"],)"
+    R"("sources":["aliases=home","tags=by=city","tags=c=cost","value=price"]}})";
+
+TEST_CASE_METHOD(FormerApi, "an edit is withheld if its source is hidden, whatever its content") {
+  Create(hidden);
+  Admin("POST", "team-a/items", kLampOfFlags);
+  CHECK_THAT(Found("q=lamp"),
+             Catch::Contains(R"("tags":["by=Ulm"],"value":5)") && !Catch::Contains("converted"));
+}
+
+TEST_CASE_METHOD(FormerApi, "a derivation removes the edits whose source is discarded") {
+  Create(R"("discard":["cost","home"],"rederive":true)");
+  Admin("POST", "team-a/items", kLampOfFlags);
+  CHECK_THAT(Native("team-a/items/1?records=true"),
+             Catch::Contains(R"("tags":["by=Ulm"],"value":5)") && !Catch::Contains("converted"));
+}
+
+TEST_CASE_METHOD(FormerApi, "the sources of edits await protocol 7, and must name a role") {
+  Create(hidden);
+  const auto post = [this](std::string_view item) {
+    return Call("POST", "/api/v1/collections/team-a/items", item, AsBearer("full")).status;
+  };
+  for (const char* sources : {R"(["id=a"])", R"(["text="])", R"(["text"])", "[1]", "null"})
+    CHECK(post(WithMember(kLampOfFlags, "origin", StrCat(R"({"sources":)", sources, '}'))) == 422);
+  UseProtocol(6);
+  CHECK(post(kLampOfFlags) == 503);
+}
+
+TEST_CASE_METHOD(FormerApi, "a preview counts a column as shown while stored items show it") {
+  const auto exposure = [this](std::string_view name) {
+    const JsonValue preview = Admin("POST", "team-a/preview");
+    for (const JsonValue& column : preview["columns"].array()) {
+      if (column["name"].string() == name) return std::string(column["exposure"].string());
+    }
+    return std::string();
+  };
+  Create(R"("value":"cost")");
+  SetRoles(R"("tags":[])");
+  CHECK(exposure("cost") == "shown");
+  Load();
+  CHECK(exposure("cost") == "private");
+  Admin("PATCH", "team-a/items/1", R"({"numbers":{"cost":4}})");
+  CHECK(exposure("cost") == "shown");
+  CHECK(exposure("price") == "private");
+  Admin("POST", "team-a/items", kLampOfFlags);
+  CHECK(exposure("price") == "shown");
+  SetRoles(R"("hidden":["price"])");
+  CHECK(exposure("price") == "private");
 }
 
 }  // namespace

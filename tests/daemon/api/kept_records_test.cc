@@ -182,19 +182,6 @@ TEST_CASE_METHOD(KeptApi,
   CHECK(JsonMember(Get("team-a"), "fields") == R"({"text":"cost"})");
 }
 
-TEST_CASE_METHOD(KeptApi, "before protocol 5, no record is stored and what needs one gets 503") {
-  UseProtocol(4);
-  Admin("PUT", "team-b", R"({"type":"items","fields":{"id":"sku","text":"name"}})");
-  Post("team-b/bulk?records=true", R"({"sku":"1","name":"Drill","cost":4})");
-  CHECK(Get("team-b/items/1?records=true") == R"({"id":"1","text":"Drill","weight":0})");
-  CHECK(Post("team-b/bulk", R"({"text":"a","record":{"a":1}})", "application/x-ndjson").status ==
-        503);
-  CHECK(Post("team-b/preview", "name\na\n").status == 503);
-  CHECK(Call("PATCH", "/api/v1/collections/team-b", R"({"fields":{"text":"a","rederive":true}})",
-             AsBearer("full"))
-            .status == 503);
-}
-
 TEST_CASE_METHOD(KeptApi, "a hidden path is searched only if search names it") {
   const auto [search, found] = GENERATE(table<const char*, const char*>(
       {{R"("*")", "[]"}, {R"(["*","maker.mail"])", R"(["Drill"])"}}));
@@ -312,8 +299,6 @@ TEST_CASE_METHOD(KeptApi, "a derivation is not done while the index of blocks ha
   SetFields(R"({"id":"sku","text":"name","discard":["cost"],"rederive":true})");
   if (GENERATE(false, true)) Admin("PUT", "team-a/items/1", R"({"blocked":false})");
   CHECK(Get("team-a/derivation").starts_with(R"({"done":false,"stale":1,)"));
-  UseProtocol(net::kMappingProtocol);  // whose leaders would never derive it
-  CHECK(Get("team-a/derivation").starts_with(R"({"done":true,"stale":0,)"));
 }
 
 }  // namespace

@@ -193,20 +193,5 @@ TEST_CASE_METHOD(NumbersApi,
              !Catch::Contains("facets_stats"));
 }
 
-TEST_CASE_METHOD(NumbersApi, "under protocol 5, numbers get 503, and settings give none") {
-  UseProtocol(5);
-  for (const char* query : {"range=price=1..2", "sort=price", "stats=price"})
-    CHECK(Search(query).status == 503);
-  CHECK(Call("POST", "/api/v1/collections/shop/items", R"({"text":"a","numbers":{"n":1}})",
-             AsBearer("full"))
-            .status == 503);
-  Set(R"("attributesForFaceting":["n"])", "Old");
-  CHECK_THAT(Fields("old"), !Catch::Contains("numbers"));
-  CHECK(Send("PUT", "Old/settings", R"({"replicas":["Old_asc"]})").status == 503);
-  UseProtocol(6);
-  Set("", "Old");
-  CHECK_THAT(Fields("old"), Catch::Contains(R"("numbers":["n"])"));
-}
-
 }  // namespace
 }  // namespace trifecta::test

@@ -102,9 +102,11 @@ TEST_CASE_METHOD(OlderProgramsApi, "0.5.0 gets no backup without what a user has
 }
 
 TEST_CASE_METHOD(OlderProgramsApi, "an index of 0.5.0 keeps accepting its collection's name") {
-  UseProtocol(5);
+  SetAsRelease5("team-a", {{"ranking", "relevance"},
+                           {"fields", std::string(net::kIndexFields)},
+                           {"tag_strings", "whole"},
+                           {"algolia", R"({"name":"Team-A"})"}});
   Save({kDrill});
-  UseProtocol(net::kProtocolVersion);
   SECTION("as it is") {}
   SECTION("after its settings are sent again") {
     Set(R"("paginationLimitedTo":1000)", "team-a");

@@ -82,10 +82,10 @@ TEST_CASE_METHOD(RecordsApi, "a batch stores, keeps, checks and removes the loca
   CHECK(Json(Get("1"))["location"].is_null());
 }
 
-TEST_CASE_METHOD(RecordsApi, "bulk records create no collection, and await protocol 4") {
+TEST_CASE_METHOD(RecordsApi, "bulk records create no collection, and await the floor") {
   CHECK(Send("POST", "absent/bulk?records=true", StrCat('[', kDrill, ']')).status == 404);
   CHECK(Send("GET", "absent").status == 404);
-  UseProtocol(net::kUpdateProtocol);
+  UseProtocol(net::kProtocolFloor - 1);
   CHECK(Send("POST", "r/bulk?records=true", "[]").status == 503);
   CHECK(Batch({}).status == 503);
   CHECK(Send("PATCH", "r", R"({"fields":{"text":"a"}})").status == 503);
@@ -297,7 +297,7 @@ TEST_CASE_METHOD(TenantApi, "an exact tag is its member byte for byte, or the re
   }
 }
 
-TEST_CASE_METHOD(TenantApi, "exact tags await protocol 5, and stay until a change names them") {
+TEST_CASE_METHOD(TenantApi, "exact tags stay until a change names them") {
   CHECK(ProblemOf(Map(R"("tags":"team","exact":["teem"])")) == "422 invalid_collection");
   CHECK(ProblemOf(Map(R"("tags":"team","split":["teem"])")) == "422 invalid_collection");
   REQUIRE(Map(R"("tags":"team=t","exact":["team"])").status == 200);
@@ -307,17 +307,13 @@ TEST_CASE_METHOD(TenantApi, "exact tags await protocol 5, and stay until a chang
              R"({"type":"items","fields":{"id":"objectID","text":"name",)"
              R"("value":"*","tags":"brand"}})")
             .status == 200);
-  UseProtocol(net::kRecordsProtocol);
-  CHECK(Map(R"("tags":"team","exact":["team"])").status == 503);
-  CHECK(Map(R"("tags":"team","split":["team"])").status == 503);
   CHECK_FALSE(Json(Map(R"("tags":"team","exact":[])"))["fields"].object().contains("exact"));
 }
 
 TEST_CASE_METHOD(TenantApi, "the fields of release 0.4.0 keep splitting all but exact tags") {
   Send("PATCH", "r", R"({"fields":null})");
-  UseProtocol(net::kRecordsProtocol);
-  CHECK(Json(Map(R"("tags":["team","l"])"))["tag_strings"].is_null());
-  UseProtocol(net::kMappingProtocol);
+  SetAsRelease5("r",
+                {{"fields", R"({"id":"objectID","tags":["team","l"],"text":"name","value":"*"})"}});
   CHECK(TagsOf(R"("team":"{red}","l":"a\n")") == "team=red|l=a");
   Map(R"("tags":["team","l"],"exact":"team")");
   CHECK(TagsOf(R"("team":"{red}","l":"{a}")") == "team={red}|l=a");

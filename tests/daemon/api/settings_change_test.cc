@@ -225,22 +225,11 @@ TEST_CASE_METHOD(SettingsApi, "a replacement ends an idle temporary generation, 
   CHECK(Write(staged) == 200);
 }
 
-TEST_CASE_METHOD(SettingsApi, "before protocol 6, conditions and abandoned generations get 503") {
-  const std::string tag = Tag(), generation = Stage();
-  UseProtocol(5);
-  CHECK(Tag().empty());
-  CHECK(Ask("PATCH", "", R"({"clicks":true})", tag).status == 503);
-  CHECK(Ask("POST", "/generations?temporary=true").status == 503);
-  CHECK(Ask("DELETE", "/generations/" + generation).status == 503);
-  CHECK(Publish(generation, ',' + by_ean).status == 503);
-  CHECK(Publish(generation).status == 200);
-}
-
 TEST_CASE("A decided change, a history and the list of generations have their documented bytes") {
   replication::CatalogRecord before{2, true, {daemon::CollectionType::kItems}};
-  before.Change({{"fields", R"({"text":"a"})"}}, 3, net::kPolicyProtocol);
+  before.Change({{"fields", R"({"text":"a"})"}}, 3, net::kProtocolFloor);
   replication::CatalogRecord after = before;
-  after.Change({{"fields", R"({"id":"a","text":"b"})"}}, 4, net::kPolicyProtocol);
+  after.Change({{"fields", R"({"id":"a","text":"b"})"}}, 4, net::kProtocolFloor);
   replication::Unpublished{{5}, {6}, 6, {{"records", "true"}}}.StoreIn(&after, 7);
   const Value change = EncodeChange(before, after);
   CHECK(change.bytes() ==

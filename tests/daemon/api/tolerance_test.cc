@@ -80,15 +80,11 @@ TEST_CASE_METHOD(LightingShop, "A cursor keeps its tolerance, whatever changes b
   CHECK(Ids("lamp", close) == "d");
 }
 
-TEST_CASE_METHOD(
-    LightingShop,
-    "The setting, the parameter, a number of typos and protocol 4 make a search wide") {
+TEST_CASE_METHOD(LightingShop,
+                 "The setting, the parameter and a number of typos make a search wide") {
   for (const char* query : {"stool", "stool&tolerance=other", "stool&typos=auto"})
     CHECK(Ids(query).empty());
   for (const char* query : {"stool&tolerance=wide", "stool&typos=2"}) CHECK(Ids(query) == "c");
-  UseProtocol(4);
-  CHECK(Ids("stool&tolerance=normal") == "c");
-  UseProtocol(net::kProtocolVersion);
   Admin("PATCH", "shop", R"({"tolerance":"wide"})");
   CHECK(Ids("stool") == "c");
   CHECK(Ids("stool&tolerance=normal").empty());

@@ -70,35 +70,6 @@ TEST_CASE_METHOD(LampShop, "a patch whose result is too large is rejected, alone
   CHECK(Lamp()["weight"].number() == (stops ? 7 : 3));
 }
 
-TEST_CASE_METHOD(LampShop,
-                 "a patch whose result exceeds the limits of protocol 3 awaits protocol 4") {
-  std::string tags = R"("add_tags":["0")";
-  for (int i = 1; i < 15; ++i) StrAppend(&tags, ",\"", i, '"');
-  const std::string value = StrCat(R"("value":{"note":")", std::string(4080, 'x'), "\"}");
-  const std::string patch =
-      StrCat(R"({"id":"a",)", GENERATE(false, true) ? tags + ']' : value, '}');
-  UseProtocol(net::kUpdateProtocol);
-  CHECK(ProblemOf(Send("PATCH", patch)) == "503 unavailable");
-  CHECK((*ParseJson(Load("op=update", patch)))["rejected"].number() == 1);
-  CHECK(Send("GET").body == kLamp);
-  UseProtocol(net::kRecordsProtocol);
-  CHECK(Send("PATCH", patch).status == 200);
-}
-
-TEST_CASE("a patch that a leader of protocol 3 could not parse needs protocol 4") {
-  const auto need = [](const std::string& patch) {
-    return ProtocolNeedOf(*ParseItemPatch(patch, "a")->patch).protocol;
-  };
-  std::string tags = R"(["0")";
-  for (int i = 1; i < 17; ++i) StrAppend(&tags, ",\"", i, '"');
-  const std::string text(kValueBytesMax, 'x');
-  CHECK(need(StrCat(R"({"add_tags":)", tags, "]}")) == 4);
-  CHECK(need(StrCat(R"({"remove_tags":["0"],"tags":)", tags, "]}")) == 4);
-  CHECK(need(StrCat(R"({"value":")", text, "\"}")) == 4);
-  CHECK(need(StrCat(R"({"remove_tags":)", tags, "]}")) == 3);
-  CHECK(need(StrCat(R"({"value":{")", text, "\":null}}")) == 3);
-}
-
 TEST_CASE_METHOD(LampShop, "a block that only the index remembers still lifts") {
   REQUIRE(Send("PUT", R"({"blocked":true})", "?consistency=one").status == 200);
   if (GENERATE(false, true)) REQUIRE(Send("PUT", R"({"blocked":true})").status == 200);
@@ -107,7 +78,7 @@ TEST_CASE_METHOD(LampShop, "a block that only the index remembers still lifts") 
 }
 
 TEST_CASE_METHOD(LampShop, "bulk increments of two shapes share one sync") {
-  const net::ProtocolVersion protocol = GENERATE(net::kUpdateProtocol, net::kProtocolVersion);
+  const net::ProtocolVersion protocol = GENERATE(net::kProtocolFloor, net::kProtocolVersion);
   UseProtocol(protocol);
   std::string lines = "{\"id\":\"none\"}\n";
   for (int i = 0; i < 20; ++i)
@@ -119,7 +90,7 @@ TEST_CASE_METHOD(LampShop, "bulk increments of two shapes share one sync") {
 }
 
 TEST_CASE_METHOD(LampShop, "bulk lines that add, block and unblock take effect in order") {
-  const net::ProtocolVersion protocol = GENERATE(net::kUpdateProtocol, net::kProtocolVersion);
+  const net::ProtocolVersion protocol = GENERATE(net::kProtocolFloor, net::kProtocolVersion);
   UseProtocol(protocol);
   CHECK(Load(GENERATE(as<std::string>(), "consistency=one", "consistency=quorum"),
              R"({"id":"a","blocked":true}
@@ -132,18 +103,15 @@ TEST_CASE_METHOD(LampShop, "bulk lines that add, block and unblock take effect i
   CHECK(writes == 2);  // the index of blocks, and the item
   CHECK(Lamp()["blocked"].boolean());
   REQUIRE(Send("PUT", R"({"blocked":false})").status == 200);
-  CHECK(Send("GET").body == (protocol < net::kPolicyProtocol
-                                 ? R"({"id":"a","text":"desk","weight":7})"
-                                 : R"({"id":"a","text":"last","weight":1})"));
+  CHECK(Send("GET").body == R"({"id":"a","text":"last","weight":1})");
 }
 
 TEST_CASE_METHOD(LampShop, "bulk patches that stop at an error share one sync") {
-  const net::ProtocolVersion protocol = GENERATE(net::kUpdateProtocol, net::kProtocolVersion);
+  const net::ProtocolVersion protocol = GENERATE(net::kProtocolFloor, net::kProtocolVersion);
   UseProtocol(protocol);
   std::string lines;
-  const size_t limit = protocol < net::kRecordsProtocol ? kValueBytesMax : kItemValueBytesMax;
   for (int line = 1; line <= 30; ++line) {
-    const std::string note(line == 21 ? limit - 16 : 1, 'x');
+    const std::string note(line == 21 ? kItemValueBytesMax - 16 : 1, 'x');
     StrAppend(&lines, R"({"id":"a","weight":)", line, R"(,"value":{"note":")", note, "\"}}\n");
   }
   const JsonValue summary = *ParseJson(Load("op=update&on_error=stop", lines));

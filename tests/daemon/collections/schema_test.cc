@@ -11,7 +11,7 @@ namespace {
 
 CatalogRecord RecordWithSettings(const net::SettingValues& values) {
   CatalogRecord record;
-  record.Create({CollectionType::kItems}, net::kProtocolVersion, 1, 0);
+  record.Create({CollectionType::kItems}, 1, 0);
   record.Change(values, record.last_revision() + 1, net::kProtocolVersion);
   return record;
 }

@@ -132,14 +132,14 @@ TEST_CASE("The settings of a merge say whether an exact tag takes an object") {
   CHECK(MergeSettings::Decode(MergeSettings{0, {"{}"}}.Encode()).mapping.gives_leaves);
 }
 
-TEST_CASE("A merge has the form of protocol 4, with its half-life and fields") {
+TEST_CASE("A merge has the form of protocol 6, with its half-life and fields") {
   Mutation merge{MutationKind::kMerge,
                  "c",
                  7,
-                 MergeSettings{60, {.fields = R"({"text":"a"})", .names_details = false}}.Encode(),
+                 MergeSettings{60, {.fields = R"({"text":"a"})"}}.Encode(),
                  1,
                  ParseItemPatch("{}", "c")->patch};
-  const std::string operands = "0163 08 10 3c000000 7b2274657874223a2261227d 027b7d";
+  const std::string operands = "0163 08 11 3c000000 6e 7b2274657874223a2261227d 027b7d";
   CheckGolden(UpdateRequest{{merge}, false, false, 1, 2, 3},
               "01 11 40 00 01 02 03 01 0a " + operands);
   merge.kind = MutationKind::kMergeExisting;
@@ -152,9 +152,9 @@ TEST_CASE("A merge has the form of protocol 4, with its half-life and fields") {
 TEST_CASE("From protocol 5 on, a merge marks whole strings, and a patch may bring the fields") {
   Mutation update{.kind = MutationKind::kMerge,
                   .key = "c",
-                  .value = MergeSettings{60, {R"({"text":"a"})", false, false, 0, false}}.Encode(),
+                  .value = MergeSettings{60, {R"({"text":"a"})", false}}.Encode(),
                   .patch = ParseItemPatch("{}", "c")->patch};
-  const std::string operands = "11 3c000000 77 7b2274657874223a2261227d 027b7d";
+  const std::string operands = "12 3c000000 77 6e 7b2274657874223a2261227d 027b7d";
   CheckGolden(UpdateRequest{{update}, false, false, 1, 2, 3},
               "01 11 40 00 01 02 03 01 0a 0163 00 " + operands);
   update.kind = MutationKind::kPatch;
@@ -167,10 +167,7 @@ TEST_CASE("From protocol 5 on, a merge marks whole strings, and a patch may brin
 TEST_CASE("A derive has the fields with their revision, and is malformed without valid ones") {
   Mutation derive{.kind = MutationKind::kDerive,
                   .key = "c",
-                  .value = MergeSettings{60, {R"({"text":"a"})", true, true, 9, false}}.Encode()};
-  CheckGolden(UpdateRequest{{derive}, false, false, 1, 2, 3},
-              "01 11 40 00 01 02 03 01 0c 0163 00 13 3c000000 6b 7209 7b2274657874223a2261227d");
-  derive.value = MergeSettings{60, {R"({"text":"a"})", true, true, 9}}.Encode();
+                  .value = MergeSettings{60, {R"({"text":"a"})", true, true, 9}}.Encode()};
   CheckGolden(UpdateRequest{{derive}, false, false, 1, 2, 3},
               "01 11 40 00 01 02 03 01 0c 0163 00 14 3c000000 6b 6e 7209 7b2274657874223a2261227d");
   derive.value = MergeSettings{60, {"{}"}}.Encode();
@@ -259,19 +256,18 @@ TEST_CASE("The bytes of a search by relevance are fixed") {
   CheckGolden(
       scan,
       "01 03 01 fd01 ac02 020173 00 0a 1e 00 00 02 02596f 02 ac02 00 09 3c 01 00 01 024869 01");
-  options.has_former_rules = true;
-  scan.plan.query = storage::TermQuery{*storage::ItemQuery::Parse("Yo", {}, options), {2}, 1};
-  CheckGolden(
-      scan,
-      "01 03 01 fd01 ac02 020173 00 0a 1e 00 00 02 02596f 02 ac02 00 01 3c 01 00 01 024869 01");
+  // Those of release 0.5.0 lack the flag 8.
+  std::string former = Encode(scan);
+  former[former.find("\x09\x3c")] = 1;
+  CHECK_FALSE(Decode(former, &scan).ok());
 }
 
 TEST_CASE("The bytes of a search for close results are fixed") {
   ScanRequest scan = ItemScanRequest();
   const storage::RelevanceOptions options{
-      .match_all = true, .strength_min = storage::Strength::kClose, .has_former_rules = true};
+      .match_all = true, .strength_min = storage::Strength::kClose, .has_narrow_rules = true};
   scan.plan.query = storage::TermQuery{*storage::ItemQuery::Parse("Yo", {}, options), {2}, 1};
-  CheckGolden(scan, "01 03 01 fd01 ac02 020173 00 0a 1e 00 00 02 02596f 02 ac02 00 05 00 00 01");
+  CheckGolden(scan, "01 03 01 fd01 ac02 020173 00 0a 1e 00 00 02 02596f 02 ac02 00 0d 00 00 01");
 }
 
 TEST_CASE("The bytes of a search that is corrected less are fixed") {
@@ -285,10 +281,10 @@ TEST_CASE("The bytes of a search that is corrected less are fixed") {
 TEST_CASE("The bytes of a language and of a synonym's cost are fixed") {
   ScanRequest scan = ItemScanRequest();
   storage::RelevanceOptions options{true, 60, {{0, 1, "Hi", 5}}, storage::LanguageOf("ru")};
-  options.has_former_rules = true;
+  options.has_narrow_rules = true;
   scan.plan.query = storage::TermQuery{*storage::ItemQuery::Parse("Yo", {}, options), {2}, 1};
   CheckGolden(scan,
-              "01 03 01 fd01 ac02 020173 00 0a 5e 00 00 02 02596f 02 ac02 00 01 3c 01 00 01 024869 "
+              "01 03 01 fd01 ac02 020173 00 0a 5e 00 00 02 02596f 02 ac02 00 09 3c 01 00 01 024869 "
               "01 027275 05");
 }
 

@@ -268,7 +268,7 @@ TEST_CASE_METHOD(ReplicaSets, "Other replicas stand in for an unreachable or sil
 // The commonest value of all is the rarest in each partition.
 struct CountedSets : ReplicaSets {
   CountedSets() {
-    ring.protocol = net::kContextProtocol;
+    ring.protocol = net::kProtocolFloor;
     Place({{2, 3, 4}, {4, 5, 6}, {1, 2, 6}});
     for (int i = 0; i < 3; ++i) {
       Put({2, 3, 4}, StrCat("a", i), Item(i, "York", "a=first"));

@@ -187,7 +187,6 @@ TEST_CASE_METHOD(Updaters, "a partial write that a successor has built on stays 
 }
 
 TEST_CASE_METHOD(Updaters, "a forwarded rewrite that arrives after its repetition is void") {
-  SwitchTo(net::kUpdateProtocol);  // ballots alone must do it
   Click(2);
   Click(1);
   std::string delayed;
@@ -337,11 +336,11 @@ TEST_CASE_METHOD(Updaters, "nodes that know no leader all try the same one first
   CHECK((tried[2] == 1 && tried[3] == 1));
 }
 
-TEST_CASE_METHOD(Updaters, "below protocol 3 an update is refused, and can be repeated later") {
-  SwitchTo(net::kCollectionsProtocol);
+TEST_CASE_METHOD(Updaters, "below the floor an update is refused, and can be repeated later") {
+  SwitchTo(net::kProtocolFloor - 1);
   const Status status = Try(2, MutationKind::kIncrement).status();
   CHECK((status.code() == StatusCode::kUnavailable && status.nothing_done()));
-  SwitchTo(net::kUpdateProtocol);
+  SwitchTo(net::kProtocolFloor);
   CHECK(Click(2) == 1);
 }
 

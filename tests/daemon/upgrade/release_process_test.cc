@@ -180,16 +180,14 @@ TEST_CASE("two nodes of three of each release serve updates once they are ready"
   UpgradedCopies copies;
   for (const char* release : kReleases) copies.emplace_back(release, "cluster3-hints", 0U);
   StartUpTo(2, &copies);
-  unsigned stored_protocol = 0;
   for (const UpgradedCopy& copy : copies) {
     CAPTURE(copy.fixture.recording());
-    // The absent node holds back every switch but the one that allows updates.
-    const unsigned protocol = std::max<unsigned>(stored_protocol++, net::kUpdateProtocol);
+    // The absent node holds back every switch beyond the floor.
     unsigned weight = 0;
     for (const auto& node : copy.nodes) {
       REQUIRE(GetUntil(*node, "/api/v1/cluster", "\"can_write\":true"));
       REQUIRE(GetUntil(*node, "/ready", R"("status":"ready")"));
-      CHECK(Has(Get(*node, "/api/v1/cluster"), UsesProtocol(protocol)));
+      CHECK(Has(Get(*node, "/api/v1/cluster"), UsesProtocol(net::kProtocolFloor)));
       CHECK(RunCli({"--node", node->address(), "increment", "counted", "1"}).output ==
             StrCat("counted\t", ++weight, "\n"));
     }

@@ -157,7 +157,7 @@ Status SimCollections::Serve(CollectionRequest* request) {
 
 Result<std::vector<replication::CatalogRecord>> SimCollections::ReadRecords(
     Reader read, std::span<const std::string_view> names, Millis deadline) {
-  auto records = read(names, deadline, run_, view()->HasRelevance());
+  auto records = read(names, deadline, run_);
   for (size_t i = 0; records.ok() && i < names.size(); ++i) {
     context_.read[std::string(names[i])] = (*records)[i].generation;
   }

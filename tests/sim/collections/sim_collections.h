@@ -61,7 +61,6 @@ class SimCollections final : daemon::CatalogRuntime, daemon::KeySpace {
   uint64_t RandomBits() override { return parts_.network->random()->Next(); }
   replication::ViewPtr view() override { return node_.view(); }
   replication::CatchUp& catch_up() override { return node_.catch_up(); }
-  Status CheckHasCollections() const override { return node_.view()->CheckHasCollections(); }
   void Post(Task task) override;
   void AfterLeaseWait(Task task) override {
     After(replication::kCatalogLeaseWait, std::move(task));
