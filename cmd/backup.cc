@@ -183,10 +183,9 @@ class Backup {
     if (!collection.ok()) return collection.status();
     needed_format_ = std::max(needed_format_, collection->format());
     uint64_t highest = has_expiry_ ? kExpiryBackupFormat : 2;
-    if (listed.has_items()) {
-      const bool has_names = protocol_.value_or(net::kDetailsProtocol) >= net::kDetailsProtocol;
-      highest = ItemFormat(has_names ? kNeedOfNamedDetails : kNeedOfOrigins);
-    }
+    if (listed.has_items())
+      highest = BackupFormatOf(
+          std::max<uint64_t>(protocol_.value_or(net::kProtocolVersion), kNeedOfOrigins.protocol));
     if (!is_output() || needed_format_ >= highest) return Status::Ok();
     const auto look = [&](const WordObject& entry) {
       return RaiseFormat(WordFormat(entry), highest);

@@ -95,7 +95,8 @@ std::vector<ColumnExample> ColumnsOf(std::string_view preview) {
     const JsonValue& column = sampled->array()[i];
     const JsonValue::Array& examples = column["examples"].array();
     columns.push_back({std::string(column["name"].string()),
-                       examples.empty() ? "" : std::string(examples[0].string())});
+                       examples.empty() ? "" : std::string(examples[0].string()),
+                       std::string(column["exposure"].string())});
   }
   return columns;
 }

@@ -11,6 +11,7 @@
 #include "storage/base/text.h"
 #include "storage/base/word.h"
 #include "storage/json/json_source.h"
+#include "storage/record/edit_sources.h"
 #include "storage/record/entry_json.h"
 #include "storage/record/entry_member.h"
 #include "storage/record/item_patch.h"
@@ -43,6 +44,7 @@ ImportPlan RecordParser::Begin(const ListKind& kind, bool of_items, const std::s
   notes_edits_ =
       in_force_ && (!options_.sync.tag.empty() ||
                     (!kind_.chosen.empty() && kind_.chosen != SettingOfFields(*in_force_)));
+  sources_ = SourcesInFields(kind_.chosen);
   field_names_ = kind_.fields.Names();
   of_items_ = of_items;
   sample_.clear();
@@ -266,6 +268,8 @@ Status RecordParser::TakeItem(const Line& line, std::string_view text, ItemLine*
   }
   if (notes_edits_ && !parsed->verbatim) {
     NoteEditsAgainst(*in_force_, &parsed->object);
+    if (options_.target.notes_edits && !sources_.empty())
+      NoteSources(sources_, &parsed->object.item);
   }
   if (!item.text.empty() && RecordOf(item).empty()) NoteIfWhole(line);
   for (const RecordFault& fault : object.faults) {

@@ -13,11 +13,11 @@
 namespace trifecta::cmd {
 namespace {
 
-std::string_view VisibilityOf(Exposure exposure) {
-  if (exposure == Exposure::kShown) return "yes";
-  return exposure == Exposure::kPartlyShown ? "partly"
-         : exposure == Exposure::kSearched  ? "searched"
-                                            : "no";
+std::string_view VisibilityOf(std::string_view exposure) {
+  if (exposure == NameOf(Exposure::kShown)) return "yes";
+  return exposure == NameOf(Exposure::kPartlyShown) ? "partly"
+         : exposure == NameOf(Exposure::kSearched)  ? "searched"
+                                                    : "no";
 }
 
 std::string Shortened(std::string_view text, size_t bytes) {
@@ -37,8 +37,9 @@ RoleTable::RoleTable(std::vector<ColumnExample> columns, const Fields& fields) {
     }
   }
   for (const ColumnExample& column : columns)
-    rows_.push_back(
-        {column, roles.RolesOf(column.name), VisibilityOf(roles.ExposureOf(column.name))});
+    rows_.push_back({column, roles.RolesOf(column.name),
+                     VisibilityOf(column.exposure.empty() ? NameOf(roles.ExposureOf(column.name))
+                                                          : column.exposure)});
 }
 
 std::string RoleTable::Format() const {

@@ -13,6 +13,7 @@ namespace trifecta::cmd {
 
 struct ColumnExample {
   std::string name, example;
+  std::string exposure{};  // as a node has named it, which also knows the stored items
 };
 
 class RoleTable {

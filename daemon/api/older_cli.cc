@@ -1,6 +1,7 @@
 #include "daemon/api/older_cli.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "daemon/api/authorization.h"
 #include "storage/base/expiry.h"
@@ -37,6 +38,17 @@ bool HasImpliedReach(const CatalogRecord& record) {
 
 bool IsOfNumbers(std::string_view part) {
   return part == kNumbersMember.name || part.starts_with('#');
+}
+
+// An older CLI would refuse to load that member of an origin.
+Value WithoutSources(const Value& body) {
+  if (!body.bytes().starts_with(kTaggedBodyMark)) return body;
+  const ItemView stored({}, body.bytes());
+  Origin origin = Origin::Of(stored);
+  if (!std::exchange(origin.sources, std::nullopt)) return body;
+  Item item = stored.ToItem();
+  item.set_field(kOriginField, origin.Encode());
+  return EncodeItem(item, HalfLifeOf(body.bytes()));
 }
 
 }  // namespace
@@ -125,7 +137,8 @@ Status OlderCli::CheckPolicy(const Scope& scope, const Entry& entry) const {
   return Check(scope, {net::kWithheldSetting.protocol, "items that hold a withheld path"});
 }
 
-Value OlderCli::EarlyBody(const Value& body) const {
+Value OlderCli::EarlyBody(const Value& stored) const {
+  const Value body = WithoutSources(stored);
   if (protocol_ >= net::kDetailsProtocol || !body.bytes().starts_with(kTaggedBodyMark)) return body;
   Item item = ItemView({}, body.bytes()).ToItem();
   std::vector<Detail> details = CopyOfDetails(item);
@@ -141,7 +154,8 @@ Value OlderCli::EarlyBody(const Value& body) const {
   return EncodeItem(item, HalfLifeOf(body.bytes()));
 }
 
-Value OlderCli::EarlyBody(const Scope& scope, const Value& body) const {
+Value OlderCli::EarlyBody(const Scope& scope, const Value& stored) const {
+  const Value body = WithoutSources(stored);
   if (protocol_ >= net::kDetailsProtocol || !scope.schema->has_fields()) return body;
   const ItemView item({}, body.bytes());
   const Origin origin = Origin::Of(item);

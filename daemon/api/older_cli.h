@@ -32,9 +32,9 @@ class OlderCli {
 
   // The body as its release would have stored it: without numbers, and with details that have no
   // names, and are cut. It is the same for any other entry.
-  Value EarlyBody(const Value& body) const;
+  Value EarlyBody(const Value& stored) const;
   // The same if the collection's fields have made those, and no user has asked for more.
-  Value EarlyBody(const Scope& scope, const Value& body) const;
+  Value EarlyBody(const Scope& scope, const Value& stored) const;
 
  private:
   explicit OlderCli(net::ProtocolVersion protocol) : protocol_(protocol) {}

@@ -12,6 +12,7 @@
 #include "storage/base/item.h"
 #include "storage/base/key.h"
 #include "storage/base/remembered.h"
+#include "storage/record/edit_sources.h"
 #include "storage/record/item_patch.h"
 #include "storage/record/rederive.h"
 
@@ -119,6 +120,17 @@ Result<StoredItem> PatchedItem(const Mutation& update, const Lookup& state, Carr
   return stored;
 }
 
+// A patch with a record is a row of a load, and does not say which of its columns gave the parts.
+void TraceEdits(const ItemPatch& patch, const Origin& former, net::ProtocolVersion protocol,
+                Item* item) {
+  if (Origin origin = Origin::Of(*item); !patch.record.empty() && !patch.has_only_record) {
+    origin.sources.reset();
+    item->set_field(kOriginField, origin.Encode());
+  } else if (former.edited.empty() && protocol >= kNeedOfSources.protocol) {
+    NoteSources({}, item);
+  }
+}
+
 bool PatchEntry(const Mutation& update, uint64_t now, net::ProtocolVersion protocol,
                 CarriedRules* rules, Lookup* state, MutationResult* result) {
   if (!state->live()) return false;
@@ -133,6 +145,8 @@ bool PatchEntry(const Mutation& update, uint64_t now, net::ProtocolVersion proto
   }
   if (update.weight != kNoWeight && half_life == 0 && !RecordOf(stored->item).empty())
     NoteGivenWeight(update.weight, &stored->item);
+  TraceEdits(*update.patch, Origin::Of(ItemView({}, state->value.bytes())), protocol,
+             &stored->item);
   MakeLive(*stored, merged_weight ? Decay(half_life).WeightOf(*merged_weight, now) : update.weight,
            half_life, state);
   return true;

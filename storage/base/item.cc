@@ -234,11 +234,12 @@ Status ValidateItem(const Item& item) {
 }
 
 ProtocolNeed ProtocolNeedOf(const Item& item) {
+  const Origin origin = Origin::Of(item);
+  if (origin.sources) return kNeedOfSources;
   if (!item.field(kNumbersMember.number).empty()) return kNumbersMember.needs;
   if (!item.field(kDetailNamesField).empty() ||
       item.field(kDetailsMember.number).size() > kEarlyDetailsBytesMax)
     return kNeedOfNamedDetails;
-  const Origin origin = Origin::Of(item);
   if (std::ranges::any_of(origin.edited, [](std::string_view edit) {
         return edit.starts_with('#') || edit == kNumbersMember.name;
       }))

@@ -69,10 +69,13 @@ Origin Origin::Decode(std::string_view bytes) {
   if (bytes.empty()) return {};
   Decoder from(bytes);
   Origin origin{from.Varint(), from.Fixed<uint8_t>(), from.Varint()};
-  for (std::vector<std::string>* const list : {&origin.edited, &origin.failed}) {
+  const auto read = [&from](std::vector<std::string>* list) {
     for (uint64_t left = from.Varint(); left > 0 && from.ok(); --left)
       list->emplace_back(from.LengthPrefixed());
-  }
+  };
+  read(&origin.edited);
+  read(&origin.failed);
+  if (!from.rest().empty() && !origin.edited.empty()) read(&origin.sources.emplace());
   return from.ok() ? origin : Origin();
 }
 
@@ -82,10 +85,13 @@ std::string Origin::Encode() const {
   PutVarint(&bytes, revision);
   PutFixed(&bytes, flags);
   PutVarint(&bytes, weight);
-  for (const std::vector<std::string>* const list : {&edited, &failed}) {
-    PutVarint(&bytes, list->size());
-    for (const std::string& string : *list) PutBytes(&bytes, string);
-  }
+  const auto write = [&bytes](const std::vector<std::string>& list) {
+    PutVarint(&bytes, list.size());
+    for (const std::string& string : list) PutBytes(&bytes, string);
+  };
+  write(edited);
+  write(failed);
+  if (sources && !edited.empty()) write(*sources);
   return bytes;
 }
 
@@ -121,6 +127,7 @@ void Origin::AddEdit(std::string_view edit) {
 }
 
 void SetOrigin(Origin origin, std::string_view record, Item* item) {
+  if (origin.edited.empty()) origin.sources.reset();
   if (record.empty() || record != item->value) origin.Set(Origin::kValueIsRecord, false);
   if (record.empty()) {
     origin.Set(Origin::kRow, false);

@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -18,9 +19,14 @@ inline constexpr size_t kRecordField = 64, kOriginField = 65;
 inline constexpr size_t kRecordBytesMax = kItemValueBytesMax;
 // Of Origin::edited: enough to have added every tag of an item.
 inline constexpr size_t kEditBytesMax = kItemTagBytesMax + 512;
+// The roles and the size of Origin::sources.
+inline constexpr std::string_view kSourceRoles[] = {"text",  "aliases",  "details", "tags",
+                                                    "value", "location", "weight"};
+inline constexpr size_t kSourceBytesMax = 1024;
 // What a body leaves free for a revision, an expiry and the names of all parts.
 inline constexpr size_t kOriginSlackBytes = 256;
 inline constexpr ProtocolNeed kNeedOfOrigins{5, "kept records"};
+inline constexpr ProtocolNeed kNeedOfSources{7, "the sources of edits"};
 
 struct Origin {
   // DO NOT CHANGE.
@@ -45,6 +51,9 @@ struct Origin {
   std::vector<std::string> edited{};
   // The names of the parts that the record could not give.
   std::vector<std::string> failed{};
+  // What a load has read for the edits, such as "aliases=codes". It is empty if they are all direct
+  // writes, and absent if that is unknown. Only an origin with edits stores it.
+  std::optional<std::vector<std::string>> sources{};
 
   // Of an Item or an ItemView. An item without the field has the default.
   static Origin Of(const auto& item) { return Decode(item.field(kOriginField)); }

@@ -34,8 +34,10 @@ std::string ValueNameOf(const Fields& fields) {
   return has_one && !AnyCovers(fields.hidden, fields.values()[0]) ? fields.values()[0] : "";
 }
 
-ColumnRoles::ColumnRoles(std::string setting, std::vector<Column> columns)
-    : setting_(setting.empty() ? "{}" : std::move(setting)), columns_(std::move(columns)) {
+ColumnRoles::ColumnRoles(std::string setting, std::vector<Column> columns, RoleReads stored)
+    : setting_(setting.empty() ? "{}" : std::move(setting)),
+      columns_(std::move(columns)),
+      stored_(std::move(stored)) {
   Parse();
 }
 
@@ -60,6 +62,13 @@ std::span<const std::string> ColumnRoles::PathsOf(std::string_view role) const {
   return paths_.find(role)->second;
 }
 
+ColumnRoles::Names ColumnRoles::HeldPathsOf(std::string_view role) const {
+  Names paths(PathsOf(role).begin(), PathsOf(role).end());
+  if (const auto stored = stored_.find(role); stored != stored_.end())
+    paths.insert(paths.end(), stored->second.begin(), stored->second.end());
+  return paths;
+}
+
 bool ColumnRoles::IsReadBy(Members members, std::string_view column) const {
   return std::ranges::any_of(members, [&](std::string_view member) {
     const bool is_skipped = member == "search" && PathsOf(member).size() == 1 &&
@@ -82,7 +91,7 @@ Exposure ColumnRoles::ExposureOf(std::string_view column) const {
   bool shows_all = false, shows_part = false;
   for (const std::string_view role : {"id", "text", "aliases", "tags", "value", "weight",
                                       "location", "numbers", "expires", "details"}) {
-    for (const std::string& path : PathsOf(role)) {
+    for (const std::string& path : HeldPathsOf(role)) {
       if (!Overlap(path, column) || IsReadBy({"hidden", "discard"}, path)) continue;
       shows_part = true;
       shows_all |= PathCovers(path, column);

@@ -10,6 +10,8 @@
 #include <string_view>
 #include <vector>
 
+#include "storage/record/fields_history.h"
+
 namespace trifecta {
 
 struct Fields;
@@ -49,8 +51,10 @@ class ColumnRoles {
     bool has_text = true;  // and not only links or objects, which "search":"*" skips
   };
 
-  // `setting` is a JSON object, or empty. It need not be a valid setting.
-  explicit ColumnRoles(std::string setting, std::vector<Column> columns = {});
+  // `setting` is a JSON object, or empty. It need not be a valid setting. `stored` has the paths
+  // that stored items hold besides, through edits or earlier fields.
+  explicit ColumnRoles(std::string setting, std::vector<Column> columns = {},
+                       RoleReads stored = {});
 
   const std::string& setting() const { return setting_; }
   // Returns the paths that one of kRoles reads.
@@ -77,6 +81,8 @@ class ColumnRoles {
   using Members = std::initializer_list<std::string_view>;
 
   void Parse();
+  // PathsOf, and those of `stored_`.
+  Names HeldPathsOf(std::string_view role) const;
   const Names& EntriesOf(std::string_view member) const { return entries_.find(member)->second; }
   bool IsReadBy(Members members, std::string_view column) const;
   bool IsVisible(std::string_view column) const {
@@ -92,6 +98,7 @@ class ColumnRoles {
 
   std::string setting_;
   const std::vector<Column> columns_;
+  const RoleReads stored_;
   std::map<std::string_view, Names> entries_, paths_;  // by each of kRoles
 };
 

@@ -274,14 +274,14 @@ void FieldsHistory::Release(std::string_view fields) {
   std::erase_if(change, [](const auto& one) { return one.second.empty(); });
 }
 
-std::string FieldsHistory::AllReads() const {
+FormerReads FieldsHistory::All() const {
   FormerReads all;
   for (const auto& [revision, change] : changes_) {
     for (const auto& [role, paths] : change) {
       if (IsInForce(role)) all.reads[role].insert(paths.begin(), paths.end());
     }
   }
-  return all.Text();
+  return all;
 }
 
 FormerReads FieldsHistory::ReadsHiddenBy(std::string_view fields) const {

@@ -66,8 +66,10 @@ class FieldsHistory {
   // Forgets what ReadsHiddenBy returns, once no item holds it.
   void Release(std::string_view fields);
 
-  // All former reads, hidden or not, in the form of the setting `withheld`.
-  std::string AllReads() const;
+  // All former reads, hidden or not.
+  FormerReads All() const;
+  // The same in the form of the setting `withheld`.
+  std::string AllReads() const { return All().Text(); }
   FormerReads ReadsHiddenBy(std::string_view fields) const;
   // `revision`, and the earlier ones whose items are known to have the same tags.
   std::vector<uint64_t> RevisionsWithTagsOf(uint64_t revision) const;

@@ -39,9 +39,25 @@ bool ReadOriginList(std::string_view json, bool has_edits, std::vector<std::stri
   return true;
 }
 
+bool ReadOriginSources(std::string_view json, std::vector<std::string>* sources) {
+  const Result<JsonValue> given = ParseJson(json);
+  if (!given.ok() || !json.starts_with('[')) return false;
+  size_t bytes = 0;
+  for (const JsonValue& one : given->array()) {
+    const std::string_view source = one.string(), role = source.substr(0, source.find('='));
+    bytes += 1 + source.size();
+    if (std::ranges::count(kSourceRoles, role) == 0 || source.size() < role.size() + 2 ||
+        bytes > kSourceBytesMax)
+      return false;
+    sources->emplace_back(source);
+  }
+  return true;
+}
+
 bool ReadOriginMember(const MemberText& member, Origin* origin) {
   if (member.name == "edited") return ReadOriginList(member.value, true, &origin->edited);
   if (member.name == "failed") return ReadOriginList(member.value, false, &origin->failed);
+  if (member.name == "sources") return ReadOriginSources(member.value, &origin->sources.emplace());
   if (member.name == kPrivateDetailsName) {  // the details themselves store it
     const auto is_string = [](std::string_view one) {
       return WithoutJsonSpace(one).starts_with('"');
@@ -72,6 +88,7 @@ std::string OriginJson(const Origin& origin, std::span<const std::string_view> p
   if (origin.weight != 0) StrAppend(&json, R"(,"weight":)", origin.weight);
   if (!origin.edited.empty()) AppendJsonStrings(&json.append(R"(,"edited":)"), origin.edited);
   if (!origin.failed.empty()) AppendJsonStrings(&json.append(R"(,"failed":)"), origin.failed);
+  if (origin.sources) AppendJsonStrings(&json.append(R"(,"sources":)"), *origin.sources);
   return json.replace(0, 1, "{") + '}';
 }
 

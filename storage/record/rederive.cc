@@ -10,6 +10,7 @@
 #include "storage/base/entry.h"
 #include "storage/base/tags.h"
 #include "storage/base/text.h"
+#include "storage/record/edit_sources.h"
 #include "storage/record/json_fields.h"
 #include "storage/record/named_details.h"
 #include "storage/record/record_tags.h"
@@ -214,6 +215,9 @@ class Rederivation {
     if (has_record() && !fields_.discarded_paths().empty())
       record_ = WithoutPaths(record_, fields_.discarded_paths());
     DropFromValue(fields_, &item_);
+    std::erase_if(origin_.edited, [this, former = origin_](std::string_view edit) {
+      return IsEditFrom(former, edit, fields_.discarded_paths());
+    });
     const bool keeps = fields_.whole_record || !fields_.discards_all();
     const Result<ItemObject> derived =
         has_record() ? Derive(record(), fields_, Leniency::kAll, IgnoreNote, item_.tags)

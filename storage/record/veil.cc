@@ -2,8 +2,6 @@
 
 #include <algorithm>
 #include <cassert>
-#include <cctype>
-#include <set>
 #include <string>
 #include <utility>
 
@@ -12,44 +10,12 @@
 #include "storage/base/tags.h"
 #include "storage/base/text.h"
 #include "storage/record/derive.h"
+#include "storage/record/edit_sources.h"
 #include "storage/record/fields_setting.h"
+#include "storage/record/unsourced_edits.h"
 
 namespace trifecta {
 namespace {
-
-// The strings and numbers in the valid `json`. What lies too deep counts as one.
-void AddScalarsOf(std::string_view json, int depth, std::set<std::string>* scalars) {
-  constexpr int kDepthMax = 8;
-  json = WithoutJsonSpace(json);
-  if (json.starts_with('[') && depth < kDepthMax) {
-    for (const std::string_view part : JsonParts(json)) AddScalarsOf(part, depth + 1, scalars);
-  } else if (json.starts_with('{') && depth < kDepthMax) {
-    for (const MemberText& member : MembersOf(json)) AddScalarsOf(member.value, depth + 1, scalars);
-  } else if (json.starts_with('"')) {
-    // A value has it as it is spelled here, and other parts have it decoded.
-    scalars->emplace(Trim(json.substr(1, json.size() - 2)));
-    if (const Result<JsonValue> text = ParseJson(json); text.ok())
-      scalars->emplace(Trim(text->string()));
-  } else if (json != "null") {
-    scalars->emplace(json);
-  }
-}
-
-// Whether `text` has `part`, and not only inside a longer word or number.
-bool HasWhole(std::string_view text, std::string_view part) {
-  const auto is_border = [text](size_t at) {
-    return at >= text.size() || std::isalnum(static_cast<uint8_t>(text[at])) == 0;
-  };
-  for (size_t at = text.find(part); !part.empty() && at < text.size();
-       at = text.find(part, at + 1)) {
-    if (is_border(at - 1) && is_border(at + part.size())) return true;
-  }
-  return false;
-}
-
-bool HasAnyWhole(std::string_view text, const std::set<std::string>& parts) {
-  return std::ranges::any_of(parts, [text](const auto& one) { return HasWhole(text, one); });
-}
 
 size_t DerivationStepsOf(const ItemView& item) {
   constexpr size_t kDerivationSteps = 1'000, kRecordByteSteps = 4;
@@ -138,12 +104,9 @@ std::string Veil::ShownValue(std::string_view value) const {
 
 bool Veil::WasTagRead(std::string_view tag) const {
   if (!WasRead(kTagsMember.name)) return false;
-  const std::string_view name = NameOfTag(tag);
-  return std::ranges::any_of(former_->reads.find(kTagsMember.name)->second, [&](const auto& field) {
-    const std::string_view given = NameOfTag(field);
-    return tag.empty() || given.empty() || IsSameName(given, name) || IsLeafTag(tag, given) ||
-           InNfc(std::string(given)) == name;
-  });
+  return tag.empty() ||
+         std::ranges::any_of(former_->reads.find(kTagsMember.name)->second,
+                             [tag](const auto& entry) { return MayGiveTag(entry, tag); });
 }
 
 std::vector<uint64_t> Veil::CleanRevisions() const {
@@ -239,8 +202,8 @@ std::optional<Item> Veil::Mask(const ItemView& item, size_t* steps) const {
 bool Veil::WasDetailRead(std::string_view name) const {
   return std::ranges::any_of(former_->reads, [name](const auto& one) {
     return (one.first == "search" || one.first == kDetailsMember.name) &&
-           std::ranges::any_of(one.second, [name](const std::string& path) {
-             return PathCovers(path, name) || PathCovers(name, path);
+           std::ranges::any_of(one.second, [name](const auto& path) {
+             return AnyOverlaps({&path, 1}, name);
            });
   });
 }
@@ -308,28 +271,27 @@ bool Veil::CoverDifferences(const ItemView& item, const Origin& origin, Item* sh
          !origin.IsEdited("weight");
 }
 
-std::set<std::string> Veil::SecretsOf(const ItemView& item) const {
-  std::set<std::string> secrets, others;
-  AddScalarsOf(RecordOf(item), 0, &secrets);
-  AddScalarsOf(hidden_.RemoveFrom(RecordOf(item)), 0, &others);
-  std::erase_if(secrets, [&others](const std::string& one) { return others.contains(one); });
-  return secrets;
+HiddenScalars Veil::ScalarsToWithhold(const ItemView& item, const Origin& origin) const {
+  if (origin.edited.empty() || origin.sources || !hides_any()) return {};
+  return {RecordOf(item), hidden_};
 }
 
 bool Veil::CoverEdits(const ItemView& item, const Origin& origin, Item* shown) const {
-  const std::set<std::string> secrets = SecretsOf(item);
-  const auto is_secret = [&secrets](std::string_view text) { return HasAnyWhole(text, secrets); };
-  if (origin.IsEdited("text") && is_secret(shown->text)) shown->text = shown->id;
-  std::erase_if(shown->tags, [&](const std::string& tag) {
-    return origin.IsEdited('+' + tag) && is_secret(tag);
-  });
+  const HiddenScalars scalars = ScalarsToWithhold(item, origin);
+  const auto is_private = [&](std::string_view edit, std::string_view text) {
+    return origin.IsEdited(edit) &&
+           (IsEditFrom(origin, edit, fields_->hidden) || scalars.AreIn(text));
+  };
+  if (is_private("text", shown->text)) shown->text = shown->id;
+  std::erase_if(shown->tags, [&](const std::string& tag) { return is_private('+' + tag, tag); });
   for (const ItemMember& member : kItemMembers) {
-    if (origin.IsEdited(member.name) && std::ranges::any_of(shown->Get(member), is_secret))
+    const auto is_private_part = [&](std::string_view text) {
+      return is_private(member.name, text);
+    };
+    if (origin.IsEdited(member.name) && std::ranges::any_of(shown->Get(member), is_private_part))
       shown->Set(member, {});
   }
-  return origin.IsEdited("weight") && std::ranges::any_of(secrets, [](const std::string& one) {
-           return one.find_first_not_of("0123456789.,+eE ") == std::string::npos;
-         });
+  return is_private("weight", "") || (origin.IsEdited("weight") && scalars.has_number());
 }
 
 bool Veil::IsCurrent(const ItemView& item, const Origin& origin) const {
@@ -338,10 +300,10 @@ bool Veil::IsCurrent(const ItemView& item, const Origin& origin) const {
 
 size_t Veil::StepsToCover(const ItemView& item) const {
   const Origin origin = Origin::Of(item);
-  const bool reads_record =
-      hides_any() && !RecordOf(item).empty() &&
-      (!origin.edited.empty() || (!IsCurrent(item, origin) && (origin.revision < known_from_ ||
-                                                               origin.Has(Origin::kSearchedText))));
+  const bool reads_record = hides_any() && !RecordOf(item).empty() &&
+                            ((!origin.edited.empty() && !origin.sources) ||
+                             (!IsCurrent(item, origin) && (origin.revision < known_from_ ||
+                                                           origin.Has(Origin::kSearchedText))));
   return reads_record ? DerivationStepsOf(item) : 0;
 }
 
@@ -356,9 +318,9 @@ std::vector<DetailView> Veil::ShownDetails(const ItemView& item) const {
   std::vector<DetailView> details = DetailsOf(item);
   if (!ConcealsDetails(item)) return details;
   if (!shows_details_) return {};
-  std::set<std::string> secrets;
-  if (hides_any() && !RecordOf(item).empty() && Origin::Of(item).HasEditedDetails())
-    secrets = SecretsOf(item);
+  const Origin origin = Origin::Of(item);
+  const HiddenScalars scalars =
+      origin.HasEditedDetails() ? ScalarsToWithhold(item, origin) : HiddenScalars();
   std::string_view name;  // the details of a name are neighbors
   bool is_shown = false;  // nothing tells where those without one are from
   std::erase_if(details, [&](const DetailView& one) {
@@ -366,7 +328,7 @@ std::vector<DetailView> Veil::ShownDetails(const ItemView& item) const {
       is_shown = !name.empty() && (fields_ == nullptr || !(AnyOverlaps(fields_->hidden, name) ||
                                                            fields_->OnlySearches(name)));
     }
-    return !is_shown || one.is_private || HasAnyWhole(one.text, secrets);
+    return !is_shown || one.is_private || scalars.AreIn(one.text);
   });
   return details;
 }

@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,6 +12,7 @@
 #include "storage/base/origin.h"
 #include "storage/record/fields_history.h"
 #include "storage/record/record_rules.h"
+#include "storage/record/unsourced_edits.h"
 
 namespace trifecta {
 
@@ -96,8 +96,8 @@ class Veil {
  private:
   bool Hides(std::span<const std::string> paths) const;
   bool ConcealsDetails(const ItemView& item) const;
-  // The strings and numbers that only the hidden members of its record have.
-  std::set<std::string> SecretsOf(const ItemView& item) const;
+  // None unless the item has edits of unknown sources.
+  HiddenScalars ScalarsToWithhold(const ItemView& item, const Origin& origin) const;
   bool IsCurrent(const ItemView& item, const Origin& origin) const;
   std::string ShownValue(std::string_view value) const;
   bool WasRead(std::string_view role) const {
@@ -117,8 +117,7 @@ class Veil {
   // The same where no history tells, by comparing the item with what the fields make of its record.
   // Returns whether its weight differs.
   bool CoverDifferences(const ItemView& item, const Origin& origin, Item* shown) const;
-  // Removes the edited parts that repeat a hidden member of the record, as a load's own flags may
-  // have made them. Returns whether the weight may be one.
+  // Removes the edited parts that came from a hidden path. Returns whether the weight is one.
   bool CoverEdits(const ItemView& item, const Origin& origin, Item* shown) const;
 
   std::shared_ptr<const RecordRules> fields_;  // null if they have no `hidden`, `search` or `order`

@@ -23,6 +23,7 @@ from twin_records import PLACES, PRIVATE, RED_IDS, WORDS, nested, record, table
 STEPS = 9
 # The node derives items and clears `withheld` at its own pace. A leak stays.
 SETTLING_SECONDS = 5
+DERIVATION_SECONDS = 120
 TEXTS = ["supplier", "codes", "GIÁ VỐN", "maker.email", "memo"]
 ASKING_ROLES = ("text", "aliases", "search", "details", "tags", "weight", "order", "location")
 FLAGS = [*(["--alias-field", column] for column in TEXTS),
@@ -80,6 +81,7 @@ class Twins:
         with contextlib.closing(self.caller):
             for step in [self.create, self.save, *steps]:
                 step()
+                self.await_derivation()
                 self.compare()
             for name in self.names:
                 self.caller.insist("DELETE", self.route(name))
@@ -179,7 +181,7 @@ class Twins:
         self.both(f"load {suffix} {flags}", run)
 
     def patch(self) -> None:
-        body = [{"id": self.random.choice(RED_IDS), "add_tags": ["sale"]}]
+        body = [{"id": self.random.choice(RED_IDS), "add_tags": [self.random.choice(WORDS[0])]}]
         self.both(f"patch {compact(body)}", lambda name, _: self.caller.write(
             "POST", f"{self.route(name)}/bulk?op=update", body))
 
@@ -210,6 +212,15 @@ class Twins:
             raise Failure("response: the merge was refused")
         self.compare()
         self.restore("--replace")
+
+    def await_derivation(self) -> None:
+        """The next step could otherwise stop the twins' derivations at different items."""
+        def is_done() -> bool:
+            return all(json.loads(self.caller.insist("GET", f"{self.route(name)}/derivation").body)
+                       ["done"] for name in self.names)
+
+        if (self.fields() or {}).get("rederive") and not poll(is_done, DERIVATION_SECONDS):
+            raise Failure("derivation: it does not end")
 
     def is_asked(self) -> bool:
         fields = self.fields() or {}

@@ -6,10 +6,10 @@ from random import Random
 from caller import Json
 
 RED_IDS = [f"r{number}" for number in range(7)]
-# Each twin draws its private words from a list of its own. Public columns have the last list,
-# because searches withhold an edited part that repeats a private word.
+# Each twin draws its private words from a list of its own. Public columns have the last list, which
+# repeats private words of the first twin.
 WORDS = (["northwind", "xylophage", "Đà Lạt"], ["southgate", "quetzal", "Hội An"],
-         ["northgate", "zeppelin", "Sa Pa"])
+         ["northwind", "zeppelin", "Đà Lạt"])
 PLACES = ({"lat": 47.20, "lng": 13.75}, {"lat": -33.90, "lng": 18.40}, {"lat": 47.21, "lng": 13.70})
 # The columns that can be private, each with the spelling under which the owner hides it.
 PRIVATE = {"cost": "cost", "supplier": "Supplier", "codes": "codes", "GIÁ VỐN": "giá vốn",

@@ -20,6 +20,7 @@
 #include "storage/base/text.h"
 #include "storage/base/word.h"
 #include "storage/import/json_choice.h"
+#include "storage/record/edit_sources.h"
 #include "storage/record/fields_setting.h"
 #include "storage/record/named_details.h"
 #include "storage/record/rederive.h"
@@ -40,7 +41,7 @@ class Preview {
       : context_(context),
         request_(request),
         scope_(scope),
-        stored_(scope.record.mapping()),
+        stored_(scope.record.mapping(context.coordinator->collections().protocol())),
         given_(given),
         changes_(std::move(changes)) {}
 
@@ -92,7 +93,9 @@ class Preview {
       setting_ = WithMember(setting_, member.name, member.value);
     if (!CheckFieldsSetting(setting_).ok() && stored_.fields.empty())
       TakeChoice(ChooseFields(*sample_, Given(), History(), TableUse::kAdd));
-    TRIFECTA_RETURN_IF_ERROR(ApplyRoleChanges(changes_, *sample_, stored_.fields, &setting_));
+    NoteHeldPaths(items);
+    TRIFECTA_RETURN_IF_ERROR(
+        ApplyRoleChanges(changes_, *sample_, stored_.fields, &setting_, held_));
     if (!Adopt()) return Status::Ok();
     NoteAbsentPaths();
     for (size_t i = 0; i < items.size(); ++i) {
@@ -148,9 +151,25 @@ class Preview {
     return Status::Ok();
   }
 
+  // Edits outlast a derivation, and so does all of an item without a record.
+  void NoteHeldPaths(std::span<const StoredItem> items) {
+    bool has_stale = false;
+    const bool rederives = Rederives(setting_);
+    for (const StoredItem& one : items) {
+      const Origin origin = Origin::Of(one.item);
+      AddEditedPaths(origin, &held_);
+      has_stale |= RecordOf(one.item).empty() || (!rederives && origin.revision < stored_.revision);
+    }
+    if (!has_stale) return;
+    for (const auto& [role, entries] :
+         FieldsHistory(scope_.record.provenance().history).All().reads) {
+      for (const std::string& entry : entries) held_[role].emplace(ColumnOfEntry(role, entry));
+    }
+  }
+
   RecordRules Given() const {
     RecordRules given = *Mapping{given_, WouldSplitTags(scope_)}.Parse();
-    given.gives_leaves = scope_.schema->is_index();
+    given.gives_leaves = stored_.gives_leaves;
     given.keeps_records = !scope_.exists || stored_.keeps_records || stored_.fields.empty();
     return given;
   }
@@ -183,7 +202,7 @@ class Preview {
       Note({StrCat('\'', path, "' is no longer hidden or discarded"), Finding::kPublicValue,
             "value", path});
     Mapping mapping{setting_, WouldSplitTags(scope_), true, stored_.revision + 1};
-    mapping.gives_leaves = scope_.schema->is_index();
+    mapping.gives_leaves = stored_.gives_leaves;
     fields_ = mapping.Parse();
     veil_ = Veil(mapping, true);
     return true;
@@ -281,7 +300,7 @@ class Preview {
   }
 
   void WriteColumns(JsonWriter* json) const {
-    const ColumnRoles roles = RolesInSample(setting_, *sample_, !has_file_);
+    const ColumnRoles roles = RolesInSample(setting_, *sample_, !has_file_, held_);
     for (const SampledColumn& column : sample_->columns()) {
       // A stray cell gives a sheet thousands of these.
       if (column.name.empty() && column.filled == 0 && sample_->columns().size() > kPlainColumnsMax)
@@ -302,6 +321,7 @@ class Preview {
   bool has_file_ = false, replaces_ = false;
   std::optional<RecordSample> sample_;
   std::string setting_, file_members_;
+  RoleReads held_;  // by the stored items, whatever the setting says
   Finding doubt_;
   std::shared_ptr<const RecordRules> fields_;
   Veil veil_;

@@ -42,7 +42,8 @@ Result<std::vector<RoleChange>> ParseRoleChanges(std::string_view json, std::str
   return changes;
 }
 
-ColumnRoles RolesInSample(std::string setting, const RecordSample& sample, bool keeps_ids) {
+ColumnRoles RolesInSample(std::string setting, const RecordSample& sample, bool keeps_ids,
+                          const RoleReads& held) {
   const auto is_text = [](std::string_view example) {
     return !example.starts_with("http://") && !example.starts_with("https://") &&
            !example.starts_with('{');
@@ -53,15 +54,16 @@ ColumnRoles RolesInSample(std::string setting, const RecordSample& sample, bool 
       columns.push_back({column.field, std::ranges::any_of(sample.ExamplesOf(column), is_text)});
   }
   if (!keeps_ids && HasTextAsId(setting)) setting = WithMember(setting, "id", "");
-  return ColumnRoles(std::move(setting), std::move(columns));
+  return ColumnRoles(std::move(setting), std::move(columns), held);
 }
 
 Status ApplyRoleChanges(std::span<const RoleChange> changes, const RecordSample& sample,
-                        std::optional<std::string_view> stored, std::string* setting) {
+                        std::optional<std::string_view> stored, std::string* setting,
+                        const RoleReads& held) {
   if (changes.empty()) return Status::Ok();
   const bool keeps_ids = stored.has_value();
-  const ColumnRoles former(std::string(stored.value_or("")));
-  ColumnRoles roles = RolesInSample(*setting, sample, keeps_ids);
+  const ColumnRoles former(std::string(stored.value_or("")), {}, held);
+  ColumnRoles roles = RolesInSample(*setting, sample, keeps_ids, held);
   for (const auto& [role, column, grants] : changes) {
     if (roles.IsGranted(role, column) == grants) continue;
     const std::string obstacle =

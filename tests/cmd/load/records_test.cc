@@ -147,7 +147,8 @@ TEST_CASE_METHOD(KeptShop, "a dump has records only on request, and then loads w
   const std::string dump = Ok({"dump", "--records"});
   CHECK(dump.starts_with(Ok({"get", "--records", "D1"})));
   CHECK(Mentions(dump,
-                 R"("cost":"secret4"},"origin":{"row":true,"weight":90,"edited":["+team=red"]})"));
+                 R"("cost":"secret4"},"origin":{"row":true,"weight":90,"edited":["+team=red"],)"
+                 R"("sources":[]})"));
   node.Ok({"-C", "a", "load"}, dump);
   node.Ok({"-C", "b", "load", "--items"}, dump);
   CHECK(node.Ok({"-C", "a", "dump", "--records"}) == dump);
