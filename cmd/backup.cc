@@ -49,7 +49,8 @@ class Backup {
     if (const Status valid = CheckMetricsFile(); !valid.ok()) return context_.FailUsage(valid);
     if (const auto failed = InspectCluster()) return *failed;
     if (!FindFormatOfDefault().ok()) return FailRead(0);
-    if (needed_format_ > 1 && has_synonyms_ && !RaiseFormatForCollections().ok())
+    if (needed_format_ > 1 && protocol_ >= net::kRelevanceProtocol &&
+        !RaiseFormatForCollections().ok())
       return FailRead(0);
     int status = Attempt();
     while (starts_over()) status = Attempt();
@@ -102,11 +103,10 @@ class Backup {
     head_ = {"", client.options().cluster, Now()};
     if (!document.ok()) {
       if (is_whole || client.problem().http_status != 403) return context_.FailCall();
-      // A token for some collections learns the protocol only by using it.
-      net::SearchRequest probe;
-      probe.ranking = "relevance";
-      has_features_ = true;
-      has_expiry_ = has_synonyms_ = client.Search(probe).ok() || !client.problem().NeedsUpgrade();
+      // A token for some collections may not read that.
+      const Result<uint64_t> protocol = client.Protocol();
+      if (!protocol.ok()) return context_.FailCall();
+      protocol_ = std::min<uint64_t>(*protocol, net::kProtocolVersion);
       return std::nullopt;
     }
     const auto cluster = ParseCluster(*document);
@@ -121,9 +121,6 @@ class Backup {
     head_.cluster = cluster->name;
     words_in_all_ = is_whole ? cluster->words.value_or(0) : 0;
     protocol_ = cluster->protocol_version;
-    has_features_ = cluster->protocol_version >= net::kCollectionsProtocol;
-    has_synonyms_ = cluster->protocol_version >= net::kRelevanceProtocol;
-    has_expiry_ = cluster->protocol_version >= net::kExpiryProtocol;
     return std::nullopt;
   }
 
@@ -132,12 +129,13 @@ class Backup {
   // output cannot be.
   Status FindFormatOfDefault() {
     needed_format_ = context_.settings().collection.empty() ? 1 : 2;
-    if (needed_format_ > 1 || !has_features_) return Status::Ok();
+    if (needed_format_ > 1 || protocol_ < net::kCollectionsProtocol) return Status::Ok();
     net::Client& client = context_.client();
     const auto page = client.ListCollections("", "", 1);
     if (!page.ok()) return page.status();
     if (!page->collections.empty()) needed_format_ = 2;
-    const uint64_t highest = has_expiry_ && is_output() ? kExpiryBackupFormat : 2;
+    const uint64_t highest =
+        protocol_ >= net::kExpiryProtocol && is_output() ? kExpiryBackupFormat : 2;
     for (const bool blocked : {true, false}) {
       if (needed_format_ >= highest || (!blocked && !is_output())) break;
       const auto look = [&](const WordObject& word) {
@@ -182,10 +180,9 @@ class Backup {
     const Result<BackupCollection> collection = WithRules(listed);
     if (!collection.ok()) return collection.status();
     needed_format_ = std::max(needed_format_, collection->format());
-    uint64_t highest = has_expiry_ ? kExpiryBackupFormat : 2;
+    uint64_t highest = protocol_ >= net::kExpiryProtocol ? kExpiryBackupFormat : 2;
     if (listed.has_items())
-      highest = BackupFormatOf(
-          std::max<uint64_t>(protocol_.value_or(net::kProtocolVersion), kNeedOfOrigins.protocol));
+      highest = BackupFormatOf(std::max<uint64_t>(protocol_, kNeedOfOrigins.protocol));
     if (!is_output() || needed_format_ >= highest) return Status::Ok();
     const auto look = [&](const WordObject& entry) {
       return RaiseFormat(WordFormat(entry), highest);
@@ -211,26 +208,22 @@ class Backup {
   Result<BackupCollection> WithRules(const net::CollectionInfo& info) {
     net::PerRuleList<net::RuleGroups> rules;
     for (const net::RuleList& list : net::kRuleLists) {
-      if (!info.has_items() || !has_synonyms_ || list.protocol > protocol_.value_or(list.protocol))
-        continue;
+      if (!info.has_items() || list.protocol > protocol_) continue;
       Result<net::RuleGroups> groups = context_.client().Rules(info.name, list);
-      if (groups.ok()) {
-        rules[list.index] = std::move(*groups);
-      } else if (protocol_ || !context_.client().problem().NeedsUpgrade()) {
-        return groups.status();
-      }
+      if (!groups.ok()) return groups.status();
+      rules[list.index] = std::move(*groups);
     }
     // A path may be hidden only after the restore, so the backup has all that items may hold.
     net::SettingValues settings = info.settings;
-    if (!info.fields().empty() &&
-        protocol_.value_or(net::kPolicyProtocol) >= net::kPolicyProtocol) {
+    if (!info.fields().empty() && protocol_ >= net::kPolicyProtocol) {
       const Result<std::string> former = context_.client().FormerReads(info.name);
       if (!former.ok() && context_.client().problem().http_status != 400) return former.status();
       if (former.ok() && !former->empty()) settings["withheld"] = *former;
       if (former.ok() && !info.withheld_details.empty()) settings["private_details"] = "true";
     }
     // Until the cluster has switched protocols, 0.2.0 must be able to restore its backups.
-    const bool is_raw = has_synonyms_ && net::HalfLifeSeconds(info.settings) != 0;
+    const bool is_raw =
+        protocol_ >= net::kRelevanceProtocol && net::HalfLifeSeconds(info.settings) != 0;
     return BackupCollection{info.name, settings, std::move(rules),
                             is_raw ? SystemClock()->WallMilliseconds() : 0};
   }
@@ -283,7 +276,7 @@ class Backup {
     if (const std::string& selected = context_.settings().collection; !selected.empty())
       return WriteLatest(writer, selected);
     const auto write = [&](const WordObject& entry) { return WriteEntry(writer, entry); };
-    if (!has_features_) return client.ExportAll("", true, write);
+    if (protocol_ < net::kCollectionsProtocol) return client.ExportAll("", true, write);
     TRIFECTA_RETURN_IF_ERROR(ExportCollection(&client, "", write));
     if (head_.format == 1) return Status::Ok();
     ClientPool pool(&context_, kPrefetchThreads);
@@ -479,11 +472,8 @@ class Backup {
   const steady_clock::time_point start_ = steady_clock::now();
   BackupHead head_;
   uint64_t words_in_all_ = 0;
-  uint64_t words_read_ = 0;           // the most before a collection was taken back
-  std::optional<uint64_t> protocol_;  // of the cluster, if the token may read it
-  bool has_features_ = false;         // the cluster supports collections, values and blocks
-  bool has_synonyms_ = false;         // and also synonyms, and settings that can change
-  bool has_expiry_ = false;
+  uint64_t words_read_ = 0;          // the most before a collection was taken back
+  uint64_t protocol_ = 0;            // of the cluster
   bool holds_ = is_output();         // each collection back until it is complete; see WriteLatest
   bool held_at_start_ = false;       // of the current attempt
   uint64_t needed_format_ = 1;       // the lowest that holds all that was read

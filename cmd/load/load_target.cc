@@ -62,7 +62,8 @@ LoadTarget FindLoadTarget(net::Client& client, const std::string& name,
   const RecordRules& flags = options.fields;
   const bool has_tags = history.stored && !history.stored->tags().empty();
   const Result<uint64_t> protocol = client.Protocol();
-  if (!protocol.ok()) target.problem = client.problem();
+  if (!protocol.ok() || (*protocol < net::kProtocolFloor && !client.CheckRelease().ok()))
+    target.problem = client.problem();
   const uint64_t spoken = protocol.ok() ? *protocol : net::kProtocolVersion;
   target.search_gives_aliases = spoken >= net::kReloadProtocol && target.collection &&
                                 !target.collection->settings.contains("ranking");

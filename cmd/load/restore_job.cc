@@ -116,7 +116,7 @@ class RestoreJob {
       checked_ = true;
       return !refusal_ && CheckTarget({});
     }
-    if (!client_.Protocol().ok()) return FailCall();
+    if (!client_.CheckRelease().ok()) return FailCall();
     std::string after;
     do {
       const auto page = client_.ListCollections(selected_, after);

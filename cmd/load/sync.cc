@@ -56,7 +56,6 @@ Status Sync::Export() {
     if (!read.ok()) {
       const net::Problem& problem = client_.problem();
       if (problem.code == "collection_not_found" && done_ == 0) break;
-      if (blocks && problem.NeedsUpgrade()) break;  // such a cluster has none
       problem_ = problem;
       return read;
     }

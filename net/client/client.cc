@@ -116,23 +116,6 @@ Status OtherServer(const HttpReply& reply) {
                  name.empty() ? "" : StrCat("; server: ", name), ")")};
 }
 
-// Whether this is how release 0.2.0 refuses ranking, clicks and synonyms.
-bool LacksRelevance(const HttpCall& call, const Problem& problem) {
-  if (problem.http_status == 405) return call.method == "PATCH";
-  const std::string_view path = std::string_view(call.target).substr(0, call.target.find('?'));
-  if (problem.code == "not_found")
-    return path.starts_with(kCollectionsPath) && path.ends_with("/synonyms");
-  return problem.code == "bad_request" && problem.detail.ends_with("expected type or half_life");
-}
-
-// Release 0.3.0 does not tell a scoped token which routes are unknown.
-bool LacksPins(const HttpCall& call, const Problem& problem) {
-  return call.target.substr(0, call.target.find('?')).ends_with("/pins") &&
-         std::ranges::count(call.target, '/') == std::ranges::count(kCollectionsPath, '/') + 2 &&
-         (problem.code == "not_found" ||
-          problem.detail.starts_with("this token is limited to named"));
-}
-
 // Release 0.1.0a has no such parameter.
 bool LacksTimeouts(const Problem& problem) {
   return problem.detail.starts_with("unknown query parameter 'timeout'");
@@ -145,18 +128,6 @@ bool RemoveTimeout(HttpCall* call) {
   next == std::string::npos ? call->target.erase(name - 1)
                             : call->target.erase(name, next + 1 - name);
   return true;
-}
-
-// Whether this is how release 0.1.0 refuses collections, values and blocks.
-bool IsUnsupported(const HttpCall& call, const Problem& problem) {
-  if (problem.code == "not_found") return call.target.starts_with(kCollectionsPath);
-  if (problem.code != "bad_request") return false;
-  for (const char* text :
-       {R"(unknown member "value")", R"(unknown member "blocked")",
-        "unknown query parameter 'values'", "unknown query parameter 'blocked'"}) {
-    if (problem.detail.find(text) != std::string::npos) return true;
-  }
-  return false;
 }
 
 }  // namespace
@@ -295,7 +266,7 @@ void Client::RecordFailure(const Status& status) {
                         : StrCat("none of ", options_.nodes.size(), " nodes can be reached");
 }
 
-void Client::RecordAnswer(const HttpCall& call, const HttpReply& reply) {
+void Client::RecordAnswer(const HttpReply& reply) {
   problem_.http_status = reply.status;
   problem_.node = node();
   problem_.code = StrCat("http_", reply.status);
@@ -308,24 +279,6 @@ void Client::RecordAnswer(const HttpCall& call, const HttpReply& reply) {
   if (!(*json)["detail"].string().empty()) problem_.detail = (*json)["detail"].string();
   if (const JsonValue& said = (*json)["retryable"]; !said.is_null()) {
     problem_.retryable = said.boolean();
-  }
-  if (LacksRelevance(call, problem_)) {
-    problem_.code = "unsupported";
-    problem_.detail = "it runs an older release, which has no ranking, clicks or synonyms";
-  } else if (LacksPins(call, problem_)) {
-    problem_.code = "unsupported";
-    problem_.detail = "it runs an older release, which has no pins";
-  } else if (problem_.detail.starts_with("request body: unknown member") &&
-             problem_.detail.find("type or half_life") != std::string::npos) {
-    problem_.code = "unsupported";
-    problem_.detail =
-        StrCat("it runs an older release, which lacks a setting (", problem_.detail, ")");
-  } else if (problem_.detail.starts_with("unknown query parameter 'tag'")) {
-    problem_.code = "unsupported";
-    problem_.detail = "it runs an older release, which cannot count or export by tag";
-  } else if (IsUnsupported(call, problem_)) {
-    problem_.code = "unsupported";
-    problem_.detail = "it runs an older release, which has no collections, values or blocks";
   }
 }
 
@@ -408,7 +361,7 @@ bool Client::TryNode(HttpCall* call, const Attempts& attempts, HttpReply* reply)
   }
   if (options_.cluster.empty()) options_.cluster = reply->Header("trifecta-cluster");
   if (reply->status < 400 || attempts.any_status) return true;
-  RecordAnswer(*call, *reply);
+  RecordAnswer(*reply);
   const bool unknown =
       !problem_.NeedsUpgrade() && reply->body.find(R"("outcome":"unknown")") != std::string::npos;
   // A proxy's error page cannot say that nothing was stored.

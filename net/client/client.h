@@ -314,9 +314,13 @@ class Client {
   Result<std::string> Nodes();
   Result<std::string> Ring();
   Result<std::string> Version();
-  // The protocol of the cluster, for any token. Fails if the node is older than kProtocolFloor,
-  // because such a node ignores parameters that keep paths private.
+  // The protocol of the cluster, for any token. For a node before 0.7.0, it is that of its release.
   Result<uint64_t> Protocol();
+  // Fails with the code "unsupported" if the node is older than kProtocolFloor. Such a node ignores
+  // parameters that it does not know, even those that keep paths private.
+  Status CheckRelease();
+  // If the last call was refused as unknown by such a node, makes that its problem.
+  void BlameOlderRelease();
   // The body of /ready whatever its status; `ready` says which it was.
   Result<std::string> Ready(bool* ready);
   // The addresses of the nodes that own a word or prefix.
@@ -375,11 +379,8 @@ class Client {
   // Records a successful response that cannot be understood as the problem.
   Status NotUnderstood(std::string detail);
   Status InvalidResponse(const Status& cause);
-  Status CheckContextIsObeyed(const SearchRequest& request);
   // Whether the node predates Scope::records, which is then turned off: its cluster keeps none.
   bool GivesUpRecords();
-  // Records that the node's release lacks a feature.
-  Status Unsupported(std::string_view lack);
   bool TryNodes(HttpCall* call, const Attempts& attempts, HttpReply* reply);
   bool TryNode(HttpCall* call, const Attempts& attempts, HttpReply* reply);
   Status Reach(bool once);
@@ -390,7 +391,7 @@ class Client {
   bool AllRefused() const;
   void TraceFailure(std::string_view reason) const;  // of the current node
   void RecordFailure(const Status& status);
-  void RecordAnswer(const HttpCall& call, const HttpReply& reply);
+  void RecordAnswer(const HttpReply& reply);
   HttpCall MakeCall(
       std::string_view method, std::string_view path,
       std::initializer_list<std::pair<std::string_view, std::string_view>> query) const;
@@ -411,7 +412,7 @@ class Client {
   bool unsure_ = false;    // of a write: an attempt of this call may have taken effect
   Problem problem_;
   std::string exported_generation_;
-  std::string node_with_context_;  // has passed CheckContextIsObeyed
+  std::string recent_node_;  // has passed CheckRelease
 };
 
 }  // namespace trifecta::net

@@ -312,7 +312,7 @@ Result<SearchPage> Client::Search(const SearchRequest& request) {
   }
   auto reply = Call(std::move(call), {});
   if (!reply.ok()) return reply.status();
-  if (!request.context.empty()) TRIFECTA_RETURN_IF_ERROR(CheckContextIsObeyed(request));
+  if (!request.context.empty()) TRIFECTA_RETURN_IF_ERROR(CheckRelease());
   const std::string_view values = request.values ? JsonMember(reply->body, "values") : "";
   const std::string rest = WithNullFor(reply->body, values);
   const std::string_view items = JsonMember(rest, "items");
@@ -342,43 +342,7 @@ Result<SearchPage> Client::Search(const SearchRequest& request) {
   page.stats = JsonMember(rest, "stats");
   if (!(*json)["total"].is_null()) page.total = (*json)["total"].number();
   page.exhaustive = !page.total || (*json)["exhaustive"].boolean();
-  const auto asks_total = [](const auto& one) { return one.first == "total"; };
-  if (!page.total && std::ranges::any_of(request.context, asks_total))
-    return Unsupported("which counts no total");
   return page;
-}
-
-// The search route ignores unknown parameters, so only a refusal shows that a node knows one.
-Status Client::CheckContextIsObeyed(const SearchRequest& request) {
-  const std::string searched = node();
-  if (searched == node_with_context_) return Status::Ok();
-  const auto has = [&request](std::string_view name) {
-    return std::ranges::any_of(request.context,
-                               [name](const auto& one) { return one.first.starts_with(name); });
-  };
-  // One of the latest release whose parameters the request has.
-  const auto [parameter, features] =
-      has("range") || has("sort") || has("stats")
-          ? std::pair("range", "ranges, sorting and statistics")
-      : has("distinct") ? std::pair("distinct", "distinct")
-                        : std::pair("near", "places, boosts, exclusions, required tags and facets");
-  const auto probe =
-      Call(MakeScopedCall("GET", "search", {{"q", ""}, {"limit", "1"}, {parameter, "probe"}}), {});
-  if (probe.ok()) return Unsupported(StrCat("which ignores ", features));
-  if (problem_.http_status != 400) return probe.status();
-  if (node() != searched)
-    return InvalidResponse(
-        InvalidArgument(StrCat(searched, " stopped responding during the search; retry")));
-  node_with_context_ = searched;
-  return Status::Ok();
-}
-
-Status Client::Unsupported(std::string_view lack) {
-  problem_.http_status = 400;
-  problem_.node = node();
-  problem_.code = "unsupported";
-  problem_.detail = StrCat("it runs an older release, ", lack);
-  return Fail();
 }
 
 Result<std::string> Client::CompleteTag(std::string_view name, std::string_view text,
@@ -387,9 +351,7 @@ Result<std::string> Client::CompleteTag(std::string_view name, std::string_view 
       MakeScopedCall("GET", "tags", {{"name", name}, {"q", text}, {"limit", StrCat(limit)}});
   for (const std::string& tag : options_.scope.tags) AddParameter(&call, "tag", tag);
   const auto reply = Call(std::move(call), {});
-  if (!reply.ok())
-    return problem_.code == "unsupported" ? Unsupported("which cannot complete tags")
-                                          : reply.status();
+  if (!reply.ok()) return reply.status();
   if (const auto json = ParseJson(reply->body); !json.ok()) return InvalidResponse(json.status());
   return std::string(WithoutJsonSpace(reply->body));
 }
@@ -512,13 +474,37 @@ Result<uint64_t> Client::Protocol() {
   // Release 0.N has protocol N.
   const Result<JsonValue> json = ParseJson(reply->body);
   if (!json.ok()) return NotOurs(json.status());
-  const std::string version((*json)["version"].string());
-  for (unsigned older = 1; older < kProtocolFloor; ++older) {
-    if (!version.starts_with(StrCat("0.", older, '.'))) continue;
-    return Unsupported(StrCat(version, ", and this CLI loads collections only into 0.",
-                              unsigned{kProtocolFloor}, ".0 or later"));
+  const std::string_view version = (*json)["version"].string();
+  const auto minor = version.starts_with("0.")
+                         ? ParseDecimal<uint64_t>(version.substr(2, version.find('.', 2) - 2))
+                         : std::nullopt;
+  return std::min<uint64_t>(minor.value_or(kProtocolFloor), kProtocolFloor);
+}
+
+Status Client::CheckRelease() {
+  const std::string asked = node();
+  if (!asked.empty() && asked == recent_node_) return Status::Ok();
+  const Result<uint64_t> protocol = Protocol();
+  if (!protocol.ok()) return protocol.status();
+  if (!asked.empty() && node() != asked)
+    return InvalidResponse(InvalidArgument(StrCat(asked, " stopped responding; retry")));
+  if (*protocol >= kProtocolFloor) {
+    recent_node_ = node();
+    return Status::Ok();
   }
-  return uint64_t{kProtocolFloor};
+  problem_.http_status = 400;
+  problem_.node = node();
+  problem_.code = "unsupported";
+  problem_.detail = StrCat("it runs an older release, 0.", *protocol, ", and this command needs 0.",
+                           unsigned{kProtocolFloor}, ".0 or later");
+  return Fail();
+}
+
+void Client::BlameOlderRelease() {
+  if (problem_.http_status != 405 && problem_.code != "bad_request" && problem_.code != "not_found")
+    return;
+  const Problem refusal = problem_;
+  if (CheckRelease().ok() || problem_.code != "unsupported") problem_ = refusal;
 }
 
 Result<std::string> Client::Ready(bool* ready) {

@@ -146,6 +146,7 @@ TEST_CASE("a batch of items is not sent until earlier batches with one of its id
 TEST_CASE("a node of release 0.1.0 is named as such, and stores no part of a request") {
   int stored = 0;
   test::CannedServer node([&](const test::CannedRequest& request) {
+    if (request.target == "/version") return test::Answer(200, R"({"version":"0.1.0"})");
     if (request.target.starts_with("/api/v1/collections")) return CannedProblem(404, "not_found");
     for (const std::string name : {"value", "blocked"}) {
       if (request.body.find(name) == std::string::npos) continue;

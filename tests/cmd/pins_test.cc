@@ -67,16 +67,5 @@ TEST_CASE("a miss is listed as text, and pins and the log survive a replacement 
   CHECK(Mentions(node.Ok({"-C", "c", "misses", "--json"}), R"("count":1,"result":"none"})"));
 }
 
-TEST_CASE("a node without pins is reported as an older release, to a scoped token too") {
-  const bool is_scoped = GENERATE(false, true);
-  test::CannedServer node([is_scoped](const test::CannedRequest&) {
-    return is_scoped
-               ? test::Answer(403, R"({"code":"token_out_of_scope",)"
-                                   R"("detail":"this token is limited to named collections"})")
-               : test::Answer(404, R"({"code":"not_found","detail":"no such route"})");
-  });
-  CHECK(Mentions(RunTool({"--node", node.address(), "-C", "c", "pins"}, {}).error, "has no pins"));
-}
-
 }  // namespace
 }  // namespace trifecta::cmd

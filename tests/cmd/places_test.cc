@@ -147,8 +147,9 @@ TEST_CASE("search --facet and tags print counts, commonest first") {
 }
 
 TEST_CASE("search prints nothing from a node that ignores its filter") {
-  test::CannedServer node(
-      [](const test::CannedRequest&) { return test::Answer(200, R"({"results":["a"]})"); });
+  test::CannedServer node([](const test::CannedRequest&) {
+    return test::Answer(200, R"({"version":"0.3.0","results":["a"]})");
+  });
   const ToolResult result =
       RunTool({"--node", node.address(), "-C", "c", "search", "a", "--not-id=a"}, {});
   CHECK(result.status != 0);

@@ -228,14 +228,17 @@ TEST_CASE("a backup gets a format that 0.3.0 refuses only if an item has a later
   }
 }
 
-TEST_CASE("a node that does not know a setting is reported as an older release") {
-  test::CannedServer node([](const test::CannedRequest&) {
-    return test::Answer(400, R"({"code":"bad_request","detail":"request body: unknown member 'x': )"
-                             R"(expected ranking or clicks or type or half_life"})");
+TEST_CASE("a refusal is blamed on the node's release only if that is older than 0.6.0") {
+  const std::string version = GENERATE("0.5.0", "0.6.0");
+  test::CannedServer node([&version](const test::CannedRequest& request) {
+    return request.target == "/version"
+               ? test::Answer(200, StrCat(R"({"version":")", version, "\"}"))
+               : test::Answer(400, R"({"code":"bad_request","detail":"unknown member"})");
   });
-  CHECK(Mentions(
-      RunTool({"--node", node.address(), "collection", "set", "c", "clicks", "true"}, {}).error,
-      "older release, which lacks a setting"));
+  const ToolResult result =
+      RunTool({"--node", node.address(), "collection", "set", "c", "clicks", "true"}, {});
+  CHECK(result.status == 4);
+  CHECK(Mentions(result.error, version == "0.5.0" ? "older release, 0.5," : "unknown member"));
 }
 
 TEST_CASE("search passes ranking and match on, and prints an explanation below its item") {
