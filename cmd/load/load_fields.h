@@ -34,6 +34,9 @@ class LoadFields {
   bool Create();
   // For a collection that existed before.
   bool Store();
+  // Tells the collection which columns the load reads beyond its fields, so that `hidden` finds the
+  // parts that they give. Store does that too.
+  bool NoteEdits();
   // The changes of settings, which also tell what the load has derived its items by. May be null.
   SettingsFor ChangesWithReads() const;
 
@@ -46,9 +49,6 @@ class LoadFields {
   std::string SettingOver(std::string_view stored) const;
   // Null if nothing changes.
   SettingsFor Changes() const;
-  // Tells the collection which columns the load reads beyond its fields, so that `hidden` finds the
-  // parts that they give.
-  bool NoteEdits();
   void DescribeVisible(const ItemObject& first) const;
   bool StopsDeriving(std::string_view stored) const;
 

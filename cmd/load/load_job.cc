@@ -536,6 +536,8 @@ class LoadJob final : RecordParser::Sink {
         !(sync_creates_ ? CreateItems(context_.settings().collection) : fields_.Store())) {
       return ExplainProblem(context_.client().problem(), context_.settings().nodes_named);
     }
+    if (!sync_->adds() && !fields_.NoteEdits())
+      return ExplainProblem(context_.client().problem(), context_.settings().nodes_named);
     std::optional<Error> error = sync_->Apply(MakeSendOptions(net::BulkOp::kAdd));
     totals_.synced = sync_->result();
     totals_.blocked = sync_->result().blocked;

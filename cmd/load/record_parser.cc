@@ -44,7 +44,9 @@ ImportPlan RecordParser::Begin(const ListKind& kind, bool of_items, const std::s
   notes_edits_ =
       in_force_ && (!options_.sync.tag.empty() ||
                     (!kind_.chosen.empty() && kind_.chosen != SettingOfFields(*in_force_)));
-  sources_ = SourcesInFields(kind_.chosen);
+  sources_.reset();
+  if (in_force_ && options_.target.notes_edits && !kind_.chosen.empty())
+    sources_ = SourcesInFields(kind_.chosen, in_force_->hidden);
   field_names_ = kind_.fields.Names();
   of_items_ = of_items;
   sample_.clear();
@@ -248,7 +250,8 @@ Status RecordParser::TakeItem(const Line& line, std::string_view text, ItemLine*
     }
     parsed->object.item.value = options_.target.values.Fit(item.value, kind_.table.has_value());
     TRIFECTA_RETURN_IF_ERROR(AddRecordToPatch(&parsed->object));
-    return TakePatch(line, ItemJson(object));
+    if (!sources_ || options_.fields.merges) return TakePatch(line, ItemJson(object));
+    return TakePatch(line, WithSources(ItemJson(object), JsonWriter().Strings(*sources_).Take()));
   }
   const bool adds_row = options_.op == net::BulkOp::kAdd && !parsed->verbatim && !object.blocked;
   if (adds_row && item.text.empty() && kind_.table && kind_.table->word)
@@ -268,8 +271,7 @@ Status RecordParser::TakeItem(const Line& line, std::string_view text, ItemLine*
   }
   if (notes_edits_ && !parsed->verbatim) {
     NoteEditsAgainst(*in_force_, &parsed->object);
-    if (options_.target.notes_edits && !sources_.empty())
-      NoteSources(sources_, &parsed->object.item);
+    if (sources_) NoteSources(sources_, &parsed->object.item);
   }
   if (!item.text.empty() && RecordOf(item).empty()) NoteIfWhole(line);
   for (const RecordFault& fault : object.faults) {

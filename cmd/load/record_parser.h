@@ -84,7 +84,7 @@ class RecordParser {
   ListKind kind_;
   std::vector<std::string> field_names_;
   std::optional<RecordRules> in_force_;
-  std::vector<std::string> sources_;  // of the edits
+  std::optional<std::vector<std::string>> sources_;  // of the edits
   bool notes_edits_ = false, of_items_ = false;
   RecordReader* reader_ = nullptr;  // of the last Parse
   ItemLine row_;

@@ -1,6 +1,7 @@
 #include "daemon/api/older_cli.h"
 
 #include <algorithm>
+#include <memory>
 #include <utility>
 
 #include "daemon/api/authorization.h"
@@ -163,6 +164,14 @@ Value OlderCli::EarlyBody(const Scope& scope, const Value& stored) const {
       std::ranges::any_of(origin.edited, IsOfNumbers) ||
       (!item.numbers().empty() && (RecordOf(item).empty() || !HasOnlyImpliedNumbers(scope.record)));
   return origin.HasEditedDetails() || has_own_numbers ? body : EarlyBody(body);
+}
+
+ItemObject OlderCli::WithUnknownSources(ItemObject line) {
+  const auto patch = std::make_shared<ItemPatch>(*line.patch);
+  patch->text = WithSources(patch->text, "null");
+  patch->sources.reset();
+  line.patch = patch;
+  return line;
 }
 
 Status OlderCli::Check(const Scope& scope, const ProtocolNeed& need) const {

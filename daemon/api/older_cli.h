@@ -9,6 +9,7 @@
 #include "daemon/coordinator/collections.h"
 #include "net/protocol_version.h"
 #include "storage/base/item.h"
+#include "storage/record/item_patch.h"
 
 namespace trifecta::daemon {
 
@@ -35,6 +36,9 @@ class OlderCli {
   Value EarlyBody(const Value& stored) const;
   // The same if the collection's fields have made those, and no user has asked for more.
   Value EarlyBody(const Scope& scope, const Value& stored) const;
+
+  // Its `load --update` sends columns as patches, which are therefore no direct writes.
+  static ItemObject WithUnknownSources(ItemObject line);
 
  private:
   explicit OlderCli(net::ProtocolVersion protocol) : protocol_(protocol) {}

@@ -50,6 +50,7 @@ MutationKind KindOfWrite(const ItemObject& record, const WriteCall& call, bool i
 // A cluster without a majority cannot reach the floor, and still takes the puts that it did.
 ProtocolNeed NeedOfWrite(const ItemObject& record, MutationKind kind, bool is_item) {
   if (kind == MutationKind::kDelete) return {};
+  if (record.patch && record.patch->names_sources) return kNeedOfSources;
   if (kind != MutationKind::kPut) return {net::kProtocolFloor, "updates"};
   ProtocolNeed need;
   if (!record.item.value.empty()) need = {net::kCollectionsProtocol, "values"};

@@ -120,17 +120,6 @@ Result<StoredItem> PatchedItem(const Mutation& update, const Lookup& state, Carr
   return stored;
 }
 
-// A patch with a record is a row of a load, and does not say which of its columns gave the parts.
-void TraceEdits(const ItemPatch& patch, const Origin& former, net::ProtocolVersion protocol,
-                Item* item) {
-  if (Origin origin = Origin::Of(*item); !patch.record.empty() && !patch.has_only_record) {
-    origin.sources.reset();
-    item->set_field(kOriginField, origin.Encode());
-  } else if (former.edited.empty() && protocol >= kNeedOfSources.protocol) {
-    NoteSources({}, item);
-  }
-}
-
 bool PatchEntry(const Mutation& update, uint64_t now, net::ProtocolVersion protocol,
                 CarriedRules* rules, Lookup* state, MutationResult* result) {
   if (!state->live()) return false;
@@ -145,8 +134,9 @@ bool PatchEntry(const Mutation& update, uint64_t now, net::ProtocolVersion proto
   }
   if (update.weight != kNoWeight && half_life == 0 && !RecordOf(stored->item).empty())
     NoteGivenWeight(update.weight, &stored->item);
-  TraceEdits(*update.patch, Origin::Of(ItemView({}, state->value.bytes())), protocol,
-             &stored->item);
+  if (protocol >= kNeedOfSources.protocol)
+    TraceEdits(*update.patch, update.weight != kNoWeight,
+               Origin::Of(ItemView({}, state->value.bytes())), &stored->item);
   MakeLive(*stored, merged_weight ? Decay(half_life).WeightOf(*merged_weight, now) : update.weight,
            half_life, state);
   return true;

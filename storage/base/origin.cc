@@ -75,7 +75,7 @@ Origin Origin::Decode(std::string_view bytes) {
   };
   read(&origin.edited);
   read(&origin.failed);
-  if (!from.rest().empty() && !origin.edited.empty()) read(&origin.sources.emplace());
+  if (!from.rest().empty()) read(&origin.sources.emplace());
   return from.ok() ? origin : Origin();
 }
 
@@ -91,7 +91,7 @@ std::string Origin::Encode() const {
   };
   write(edited);
   write(failed);
-  if (sources && !edited.empty()) write(*sources);
+  if (sources) write(*sources);
   return bytes;
 }
 
@@ -127,7 +127,6 @@ void Origin::AddEdit(std::string_view edit) {
 }
 
 void SetOrigin(Origin origin, std::string_view record, Item* item) {
-  if (origin.edited.empty()) origin.sources.reset();
   if (record.empty() || record != item->value) origin.Set(Origin::kValueIsRecord, false);
   if (record.empty()) {
     origin.Set(Origin::kRow, false);

@@ -21,7 +21,7 @@ inline constexpr size_t kRecordBytesMax = kItemValueBytesMax;
 inline constexpr size_t kEditBytesMax = kItemTagBytesMax + 512;
 // The roles and the size of Origin::sources.
 inline constexpr std::string_view kSourceRoles[] = {"text",  "aliases",  "details", "tags",
-                                                    "value", "location", "weight"};
+                                                    "value", "location", "weight",  "order"};
 inline constexpr size_t kSourceBytesMax = 1024;
 // What a body leaves free for a revision, an expiry and the names of all parts.
 inline constexpr size_t kOriginSlackBytes = 256;
@@ -52,7 +52,7 @@ struct Origin {
   // The names of the parts that the record could not give.
   std::vector<std::string> failed{};
   // What a load has read for the edits, such as "aliases=codes". It is empty if they are all direct
-  // writes, and absent if that is unknown. Only an origin with edits stores it.
+  // writes, and absent if that is unknown.
   std::optional<std::vector<std::string>> sources{};
 
   // Of an Item or an ItemView. An item without the field has the default.

@@ -104,7 +104,7 @@ Exposure ColumnRoles::ExposureOf(std::string_view column) const {
   }
   const auto reads_any_of_it = [&](std::string_view role) {
     return IsReadBy({role}, column) ||
-           std::ranges::any_of(PathsOf(role), [column](const std::string& path) {
+           std::ranges::any_of(HeldPathsOf(role), [column](const std::string& path) {
              return PathCovers(column, path);
            });
   };

@@ -26,20 +26,28 @@ std::string_view RoleOfEdit(std::string_view edit) {
 // A detail and a number have their path as their name.
 bool NamesItsPath(std::string_view edit) { return edit.find_first_of("=#") == 0; }
 
+std::string_view RoleOfSource(std::string_view source) {
+  return source.substr(0, source.find('='));
+}
+
+std::string_view EntryOfSource(std::string_view source) {
+  return source.substr(source.find('=') + 1);
+}
+
 bool IsSourceOfEdit(std::string_view source, std::string_view edit) {
-  const std::string_view role = RoleOfEdit(edit);
-  if (NamesItsPath(edit) || source.substr(0, source.find('=')) != role) return false;
-  return role != kTagsMember.name || MayGiveTag(source.substr(role.size() + 1), edit.substr(1));
+  const std::string_view role = RoleOfSource(source);
+  if (RoleOfEdit(edit) != (role == "order" ? "weight" : role)) return false;
+  if (NamesItsPath(edit)) return PathCovers(EntryOfSource(source), edit.substr(1));
+  return role != kTagsMember.name || MayGiveTag(EntryOfSource(source), edit.substr(1));
 }
 
 std::vector<std::string_view> PathsOfEdit(const Origin& origin, std::string_view edit) {
   if (NamesItsPath(edit)) return {edit.substr(1)};
   std::vector<std::string_view> paths;
   if (!origin.sources) return paths;
-  const std::string_view role = RoleOfEdit(edit);
   for (const std::string_view source : *origin.sources) {
     if (IsSourceOfEdit(source, edit))
-      paths.push_back(ColumnOfEntry(role, source.substr(role.size() + 1)));
+      paths.push_back(ColumnOfEntry(RoleOfEdit(edit), EntryOfSource(source)));
   }
   return paths;
 }
@@ -52,44 +60,85 @@ bool MayGiveTag(std::string_view entry, std::string_view tag) {
          InNfc(std::string(given)) == name;
 }
 
-std::vector<std::string> SourcesInFields(std::string_view fields) {
+std::vector<std::string> SourcesInFields(std::string_view fields,
+                                         std::span<const std::string> hidden) {
   std::vector<std::string> sources;
   const Result<JsonValue> json = ParseJson(fields);
   if (!json.ok()) return sources;
   for (const std::string_view role : kSourceRoles) {
-    for (const std::string& entry : NamesInSetting((*json)[role]))
-      sources.push_back(StrCat(role, '=', entry));
+    for (const std::string& entry : NamesInSetting((*json)[role])) {
+      const bool is_asked = AnyCovers(hidden, entry);
+      if (role == "order" ||
+          (is_asked && (role == kDetailsMember.name || role == kTagsMember.name)))
+        continue;
+      sources.push_back(StrCat(is_asked && role == "weight" ? "order" : role, '=', entry));
+    }
   }
   return sources;
 }
 
-void NoteSources(std::span<const std::string> sources, Item* item) {
+void KeepUsedSources(Origin* origin) {
+  if (origin->edited.empty()) origin->sources.reset();
+  if (!origin->sources) return;
+  std::erase_if(*origin->sources, [origin](const std::string& source) {
+    return std::ranges::none_of(
+        origin->edited, [&source](const auto& edit) { return IsSourceOfEdit(source, edit); });
+  });
+}
+
+void NoteSources(std::optional<std::vector<std::string>> sources, Item* item) {
   Origin origin = Origin::Of(*item);
-  if (origin.edited.empty()) return;
-  assert(!RecordOf(*item).empty());
-  std::vector<std::string> used;
-  size_t bytes = 0;
-  for (const std::string& source : sources) {
-    const auto is_its_edit = [&source](const auto& edit) { return IsSourceOfEdit(source, edit); };
-    if (std::ranges::none_of(origin.edited, is_its_edit)) continue;
-    used.push_back(source);
-    bytes += 1 + source.size();
-  }
-  // Each length takes at most one more byte.
-  if (bytes > kSourceBytesMax ||
-      BodyBytesOf(*item) + bytes + used.size() + kOriginSlackBytes >= kItemBodyBytesMax)
-    return;
-  origin.sources = std::move(used);
+  origin.sources = std::move(sources);
+  KeepUsedSources(&origin);
+  assert(!origin.sources || !RecordOf(*item).empty());
+  const size_t bytes = origin.sources ? StrJoin(*origin.sources, "  ").size() + 2 : 0;
+  if (bytes > kSourceBytesMax || BodyBytesOf(*item) + bytes + kOriginSlackBytes > kItemBodyBytesMax)
+    origin.sources.reset();
   item->set_field(kOriginField, origin.Encode());
+}
+
+void TraceEdits(const ItemPatch& patch, bool sets_weight, const Origin& former, Item* item) {
+  if (!patch.sources || (!former.edited.empty() && !former.sources))
+    return NoteSources(std::nullopt, item);
+  const auto changes = [&](std::string_view role) {
+    if (role == "text") return !patch.parts.text.empty();
+    const ItemMember* const member = FindItemMember(role);
+    return member == nullptr
+               ? sets_weight
+               : patch.names[*member] || (*member == kTagsMember && !patch.add_tags.empty());
+  };
+  std::vector<std::string> sources = *patch.sources;
+  for (const std::string& source : former.sources.value_or(std::vector<std::string>())) {
+    if (std::ranges::count(sources, source) > 0) continue;
+    // A derivation must never remove a direct write for the source of its neighbor.
+    if (patch.sources->empty() && changes(RoleOfSource(source)))
+      return NoteSources(std::nullopt, item);
+    sources.push_back(source);
+  }
+  NoteSources(std::move(sources), item);
 }
 
 bool IsEditFrom(const Origin& origin, std::string_view edit, std::span<const std::string> paths) {
   assert(origin.IsEdited(edit));
   const std::vector<std::string_view> read = PathsOfEdit(origin, edit);
-  // Such a value names its members, so they can be removed one by one.
   if (edit == kValueMember.name && (read.size() != 1 || read[0] == kEveryPath)) return false;
   return std::ranges::any_of(read,
                              [paths](std::string_view one) { return AnyOverlaps(paths, one); });
+}
+
+void DropPrivateEdits(const Fields& fields, Origin* origin) {
+  if (origin->edited.empty()) return;
+  const Origin former = *origin;
+  const auto is_unasked = [&former](std::string_view edit) {
+    return former.sources && std::ranges::any_of(*former.sources, [edit](const auto& source) {
+             return RoleOfSource(source) != "order" && edit != kValueMember.name &&
+                    IsSourceOfEdit(source, edit);
+           });
+  };
+  std::erase_if(origin->edited, [&](std::string_view edit) {
+    return IsEditFrom(former, edit, fields.discarded_paths()) ||
+           (is_unasked(edit) && IsEditFrom(former, edit, fields.hidden));
+  });
 }
 
 void AddEditedPaths(const Origin& origin, RoleReads* reads) {

@@ -7,6 +7,7 @@
 
 #include "storage/base/origin.h"
 #include "storage/base/text.h"
+#include "storage/json/json_source.h"
 #include "storage/record/entry_member.h"
 #include "storage/record/number_cell.h"
 
@@ -128,8 +129,9 @@ Result<ItemObject> ParseItemPatch(std::string_view text, std::string_view known_
     const auto has = [&root](std::string_view name) {
       return root[name].error() == simdjson::SUCCESS;
     };
+    patch->names_sources = root["origin"]["sources"].error() == simdjson::SUCCESS;
     if (!root["record"].is_object() &&
-        (has("record") || (has("origin") && !has(kNamedDetailsName))))
+        (has("record") || (has("origin") && !has(kNamedDetailsName) && !patch->names_sources)))
       return {StatusCode::kInvalidItem,
               R"(in a patch, "record" must be an object, and "origin" needs it)"};
     size_t index = 0;
@@ -141,6 +143,7 @@ Result<ItemObject> ParseItemPatch(std::string_view text, std::string_view known_
     TRIFECTA_RETURN_IF_ERROR(TakeKnownId(known_id, &item));
     patch->record = item.field(kRecordField);
     patch->is_row = Origin::Of(item).Has(Origin::kRow);
+    patch->sources = Origin::Of(item).sources;
     SetOrigin({}, "", &item);
     return root["text"].is_null() ? MissingItemText() : ValidateItemParts(item);
   };
@@ -153,9 +156,17 @@ Result<ItemObject> ParseItemPatch(std::string_view text, std::string_view known_
   patch->has_only_record = !patch->record.empty() && item.text.empty() && !record.weight &&
                            std::ranges::count(patch->names, true) == 0 && patch->add_tags.empty() &&
                            patch->remove_tags.empty();
+  if (!patch->names_sources && (patch->record.empty() || patch->has_only_record))
+    patch->sources.emplace();
   patch->ttl = record.ttl;
   patch->parts = std::exchange(item, {item.id, item.text});
   return record;
+}
+
+std::string WithSources(std::string_view patch, std::string_view sources) {
+  const std::string_view origin = JsonMember(patch, "origin");
+  return WithMember(patch, "origin",
+                    WithMember(origin.empty() ? "{}" : origin, "sources", sources));
 }
 
 Result<Item> ApplyItemPatch(const ItemView& item, const ItemPatch& patch) {

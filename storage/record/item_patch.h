@@ -31,6 +31,10 @@ struct ItemPatch {
   std::optional<std::vector<Detail>> detail_changes{};
   // Set if "numbers" is an object: the names that it replaces or removes.
   std::optional<std::vector<std::string>> number_changes{};
+  // Those of its parts, as in Origin. Without that member, a patch is a direct write unless it is a
+  // load's row.
+  std::optional<std::vector<std::string>> sources{};
+  bool names_sources = false;
 };
 
 // Checks all that does not depend on the stored item. The record has the ID, the patch, and
@@ -40,6 +44,9 @@ Result<ItemObject> ParseItemPatch(std::string_view text, std::string_view known_
 // The patched item, or why it is invalid. Tags are replaced, then removed, then added. The changes
 // become edits of the item's origin. `patch.record` is left to the caller.
 Result<Item> ApplyItemPatch(const ItemView& item, const ItemPatch& patch);
+
+// The text of a patch with that JSON as the member "sources" of its origin.
+std::string WithSources(std::string_view patch, std::string_view sources);
 
 // RFC 7396, for valid documents; an empty `target` is an absent one. Members keep their order, and
 // numbers and strings their spelling.

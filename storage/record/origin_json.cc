@@ -57,7 +57,8 @@ bool ReadOriginSources(std::string_view json, std::vector<std::string>* sources)
 bool ReadOriginMember(const MemberText& member, Origin* origin) {
   if (member.name == "edited") return ReadOriginList(member.value, true, &origin->edited);
   if (member.name == "failed") return ReadOriginList(member.value, false, &origin->failed);
-  if (member.name == "sources") return ReadOriginSources(member.value, &origin->sources.emplace());
+  if (member.name == "sources")
+    return member.value == "null" || ReadOriginSources(member.value, &origin->sources.emplace());
   if (member.name == kPrivateDetailsName) {  // the details themselves store it
     const auto is_string = [](std::string_view one) {
       return WithoutJsonSpace(one).starts_with('"');

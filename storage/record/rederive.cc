@@ -198,6 +198,7 @@ class Rederivation {
   }
 
   Status Merge(const NoteSink& note) {
+    ForgetPrivateEdits();
     RecordRules unkept = fields_;  // Finish keeps the record
     unkept.keeps_records = false;
     const Result<ItemObject> derived =
@@ -215,9 +216,7 @@ class Rederivation {
     if (has_record() && !fields_.discarded_paths().empty())
       record_ = WithoutPaths(record_, fields_.discarded_paths());
     DropFromValue(fields_, &item_);
-    std::erase_if(origin_.edited, [this, former = origin_](std::string_view edit) {
-      return IsEditFrom(former, edit, fields_.discarded_paths());
-    });
+    ForgetPrivateEdits();
     const bool keeps = fields_.whole_record || !fields_.discards_all();
     const Result<ItemObject> derived =
         has_record() ? Derive(record(), fields_, Leniency::kAll, IgnoreNote, item_.tags)
@@ -239,6 +238,13 @@ class Rederivation {
 
  private:
   RecordText record() const { return {record_, origin_.Has(Origin::kRow)}; }
+
+  // Clicks cannot be told from the weight that an edit has given, so they go with it.
+  void ForgetPrivateEdits() {
+    const bool had_weight = origin_.IsEdited("weight");
+    DropPrivateEdits(fields_, &origin_);
+    if (had_weight && !origin_.IsEdited("weight")) weight_ = origin_.weight;
+  }
 
   bool HasFailed(std::string_view part) const {
     return std::ranges::count(faults_, part, &RecordFault::part) > 0;
@@ -366,6 +372,7 @@ class Rederivation {
     origin.revision = fields_.revision;
     origin.Set(Origin::kValueIsRecord, fields_.whole_record || origin.IsEdited(kValueMember.name) ||
                                            HasFailed(kValueMember.name));
+    KeepUsedSources(&origin);
     origin.failed.clear();
     for (const RecordFault& fault : faults_) {
       if (std::ranges::count(origin.failed, fault.part) == 0)

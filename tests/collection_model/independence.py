@@ -12,7 +12,7 @@ from pathlib import Path
 from random import Random
 from urllib.parse import urlencode
 
-from caller import Caller, Json, Refused, poll
+from caller import Caller, Json, Refused, Unknown, poll
 from deployment import Deployment, Failure
 from key_routes import EVERYTHING, Route, algolia, native, search_key, secured_key
 from marks import misspelled
@@ -31,7 +31,7 @@ FLAGS = [*(["--alias-field", column] for column in TEXTS),
          ["--tag-field", "codes"], ["--tag-field", "by=codes"], ["--value-field", "cost"],
          ["--value-field", "memo"], ["--location-field", "geo"], ["--expires-field", "until"],
          ["--number-field", "cost"], ["--field", "name", "--join-field", "memo"],
-         ["--field", "memo"]]
+         ["--field", "memo"], ["--weight-field", "cost"]]
 Action = Callable[[str, int], object]  # for the collection of one twin
 
 
@@ -71,6 +71,7 @@ class Twins:
         self.backup_is_hiding: bool | None = None  # None: there is no backup
         self.comparisons = 0
         self.log: list[str] = []
+        self.last_records = self.random_records()
 
     def run(self) -> None:
         later: list[Callable[[], object]] = [
@@ -162,21 +163,25 @@ class Twins:
         self.is_hiding = self.is_hiding or self.set_fields(self.random_fields(True))
 
     def save(self) -> None:
-        records = self.random_records()
+        records = self.last_records = self.random_records()
         self.both("save", lambda name, twin: self.caller.write(
             "POST", f"{self.route(name)}/bulk?records=true", list(map(nested, records(twin)))))
 
     def load(self) -> None:
-        records, suffix = self.random_records(), self.random.choice(["csv", "ndjson"])
-        asking = [[flag, column] for flag in ("--detail-field", "--tag-field")
+        records = self.random.choice([self.random_records(), self.last_records])
+        suffix = self.random.choice(["csv", "ndjson"])
+        asking = [[flag, column] for flag in ("--detail-field", "--tag-field", "--weight-field")
                   for column in self.secrets if self.is_hiding]
         flags = self.random.choice([one for one in FLAGS if one not in asking])
-        flags = flags + self.random.choice([[], [], ["--sync", "--yes"]])
+        flags = flags + self.random.choice([[], [], ["--sync", "--yes"], ["--update"]])
+        mode = [] if "--update" in flags else ["--items"]
 
         def run(name: str, twin: int) -> None:
             lines = "".join(json.dumps(nested(one)) + "\n" for one in records(twin))
             self.file(name, suffix).write_text(table(records(twin)) if suffix == "csv" else lines)
-            self.caller.command("-C", name, "load", "--items", *flags, str(self.file(name, suffix)))
+            # An update rejects the rows that would change an exact tag, and stores the others.
+            with contextlib.suppress(*([] if mode else [Unknown])):
+                self.caller.command("-C", name, "load", *mode, *flags, str(self.file(name, suffix)))
 
         self.both(f"load {suffix} {flags}", run)
 

@@ -15,6 +15,7 @@
 #include "daemon/api/collection_request.h"
 #include "daemon/api/entry_pages.h"
 #include "daemon/api/metrics.h"
+#include "daemon/api/older_cli.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/routes.h"
 #include "net/limits.h"
@@ -371,7 +372,11 @@ class Bulk {
       write = CheckLine();  // the lexicon may have changed
     }
     if (!write.ok()) return Reject({reader_.line(), write.status()});
-    writer_.Add(reader_.line(), reader_.word(), record_, *write);
+    if (write->kind == MutationKind::kPatch && doubts_patches_) {
+      writer_.Add(reader_.line(), reader_.word(), OlderCli::WithUnknownSources(record_), *write);
+    } else {
+      writer_.Add(reader_.line(), reader_.word(), record_, *write);
+    }
     if (unlisted_) failure_ = unlisted_->List(reader_.word());
   }
 
@@ -508,6 +513,8 @@ class Bulk {
   std::shared_ptr<const RecordRules> fields_;  // null if the collection has none
   net::BodyReader* const body_;
   const Request& request_;
+  const bool doubts_patches_ = OlderCli::Of(request_.Header("user-agent")).has_value() &&
+                               context_.coordinator->CheckProtocol(kNeedOfSources).ok();
   UploadReader upload_;            // with records=true
   std::optional<FileText> table_;  // of a table without that
   std::function<void()> on_read_;  // may be null

@@ -329,11 +329,49 @@ TEST_CASE_METHOD(FormerApi, "an edit is withheld if its source is hidden, whatev
              Catch::Contains(R"("tags":["by=Ulm"],"value":5)") && !Catch::Contains("converted"));
 }
 
-TEST_CASE_METHOD(FormerApi, "a derivation removes the edits whose source is discarded") {
-  Create(R"("discard":["cost","home"],"rederive":true)");
+TEST_CASE_METHOD(FormerApi, "a derivation removes the edits whose source is private") {
+  Create(StrCat('"', GENERATE("discard", "hidden"), R"(":["cost","home"],"rederive":true)"));
   Admin("POST", "team-a/items", kLampOfFlags);
   CHECK_THAT(Native("team-a/items/1?records=true"),
              Catch::Contains(R"("tags":["by=Ulm"],"value":5)") && !Catch::Contains("converted"));
+}
+
+TEST_CASE_METHOD(FormerApi,
+                 "a weight from a path goes when that is hidden, unless it was already") {
+  const std::string_view role = GENERATE("weight", "order");
+  Create(R"("rederive":true)");
+  Admin("PATCH", "team-a/items/1",
+        StrCat(R"({"weight":7654321,"record":{"cost":7654321},"origin":{"sources":[")", role,
+               "=cost\"]}}"));
+  const std::string item = Native("team-a/items/1?records=true");
+  SetRoles(StrCat(R"("rederive":true,)", hidden));
+  Admin("POST", "team-a/items", item);
+  CHECK(JsonMember(Native("team-a/items/1"), "weight") == (role == "order" ? "7654321" : "0"));
+  CheckShowsNoSecret();
+}
+
+TEST_CASE_METHOD(FormerApi,
+                 "a patch of a part that had a source outlasts the hiding of that source") {
+  Create(R"("rederive":true)");
+  Admin("POST", "team-a/items", kLampOfFlags);
+  Admin("PATCH", "team-a/items/1", R"({"aliases":["Torch"]})");
+  const std::string item = Native("team-a/items/1?records=true");
+  SetRoles(StrCat(R"("rederive":true,)", hidden));
+  Admin("POST", "team-a/items", item);
+  CHECK(JsonMember(Native("team-a/items/1"), "aliases") == R"(["Torch"])");
+}
+
+TEST_CASE_METHOD(FormerApi,
+                 "a patch by the CLI of 0.6.0 may be a column, and has unknown sources") {
+  Create(StrCat(R"("value":"*",)", hidden));
+  Headers headers = AsBearer("full");
+  headers.emplace_back("content-type", "application/x-ndjson");
+  headers.emplace_back("user-agent", "trifecta/0.6.0");
+  REQUIRE(Call("POST", "/api/v1/collections/team-a/bulk?op=update",
+               R"({"id":"1","aliases":["marker@x"]})", headers)
+              .status == 200);
+  CHECK(JsonMember(Native("team-a/items/1"), "aliases") == R"(["marker@x"])");
+  CheckShowsNoSecret();
 }
 
 TEST_CASE_METHOD(FormerApi, "the sources of edits await protocol 7, and must name a role") {
@@ -341,7 +379,7 @@ TEST_CASE_METHOD(FormerApi, "the sources of edits await protocol 7, and must nam
   const auto post = [this](std::string_view item) {
     return Call("POST", "/api/v1/collections/team-a/items", item, AsBearer("full")).status;
   };
-  for (const char* sources : {R"(["id=a"])", R"(["text="])", R"(["text"])", "[1]", "null"})
+  for (const char* sources : {R"(["id=a"])", R"(["text="])", R"(["text"])", "[1]", "{}"})
     CHECK(post(WithMember(kLampOfFlags, "origin", StrCat(R"({"sources":)", sources, '}'))) == 422);
   UseProtocol(6);
   CHECK(post(kLampOfFlags) == 503);
