@@ -142,7 +142,8 @@ class ChangeRoles(Operation):
 
     def __init__(self, model: Model, random: Random) -> None:
         super().__init__(model, random)
-        needs(model.has_protocol_6)
+        # Without records, the command cannot check the columns, and refuses them.
+        needs(model.has_protocol_6 and "*" not in names(model.fields, "discard"))
         fields: Json = {**model.fields, "rederive": True}
         choices = [("numbers", name) for name in ("price", *PRIVATE_NUMBERS.values())]
         choices += [("details", "brand"), ("details", random.choice(list(PRIVATE_WORDS)))]
