@@ -49,6 +49,8 @@ CASES = [
     Case("blocked-record", 5, 2, {**PLAIN, "records": True, "fields": {"id": "id", "text": "n"}},
          (RECORD, ("POST", "items", {"id": "z", "blocked": True}),
           ("PATCH", "", {"records": False}))),
+    Case("patched", 5, 2, {**PLAIN, "records": True, "fields": {"id": "id", "text": "n"}},
+         (RECORD, ("PATCH", "items/z", {"aliases": ["Donut"]}))),
     Case("numbers", 6, 6, PLAIN,
          (("POST", "items", {"id": "z", "text": "a", "numbers": {"price": 1}}),)),
     Case("key-reach", 6, 2, {**PLAIN, "key_reach": 50}),
@@ -75,6 +77,7 @@ def as_of(protocol: int, lines: list[str]) -> list[str]:
     """An older CLI gets what `fields` have derived unasked as its own release derived it."""
     later = (r',"((named_details|numbers)":\{[^}]*\}|(private_details|numbers)":\[[^]]*\]'
              r'|key_reach":1000)')
+    lines = [line.replace(',"sources":[]', "") for line in lines]
     return lines if protocol >= DETAILS_PROTOCOL else [re.sub(later, "", line) for line in lines]
 
 
