@@ -129,7 +129,8 @@ bool Veil::MayHoldFormerRead(const ItemView& item, const Origin& origin,
   const bool has_names = !item.field(kDetailNamesField).empty();
   if (role == "search" && has_names) role = kDetailsMember.name;
   return std::ranges::any_of(origin.edited, [&, this](std::string_view edit) {
-    if (origin.sources && !IsEditFrom(origin, edit, fields_->hidden)) return false;
+    const bool is_merged = edit == kValueMember.name || edit == kDetailsMember.name;
+    if (!is_merged && origin.sources && !IsEditFrom(origin, edit, fields_->hidden)) return false;
     if (edit.starts_with('='))
       return role == kDetailsMember.name && AnyOverlaps(fields_->hidden, edit.substr(1));
     if (role != kTagsMember.name)

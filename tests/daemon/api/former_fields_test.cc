@@ -315,6 +315,15 @@ TEST_CASE_METHOD(FormerApi, "a patch is shown even if it happens to repeat a hid
                                                Catch::Contains(R"("weight":3)"));
 }
 
+TEST_CASE_METHOD(FormerApi, "a patched value is withheld if it keeps some of a hidden path") {
+  Create(R"("value":"maker")");
+  Admin("PATCH", "team-a/items/1", R"({"value":{"seen":true}})");
+  const std::string item = Native("team-a/items/1?records=true");
+  SetRoles(StrCat(R"("value":"price","rederive":true,)", hidden));
+  Admin("POST", "team-a/items", item);
+  CheckShowsNoSecret();
+}
+
 // As a dump of another collection has it, whose history stays behind.
 constexpr std::string_view kLampOfFlags =
     R"({"id":"1","text":"Lamp","aliases":["converted"],"tags":["by=Ulm","c=7.6M"],"value":5,)"
