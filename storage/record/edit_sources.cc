@@ -100,19 +100,21 @@ void NoteSources(std::optional<std::vector<std::string>> sources, Item* item) {
 void TraceEdits(const ItemPatch& patch, bool sets_weight, const Origin& former, Item* item) {
   if (!patch.sources || (!former.edited.empty() && !former.sources))
     return NoteSources(std::nullopt, item);
-  const auto changes = [&](std::string_view role) {
+  const auto changes = [&](std::string_view source) {
+    const std::string_view role = RoleOfSource(source);
     if (role == "text") return !patch.parts.text.empty();
     const ItemMember* const member = FindItemMember(role);
-    return member == nullptr
-               ? sets_weight
-               : patch.names[*member] || (*member == kTagsMember && !patch.add_tags.empty());
+    if (member == nullptr) return sets_weight;
+    const auto is_its_tag = [source](const std::string& tag) {
+      return IsSourceOfEdit(source, '+' + tag);
+    };
+    return patch.names[*member] || std::ranges::any_of(patch.add_tags, is_its_tag);
   };
   std::vector<std::string> sources = *patch.sources;
   for (const std::string& source : former.sources.value_or(std::vector<std::string>())) {
     if (std::ranges::count(sources, source) > 0) continue;
     // A derivation must never remove a direct write for the source of its neighbor.
-    if (patch.sources->empty() && changes(RoleOfSource(source)))
-      return NoteSources(std::nullopt, item);
+    if (patch.sources->empty() && changes(source)) return NoteSources(std::nullopt, item);
     sources.push_back(source);
   }
   NoteSources(std::move(sources), item);

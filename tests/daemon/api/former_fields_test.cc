@@ -334,8 +334,9 @@ constexpr std::string_view kLampOfFlags =
 TEST_CASE_METHOD(FormerApi, "an edit is withheld if its source is hidden, whatever its content") {
   Create(hidden);
   Admin("POST", "team-a/items", kLampOfFlags);
-  CHECK_THAT(Found("q=lamp"),
-             Catch::Contains(R"("tags":["by=Ulm"],"value":5)") && !Catch::Contains("converted"));
+  Admin("PATCH", "team-a/items/1", R"({"add_tags":["sale"]})");  // which no source can have given
+  CHECK_THAT(Found("q=lamp"), Catch::Contains(R"("tags":["by=Ulm","sale"],"value":5)") &&
+                                  !Catch::Contains("converted"));
 }
 
 TEST_CASE_METHOD(FormerApi, "a derivation removes the edits whose source is private") {
