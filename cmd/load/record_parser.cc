@@ -45,8 +45,10 @@ ImportPlan RecordParser::Begin(const ListKind& kind, bool of_items, const std::s
       in_force_ && (!options_.sync.tag.empty() ||
                     (!kind_.chosen.empty() && kind_.chosen != SettingOfFields(*in_force_)));
   sources_.reset();
-  if (in_force_ && options_.target.notes_edits && !kind_.chosen.empty())
-    sources_ = SourcesInFields(kind_.chosen, in_force_->hidden);
+  if (in_force_ && options_.target.notes_edits && !kind_.chosen.empty()) {
+    sources_ = SourcesInFields(FieldsOfSetting(kind_.chosen), in_force_->hidden);
+    flagged_ = SourcesBeyond(*sources_, *in_force_);
+  }
   field_names_ = kind_.fields.Names();
   of_items_ = of_items;
   sample_.clear();
@@ -271,7 +273,10 @@ Status RecordParser::TakeItem(const Line& line, std::string_view text, ItemLine*
   }
   if (notes_edits_ && !parsed->verbatim) {
     NoteEditsAgainst(*in_force_, &parsed->object);
-    if (sources_) NoteSources(sources_, &parsed->object.item);
+    if (sources_) {
+      NoteEditsFrom(flagged_, *in_force_, &parsed->object.item);
+      NoteSources(sources_, &parsed->object.item);
+    }
   }
   if (!item.text.empty() && RecordOf(item).empty()) NoteIfWhole(line);
   for (const RecordFault& fault : object.faults) {

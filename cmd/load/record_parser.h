@@ -85,6 +85,7 @@ class RecordParser {
   std::vector<std::string> field_names_;
   std::optional<RecordRules> in_force_;
   std::optional<std::vector<std::string>> sources_;  // of the edits
+  std::vector<std::string> flagged_;                 // those that the fields in force do not read
   bool notes_edits_ = false, of_items_ = false;
   RecordReader* reader_ = nullptr;  // of the last Parse
   ItemLine row_;

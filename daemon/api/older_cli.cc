@@ -156,14 +156,14 @@ Value OlderCli::EarlyBody(const Value& stored) const {
 }
 
 Value OlderCli::EarlyBody(const Scope& scope, const Value& stored) const {
-  const Value body = WithoutSources(stored);
-  if (protocol_ >= net::kDetailsProtocol || !scope.schema->has_fields()) return body;
-  const ItemView item({}, body.bytes());
+  if (protocol_ >= net::kDetailsProtocol || !scope.schema->has_fields())
+    return WithoutSources(stored);
+  const ItemView item({}, stored.bytes());
   const Origin origin = Origin::Of(item);
   const bool has_own_numbers =
       std::ranges::any_of(origin.edited, IsOfNumbers) ||
       (!item.numbers().empty() && (RecordOf(item).empty() || !HasOnlyImpliedNumbers(scope.record)));
-  return origin.HasEditedDetails() || has_own_numbers ? body : EarlyBody(body);
+  return origin.HasEditedDetails() || has_own_numbers ? WithoutSources(stored) : EarlyBody(stored);
 }
 
 ItemObject OlderCli::WithUnknownSources(ItemObject line) {

@@ -163,7 +163,7 @@ struct CatalogRecord {
   std::vector<std::string> WithheldDetails() const;
   // Ends that.
   void ShowDetails(Generation revision);
-  // Makes it exist, with what a new collection gets under that protocol.
+  // Makes it exist, with what a new collection gets.
   void Create(const CollectionSettings& fixed, uint64_t wall_milliseconds, uint64_t random);
   // Makes it a collection of items, unless it exists. If that has no fields, it gets `values` in
   // place of its defaults, with revisions so low that any concurrent change supersedes them.

@@ -136,6 +136,7 @@ bool PatchEntry(const Mutation& update, uint64_t now, net::ProtocolVersion proto
     NoteGivenWeight(update.weight, &stored->item);
   if (protocol >= kNeedOfSources.protocol)
     TraceEdits(*update.patch, update.weight != kNoWeight,
+               update.value.empty() ? nullptr : &rules->Of(update),
                Origin::Of(ItemView({}, state->value.bytes())), &stored->item);
   MakeLive(*stored, merged_weight ? Decay(half_life).WeightOf(*merged_weight, now) : update.weight,
            half_life, state);

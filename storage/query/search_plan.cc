@@ -175,7 +175,7 @@ void SearchPlan::Encode(std::string* to) const {
   PutFixed(to, static_cast<uint8_t>((options.match_all ? 1 : 0) +
                                     2 * static_cast<unsigned>(options.strength_min) +
                                     kPresentRules + (options.corrects_less ? kCorrectsLess : 0) +
-                                    (options.has_narrow_rules ? 0 : kCloseSpellings)));
+                                    (options.keeps_close_spellings() ? kCloseSpellings : 0)));
   PutVarint(to, options.half_life_seconds);
   PutVarint(to, options.synonyms.size());
   for (const auto& [first, end, text, cost] : options.synonyms) {

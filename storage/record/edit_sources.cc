@@ -2,14 +2,15 @@
 
 #include <algorithm>
 #include <cassert>
+#include <functional>
 #include <utility>
 
+#include "storage/base/letter_case.h"
 #include "storage/base/nfc.h"
 #include "storage/base/tags.h"
 #include "storage/base/text.h"
 #include "storage/record/column_roles.h"
 #include "storage/record/field_path.h"
-#include "storage/record/fields_setting.h"
 
 namespace trifecta {
 namespace {
@@ -25,10 +26,6 @@ std::string_view RoleOfEdit(std::string_view edit) {
 
 // A detail and a number have their path as their name.
 bool NamesItsPath(std::string_view edit) { return edit.find_first_of("=#") == 0; }
-
-std::string_view RoleOfSource(std::string_view source) {
-  return source.substr(0, source.find('='));
-}
 
 std::string_view EntryOfSource(std::string_view source) {
   return source.substr(source.find('=') + 1);
@@ -54,27 +51,61 @@ std::vector<std::string_view> PathsOfEdit(const Origin& origin, std::string_view
 
 }  // namespace
 
+std::string_view RoleOfSource(std::string_view source) {
+  return source.substr(0, source.find('='));
+}
+
 bool MayGiveTag(std::string_view entry, std::string_view tag) {
   const std::string_view given = NameOfTag(entry), name = NameOfTag(tag);
   return given.empty() || IsSameName(given, name) || IsLeafTag(tag, given) ||
          InNfc(std::string(given)) == name;
 }
 
-std::vector<std::string> SourcesInFields(std::string_view fields,
+std::vector<std::string> SourcesInFields(const Fields& fields,
                                          std::span<const std::string> hidden) {
   std::vector<std::string> sources;
-  const Result<JsonValue> json = ParseJson(fields);
-  if (!json.ok()) return sources;
+  const auto add = [&sources](std::string_view role, std::string_view entry) {
+    if (!entry.empty()) sources.push_back(StrCat(role, '=', entry));
+  };
+  add("text", fields.word);
+  for (const std::string& entry : fields.joined) add("text", entry);
   for (const std::string_view role : kSourceRoles) {
-    for (const std::string& entry : NamesInSetting((*json)[role])) {
-      const bool is_asked = AnyCovers(hidden, entry);
-      if (role == "order" ||
-          (is_asked && (role == kDetailsMember.name || role == kTagsMember.name)))
-        continue;
-      sources.push_back(StrCat(is_asked && role == "weight" ? "order" : role, '=', entry));
+    const ItemMember* const member = FindItemMember(role);
+    if (member == nullptr) continue;
+    const bool may_be_asked = *member == kDetailsMember || *member == kTagsMember;
+    for (const std::string& entry : fields.members[*member]) {
+      if (!may_be_asked || !AnyCovers(hidden, entry)) add(role, entry);
+    }
+    if (*member == kValueMember && fields.whole_record) add(role, kEveryPath);
+  }
+  add(AnyCovers(hidden, fields.weight) ? "order" : "weight", fields.weight);
+  return sources;
+}
+
+std::vector<std::string> SourcesBeyond(std::vector<std::string> sources, const Fields& fields) {
+  const std::vector<std::string> own = SourcesInFields(fields, fields.hidden);
+  std::erase_if(sources, [&own](const std::string& source) {
+    return std::ranges::any_of(own, [&source](const auto& one) { return IsSameName(one, source); });
+  });
+  return sources;
+}
+
+void NoteEditsFrom(std::span<const std::string> sources, const Fields& fields, Item* item) {
+  if (sources.empty() || RecordOf(*item).empty()) return;
+  Origin origin = Origin::Of(*item);
+  for (const std::string& source : sources) {
+    const std::string_view role = RoleOfSource(source);
+    if (role == kTagsMember.name) {
+      for (const std::string& tag : item->tags) {
+        if (!fields.IsExact(tag) && IsSourceOfEdit(source, '+' + tag)) origin.AddEdit('+' + tag);
+      }
+    } else if (role != kDetailsMember.name &&  // a detail is named after its path
+               (role != kValueMember.name || !origin.Has(Origin::kValueIsRecord))) {
+      origin.AddEdit(role == "order" ? "weight" : role);
     }
   }
-  return sources;
+  item->set_field(kOriginField, origin.Encode());
+  DropOversizedRecord(item);
 }
 
 void KeepUsedSources(Origin* origin) {
@@ -91,13 +122,14 @@ void NoteSources(std::optional<std::vector<std::string>> sources, Item* item) {
   origin.sources = std::move(sources);
   KeepUsedSources(&origin);
   assert(!origin.sources || !RecordOf(*item).empty());
-  const size_t bytes = origin.sources ? StrJoin(*origin.sources, "  ").size() + 2 : 0;
+  const size_t bytes = origin.sources ? StrJoin(*origin.sources, " ").size() + 1 : 0;
   if (bytes > kSourceBytesMax || BodyBytesOf(*item) + bytes + kOriginSlackBytes > kItemBodyBytesMax)
     origin.sources.reset();
   item->set_field(kOriginField, origin.Encode());
 }
 
-void TraceEdits(const ItemPatch& patch, bool sets_weight, const Origin& former, Item* item) {
+void TraceEdits(const ItemPatch& patch, bool sets_weight, const Fields* fields,
+                const Origin& former, Item* item) {
   if (!patch.sources || (!former.edited.empty() && !former.sources))
     return NoteSources(std::nullopt, item);
   const auto changes = [&](std::string_view source) {
@@ -111,6 +143,11 @@ void TraceEdits(const ItemPatch& patch, bool sets_weight, const Origin& former, 
     return patch.names[*member] || std::ranges::any_of(patch.add_tags, is_its_tag);
   };
   std::vector<std::string> sources = *patch.sources;
+  if (fields != nullptr && !sources.empty()) {
+    std::vector<std::string> flagged = SourcesBeyond(sources, *fields);
+    std::erase_if(flagged, std::not_fn(changes));
+    NoteEditsFrom(flagged, *fields, item);
+  }
   for (const std::string& source : former.sources.value_or(std::vector<std::string>())) {
     if (std::ranges::count(sources, source) > 0) continue;
     // A derivation must never remove a direct write for the source of its neighbor.

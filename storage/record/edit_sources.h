@@ -20,8 +20,14 @@ bool MayGiveTag(std::string_view entry, std::string_view tag);
 // Every ROLE=ENTRY of a load's `fields` that can give an edit, such as "tags=by=owner". A load asks
 // for searching, filtering or ordering by a path that is `hidden` already. Such a detail or tag is
 // therefore no source, and such a weight has the role "order".
-std::vector<std::string> SourcesInFields(std::string_view fields,
-                                         std::span<const std::string> hidden);
+std::vector<std::string> SourcesInFields(const Fields& fields, std::span<const std::string> hidden);
+std::string_view RoleOfSource(std::string_view source);
+
+// Those of `sources` that the collection's `fields` do not read.
+std::vector<std::string> SourcesBeyond(std::vector<std::string> sources, const Fields& fields);
+// Marks the parts that such sources have given as edited, even if `fields` give the same. Otherwise
+// the content of a private column would decide which parts follow later fields.
+void NoteEditsFrom(std::span<const std::string> sources, const Fields& fields, Item* item);
 
 // Keeps of `sources` those that have given one of the edits.
 void KeepUsedSources(Origin* origin);
@@ -30,8 +36,9 @@ void KeepUsedSources(Origin* origin);
 void NoteSources(std::optional<std::vector<std::string>> sources, Item* item);
 
 // Notes the sources of an item that has been patched, and had the origin `former`. They become
-// unknown if a direct write changes a part that has one.
-void TraceEdits(const ItemPatch& patch, bool sets_weight, const Origin& former, Item* item);
+// unknown if a direct write changes a part that has one. `fields` may be null.
+void TraceEdits(const ItemPatch& patch, bool sets_weight, const Fields* fields,
+                const Origin& former, Item* item);
 
 // Whether the part which `edit` names is known to hold one of `paths`. A value that names its
 // members does not count, because those can be removed one by one.

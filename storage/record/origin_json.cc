@@ -8,6 +8,7 @@
 #include "storage/base/text.h"
 #include "storage/json/json.h"
 #include "storage/json/json_source.h"
+#include "storage/record/edit_sources.h"
 #include "storage/record/named_details.h"
 
 namespace trifecta {
@@ -44,7 +45,7 @@ bool ReadOriginSources(std::string_view json, std::vector<std::string>* sources)
   if (!given.ok() || !json.starts_with('[')) return false;
   size_t bytes = 0;
   for (const JsonValue& one : given->array()) {
-    const std::string_view source = one.string(), role = source.substr(0, source.find('='));
+    const std::string_view source = one.string(), role = RoleOfSource(source);
     bytes += 1 + source.size();
     if (std::ranges::count(kSourceRoles, role) == 0 || source.size() < role.size() + 2 ||
         bytes > kSourceBytesMax)

@@ -151,7 +151,7 @@ class Preview {
     return Status::Ok();
   }
 
-  // Edits outlast a derivation, and so does all of an item without a record.
+  // Edits outlast a derivation unless their source is private. So does an item without a record.
   void NoteHeldPaths(std::span<const StoredItem> items) {
     bool has_stale = false;
     const bool rederives = Rederives(setting_);

@@ -139,6 +139,15 @@ TEST_CASE_METHOD(KeptShop, "another id is refused, and a dump with records takes
         DumpedItem("Luxor", "Lamp", "", 5) + DumpedItem("Nordwerk", "Drill", "", 97));
 }
 
+TEST_CASE_METHOD(KeptShop, "a flag's part outlasts other fields even if the fields gave the same") {
+  REQUIRE(Set(R"(,"aliases":["cost"],"tags":["by=cost"])").status == 0);
+  Ok({"load", GENERATE("--items", "--update"), "--alias-field", "supplier", "--tag-field",
+      "by=supplier"},
+     "sku,name,supplier,cost\nD1,Drill,same,same\n");
+  REQUIRE(Set("").status == 0);
+  CHECK(Mentions(Drill(), R"("aliases":["same"],"tags":["by=same"])"));
+}
+
 TEST_CASE_METHOD(KeptShop, "a dump has records only on request, and then loads without loss") {
   Ok({"update", "D1", "--add-tag", "team=red"});
   const ToolResult plain = Run({"dump"});
