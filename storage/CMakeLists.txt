@@ -11,4 +11,4 @@ add_library(trifecta_records STATIC ${records_sources})
 trifecta_compile_by_folder(trifecta_records)
 target_link_libraries(trifecta_records PUBLIC trifecta_storage
                       PRIVATE PkgConfig::SIMDJSON PkgConfig::ZLIB ${LIBCSV} PkgConfig::LIBARCHIVE
-                              PkgConfig::EXPAT)
+                              PkgConfig::EXPAT PkgConfig::GUMBO)

@@ -1,10 +1,16 @@
 #include "storage/record/markup.h"
 
+#include <gumbo.h>
+
 #include <algorithm>
-#include <utility>
+#include <cstdint>
+#include <functional>
+#include <map>
 
 #include "storage/base/ascii.h"
+#include "storage/base/html.h"
 #include "storage/base/text.h"
+#include "storage/base/word.h"
 
 namespace trifecta {
 namespace {
@@ -67,44 +73,87 @@ bool IsOneOf(std::string_view names, const HtmlTag& tag) {
   return names.find(StrCat(' ', tag.name, ' ')) != std::string_view::npos;
 }
 
-// Appends the text between tags, with its usual entities decoded and its spaces collapsed.
-void AppendShownText(std::string_view text, std::string* shown) {
-  constexpr std::pair<std::string_view, char> kEntities[] = {
-      {"&nbsp;", ' '}, {"&amp;", '&'},  {"&lt;", '<'},    {"&gt;", '>'},
-      {"&quot;", '"'}, {"&#39;", '\''}, {"&#039;", '\''}, {"&apos;", '\''}};
-  while (!text.empty()) {
-    std::pair<std::string_view, char> next{text.substr(0, 1), text[0]};
-    for (const auto& entity : kEntities) {
-      if (text[0] == '&' && text.starts_with(entity.first)) next = entity;
-    }
-    text.remove_prefix(next.first.size());
-    if (next.second != ' ' || !(shown->empty() || shown->back() == ' ')) *shown += next.second;
+// Gumbo has the HTML standard's references. `reference` BeginsWithHtmlEntity, and is all of that.
+std::string DecodedReference(std::string_view reference) {
+  const std::string html = StrCat('x', reference);  // white space alone would be dropped
+  GumboOptions options = kGumboDefaultOptions;
+  options.max_errors = 0;
+  GumboOutput* const output = gumbo_parse_with_options(&options, html.data(), html.size());
+  const GumboNode* node = output->root;
+  while (node->type == GUMBO_NODE_ELEMENT && node->v.element.children.length > 0) {
+    const GumboVector& children = node->v.element.children;
+    node = static_cast<const GumboNode*>(children.data[children.length - 1]);
   }
+  std::string text(node->type == GUMBO_NODE_TEXT ? node->v.text.text + 1 : "");
+  gumbo_destroy_output(&options, output);
+  // An unknown name, such as that of "&notice;", may begin with a known one.
+  if (text.empty() || (text.size() > 1 && text.ends_with(';')) || !IsValidUtf8(text))
+    return std::string(reference);
+  const auto is_control = [](uint8_t byte) { return byte < ' ' || byte == 0x7f; };
+  return text == "\u00a0" || std::ranges::any_of(text, is_control) ? " " : text;
+}
+
+// Takes a reference or a byte. The result is valid until the next call.
+std::string_view TakeShownText(std::string_view* text) {
+  constexpr size_t kReferenceBytesMax = 34, kKnownMax = 512;
+  const std::string_view head = text->substr(0, kReferenceBytesMax);
+  const std::string_view taken =
+      head.substr(0, head[0] == '&' && BeginsWithHtmlEntity(head) ? head.find(';') + 1 : 1);
+  text->remove_prefix(taken.size());
+  if (taken.size() == 1) return taken;
+  thread_local std::map<std::string, std::string, std::less<>> known;  // Gumbo is slow to start
+  if (const auto found = known.find(taken); found != known.end()) return found->second;
+  if (known.size() == kKnownMax) known.clear();
+  return known.emplace(taken, DecodedReference(taken)).first->second;
+}
+
+// Appends the text between tags, with its references decoded and its spaces collapsed.
+void AppendShownText(std::string_view text, std::string* shown) {
+  while (!text.empty()) {
+    const std::string_view next = TakeShownText(&text);
+    if (next != " " || !(shown->empty() || shown->back() == ' ')) *shown += next;
+  }
+}
+
+bool StandsLikeWord(std::string_view text, const HtmlTag& tag) {
+  const std::string_view rest = text.substr(tag.end);
+  // Between two lines, the second mostly begins with a capital.
+  const bool may_break =
+      tag.name == "br" && tag.begin > 0 && (rest.size() < 2 || rest[1] < 'a' || rest[1] > 'z');
+  return !may_break && tag.end - tag.begin == tag.name.size() + 2 &&
+         text.find('<') == text.rfind('<') && (tag.begin == 0 || text[tag.begin - 1] == ' ') &&
+         (rest.empty() || rest[0] == ' ' || rest[0] == ':');
 }
 
 }  // namespace
 
 bool HasMarkup(std::string_view text) {
   bool is_found = false;
-  VisitHtmlTags(text, [&is_found](const HtmlTag& tag) {
-    is_found = tag.is_end || IsOneOf(" br hr img p ", tag);
+  VisitHtmlTags(text, [&](const HtmlTag& tag) {
+    is_found = tag.is_end || (IsOneOf(" br hr img p ", tag) && !StandsLikeWord(text, tag));
     return !is_found;
   });
   return is_found;
 }
 
-std::string WithoutMarkup(std::string_view text) {
+std::string WithoutMarkup(std::string text) {
   constexpr std::string_view kWithinWords =
       " a b code em font i mark small span strong sub sup u wbr ";
   std::string shown;
+  const std::string_view all = text;
+  if (!HasMarkup(all)) {
+    if (all.find('&') == std::string_view::npos) return text;
+    for (std::string_view rest = all; !rest.empty();) shown += TakeShownText(&rest);
+    return shown;
+  }
   size_t done = 0;
-  VisitHtmlTags(text, [&](const HtmlTag& tag) {
-    AppendShownText(text.substr(done, tag.begin - done), &shown);
+  VisitHtmlTags(all, [&](const HtmlTag& tag) {
+    AppendShownText(all.substr(done, tag.begin - done), &shown);
     AppendShownText(IsOneOf(kWithinWords, tag) ? "" : " ", &shown);
     done = tag.end;
     return true;
   });
-  AppendShownText(text.substr(done), &shown);
+  AppendShownText(all.substr(done), &shown);
   return std::string(Trim(shown));
 }
 

@@ -35,7 +35,7 @@ void CollectStrings(std::string_view json, const std::string& path, const Record
   } else if (auto texts = TextsOfJson(json);
              json.find_first_of("tf") != 0 && texts.ok() && !texts->empty()) {
     std::ranges::replace_if(texts->front(), IsControl, ' ');
-    if (HasMarkup(texts->front())) texts->front() = WithoutMarkup(texts->front());
+    texts->front() = WithoutMarkup(std::move(texts->front()));
     if (const std::string_view text = Trim(texts->front()); !text.empty())
       strings->push_back({path, std::string(text), json[0] != '"'});
   }

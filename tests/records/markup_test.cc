@@ -13,6 +13,18 @@ TEST_CASE("angle brackets are markup only beside an end tag or a usual empty ele
     CHECK_FALSE(HasMarkup(text));
 }
 
+TEST_CASE("every character reference of HTML is decoded, and no unknown one") {
+  CHECK(WithoutMarkup("<p>M&uuml;ller caf&#233; &#x142;&Dcaron;&#146;</p>") == "Müller café łĎ’");
+  CHECK(WithoutMarkup("R&amp;D &amp;lt; a&#9;b") == "R&D &lt; a b");
+  CHECK(WithoutMarkup("&notice; &x1; AT&T") == "&notice; &x1; AT&T");
+}
+
+TEST_CASE("a lone tag that stands like a word stays") {
+  for (const char* text : {"The <img> element", "<br>: The Line Break element", "The <br> element"})
+    CHECK(WithoutMarkup(text) == text);
+  CHECK(WithoutMarkup("Oak <br> Table") == "Oak Table");
+}
+
 TEST_CASE("a text without its markup has the words that a page shows") {
   CHECK(WithoutMarkup("<p>Any <b>k</b>ind&nbsp;of</p><p>R&amp;D</p>") == "Any kind of R&D");
   CHECK(WithoutMarkup(R"(<a href="x>y" class='z'>link</a> 1 < 2)") == "link 1 < 2");
