@@ -101,9 +101,9 @@ struct Grade {
   unsigned level = LevelOf(kCostMax) + 1;
   unsigned doublings = 0;
 
-  // `equal`: the item's text or an alias has the identity of the query.
+  // `equal`: the item's text or an alias has the identity of the query, or a detail is its code.
   static Grade Of(unsigned cost, Factors factors, bool equal) {
-    const bool is_query = equal && cost == 0 && (factors & (kExact | kExactLetter)) != 0;
+    const bool is_query = equal && cost <= kDetailsCost && (factors & (kExact | kExactLetter)) != 0;
     return {is_query ? 0 : LevelOf(cost), DoublingsOf(factors)};
   }
   // The sort key of an item whose key by weight is `row`. The score sorts like (weight + 1) ×

@@ -51,6 +51,14 @@ RelevanceQuery::RelevanceQuery(std::string_view text, RelevanceOptions options)
   } else if (CountCharacters(text) < kEqualCharactersMin) {
     identity_.clear();
   }
+  // AB100 and 4036011 are codes too, but 1984 and 128GB are mostly not.
+  constexpr size_t kCodeBytesMin = 5;
+  const bool is_one_code =
+      terms_ == 1 && terms()[0].has_digits() && !terms()[0].unspaced &&
+      identity_.size() >= kCodeBytesMin &&
+      (!IsAsciiDigit(identity_[0]) || std::ranges::all_of(identity_, IsAsciiDigit));
+  puts_code_first_ =
+      (is_code_ || is_one_code) && puts_identity_first() && !options_.has_narrow_rules;
 }
 
 void RelevanceQuery::SetReadings(std::vector<Reading> readings) {

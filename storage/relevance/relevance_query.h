@@ -62,6 +62,8 @@ class RelevanceQuery {
   bool puts_identity_first() const { return options_.puts_names_first && !identity_.empty(); }
   // See QueryReadings::is_code.
   bool is_code() const { return is_code_; }
+  // Whether a detail that is the whole query counts like a name.
+  bool puts_code_first() const { return puts_code_first_; }
 
  private:
   void SetReadings(std::vector<Reading> readings);
@@ -77,6 +79,7 @@ class RelevanceQuery {
   std::vector<Reading> readings_;
   std::vector<ReadingGroup> groups_;
   Factor exact_factor_ = kExact;
+  bool puts_code_first_ = false;
   std::string identity_;
   std::vector<std::u32string> accents_;  // by term
 };

@@ -73,9 +73,10 @@ Grade TextMatch::Judge(const ItemView& item, const Price& price, bool with_detai
     for (const Step& step : steps_) prose_terms += step.needs_prose ? step.end - step.first : 0;
     factors_ |= ShortFactorsOf(prose_terms);
   }
-  grade_ =
-      Grade::Of(cost, factors_,
-                cost == 0 && query_.puts_identity_first() && text_.HasIdentity(query_.identity()));
+  grade_ = Grade::Of(cost, factors_,
+                     with_details ? query_.puts_code_first()
+                                  : cost == 0 && query_.puts_identity_first() &&
+                                        text_.HasIdentity(query_.identity()));
   if (const RelevanceOptions& options = query_.options();
       !options.is_wide() &&
       FindStrength() < (missing > 0 ? Strength::kClose : options.strength_min))

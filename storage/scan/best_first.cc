@@ -209,6 +209,7 @@ bool BestFirst::Divide(Set set) {
 std::optional<Rows> BestFirst::WithFactor(const PathSearch::Path& path, const Rows& rows,
                                           Factors factor) {
   if (factor == kMayBeQuery) {
+    if (EdgesOf(path).with_details()) return std::nullopt;  // kAnyExact is enough
     const std::string token = IdentityToken(query_.identity());
     return arena_.And(rows, PartOf(path).searched.rows.OfTokens(kIdentityTokenMark, {&token, 1}));
   }

@@ -97,7 +97,7 @@ Progress QueryEdges::Start(bool with_details) const {
   if (!with_details) {
     start.factors |= of_phrase | kStart | (query_.puts_identity_first() ? kMayBeQuery : 0);
   } else {
-    start.factors |= of_phrase | kAnyShort;
+    start.factors |= of_phrase | kAnyShort | (query_.puts_code_first() ? kMayBeQuery : 0);
     start.cost = kDetailsCost;
   }
   return start;

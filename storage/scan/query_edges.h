@@ -28,8 +28,8 @@
 
 namespace trifecta::storage {
 
-// A further bit beside the factors of a bound. It says that the item's text or an alias may equal
-// the whole query (RelevanceQuery::identity), which ranks the item first.
+// A further bit beside the factors of a bound. It says that the item's text, an alias or a code may
+// equal the whole query (RelevanceQuery::identity), which ranks the item first.
 inline constexpr Factors kMayBeQuery = 2 * kFactorRules.back().factor;
 inline constexpr Factors kAnyExact = kExact | kExactLetter;
 // Only a match that is a phrase can have these factors.
