@@ -196,7 +196,7 @@ std::string ClusterOptionsOf(const Arguments& arguments) {
     for (const std::string& value : arguments.Values(key))
       StrAppend(&options, " --", key, value.starts_with('-') ? '=' : ' ', ShellWord(value));
   }
-  return Escaped(options);
+  return options;
 }
 
 }  // namespace

@@ -197,7 +197,20 @@ std::string ShellWord(const std::string& text) {
   for (const char c : text) plain &= IsPlain(c);
   if (plain) return text;
   std::string quoted = "'";
-  for (const char c : text) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
+  for (std::string_view rest = text; !rest.empty();) {
+    const size_t length = CharacterLength(rest);
+    const auto byte = static_cast<uint8_t>(rest[0]);
+    if (length == 0) {
+      // A shell without such quotes takes this as text.
+      StrAppend(&quoted, "'$'\\", byte >> 6, byte >> 3 & 7, byte & 7, "''");
+    } else if (byte == '\'' ||
+               (byte == '\\' && (rest.size() == 1 || rest[1] == '\\' || rest[1] == '\''))) {
+      StrAppend(&quoted, "'\\", rest[0], '\'');  // fish reads those backslashes even in quotes
+    } else {
+      quoted += rest.substr(0, length);
+    }
+    rest.remove_prefix(std::max<size_t>(length, 1));
+  }
   return quoted + "'";
 }
 

@@ -83,7 +83,7 @@ class Output {
 std::string Escaped(std::string_view text);
 // A word as messages show it: escaped, in single quotes, cut after 60 bytes.
 std::string Quoted(std::string_view word);
-// Quoted for a shell where needed.
+// Quoted for a shell where needed. A terminal may be given the result, which must not be Escaped.
 std::string ShellWord(const std::string& text);
 // 12,406,113
 std::string Thousands(uint64_t number);

@@ -44,8 +44,7 @@ void ListTextFields(const JsonValue& object, const std::string& within,
     if (name.starts_with('$')) continue;  // a value of MongoDB, as in "_id":{"$oid":"6b2b.."}
     const JsonValue& first = value.array().empty() ? value : value.array().front();
     if (!std::holds_alternative<std::string>(first.value_)) continue;
-    flags->push_back(
-        StrCat(flags->empty() ? "" : "or ", "--field ", Escaped(ShellWord(within + name))));
+    flags->push_back(StrCat(flags->empty() ? "" : "or ", "--field ", ShellWord(within + name)));
   }
   for (const auto& [name, value] : object.object())
     ListTextFields(value, StrCat(within, name, "."), flags);
@@ -351,10 +350,12 @@ std::optional<ListKind> JudgeRecords(std::string_view text, const std::vector<st
   const auto label = [](const std::string& member) { return StrCat('"', Escaped(member), '"'); };
   std::vector<std::string> labels(chosen->rivals.size());
   std::ranges::transform(chosen->rivals, labels.begin(), label);
-  return NotAList(
-      "a JSON object with several arrays: " + StrJoin(labels, ", "),
-      StrCat("jq -c ", ShellWord(StrCat(".[", label(chosen->layout.member), "][]")), " %"),
-      "To load another array, put its name there.");
+  std::string member = JsonWriter().String(chosen->layout.member).Take();
+  for (size_t at = 0; (at = member.find('%', at)) < member.size();)
+    member.replace(at, 1, "\\u0025");  // or it would stand for the file
+  return NotAList("a JSON object with several arrays: " + StrJoin(labels, ", "),
+                  StrCat("jq -c ", ShellWord(StrCat(".[", member, "][]")), " %"),
+                  "To load another array, put its name there.");
 }
 
 // `lines`: see LinesOfRecords.

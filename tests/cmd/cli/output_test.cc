@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <csignal>
+#include <cstdio>
 
 #include "tests/support/catch.h"
 
@@ -95,6 +96,24 @@ TEST_CASE("nothing that a terminal obeys is shown as it is") {
                 "2J\xc2\xa0") ==
         "\\xc2\\x9b"
         "2J\xc2\xa0");  // U+009B, U+00A0
+}
+
+TEST_CASE("a shell reads a quoted word as it is, and a terminal obeys nothing in it") {
+  const std::string word = GENERATE("nom d'usage", "\u0092'$(touch marker)'", "a\\'; echo x; '\\",
+                                    "a\nb\x1b[2J\xff"
+                                    "7",
+                                    "\\\\!`x`");
+  const std::string quoted = ShellWord(word);
+  std::string plain = quoted;
+  std::erase(plain, '\\');
+  CHECK(Escaped(plain) == plain);
+  FILE* const shell =
+      popen(("bash -c " + ShellWord("printf %s " + quoted)).c_str(), "r");  // NOLINT
+  REQUIRE(shell != nullptr);
+  std::string read(100, '\0');
+  read.resize(fread(read.data(), 1, read.size(), shell));
+  CHECK(pclose(shell) == 0);
+  CHECK(read == word);
 }
 
 TEST_CASE("a word in a message is quoted, and cut when it is long") {
