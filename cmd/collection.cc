@@ -134,7 +134,8 @@ int RunCollectionSet(Context& context) {
   std::string& text = values.begin()->second;
   if (rederives) text = WithMember(WithoutJsonSpace(text), "rederive", "true");
   if (arguments.Has("dry-run")) return PreviewFields(context, name, text);
-  if (sets_fields) NoteOnFields(context, name, text);
+  const std::string preview = sets_fields ? NoteOnFields(context, name, text) : "";
+  text = WithStylesOf(preview, text);
   const auto changed = context.client().ChangeCollection(name, values);
   if (!changed.ok()) return context.FailCall();
   Output& out = context.out();
@@ -143,8 +144,11 @@ int RunCollectionSet(Context& context) {
                     text.empty() ? "not set" : Escaped(sets_fields ? changed->fields() : text)));
   }
   if (rederives && !arguments.Has("no-wait")) {
-    return AwaitDerivation(context, name, changed->settings.contains(net::kWithheldSetting.name),
-                           CollectionJson(*changed));
+    const int status =
+        AwaitDerivation(context, name, changed->settings.contains(net::kWithheldSetting.name),
+                        CollectionJson(*changed));
+    WarnOfUnreadColumns(preview, &out);
+    return status;
   }
   if (const std::string note = WithheldNote(*changed); sets_fields && !out.json() && !note.empty())
     out.Note("note: " + note);

@@ -147,7 +147,8 @@ int ChangeRoles(Context& context, const std::vector<RoleChange>& changes,
   const auto settings_for = [&](const net::CollectionInfo& present) {
     const Result<std::string> next = WithRoleChanges(present.fields(), changes, &notes);
     refusal = next.status();
-    return next.ok() ? net::SettingValues{{"fields", *next}} : net::SettingValues();
+    return next.ok() ? net::SettingValues{{"fields", WithStylesOf(preview, *next)}}
+                     : net::SettingValues();
   };
   if (!ChangeSettings(&context.client(), name, settings_for)) return context.FailCall();
   if (!refusal.ok()) return context.out().Fail({kExitRefused, "conflict", refusal.message(), ""});
@@ -202,8 +203,11 @@ int RunCollectionFields(Context& context) {
     for (const std::string& note : notes) out.Note("note: " + note);
     PrintNotesOf(*preview, &out);
   }
-  if (!changes->empty() && !context.arguments().Has("dry-run"))
-    return ChangeRoles(context, *changes, *preview);
+  if (!changes->empty() && !context.arguments().Has("dry-run")) {
+    const int status = ChangeRoles(context, *changes, *preview);
+    WarnOfUnreadColumns(*preview, &out);
+    return status;
+  }
   JsonWriter summary = ReportRoles(context, *preview, *fields);
   if (out.json()) out.Data(summary.EndObject().Take() + "\n");
   return changes->empty() ? kExitDone : ReportDryRun(*preview, &out);

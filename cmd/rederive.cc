@@ -9,6 +9,8 @@
 #include "storage/base/text.h"
 #include "storage/json/json_source.h"
 #include "storage/record/fields_setting.h"
+#include "storage/record/finding.h"
+#include "storage/record/number_style.h"
 #include "storage/record/veil.h"
 
 namespace trifecta::cmd {
@@ -69,6 +71,20 @@ void PrintNotesOf(std::string_view preview, Output* out) {
     out->Note("note: " + Escaped(notes->array()[i].string()));
 }
 
+void WarnOfUnreadColumns(std::string_view preview, Output* out) {
+  const Result<JsonValue> findings = ParseJson(JsonMember(preview, "findings"));
+  for (size_t i = 0; findings.ok() && !out->json() && i < findings->array().size(); ++i) {
+    const JsonValue& one = findings->array()[i];
+    if (one["kind"].string() == Finding{.kind = Finding::kNoNumbers}.kind_name())
+      out->Warn("warning: " + Escaped(one["detail"].string()));
+  }
+}
+
+std::string WithStylesOf(std::string_view preview, std::string_view fields) {
+  const std::string_view styles = JsonMember(JsonMember(preview, "fields"), kStylesName);
+  return styles.empty() ? std::string(fields) : WithMember(fields, kStylesName, styles);
+}
+
 std::optional<int> RefuseDoubt(std::string_view preview, Output* out) {
   const Result<JsonValue> doubt = ParseJson(JsonMember(preview, "doubt"));
   if (!doubt.ok() || doubt->is_null()) return std::nullopt;
@@ -102,18 +118,23 @@ int PreviewFields(Context& context, const std::string& name, const std::string& 
   return ReportDryRun(*preview, &out);
 }
 
-void NoteOnFields(Context& context, const std::string& name, const std::string& fields) {
-  if (context.out().json() || context.out().quiet()) return;
+std::string NoteOnFields(Context& context, const std::string& name, const std::string& fields) {
+  Output& out = context.out();
+  const bool tells = !out.json() && !out.quiet();
+  if (!tells && JsonMember(fields, kNumbersMember.name).empty()) return "";
   // Older nodes have no previews, and would take the whole timeout to say so.
   const auto found = context.client().FindCollection(name);
-  if (!found.ok() || !*found) return;
-  if (const auto note = ShownDetailsNote((*found)->withheld_details, fields); !note.empty())
-    context.out().Note("note: " + Escaped(note));
+  if (!found.ok() || !*found) return "";
+  if (const auto note = ShownDetailsNote((*found)->withheld_details, fields);
+      tells && !note.empty())
+    out.Note("note: " + Escaped(note));
   if (net::kRecordsSetting.In((*found)->settings) != "true" &&
       LiftedPaths((*found)->fields(), "").empty())
-    return;
-  if (const auto preview = context.client().Preview(name, fields); preview.ok())
-    PrintNotesOf(*preview, &context.out());
+    return "";
+  Result<std::string> preview = context.client().Preview(name, fields);
+  if (!preview.ok()) return "";
+  if (tells) PrintNotesOf(*preview, &out);
+  return std::move(*preview);
 }
 
 int AwaitDerivation(Context& context, const std::string& name, bool withholds, JsonWriter summary) {

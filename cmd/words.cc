@@ -9,7 +9,7 @@
 #include "storage/base/weight.h"
 #include "storage/base/word.h"
 #include "storage/record/entry_json.h"
-#include "storage/record/number_cell.h"
+#include "storage/record/number_style.h"
 
 namespace trifecta::cmd {
 namespace {

@@ -16,6 +16,7 @@ std::string AdviceOnFinding(const Finding& finding) {
     case Finding::kLoss:
     case Finding::kInvalidWeights:
     case Finding::kOtherSheets:
+    case Finding::kNoNumbers:
       break;
     case Finding::kUnreadableMember:
       return StrCat("name a path into it, or use ", FindItemMember(finding.role)->load_option.flag,
@@ -47,8 +48,8 @@ std::string AdviceOnFinding(const Finding& finding) {
     case Finding::kRenamedExactTag:
       return "name its column with --exact-tag-field";
     case Finding::kAbsentExactTag:
-      return StrCat("name the column of that exact tag with --exact-tag-field ", finding.value,
-                    "=COLUMN");
+      return StrCat("name the column of that exact tag with --exact-tag-field ",
+                    ShellWord(finding.value), "=COLUMN");
     case Finding::kOneCoordinate:
       return "name the other with a second --location-field";
     case Finding::kPublicValue:
@@ -77,6 +78,14 @@ std::string AdviceOnUnfitInput(const FieldChoice& choice) {
 std::string WithAdvice(const Finding& finding) {
   const std::string advice = AdviceOnFinding(finding);
   return StrCat(finding.sentence, advice.empty() ? "" : "; ", advice);
+}
+
+std::string PrintedFinding(const Finding& finding) {
+  const std::string advice = AdviceOnFinding(finding);
+  const bool is_quoted =
+      finding.kind == Finding::kUnpublished || finding.kind == Finding::kAbsentExactTag;
+  return StrCat(Escaped(finding.sentence), advice.empty() ? "" : "; ",
+                is_quoted ? advice : Escaped(advice));
 }
 
 std::string ListAtMost(std::span<const std::string> labels, size_t count) {
@@ -124,17 +133,11 @@ std::string_view FateOfUnread(const RecordRules& fields) {
   return fields.has_records() ? "kept privately" : "not loaded";
 }
 
-std::string PrintedShellWord(std::string text) {
-  const std::string word = ShellWord(text);
-  std::erase(text, '\\');
-  return Escaped(text) == text ? word : Escaped(word);
-}
-
 std::string FlagsOf(const Fields& fields) {
   std::string flags;
   const auto add = [&flags](std::string_view flag, const std::string& field) {
     if (!field.empty())
-      StrAppend(&flags, ' ', flag, field.starts_with('-') ? '=' : ' ', PrintedShellWord(field));
+      StrAppend(&flags, ' ', flag, field.starts_with('-') ? '=' : ' ', ShellWord(field));
   };
   std::vector<std::string> id = fields.id_parts;
   id.insert(id.begin(), fields.id);
@@ -167,7 +170,7 @@ bool ShowsRoleTable(const FieldChoice& choice, const LoadOptions& options) {
 void ReportChoice(const FieldChoice& choice, const RecordSample& sample, bool leaves_columns_out,
                   const LoadOptions& options, ListKind* kind) {
   for (const Finding& note : choice.notes) {
-    const std::string sentence = Escaped(WithAdvice(note));
+    const std::string sentence = PrintedFinding(note);
     note.kind == Finding::kUnpublished ? kind->warnings.push_back(sentence)
                                        : kind->AddNote(sentence);
   }
@@ -175,6 +178,7 @@ void ReportChoice(const FieldChoice& choice, const RecordSample& sample, bool le
   if (choice.is_recalled || options.op != net::BulkOp::kAdd) return;
   kind->setting = kind->chosen;
   kind->unsearched = choice.unsearched;
+  kind->offered = choice.offered;
   for (const SampledColumn& column : sample.columns()) {
     const std::vector<std::string> examples = sample.ExamplesOf(column);
     if (ShowsRoleTable(choice, options) && (!column.name.empty() || column.filled > 0))
@@ -195,7 +199,7 @@ void ReportChoice(const FieldChoice& choice, const RecordSample& sample, bool le
         "this choice; to keep it, run: "
         "trifecta collection set " +
         options.target.collection.value_or(net::CollectionInfo()).name + " fields " +
-        PrintedShellWord(kind->setting));
+        ShellWord(kind->setting));
   }
 }
 
@@ -212,10 +216,9 @@ void NoteItemsFlag(std::span<const std::string> names, std::string_view weight,
                                ? StrCat(" (first run: ", options.command_to_drop, ")")
                                : "";
   if (usual.id != given.id) {
-    kind->AddNote(Escaped(StrCat("to load one item per '", usual.id,
-                                 "', found by any of its words, add --items or --id-field ",
-                                 ShellWord(usual.id))) +
-                  drop);
+    kind->AddNote(StrCat("to load one item per '", Escaped(usual.id),
+                         "', found by any of its words, add --items or --id-field ",
+                         ShellWord(usual.id), drop));
   } else if (usual.members != given.members) {
     kind->AddNote("to load items with their tags and aliases, add --items" + drop);
   }

@@ -22,14 +22,13 @@ std::string DescribeMembers(Fields fields);
 // "not loaded", or what else becomes of the columns that no field reads.
 std::string_view FateOfUnread(const RecordRules& fields);
 
-// ShellWord for a message. Only what a terminal must not get is escaped.
-std::string PrintedShellWord(std::string text);
-
 // The flags that name these fields, each after a space.
 std::string FlagsOf(const Fields& fields);
 
 // The sentence, and the flags that would settle it.
 std::string WithAdvice(const Finding& finding);
+// The same, Escaped. Only this keeps the quotes of a column's name in those flags.
+std::string PrintedFinding(const Finding& finding);
 
 // For a choice that `is_unfit`. `name` says what the input is, and `columns` what it has.
 ListKind RefuseUnfitInput(std::string_view name, const FieldChoice& choice,

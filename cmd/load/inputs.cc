@@ -93,6 +93,7 @@ void Inputs::Remember(const ListKind& kind) {
   if (!setting_.empty() || kind.setting.empty()) return;
   setting_ = kind.setting;
   unsearched_ = kind.unsearched;
+  offered_ = kind.offered;
   if (!history.is_first || (history.stored && !history.starts_over)) return;
   history.first = FieldsOfSetting(setting_);
 }

@@ -50,6 +50,8 @@ class Inputs {
   const std::set<std::string>& all_chosen() const { return all_chosen_; }
   // See UnsearchedColumn; of the same input.
   const std::string& unsearched() const { return unsearched_; }
+  // See OfferedNumbers; likewise.
+  const std::vector<std::string>& offered() const { return offered_; }
   // What Check said about tables, and its notes.
   const std::vector<std::string>& notes() const { return notes_; }
 
@@ -80,7 +82,7 @@ class Inputs {
   std::set<std::string> all_chosen_;
   std::string told_;       // what the last input was said to be
   size_t told_count_ = 0;  // of how many something was said
-  std::vector<std::string> told_lines_, notes_;
+  std::vector<std::string> told_lines_, notes_, offered_;
 };
 
 }  // namespace trifecta::cmd

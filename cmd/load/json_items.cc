@@ -178,7 +178,7 @@ std::optional<JudgedJson> JudgeJsonItems(JsonValues values, const JsonInput& inp
         "The members are: " + ListAtMost(UnreadMembers(sample, {}, false), kListedMax);
     if (choice.is_unfit)
       return JudgedJson{RefuseUnfitInput(kind.name, choice, members), choice.lacks_text};
-    kind = NotAList(StrCat(kind.name, ", but ", Escaped(WithAdvice(choice.doubt))), "", members);
+    kind = NotAList(StrCat(kind.name, ", but ", PrintedFinding(choice.doubt)), "", members);
     kind.flags = FlagsOf(choice.suggested);
     kind.items = true;
     return JudgedJson{std::move(kind),

@@ -47,6 +47,7 @@ struct ListKind {
   std::vector<ColumnExample> columns;  // empty unless ShowsRoleTable
   std::string brief_name;              // then: `name` without the roles
   std::string unsearched;              // see UnsearchedColumn
+  std::vector<std::string> offered;    // see OfferedNumbers
   bool reads_dumped_records = false;   // the fields apply to the records in the lines of a dump
   std::vector<std::string> sampled_members;  // sorted; empty unless later objects may have others
   bool is_table = false;                     // also if it is refused

@@ -53,6 +53,7 @@ std::string LoadFields::SettingOver(std::string_view stored) const {
 std::optional<Error> LoadFields::Choose(const Inputs& inputs) {
   const bool has_policy = options_.fields.has_policy();
   unsearched_ = inputs.unsearched();
+  offered_ = inputs.offered();
   read_ = inputs.all_chosen();
   if (options_.target.history.is_first || (has_policy && stored_.empty()))
     roles_ = inputs.setting();
@@ -194,11 +195,22 @@ void LoadFields::Describe(std::string_view item) const {
   if (!unsearched_.empty()) {
     StrAppend(&note, "; to search '", Escaped(unsearched_),
               "' or another column without the file (visitors do not see it, but can guess it), "
-              "run:\n  trifecta collection fields ",
-              context_.settings().collection, " --add ", PrintedShellWord("search=" + unsearched_),
-              options_.cluster_options);
+              "run:",
+              CommandToAdd("search", {&unsearched_, 1}));
   }
   note_(std::move(note));
+  if (offered_.empty()) return;
+  note_(StrCat("to show visitors '", Escaped(StrJoin(offered_, "' and '")),
+               "', and let them sort and filter by ", offered_.size() == 1 ? "it" : "both",
+               ", run:", CommandToAdd(kNumbersMember.name, offered_)));
+}
+
+std::string LoadFields::CommandToAdd(std::string_view role,
+                                     std::span<const std::string> columns) const {
+  std::string command = "\n  trifecta collection fields " + context_.settings().collection;
+  for (const std::string& column : columns)
+    StrAppend(&command, " --add ", ShellWord(StrCat(role, '=', column)));
+  return command + options_.cluster_options;
 }
 
 }  // namespace trifecta::cmd

@@ -4,8 +4,10 @@
 #include <functional>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "cmd/cli/command.h"
 #include "cmd/load/inputs.h"
@@ -50,6 +52,8 @@ class LoadFields {
   // Null if nothing changes.
   SettingsFor Changes() const;
   void DescribeVisible(const ItemObject& first) const;
+  // The command that gives the columns that role.
+  std::string CommandToAdd(std::string_view role, std::span<const std::string> columns) const;
   bool StopsDeriving(std::string_view stored) const;
 
   Context& context_;
@@ -60,6 +64,7 @@ class LoadFields {
   std::string roles_;           // of the inputs; empty if the collection keeps its own
   std::string chosen_;          // empty if the load changes none
   std::string unsearched_;
+  std::vector<std::string> offered_;
 };
 
 }  // namespace trifecta::cmd

@@ -550,6 +550,12 @@ class LoadJob final : RecordParser::Sink {
     totals_.rejected = rejected_;
     totals_.seconds = std::chrono::duration<double>(steady_clock::now() - start_).count();
     const bool failed = !IsStored();
+    const std::vector<Finding> unread = parser_.numbers().Findings();
+    for (const Finding& one : unread) {
+      totals_.notes.push_back(Escaped(one.sentence));
+      if (one.kind != Finding::kNoNumbers && !out_.json())
+        out_.Note("note: " + totals_.notes.back());
+    }
     if (out_.json()) {
       out_.Data(SummaryJson(totals_, options_, Failure().GoOnAt(), rejects_,
                             !failed && !not_replaced_, shown_));
@@ -564,6 +570,9 @@ class LoadJob final : RecordParser::Sink {
                          faults_ == 1 ? "cell was" : "cells were", " left out"));
       if (totals_.published && totals_.former) out_.Note(ReplacedText(*totals_.former));
       out_.Note(SummaryText(totals_, options_));
+      for (const Finding& one : unread) {
+        if (one.kind == Finding::kNoNumbers) out_.Warn("warning: " + Escaped(one.sentence));
+      }
     }
     const Status written = rejects_.Finish();
     if (failed) {

@@ -72,6 +72,7 @@ LoadTarget FindLoadTarget(net::Client& client, const std::string& name,
       spoken < net::kReloadProtocol ||
       (target.collection && target.collection->settings.contains(net::kIndexSetting.name));
   if (!has_tags) target.splits_tags = false;
+  history.has_styles = spoken >= net::kReloadProtocol;
   history.creates = !target.collection;
   target.keeps_records |= history.creates;
   history.is_first = adds && (is_empty || options.replace);

@@ -48,6 +48,8 @@ ImportPlan RecordParser::Begin(const ListKind& kind, bool of_items, const std::s
   if (in_force_ && options_.target.notes_edits && !kind_.chosen.empty()) {
     sources_ = SourcesInFields(FieldsOfSetting(kind_.chosen), in_force_->hidden);
     flagged_ = SourcesBeyond(*sources_, *in_force_);
+    for (const auto& [path, style] : ChosenFields(kind_).file_styles.list())
+      sources_->push_back(SourceOfRestyled(path));
   }
   field_names_ = kind_.fields.Names();
   of_items_ = of_items;
@@ -73,7 +75,7 @@ Status RecordParser::Parse(RecordReader* reader, const Line& line) {
     return Status::Ok();
   }
   if (IsJson() && ParseExportEnd(text)) return Status::Ok();
-  ++rows_;
+  rows_ += 1 + reader->variants();
   if (kind_.table) return TakeRecord(line, text);
   if (line.overlong()) {
     return {of_items_ ? StatusCode::kInvalidItem : StatusCode::kInvalidWord,
@@ -243,6 +245,7 @@ void RecordParser::NoteRepeatedId(const Line& line, const Item& item) {
 Status RecordParser::TakeItem(const Line& line, std::string_view text, ItemLine* parsed) {
   const ItemObject& object = parsed->object;
   const Item& item = object.item;
+  if (!parsed->verbatim) numbers_.Add(object);
   if (kind_.fields.patches) {
     if (options_.fields.values().empty() && ChosenFields(kind_).is_object_value &&
         !item.value.empty() && options_.target.values.has_plain_values()) {

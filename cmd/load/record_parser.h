@@ -11,6 +11,7 @@
 
 #include "cmd/load/item_line.h"
 #include "cmd/load/list_kind.h"
+#include "storage/import/number_tally.h"
 #include "storage/import/record_reader.h"
 
 namespace trifecta::cmd {
@@ -54,6 +55,7 @@ class RecordParser {
   }
   // The records so far, valid or not, without empty ones.
   uint64_t rows() const { return rows_; }
+  const NumberTally& numbers() const { return numbers_; }
   // Whether the input seems to end in the middle of this record, for which Parse gave `parsed`.
   bool IsCutOff(const Line& line, const Status& parsed) const;
   // With --replace or --sync: the first lines of a text list.
@@ -91,6 +93,7 @@ class RecordParser {
   ItemLine row_;
   std::string encoded_, sample_;
   uint64_t rows_ = 0;
+  NumberTally numbers_;
   bool noted_members_ = false, checked_whole_ = false;
   std::set<std::string, std::less<>> noted_;
   std::unordered_set<size_t> ids_;  // hashes of the first ids

@@ -77,7 +77,7 @@ std::string ColumnArgument(const TableShape& shape, size_t index) {
 }
 
 ListKind RefuseTable(const TablePlan& plan, const std::string& name, const RecordRules& fields) {
-  ListKind kind = NotAList(Escaped(StrCat(name, ", but ", WithAdvice(plan.problem))), "",
+  ListKind kind = NotAList(StrCat(Escaped(name), ", but ", PrintedFinding(plan.problem)), "",
                            Escaped(StrCat("The columns are: ", plan.ListColumns(), ".")));
   kind.is_table = true;
   if (plan.is_guess) {

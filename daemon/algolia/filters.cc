@@ -11,8 +11,8 @@
 #include <variant>
 
 #include "daemon/api/parameters.h"
-#include "daemon/api/search/number_parameters.h"
 #include "daemon/api/search/search_request.h"
+#include "storage/base/ascii.h"
 #include "storage/base/item.h"
 #include "storage/base/tags.h"
 #include "storage/base/text.h"
@@ -77,9 +77,10 @@ Status AddEquality(std::string_view attribute, std::string_view text, bool diffe
       clause.strings.contains(std::string(kFalseComparison)))
     return Status::Ok();
   clause.is_numeric = true;
-  if (const Result<double> value = ComparedNumber(text); value.ok() && !has_not) {
-    clause.ranges = {{std::string(attribute), *value, *value}};
-    if (differs)
+  if (const Result<double> value = ComparedNumber(text); value.ok()) {
+    clause.equals = {{std::string(attribute), *value, *value}};
+    if (!has_not) clause.ranges = clause.equals;
+    if (!has_not && differs)
       clause.ranges = {RangeOfComparison(attribute, "<", *value),
                        RangeOfComparison(attribute, ">", *value)};
   }
@@ -100,6 +101,7 @@ Status AddAlternatives(Clauses alternatives, Clauses* clauses) {
     are_ranges &= !one.ranges.empty();
     any.strings.merge(one.strings);
     std::ranges::move(one.ranges, std::back_inserter(any.ranges));
+    std::ranges::move(one.equals, std::back_inserter(any.equals));
     any.is_numeric |= one.is_numeric;
   }
   if (!are_ranges) any.ranges.clear();
@@ -235,11 +237,19 @@ Status AddListed(std::string_view filter, FilterList kind, Clauses* clauses) {
   std::string_view attribute = kTagsAttribute, value = filter;
   if (value.empty()) return InvalidArgument("expected a list of strings, or of lists of strings");
   if (kind == FilterList::kNumbers) {
-    const size_t before = clauses->size();
-    TRIFECTA_RETURN_IF_ERROR(ExpressionParser(filter).Parse(clauses));
-    return clauses->size() == before + 1
-               ? Status::Ok()
-               : InvalidArgument("expected one comparison, such as price>=10");
+    Clauses parsed;
+    Status read = ExpressionParser(filter).Parse(&parsed);
+    // The widgets do not quote a name, so it ends at its operator.
+    if (const size_t end = filter.find_first_of("<>=!:");
+        !read.ok() && end < filter.size() && filter.find_first_of("\"\\") > end) {
+      const std::string quoted = StrCat('"', Trim(filter.substr(0, end)), '"', filter.substr(end));
+      parsed.clear();
+      if (ExpressionParser(quoted).Parse(&parsed).ok()) read = Status::Ok();
+    }
+    TRIFECTA_RETURN_IF_ERROR(read);
+    if (parsed.size() != 1) return InvalidArgument("expected one comparison, such as price>=10");
+    clauses->push_back(std::move(parsed[0]));
+    return Status::Ok();
   }
   if (kind == FilterList::kFacets) {
     attribute = value.substr(0, value.find(':'));
@@ -379,37 +389,6 @@ Status CheckTagsAreMapped(std::span<const storage::Clause> clauses, const Schema
     }
   }
   return Status::Ok();
-}
-
-Clauses TakeComparisons(Clauses* clauses) {
-  Clauses comparisons;
-  std::ranges::copy_if(*clauses, std::back_inserter(comparisons), &Clause::is_numeric);
-  std::erase_if(*clauses, std::mem_fn(&Clause::is_numeric));
-  return comparisons;
-}
-
-Result<std::vector<storage::Clause>> ResolveComparisons(Clauses comparisons, const Scope& scope) {
-  std::vector<storage::Clause> of_numbers;
-  Clauses of_tags;
-  for (Clause& one : comparisons) {
-    const storage::Clause tags{one.kind, {one.strings.begin(), one.strings.end()}};
-    Status listed;
-    for (const storage::NumberRange& range : one.ranges) {
-      if (listed.ok()) listed = CheckNumberIsListed(range.name, scope);
-    }
-    const Status mapped =
-        tags.strings.empty() ? listed : CheckTagsAreMapped({&tags, 1}, *scope.schema);
-    if (mapped.ok() && !tags.strings.empty()) {
-      of_tags.push_back(std::move(one));
-    } else if (one.ranges.empty() || !listed.ok()) {
-      return mapped;
-    } else {
-      of_numbers.push_back(storage::Clause::AnyRange(std::move(one.ranges)));
-    }
-  }
-  Result<std::vector<storage::Clause>> clauses = SimplifyClauses(std::move(of_tags));
-  if (clauses.ok()) std::ranges::move(of_numbers, std::back_inserter(*clauses));
-  return clauses;
 }
 
 Result<std::vector<storage::Clause>> SimplifyClauses(Clauses clauses) {

@@ -27,6 +27,7 @@ struct Clause {
   std::set<std::string> strings{};
   bool is_numeric = false;  // it comes from a comparison
   std::vector<storage::NumberRange> ranges{};
+  std::vector<storage::NumberRange> equals{};  // the values that its `strings` spell
 };
 using Clauses = std::vector<Clause>;
 
@@ -42,12 +43,6 @@ Status ParseFilterList(const JsonValue& list, FilterList kind, Clauses* clauses)
 Status ParseFilter(std::string_view name, const JsonValue& value, Clauses* clauses);
 // All those of a secured key, where whatever might widen the key by mistake is an error.
 Result<Clauses> ParseSignedFilters(const net::QueryParameters& filters);
-
-// Removes the comparisons from `clauses`, and returns them.
-Clauses TakeComparisons(Clauses* clauses);
-// Equality on a facet is a tag, and any other comparison is a range. Fails if the collection has
-// neither under that name.
-Result<std::vector<storage::Clause>> ResolveComparisons(Clauses comparisons, const Scope& scope);
 
 // Omits the clauses that others imply, and checks the limits.
 Result<std::vector<storage::Clause>> SimplifyClauses(Clauses clauses);

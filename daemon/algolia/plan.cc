@@ -7,7 +7,7 @@
 #include <string>
 #include <utility>
 
-#include "daemon/algolia/filters.h"
+#include "daemon/algolia/comparisons.h"
 #include "daemon/api/authorization.h"
 #include "net/api/algolia_name.h"
 #include "storage/base/ascii.h"
@@ -40,6 +40,8 @@ std::vector<std::string> StatsOf(const Query& query, const Scope& scope) {
   const Visibility visibility(*scope.schema, query.search.viewer);
   std::vector<std::string> names =
       scope.schema->has_fields() ? fields.members[kNumbersMember] : query.facets;
+  std::ranges::copy_if(query.facets, std::back_inserter(names),
+                       [&fields](const std::string& name) { return fields.HasLeafNumber(name); });
   const bool wants_all = std::ranges::binary_search(query.facets, "*");
   std::erase_if(names, [&](const std::string& name) {
     const bool is_wanted = std::ranges::binary_search(query.facets, name) ||
@@ -53,25 +55,40 @@ std::vector<std::string> StatsOf(const Query& query, const Scope& scope) {
   return names;
 }
 
+// Leaves out the items that have failed, or whose tags are stale. They may lack a tag that their
+// record has, and would pass its negation.
+void RequireDerivedItems(const Schema& schema, std::vector<storage::Clause>* clauses) {
+  if (schema.mapping.revision == 0) return;
+  storage::Clause derived{storage::Clause::kAnyMark};
+  std::ranges::transform(schema.revisions_of_tags, std::back_inserter(derived.strings),
+                         RevisionMark);
+  clauses->insert(clauses->end(), {derived, storage::Clause::LacksMark(kFailedMark)});
+}
+
+// Algolia ignores the case of values, so a negation that it would obey must not fail open here.
+void GuardNegations(std::vector<storage::Clause> filters, const Schema& schema,
+                    std::vector<storage::Clause>* clauses) {
+  std::vector<std::string> negations;
+  for (storage::Clause& clause : filters) {
+    if (clause.kind == storage::Clause::kNoTag)
+      std::ranges::move(clause.strings, std::back_inserter(negations));
+  }
+  if (negations.empty()) return;
+  RequireDerivedItems(schema, clauses);
+  clauses->push_back({storage::Clause::kNoTagInAnyCase, std::move(negations)});
+}
+
 Status AddComparisons(const Query& query, const Scope& scope, SearchRequest* search) {
   TRIFECTA_RETURN_IF_ERROR(CheckTagsAreMapped(query.signed_tags, *scope.schema));
-  Result<std::vector<storage::Clause>> own = ResolveComparisons(query.comparisons, scope);
-  auto of_key = own.ok() ? ResolveComparisons(query.signed_comparisons, scope) : own;
+  const Visibility visibility(*scope.schema, search->viewer);
+  auto own = ResolveComparisons(query.comparisons, scope, &visibility);
+  auto of_key = own.ok() ? ResolveComparisons(query.signed_comparisons, scope, nullptr) : own;
   if (!of_key.ok()) return of_key.status();
   std::ranges::move(*own, std::back_inserter(search->clauses));
   for (const storage::Clause& clause : *of_key)
     (clause.ranges.empty() ? search->clauses : search->signed_ranges).push_back(clause);
-  std::vector<std::string> negations;
-  for (const auto* const clauses : {&query.signed_tags, &std::as_const(*of_key)}) {
-    for (const storage::Clause& clause : *clauses) {
-      if (clause.kind == storage::Clause::kNoTag)
-        std::ranges::copy(clause.strings, std::back_inserter(negations));
-    }
-  }
-  if (negations.empty()) return Status::Ok();
-  RequireDerivedItems(*scope.schema, &search->clauses);
-  // Algolia ignores the case of values, so a key that it would obey must not fail open here.
-  search->clauses.push_back({storage::Clause::kNoTagInAnyCase, std::move(negations)});
+  of_key->insert(of_key->begin(), query.signed_tags.begin(), query.signed_tags.end());
+  GuardNegations(std::move(*of_key), *scope.schema, &search->clauses);
   return Status::Ok();
 }
 
@@ -142,14 +159,6 @@ Status CheckSpellingIn(const Scope& scope, std::string_view index) {
              : spelled;
 }
 
-void RequireDerivedItems(const Schema& schema, std::vector<storage::Clause>* clauses) {
-  if (schema.mapping.revision == 0) return;
-  storage::Clause derived{storage::Clause::kAnyMark};
-  std::ranges::transform(schema.revisions_of_tags, std::back_inserter(derived.strings),
-                         RevisionMark);
-  clauses->insert(clauses->end(), {derived, storage::Clause::LacksMark(kFailedMark)});
-}
-
 Result<storage::SearchPlan> CompileQuery(Query* query, const Scope& scope) {
   query->schema = scope.schema;
   query->hidden_words.clear();
@@ -174,9 +183,15 @@ Result<storage::SearchPlan> CompileQuery(Query* query, const Scope& scope) {
   return CompileSearch(search, scope);
 }
 
-Result<std::vector<storage::Clause>> FiltersOf(const Query& query, const Scope& scope) {
-  Result<std::vector<storage::Clause>> clauses = ResolveComparisons(query.comparisons, scope);
-  if (clauses.ok()) std::ranges::copy(query.search.clauses, std::back_inserter(*clauses));
+Result<std::vector<storage::Clause>> FiltersOf(const Query& query, const Scope& scope,
+                                               bool deletes) {
+  const Visibility visibility(*scope.schema, query.search.viewer);
+  auto clauses = ResolveComparisons(query.comparisons, scope, deletes ? nullptr : &visibility);
+  if (!clauses.ok()) return clauses;
+  std::ranges::copy(query.search.clauses, std::back_inserter(*clauses));
+  if (!deletes) return clauses;
+  TRIFECTA_RETURN_IF_ERROR(CheckTagsAreMapped(*clauses, *scope.schema));
+  GuardNegations(*clauses, *scope.schema, &*clauses);
   return clauses;
 }
 
@@ -187,7 +202,7 @@ Status CheckIsSorted(const SearchResult& result) {
   const std::string& name = count->sort.names[0].name;
   // Items without the number come last.
   if (!query.text().empty() || !query.clauses().list().empty() ||
-      !FindNumber(ItemView({}, result.page.state(0).value.bytes()).numbers(), name).empty())
+      !FindNumber(ItemView({}, result.page.state(0).value.bytes()).numbers(), name).span.empty())
     return Status::Ok();
   return InvalidArgument(StrCat("no record has ", Shown(name),
                                 " as a number or a date, and sorting by text is not supported; "

@@ -201,7 +201,7 @@ Result<std::string> Browse(IndexCall& call) {
   if (cursor->generation.value_or(scope->generation) != scope->generation)
     return InvalidArgument("cursor: the index has been replaced since; start again");
   TRIFECTA_RETURN_IF_ERROR(Collections::CheckIsNoReplica(*scope));
-  const Result<std::vector<storage::Clause>> clauses = FiltersOf(query, *scope);
+  const Result<std::vector<storage::Clause>> clauses = FiltersOf(query, *scope, false);
   if (!clauses.ok()) return clauses.status();
   const size_t size = query.length || std::ranges::count(query.given, "hitsPerPage") > 0
                           ? std::clamp<size_t>(query.hit_count(), 1, kHitsMax)

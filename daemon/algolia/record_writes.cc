@@ -129,12 +129,9 @@ Result<std::string> DeleteByFilter(IndexCall& call) {
   const Result<Scope> scope = AwaitDerivation(call);
   if (!scope.ok()) return scope.status();
   TRIFECTA_RETURN_IF_ERROR(Collections::CheckIsNoReplica(*scope));
-  Result<std::vector<storage::Clause>> clauses = FiltersOf(query, *scope);
+  Result<std::vector<storage::Clause>> clauses = FiltersOf(query, *scope, true);
   if (!clauses.ok()) return clauses.status();
-  EntryFilter filter{.prefix = {}, .tags = {}, .clauses = std::move(*clauses)};
-  TRIFECTA_RETURN_IF_ERROR(CheckTagsAreMapped(filter.clauses, *scope->schema));
-  if (std::ranges::any_of(filter.clauses, &storage::Clause::excludes_all))
-    RequireDerivedItems(*scope->schema, &filter.clauses);
+  const EntryFilter filter{.prefix = {}, .tags = {}, .clauses = std::move(*clauses)};
   const ApiContext& context = call.context;
   BulkWriter writer(context, {scope->name, scope->generation}, {WriteCall::kDelete}, call.options);
   const Status deleted = DeleteMatches(call, *scope, filter, &writer);

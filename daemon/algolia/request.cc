@@ -7,6 +7,7 @@
 #include <utility>
 #include <variant>
 
+#include "daemon/algolia/comparisons.h"
 #include "daemon/algolia/filters.h"
 #include "daemon/api/authorization.h"
 #include "daemon/api/parameters.h"

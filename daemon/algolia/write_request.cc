@@ -12,6 +12,7 @@
 #include "storage/json/json_source.h"
 #include "storage/record/derive.h"
 #include "storage/record/entry_member.h"
+#include "storage/record/member_merge.h"
 
 namespace trifecta::daemon::algolia {
 namespace {

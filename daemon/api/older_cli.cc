@@ -74,7 +74,10 @@ net::SettingValues OlderCli::SettingsOf(const CatalogRecord& record) const {
     if (const auto text = shown.find(setting.name); text != shown.end())
       text->second = WithMember(text->second, member, "");
   };
-  if (protocol_ < net::kReloadProtocol) omit(net::kIndexSetting, "lower_case");
+  if (protocol_ < net::kReloadProtocol) {
+    omit(net::kIndexSetting, "lower_case");
+    omit(net::kFieldsSetting, kStylesName);
+  }
   if (protocol_ < net::kNumbersProtocol && HasOnlyImpliedNumbers(record))
     omit(net::kFieldsSetting, kNumbersMember.name);
   if (protocol_ < net::kKeyReachSetting.protocol && HasImpliedReach(record))

@@ -88,6 +88,7 @@ Value BodyOf(const Item& item, const Scope& scope, uint64_t* weight) {
 void SetBody(const Item& item, const Scope& scope, Mutation* mutation) {
   uint64_t weight = mutation->weight;
   mutation->value = BodyOf(item, scope, &weight);
+  if (scope.protocol < net::kReloadProtocol) mutation->value = WithEarlyNumbers(mutation->value);
   if (!IsIncrement(mutation->kind)) mutation->weight = weight;
 }
 

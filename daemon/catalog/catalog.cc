@@ -19,6 +19,12 @@
 namespace trifecta::replication {
 namespace {
 
+// Protocol 6 kept only the ends of lists, and no leaves of facets. Keys can read an index's records
+// anyway, so the further values tell them nothing.
+bool RederivesIndexedNumbers(std::string_view fields, std::string_view index) {
+  return !index.empty() && Rederives(fields) && !JsonMember(fields, kNumbersMember.name).empty();
+}
+
 constexpr Version kRecordVersion{1, 0};
 constexpr size_t kHalfLifeDigits = 8;
 constexpr char kOriginMark = '+';  // sorts before the digits of a half-life
@@ -231,7 +237,8 @@ void CatalogRecord::Change(net::SettingValues values, Generation revision,
   };
   const std::string_view fields = text_of(net::kFieldsSetting);
   const bool pairs_ranking = protocol >= net::kReloadProtocol &&
-                             (RederivesSearchedAliases(fields) || RederivesBeyondAscii(fields));
+                             (RederivesSearchedAliases(fields) || RederivesBeyondAscii(fields) ||
+                              RederivesIndexedNumbers(fields, text_of(net::kIndexSetting)));
   const bool changes_ranking = pairs_ranking && text_of(kRankingSetting) != Get(kRankingSetting);
   const std::string before(fields_of_items.value_or(Get(net::kFieldsSetting)));
   const std::string_view withheld = net::kWithheldSetting.In(values);
@@ -291,7 +298,7 @@ bool CatalogRecord::AwaitsPresentRules() const {
   const std::string_view fields = Get(net::kFieldsSetting);
   return Get(OptionOf(kRankingSetting)).revision != mapping_revision() + 1 &&
          ((Get(kRankingSetting) == "weight" && RederivesSearchedAliases(fields)) ||
-          RederivesBeyondAscii(fields));
+          RederivesBeyondAscii(fields) || RederivesIndexedNumbers(fields, Get(net::kIndexSetting)));
 }
 
 bool CatalogRecord::TakesLowerCaseName() const {

@@ -81,11 +81,12 @@ std::vector<storage::Clause> ReadClauses(FieldReader* from, bool with_kinds) {
   using storage::Clause;
   std::vector<Clause> clauses(from->Count(storage::kQueryTagsMax, 1, "too many tags"),
                               Clause::AnyTag({}));
-  size_t strings_left = storage::kQueryTagsMax, ranges_left = storage::kQueryRangesMax;
+  size_t strings_left = storage::kQueryTagsMax,
+         ranges_left = storage::kQueryRangesMax + storage::kQueryTagsMax;
   for (Clause& clause : clauses) {
     if (with_kinds)
       clause.kind =
-          static_cast<Clause::Kind>(from->Number(Clause::kMask, "unknown kind of clause"));
+          static_cast<Clause::Kind>(from->Number(Clause::kNoValue, "unknown kind of clause"));
     clause.strings.resize(from->Count(strings_left, 1, "too many tags"));
     strings_left -= clause.strings.size();
     for (std::string& string : clause.strings)
@@ -98,8 +99,7 @@ std::vector<storage::Clause> ReadClauses(FieldReader* from, bool with_kinds) {
       clause.mask = VeilMask::Decode(from->Bytes(VeilMask::kBytesMax, "the mask is too long"));
     }
     if (clause.kind == Clause::kBoost) clause.factor = storage::NumberOfLog(from->Varint());
-    if (clause.kind == Clause::kAnyRange)
-      clause.ranges.resize(from->Count(ranges_left, 1, "too many ranges"));
+    if (clause.has_ranges()) clause.ranges.resize(from->Count(ranges_left, 1, "too many ranges"));
     ranges_left -= clause.ranges.size();
     for (storage::NumberRange& range : clause.ranges)
       range = {std::string(from->Text(kNumberNameBytesMax)), from->Real(), from->Real()};

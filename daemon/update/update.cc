@@ -184,6 +184,11 @@ bool ChangeEntry(const Mutation& update, uint64_t now, net::ProtocolVersion prot
     state->value = Remember(contents);
     return true;
   }
+  const auto fit_to_protocol = [&](bool is_changed) {
+    if (is_changed && protocol < net::kReloadProtocol)
+      state->value = WithEarlyNumbers(state->value);
+    return is_changed;
+  };
   switch (update.kind) {
     case MutationKind::kSettle:
       break;
@@ -207,12 +212,12 @@ bool ChangeEntry(const Mutation& update, uint64_t now, net::ProtocolVersion prot
       *state = Lookup(WordState(state->version, true));
       return true;
     case MutationKind::kPatch:
-      return PatchEntry(update, now, protocol, rules, state, result);
+      return fit_to_protocol(PatchEntry(update, now, protocol, rules, state, result));
     case MutationKind::kMerge:
     case MutationKind::kMergeExisting:
-      return MergeIntoEntry(update, rules, state, result);
+      return fit_to_protocol(MergeIntoEntry(update, rules, state, result));
     case MutationKind::kDerive:
-      return DeriveEntry(update, rules, state);
+      return fit_to_protocol(DeriveEntry(update, rules, state));
     case MutationKind::kRemember:
       if (!state->blocked || !state->value.empty()) break;
       BlockEntry(update, state);

@@ -52,7 +52,14 @@ Status ValidateItemField(std::string_view name, std::string_view text, size_t by
 Status ValidateMember(const Item& item, const ItemMember& member) {
   if (member.type == ItemMember::kNumbers) {
     size_t count = 0;
-    VisitNumbers(item.field(member.number), [&count](const NamedNumber&) { ++count; });
+    std::string_view overlong;
+    VisitNumbers(item.field(member.number), [&](const NamedNumber& one) {
+      ++count;
+      if (one.inner.size() > kNumberListBytesMax) overlong = one.name;
+    });
+    if (!overlong.empty())
+      return InvalidItem(StrCat("the values of the number '", overlong, "' take more than ",
+                                kNumberListBytesMax, " bytes; use a shorter list"));
     if (count > member.count_max)
       return InvalidItem(
           StrCat("the item has ", count, " numbers, and the limit is ", member.count_max));
@@ -317,6 +324,16 @@ ItemView::ItemView(std::string_view id, std::string_view body) : id_(id) {
   if (body[0] == kTaggedBodyMark) [[unlikely]]
     fields_ = from.LengthPrefixed();
   value_ = from.rest();
+}
+
+Value WithEarlyNumbers(const Value& body) {
+  if (!body.bytes().starts_with(kTaggedBodyMark)) return body;
+  const ItemView stored({}, body.bytes());
+  const std::string early = WithoutInnerValues(stored.numbers());
+  if (early == stored.numbers()) return body;
+  Item item = stored.ToItem();
+  item.set_field(kNumbersMember.number, early);
+  return EncodeItem(item, HalfLifeOf(body.bytes()));
 }
 
 bool AreIndexedAlike(std::string_view a, std::string_view b) {

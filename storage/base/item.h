@@ -44,8 +44,10 @@ inline void ForEachStringOf(const ItemMember& member, const auto& aliases, const
   } else if (member.type == ItemMember::kNumbers) {
     VisitNumbers(from.rest(), [&use](const NamedNumber& one) {
       const std::string head = std::string(one.name) + '=';
-      use(head + FormatNumber(one.span.least));
-      if (one.span.greatest > one.span.least) use(head + FormatNumber(one.span.greatest));
+      one.VisitValues([&](double number) {
+        use(head + FormatNumber(number));
+        return true;
+      });
     });
   } else if (!from.empty()) {
     use(from.rest());
@@ -126,6 +128,10 @@ uint32_t TextLengthOf(std::string_view id, std::string_view body);
 
 // The size of a body without the record that it keeps, which no search reads.
 size_t SearchedBytesOf(std::string_view body);
+
+// What an entry stores while some node has protocol 6, which keeps only the ends of a list of
+// numbers.
+Value WithEarlyNumbers(const Value& body);
 
 // Whether two bodies of items are the same apart from their values, which no index holds.
 bool AreIndexedAlike(std::string_view a, std::string_view b);

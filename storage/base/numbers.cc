@@ -3,11 +3,58 @@
 #include <array>
 #include <cassert>
 #include <charconv>
+#include <span>
 
 #include "storage/base/text.h"
 #include "storage/base/word.h"
 
 namespace trifecta {
+namespace {
+
+// A whole step from the value before takes a few bytes, as in a list of ids.
+std::string EncodeInnerValues(std::span<const double> all) {
+  std::string bytes;
+  for (size_t i = 1; i + 1 < all.size(); ++i) {
+    const double step = all[i] - all[i - 1];
+    const bool is_whole =
+        step < kInexactMagnitude && step == std::floor(step) && all[i - 1] + step == all[i];
+    PutVarint(&bytes, is_whole ? static_cast<uint64_t>(step) : 0);
+    if (!is_whole) PutFixed(&bytes, all[i] + 0.0);
+  }
+  return bytes;
+}
+
+void AppendNamedNumber(const NamedNumber& one, std::string* field) {
+  assert(!one.span.empty() && (one.is_list() || one.inner.empty()));
+  const bool has_two = one.span.least < one.span.greatest;
+  PutVarint(field, 2 * one.name.size() + (has_two ? 1 : 0) + (one.is_list() ? kNumberListHead : 0));
+  // Adding 0 turns -0 into 0, so that equal numbers have equal bytes.
+  PutFixed(&field->append(one.name), one.span.least + 0.0);
+  if (has_two) PutFixed(field, one.span.greatest + 0.0);
+  if (one.is_list()) PutBytes(field, one.inner);
+}
+
+void AppendJoinedNumbers(std::span<const NamedNumber> namesakes, std::string* field) {
+  std::vector<double> all;
+  for (const NamedNumber& one : namesakes) {
+    assert(!one.has_only_ends);
+    one.VisitValues([&all](double value) {
+      all.push_back(value);
+      return true;
+    });
+  }
+  std::ranges::sort(all);
+  all.erase(std::unique(all.begin(), all.end()), all.end());
+  AppendNamedNumber({namesakes[0].name, {all.front(), all.back()}, EncodeInnerValues(all)}, field);
+}
+
+}  // namespace
+
+bool NamedNumber::HasInner(double low, double high) const {
+  double reached = kInfinity;
+  VisitValues([&](double value) { return (reached = value) < low; });
+  return reached >= low && reached <= high;
+}
 
 std::vector<NamedNumber> NumbersIn(std::string_view field) {
   std::vector<NamedNumber> numbers;
@@ -15,10 +62,10 @@ std::vector<NamedNumber> NumbersIn(std::string_view field) {
   return numbers;
 }
 
-NumberSpan FindNumber(std::string_view field, std::string_view name) {
-  NumberSpan found;
+NamedNumber FindNumber(std::string_view field, std::string_view name) {
+  NamedNumber found;
   VisitNumbers(field, [&](const NamedNumber& one) {
-    if (one.name == name) found = one.span;
+    if (one.name == name) found = one;
   });
   return found;
 }
@@ -26,20 +73,20 @@ NumberSpan FindNumber(std::string_view field, std::string_view name) {
 std::string EncodeNumbers(std::vector<NamedNumber> numbers) {
   std::ranges::sort(numbers, {}, &NamedNumber::name);
   std::string field;
-  for (size_t i = 0; i < numbers.size(); ++i) {
-    const auto& [name, span] = numbers[i];
-    assert(!span.empty());
-    if (i + 1 < numbers.size() && numbers[i + 1].name == name) {
-      numbers[i + 1].span.Add(span);
-      continue;
-    }
-    const bool has_two = span.least < span.greatest;
-    PutVarint(&field, 2 * name.size() + (has_two ? 1 : 0));
-    // Adding 0 turns -0 into 0, so that equal numbers have equal bytes.
-    PutFixed(&field.append(name), span.least + 0.0);
-    if (has_two) PutFixed(&field, span.greatest + 0.0);
+  for (auto first = numbers.begin(), end = first; first != numbers.end(); first = end) {
+    while (end != numbers.end() && end->name == first->name) ++end;
+    end == first + 1 ? AppendNamedNumber(*first, &field)
+                     : AppendJoinedNumbers({first, end}, &field);
   }
   return field;
+}
+
+std::string WithoutInnerValues(std::string_view field) {
+  std::string early;
+  VisitNumbers(field, [&early](const NamedNumber& one) {
+    AppendNamedNumber({one.name, one.span, {}, true}, &early);
+  });
+  return early;
 }
 
 Status ValidateNumberName(std::string_view name) {

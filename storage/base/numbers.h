@@ -18,6 +18,10 @@
 namespace trifecta {
 
 inline constexpr size_t kItemNumbersMax = 32, kNumberNameBytesMax = 128;
+// Of NamedNumber::inner.
+inline constexpr size_t kNumberListBytesMax = 8192;
+// From here on, neighboring integers become the same double.
+inline constexpr double kInexactMagnitude = 0x1p53;
 inline constexpr double kInfinity = std::numeric_limits<double>::infinity();
 
 // The least and the greatest of some finite values. The default has none.
@@ -54,29 +58,66 @@ struct NumberStats {
   bool operator==(const NumberStats&) const = default;
 };
 
+// All values of one name. The default has none.
 struct NamedNumber {
-  std::string_view name;
-  NumberSpan span;
+  // What a range makes of the values that protocol 6 has not stored.
+  enum class Unknown : uint8_t { kMayMatch, kNoMatch };
+
+  // Calls `visit(value)` in ascending order, until it returns false.
+  void VisitValues(const auto& visit) const {
+    if (span.empty() || !visit(span.least)) return;
+    double value = span.least;
+    for (Decoder from(inner); !from.empty();) {
+      const double previous = value;
+      const uint64_t step = from.Varint();
+      value = step == 0 ? from.Fixed<double>() : value + static_cast<double>(step);
+      if (!from.ok() || !(value > previous && value < span.greatest)) break;
+      if (!visit(value)) return;
+    }
+    if (span.greatest > span.least) visit(span.greatest);
+  }
+  // Whether a value lies in the range. Its ends are as for NumberSpan::Overlaps.
+  bool HasWithin(double low, double high, Unknown unknown) const {
+    if (!span.Overlaps(low, high)) return false;
+    if (span.least >= low || span.greatest <= high) return true;
+    return has_only_ends ? unknown == Unknown::kMayMatch : HasInner(low, high);
+  }
+  bool HasInner(double low, double high) const;
+  bool is_list() const { return span.least < span.greatest && !has_only_ends; }
+  bool operator==(const NamedNumber&) const = default;
+
+  std::string_view name{};
+  NumberSpan span{};
+  std::string_view inner{};    // the encoded values between the ends
+  bool has_only_ends = false;  // of a list, as protocol 6 has stored it
 };
+
+// It is added to twice the length of the name. DO NOT CHANGE.
+inline constexpr uint64_t kNumberListHead = 512;
 
 // Calls `visit(number)` in the order of names. It stops at the first that is malformed.
 void VisitNumbers(std::string_view field, const auto& visit) {
   std::string_view previous;
   for (Decoder from(field); !from.empty();) {
     const uint64_t head = from.Varint();
-    const std::string_view name = from.Bytes(head / 2);
+    const bool is_list = head >= kNumberListHead;
+    const std::string_view name = from.Bytes((is_list ? head - kNumberListHead : head) / 2);
     const auto least = from.Fixed<double>(),
                greatest = head % 2 == 1 ? from.Fixed<double>() : least;
+    const std::string_view inner = is_list ? from.LengthPrefixed() : std::string_view();
     if (!from.ok() || name <= previous || name.size() > kNumberNameBytesMax ||
-        !std::isfinite(least) || !std::isfinite(greatest) || least > greatest)
+        !std::isfinite(least) || !std::isfinite(greatest) || least > greatest ||
+        (is_list && least == greatest))
       return;
-    visit(NamedNumber{previous = name, {least, greatest}});
+    visit(NamedNumber{previous = name, {least, greatest}, inner, least < greatest && !is_list});
   }
 }
 std::vector<NamedNumber> NumbersIn(std::string_view field);
-NumberSpan FindNumber(std::string_view field, std::string_view name);
-// Joins the values of each name. The names are valid, and the spans are not empty.
+NamedNumber FindNumber(std::string_view field, std::string_view name);
+// Joins the values of each name. The names are valid, and each has a value.
 std::string EncodeNumbers(std::vector<NamedNumber> numbers);
+// The field as protocol 6 stores it, with only the ends of each list.
+std::string WithoutInnerValues(std::string_view field);
 
 // kInvalidArgument.
 Status ValidateNumberName(std::string_view name);

@@ -20,8 +20,8 @@ inline constexpr size_t kRecordBytesMax = kItemValueBytesMax;
 // Of Origin::edited: enough to have added every tag of an item.
 inline constexpr size_t kEditBytesMax = kItemTagBytesMax + 512;
 // The roles and the size of Origin::sources.
-inline constexpr std::string_view kSourceRoles[] = {"text",  "aliases",  "details", "tags",
-                                                    "value", "location", "weight",  "order"};
+inline constexpr std::string_view kSourceRoles[] = {
+    "text", "aliases", "details", "tags", "value", "location", "weight", "order", "numbers"};
 inline constexpr size_t kSourceBytesMax = 1024;
 // What a body leaves free for a revision, an expiry and the names of all parts.
 inline constexpr size_t kOriginSlackBytes = 256;

@@ -165,7 +165,7 @@ Status ItemCount::ScanAll() {
 }
 
 Status ItemCount::ScanByWeight() {
-  IndexScan scan(&matcher_);
+  IndexScan scan(&matcher_, &deadline_);
   std::vector<RowBlock> found;
   return ScanIndexes([&](const IndexSource& source, const Feature* rows) {
     RowArena arena(&deadline_, cache_);

@@ -42,7 +42,8 @@ Status ItemListing::Walk() {
 }
 
 Status ItemListing::Collect(const IndexSource& source) {
-  if (!scan_.Open(source.part, source.rows())) return Status::Ok();
+  if (!scan_.Open(source.part, source.rows()))
+    return deadline_.Spend(scan_.TakeSteps()) ? Status::Ok() : Deadline::Exceeded();
   while (scan_.next_rank() < source.part.rows) {
     for (const IndexScan::Match& match : scan_.NextBatch()) {
       if (!source.IsDead(match.rank)) Collect(source.Row(match.rank).key);

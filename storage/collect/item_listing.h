@@ -43,7 +43,7 @@ class ItemListing {
   Deadline& deadline_;
   Page& page_;
   ItemMatcher matcher_;
-  IndexScan scan_{&matcher_};
+  IndexScan scan_{&matcher_, &deadline_};
   size_t candidates_ = 0;  // in all indexes
   std::string after_;      // the last id that was examined
   bool is_at_end_ = false;

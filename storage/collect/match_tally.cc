@@ -68,9 +68,10 @@ std::vector<uint32_t> MatchTally::EndSource(const IndexSource& source) {
 void MatchTally::AddStats(const SegmentPart& part) {
   constexpr size_t kRowsPerStep = 4;
   for (size_t i = 0; i < request_.stats.size(); ++i) {
-    size_t steps = 0, rows = 0;
-    const NumberColumn column(part, request_.stats[i], &steps);
-    if (!deadline_.Spend(steps) || column.empty()) continue;
+    size_t rows = 0;
+    const NumberColumn column(part, request_.stats[i],
+                              [this](size_t steps) { return deadline_.Spend(steps); });
+    if (column.empty()) continue;
     NumberStats stats;
     for (const RowBlock& block : blocks_) {
       if (block.bits == UINT64_MAX) {

@@ -72,7 +72,9 @@ void SortedTop::AddItem(std::string_view id, uint64_t weight, std::string_view b
 void SortedTop::AddRows(const IndexSource& source, std::span<const RowBlock> blocks) {
   size_t steps = 0;
   std::vector<NumberColumn> columns;
-  for (const SortName& name : sort_.names) columns.emplace_back(source.part, name.name, &steps);
+  for (const SortName& name : sort_.names)
+    columns.emplace_back(source.part, name.name,
+                         [this](size_t more) { return deadline_.Spend(more); });
   // The order of a band's ranks says nothing about ties, so all its rows are offered.
   BestRows best(source.is_sorted() ? sort_.limit : SIZE_MAX, Worst());
   BestRows::Row first{{-kInfinity}, 0};

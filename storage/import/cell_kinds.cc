@@ -47,6 +47,12 @@ bool IsPartCode(std::string_view cell) {
   return !is_fraction && !IsDatePattern(pattern);
 }
 
+bool IsListOfCodes(std::string_view cell) {
+  // Digits alone may be a number with groups.
+  return cell.find(',') < cell.size() && cell.find_first_not_of("0123456789,.") < cell.size() &&
+         SplitAtCommas(cell).size() > 1 && std::ranges::all_of(SplitAtCommas(cell), IsPartCode);
+}
+
 bool IsRoundedNumber(std::string_view cell) {
   const size_t mark = cell.find("E+");
   if (mark == std::string_view::npos) return false;

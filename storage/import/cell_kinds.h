@@ -9,6 +9,9 @@ namespace trifecta {
 // none.
 bool IsPartCode(std::string_view cell);
 
+// Several of those, as in "C-1,C-2".
+bool IsListOfCodes(std::string_view cell);
+
 // A long number as a spreadsheet saves it, without its last digits: 4.03601E+12.
 bool IsRoundedNumber(std::string_view cell);
 

@@ -8,6 +8,7 @@
 #include "storage/base/text.h"
 #include "storage/import/field_draft.h"
 #include "storage/import/location_choice.h"
+#include "storage/import/number_choice.h"
 #include "storage/import/public_columns.h"
 #include "storage/import/shop_rows.h"
 #include "storage/import/stored_fit.h"
@@ -45,7 +46,9 @@ class FieldChooser : FieldDraft {
         given_.members[kLocationMember].empty() &&
         (location_.size() == 1 ? MatchLocationName(location_[0]) == LocationName::kReserved
                                : picks_public_);
+    ChooseNumberStyles(sample_, history_, &choice_);
     if (adds() && !choice_.is_recalled) choice_.unsearched = UnsearchedColumn(sample_, fields_);
+    if (adds() && history_.creates) choice_.offered = OfferedNumbers(sample_, fields_);
     for (const Column& column : sample_.columns()) {
       if (adds() && !column.unpublished.empty() && !IsRead(column))
         NoteUnpublished(sample_, column, choice_.source, &choice_.notes);
@@ -147,6 +150,7 @@ class FieldChooser : FieldDraft {
       if (fields_.IsExact(tag)) choice.fields.members[kTagsMember].push_back(tag);
     }
     choice.fields.exact = fields_.exact;
+    if (stored_ != nullptr && history_.has_styles) CheckMergedNumbers(sample_, *stored_, &choice);
     if (fields_.numbers_repeats) choice.doubt = choice_.doubt;
     if (fields_.id.empty()) choice.doubt = UpdateWithoutIds();
     return choice;

@@ -26,12 +26,16 @@ struct LoadHistory {
   bool replaces = false;     // all items, so its columns keep their roles even if it does not fit
   bool creates = false;      // the collection, so the rule of public_columns.h may apply
   bool may_be_part = false;  // it has items, and nothing says that the input has them all
+  bool has_styles = true;    // every node has protocol 7
   Fields first{};            // as chosen for this load's first input
   // Whether the collection has an item with that id. May be null.
   std::function<bool(std::string_view id)> is_stored{};
 
   // Whether neither a flag nor an earlier load says anything about the columns.
-  bool LeavesAllOpen(const RecordRules& given) const {
+  // Numbers do not count.
+  bool LeavesAllOpen(RecordRules given) const {
+    given.members[kNumbersMember].clear();
+    given.only_named[kNumbersMember] = false;
     return creates && !given.has_column_flags();
   }
   // For TableHints::guesses_header.
@@ -51,6 +55,7 @@ struct FieldChoice {
   bool may_merge = false;    // likewise: an update could change the stored records
   std::string exposed{};     // or else, what an update would put into the values
   std::vector<std::string> unread_location{};  // one field or two that seem to have locations
+  std::vector<std::string> offered{};          // see OfferedNumbers
   std::string unsearched{};                    // see UnsearchedColumn
 };
 

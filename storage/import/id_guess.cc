@@ -39,7 +39,13 @@ class IdGuess : FieldDraft {
   }
 
   void CheckId(const Column& text, Finding* no_id) {
-    const Column* const id = sample_.Find(fields_.id);
+    const Column* id = sample_.Find(fields_.id);
+    if (id != nullptr && id->code_lists > 0) {
+      choice_.notes.push_back(
+          {Label(id) + " has lists of codes, so it is not the id", Finding::kRemark, "id"});
+      id = FindUniqueId(text, NameMatch::kLastWord);
+      fields_.id = id == nullptr ? "" : id->field;
+    }
     SampledColumns texts = {&text};
     for (const std::string& field : fields_.joined) texts.push_back(sample_.Find(field));
     std::erase(texts, nullptr);
@@ -62,12 +68,17 @@ class IdGuess : FieldDraft {
     if (faults.merged == 0) return;
     const std::string reason = StrCat(fault, ", and as the id it would lose ", faults.merged,
                                       " of ", sample_.is_partial ? "the first " : "", text.filled);
-    // Without a rival, records with the same usual id are later versions of one item.
-    const NameMatch least =
-        is_usual && !id->RepeatsPlaceholder() ? NameMatch::kLastWord : NameMatch::kNone;
+    // Without a rival, records with the same usual id are later versions of one item, unless many
+    // have other texts.
+    constexpr size_t kTextsPerLostOne = 10;
+    const bool loses_texts = id != nullptr && sample_.CountLostTexts(*id, text) * kTextsPerLostOne >
+                                                  text.CountDistinct();
+    const NameMatch least = is_usual && !id->RepeatsPlaceholder() && !loses_texts
+                                ? NameMatch::kLastWord
+                                : NameMatch::kNone;
     const bool text_serves =
         least == NameMatch::kNone && id != nullptr && CheckKey({&text}, text).merged == 0;
-    if (id != nullptr && !text_serves && FindUniqueId(text, least) == nullptr)
+    if (id != nullptr && !text_serves && !loses_texts && FindUniqueId(text, least) == nullptr)
       return choice_.notes.push_back(
           {reason + "; the last of each counts", Finding::kRemark, "id"});
     better = FindUniqueId(text, least, true);
@@ -93,7 +104,7 @@ class IdGuess : FieldDraft {
         if (wanted < least || &one == &text || MatchIdName(one.name) != wanted || one.filled == 0 ||
             one.texts + one.figures < one.judged || one.bytes > one.judged * kIdBytesMax ||
             (sample_.is_json() && one.fractions > 0) || IsSameName(one.field, fields_.weight) ||
-            one.CountsRows())
+            one.code_lists > 0 || one.CountsRows())
           continue;
         const bool is_public =
             IsPublicId(one) || (picks_public_ && MayPublishCodes(sample_, one, fields_));

@@ -30,7 +30,7 @@ RecordSample SampleJson(const Layout& layout, ByteSource source, const Fields& g
 }
 
 std::vector<std::string> SampledPathsOf(const Fields& given, const LoadHistory& history) {
-  std::vector<std::string> paths = {std::string(kVariantSkusPath)};
+  std::vector<std::string> paths = {std::string(kVariantSkusPath), std::string(kVariantPricesPath)};
   for (const Fields& fields : {given, history.stored.value_or(Fields())}) {
     for (const auto& list : {fields.Names(), fields.search, fields.hidden, fields.discard})
       paths.insert(paths.end(), list.begin(), list.end());

@@ -32,8 +32,9 @@ struct KnownExport {
 
 inline constexpr std::array<KnownExport::State, 3> kMagentoStates = {
     {{"product_online", "|0|2|"}, {"visibility", "|not visible individually|"}}};
-// In Shopify's JSON, in place of the column "Variant SKU".
-inline constexpr std::string_view kVariantSkusPath = "variants.sku";
+// In Shopify's JSON, in place of the columns "Variant SKU" and "Variant Price".
+inline constexpr std::string_view kVariantSkusPath = "variants.sku",
+                                  kVariantPricesPath = "variants.price";
 
 // The first that matches counts.
 // clang-format off

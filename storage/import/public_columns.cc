@@ -100,6 +100,14 @@ constexpr std::string_view kNumberedWords =
     " art part oem catalog catalogue stock inventory employee emp staff personnel serial"
     " katalog inventar lfd pers personal mitarbeiter employe inventaire empleado inventario"
     " funcionario ";
+constexpr std::string_view kPriceWords =
+    " price preis verkaufspreis listenpreis bruttopreis vk prix tarif precio pvp preco valor prezzo"
+    " prijs pris cena hinta fiyat harga цена Цена 价格 価格 가격 ";
+// Amounts that are not what a visitor pays.
+constexpr std::string_view kOtherMoneyWords =
+    " cost purchase wholesale supplier compare old original discount tax shipping margin fee salary"
+    " revenue budget ek einkaufspreis kosten achat cout coste costo custo ";
+constexpr std::string_view kDateWords = " date datum fecha data created added posted ";
 constexpr std::string_view kVoteWords = " votes reviews stimmen bewertungen avis votos ";
 
 using HeaderWords = std::vector<std::string>;
@@ -144,7 +152,8 @@ const PublicKind* KindOfHeader(std::string_view header) {
   std::erase_if(words,
                 [](const auto& word) { return word == "s" || IsListed(kFillerWords, word); });
   if (words.size() == 2 && (words[0] == "sub" || words[0] == "sous")) words = {words[0] + words[1]};
-  if (words.size() != 1) return nullptr;
+  const bool is_of_name = words.size() == 2 && IsListed(" first last full ", words[1]);
+  if (words.size() != 1 && !is_of_name) return nullptr;
   std::string_view stem = words[0];
   for (const std::string_view prefix : kFillerPrefixes) {
     if (stem.starts_with(prefix)) stem.remove_prefix(prefix.size());
@@ -153,7 +162,9 @@ const PublicKind* KindOfHeader(std::string_view header) {
   const auto* const kind = std::ranges::find_if(kPublicKinds, [&](const PublicKind& one) {
     return IsListed(one.words, words[0]) || IsListed(one.words, stem);
   });
-  return kind == std::end(kPublicKinds) ? nullptr : kind;
+  return kind == std::end(kPublicKinds) || (is_of_name && kind->group != PublicKind::kMaker)
+             ? nullptr
+             : kind;
 }
 
 bool NamesRecordNumber(std::string_view header) {
@@ -197,11 +208,6 @@ bool IsSearched(const SampledColumn& column, const Fields& fields) {
          AnyCovers(fields.search, column.field);
 }
 
-bool IsPrivate(const SampledColumn& column, const Fields& fields) {
-  return AnyOverlaps(fields.hidden, column.field) ||
-         AnyOverlaps(fields.discarded_paths(), column.field);
-}
-
 // A column that numbers the rows does not count.
 bool ComesFirst(const RecordSample& sample, const SampledColumn& column) {
   const SampledColumn* const first = sample.columns().data();
@@ -218,7 +224,7 @@ bool HasUniqueCodes(const RecordSample& sample, const SampledColumn& column) {
   // Plain numbers are mostly amounts, or the keys of a database, which nobody types.
   const bool have_one_width =
       column.bytes_min >= kDigitsMin && column.bytes == column.judged * column.bytes_min;
-  return !column.has_figures() || column.padded > 0 ||
+  return !column.has_figures() || column.padded > 0 || column.Mostly(column.hyphenated) ||
          (MatchIdName(column.name) == NameMatch::kNone && !NamesOtherNumbers(column.name) &&
           MatchWeightName(column.name) == NameMatch::kNone && have_one_width) ||
          (NamesRecordNumber(column.name) && !HasListedWord(column.name, " id ")) ||
@@ -238,12 +244,17 @@ void AddCoordinates(const RecordSample& sample, Fields* fields) {
 
 }  // namespace
 
+bool IsPrivate(const SampledColumn& column, const Fields& fields) {
+  return AnyOverlaps(fields.hidden, column.field) ||
+         AnyOverlaps(fields.discarded_paths(), column.field);
+}
+
 bool IsPublicId(const SampledColumn& column) {
   const PublicKind* const kind = KindOfHeader(column.name);
   const bool is_named = MatchIdName(column.name) != NameMatch::kNone ||
                         (kind != nullptr && kind->group == PublicKind::kCode) ||
                         NamesRecordNumber(column.name);
-  return is_named && !column.CountsRows() &&
+  return is_named && !column.CountsRows() && column.code_lists == 0 &&
          !column.Mostly(column.links + column.emails + column.fractions);
 }
 
@@ -276,7 +287,9 @@ bool NamesMakerOrClass(std::string_view header) {
 
 bool NamesCatalogColumns(std::span<const std::string> cells) {
   const auto is_telling = [](std::string_view cell) {
-    if (NamesItemNumber(cell)) return true;
+    if (NamesItemNumber(cell) ||
+        (HasListedWord(cell, kPriceWords) && WordsOfHeader(cell).size() == 1))
+      return true;
     return NamesTitle(cell) && std::ranges::all_of(WordsOfHeader(cell), [](const auto& word) {
              return IsListed(kTitleWords, word) || IsListed(kFillerWords, word);
            });
@@ -292,6 +305,22 @@ bool NamesCatalogColumns(std::span<const std::string> cells) {
 bool NamesVotes(std::string_view header) {
   const HeaderWords words = WordsOfHeader(header);
   return !words.empty() && IsListed(kVoteWords, words.back());
+}
+
+bool NamesMoney(std::string_view header) {
+  return HasListedWord(header, kPriceWords) || HasListedWord(header, kOtherMoneyWords);
+}
+
+int RankAsPrice(std::string_view header, bool has_currency) {
+  if (HasListedWord(header, kOtherMoneyWords) || HasListedWord(header, kConfidentialWords))
+    return 0;
+  if (!HasListedWord(header, kPriceWords)) return has_currency ? 1 : 0;
+  return WordsOfHeader(header).size() == 1 ? 3 : 2;
+}
+
+int RankAsDate(std::string_view header) {
+  if (HasListedWord(header, kConfidentialWords) || HasListedWord(header, kPersonalWords)) return 0;
+  return HasListedWord(header, kYearWords) ? 3 : HasListedWord(header, kDateWords) ? 2 : 1;
 }
 
 void AddPublicColumns(const RecordSample& sample, const KnownExport* source, Fields* fields) {
@@ -388,7 +417,7 @@ std::string UnsearchedColumn(const RecordSample& sample, const Fields& fields) {
         HasListedWord(column.name, kConfidentialWords) ||
         HasListedWord(column.name, kPersonalWords) || column.Mostly(column.links + column.emails) ||
         !column.Mostly(column.texts + column.lists + column.objects) ||
-        IsSearched(column, fields) || IsPrivate(column, fields) ||
+        IsSearched(column, fields) || IsPrivate(column, fields) || column.numbers.has_currency() ||
         IsSameName(column.field, fields.id))
       continue;
     if (best == nullptr || promise(&column) > promise(best)) best = &column;

@@ -32,6 +32,15 @@ bool NamesCatalogColumns(std::span<const std::string> cells);
 // Whether the header ends in "votes" or "reviews".
 bool NamesVotes(std::string_view header);
 
+// Whether the header is that of a price, a cost or the like.
+bool NamesMoney(std::string_view header);
+// How likely a column of amounts, or of dates, is the one that visitors would sort by; 0 if not.
+int RankAsPrice(std::string_view header, bool has_currency);
+int RankAsDate(std::string_view header);
+
+// Whether some of it is hidden or discarded.
+bool IsPrivate(const SampledColumn& column, const Fields& fields);
+
 // Adds details, tags and a location to `fields`, which have a text. `source` may be null.
 void AddPublicColumns(const RecordSample& sample, const KnownExport* source, Fields* fields);
 

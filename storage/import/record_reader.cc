@@ -57,6 +57,11 @@ void RecordReader::OnOverlong(std::function<void(std::string_view piece)> sink) 
   if (!json_) (table_ ? table_->csv().on_overlong : lines_->on_overlong) = std::move(sink);
 }
 
+void RecordReader::Follow(const RecordRules& rules) {
+  later_rules_ = rules;
+  if (plan_.table) later_rules_->file_styles = plan_.table->fields.file_styles;
+}
+
 bool RecordReader::Next() {
   if (!table_) return lines_ ? lines_->Next(&line_) : json_->Next(&line_);
   if (!table_->Next()) return false;
@@ -116,7 +121,7 @@ void RecordReader::Skip() {
 }
 
 Status RecordReader::ConvertRow(ItemObject* entry) {
-  if (later_rules_ == nullptr) return table_->Convert(entry, plan_.of_items);
+  if (!later_rules_) return table_->Convert(entry, plan_.of_items);
   const Result<std::string> record = ToRecord();
   if (!record.ok()) return record.status();
   return TakeEntry(Derive({*record, true}, rules(), plan_.rules.leniency, note_), entry);

@@ -5,7 +5,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -50,8 +49,8 @@ class RecordReader {
   void OnOverlong(std::function<void(std::string_view piece)> sink);
   // With Layout::kJsonArray, before the first Next. False if the text is no array: see status().
   bool OpenArray() { return json_->Open(); }
-  // From now on, these rules derive the items. `rules` is not null.
-  void Follow(std::shared_ptr<const RecordRules> rules) { later_rules_ = std::move(rules); }
+  // From now on, these rules derive the items.
+  void Follow(const RecordRules& rules);
 
   // Moves to the next line, value or row. False at the end, and after a failure: see status().
   bool Next();
@@ -67,6 +66,8 @@ class RecordReader {
   std::string_view text() const;
   // Null unless the text is a table.
   const CsvRow* row() const { return table_ ? &table_->row() : nullptr; }
+  // How many further rows belong to it.
+  size_t variants() const { return table_ ? table_->variants() : 0; }
   // Whether it has no cell, or only white space.
   bool is_blank() const;
 
@@ -91,7 +92,7 @@ class RecordReader {
   std::optional<LineReader> lines_;  // exactly one of these three is set
   std::optional<JsonReader> json_;
   std::optional<TableReader> table_;
-  std::shared_ptr<const RecordRules> later_rules_;
+  std::optional<RecordRules> later_rules_;
   ShopRows shop_;
   RepeatedIds repeated_ids_;
   Line line_;

@@ -73,7 +73,8 @@ RecordSample::RecordSample(std::vector<std::string> paths) : paths_(std::move(pa
 }
 
 RecordSample::RecordSample(const TableShape& shape, ByteSource source)
-    : is_regular(shape.has_header || shape.is_regular),
+    : usual_mark(shape.separator == ';' ? ',' : '.'),
+      is_regular(shape.has_header || shape.is_regular),
       is_json_(false),
       has_names_(shape.has_header) {
   const std::vector<std::string> fields = shape.FieldNames();
@@ -92,8 +93,11 @@ RecordSample::RecordSample(const TableShape& shape, ByteSource source)
         row.is_blank() || std::ranges::equal(row.cells, columns_, {}, {}, &SampledColumn::name))
       continue;
     // The rejection of a failed cell says more than ignoring its column would.
-    for (size_t i = 0; i < width; ++i)
-      AddCell(i, IsFailedCell(row.cells[i]) ? "0" : row.cells[i], true);
+    for (size_t i = 0; i < width; ++i) {
+      const std::string_view cell = IsFailedCell(row.cells[i]) ? "0" : row.cells[i];
+      AddCell(i, cell, true);
+      columns_[i].numbers.Observe(cell);
+    }
     ++size_;
   }
   is_partial = size_ == kSampledRecords || !reader.status().ok();
@@ -102,7 +106,16 @@ RecordSample::RecordSample(const TableShape& shape, ByteSource source)
 void RecordSample::AddObject(std::string_view json) {
   const std::vector<MemberText> members = MembersOf(json);
   if (members.empty()) return;
-  for (const MemberText& member : members) AddMember(member.name, member.name, member.value);
+  for (const MemberText& member : members) {
+    if (!member.name.ends_with(kVariantsSuffix) || !member.value.starts_with("[\"")) {
+      AddMember(member.name, member.name, member.value);
+      continue;
+    }
+    const std::string own = member.name.substr(0, member.name.size() - kVariantsSuffix.size());
+    AddMember(own, own, "null");
+    if (const auto found = indexes_.find(own); found != indexes_.end())
+      columns_[found->second].numbers.ObserveJson(member.value);
+  }
   for (const MemberText& member : members) {
     if (!member.value.starts_with('{') || member.name == "geometry" || member.name == "value")
       continue;
@@ -131,6 +144,7 @@ void RecordSample::AddMember(const std::string& path, std::string_view name,
     columns_.push_back({path, std::string(name), size_});
   }
   if (json == "null") return;
+  columns_[found->second].numbers.ObserveJson(json);
   if (json.starts_with('"')) {
     columns_[found->second].strings += json.size() > 2 ? 1 : 0;
     columns_[found->second].array_literals += IsArrayLiteral(json) ? 1 : 0;
@@ -181,6 +195,8 @@ void RecordSample::AddCell(size_t index, std::string_view cell, bool is_scalar) 
   column.fractions +=
       is_figure && (has(".") || has(",")) && !WeightColumn().Parse(cell).ok() ? 1 : 0;
   column.part_codes += IsPartCode(cell) ? 1 : 0;
+  column.code_lists += IsListOfCodes(cell) ? 1 : 0;
+  column.hyphenated += is_figure && cell.find('-', 1) < cell.size() - 1 ? 1 : 0;
   // Lists also number their rows "1.", "2." and so on.
   if (const auto number =
           ParseDecimal<uint64_t>(cell.substr(0, cell.size() - (cell.ends_with('.') ? 1 : 0)))) {
@@ -204,6 +220,7 @@ void RecordSample::Conceal(size_t index) {
             .unpublished = column.unpublished,
             .unpublished_count = column.unpublished_count,
             .location_name = LocationName::kNone,
+            .numbers = column.numbers,
             .hashes = column.hashes};
 }
 
@@ -230,6 +247,18 @@ const SampledColumn* RecordSample::Find(std::string_view field) const {
 bool RecordSample::HasAnyAt(std::string_view path) const {
   return std::ranges::any_of(columns_,
                              [path](const auto& one) { return PathCovers(path, one.field); });
+}
+
+size_t RecordSample::CountLostTexts(const SampledColumn& id, const SampledColumn& text) const {
+  std::unordered_map<uint64_t, uint64_t> last_texts;
+  std::vector<uint64_t> all, kept;
+  for (size_t record = 0; record < size_; ++record) {
+    if (id.HashAt(record) == 0 || text.HashAt(record) == 0) continue;
+    all.push_back(last_texts[id.HashAt(record)] = text.HashAt(record));
+  }
+  kept.reserve(last_texts.size());
+  for (const auto& [key, last] : last_texts) kept.push_back(last);
+  return CountDifferent(std::move(all)) - CountDifferent(std::move(kept));
 }
 
 RecordSample::KeyFaults RecordSample::CheckKey(const SampledColumns& key, const SampledColumn& text,

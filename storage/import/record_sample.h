@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "storage/format/csv_reader.h"
+#include "storage/import/number_evidence.h"
 #include "storage/import/table_shape.h"
 #include "storage/record/location_cell.h"
 
@@ -26,6 +27,7 @@ struct SampledColumn {
   size_t judged = 0, texts = 0, figures = 0, bytes = 0;
   size_t fractions = 0, codes = 0, links = 0, emails = 0;
   size_t part_codes = 0;                     // see cell_kinds.h
+  size_t code_lists = 0, hyphenated = 0;     // such as "C-1,C-2"; such as 0209-002
   size_t bytes_min = SIZE_MAX, padded = 0;   // `padded` are numbers with a leading zero
   size_t successors = 0;                     // of the number above, in a run from 0 or 1
   uint64_t last_number = 0, number_max = 0;  // the latter of all cells; any other text is greatest
@@ -39,6 +41,7 @@ struct SampledColumn {
   std::string_view unpublished{};  // the first result of UnpublishedStateOf
   size_t unpublished_count = 0;
   LocationName location_name = MatchLocationName(field);
+  NumberEvidence numbers{};
   std::vector<uint64_t> hashes{};  // by record, up to the last one that has it
 
   bool Mostly(size_t count) const { return count * 2 > judged; }
@@ -90,6 +93,11 @@ class RecordSample {
   KeyFaults CheckKey(const SampledColumns& key, const SampledColumn& text,
                      const SampledColumn* ignored) const;
 
+  // Of the records that have both, how many different texts `id` would lose.
+  size_t CountLostTexts(const SampledColumn& id, const SampledColumn& text) const;
+
+  char usual_mark = '.';  // the decimal mark that goes with the separator
+  bool is_workbook = false;
   bool is_partial = false;  // more records may follow
   bool is_regular = true;   // false: the rows may as well be lines of a list
 

@@ -51,6 +51,7 @@ std::optional<TableShape> DetectKnownTable(const TableText& text, const RecordRu
 ChosenTable ChooseTable(TableShape shape, const TableText& text, const RecordRules& given,
                         const LoadHistory& history, TableUse use) {
   RecordSample sample(shape, text.source ? text.source : SourceOf(text.lines));
+  sample.is_workbook = text.sheet != nullptr;
   // Stored items keep the columns that they have.
   const bool is_new = history.is_first && !history.stored && !history.keeps_ids;
   for (size_t i = 0; text.sheet != nullptr && is_new &&
@@ -67,10 +68,12 @@ ChosenTable ChooseTable(TableShape shape, const TableText& text, const RecordRul
     std::erase_if(choice.notes,
                   [](const Finding& note) { return note.kind == Finding::kUnpublished; });
   if (!plan.problem.empty()) return {std::move(sample), std::move(choice), std::move(plan)};
-  if (given.has_records() && history.is_first && !choice.is_recalled) {
-    const char usual = plan.shape.separator == ';' ? ',' : '.';
-    plan.fields.decimal = choice.fields.decimal = plan.weight ? plan.weights.DecimalMark() : usual;
-  }
+  if (given.has_records() && history.is_first && !choice.is_recalled)
+    plan.fields.decimal = choice.fields.decimal =
+        plan.weight ? plan.weights.DecimalMark() : sample.usual_mark;
+  if (plan.id && plan.word && plan.id != plan.word && (use == TableUse::kAdd || given.patches))
+    plan.has_variants =
+        plan.source != nullptr || sample.columns()[*plan.word].filled < sample.size();
   plan.has_whole_ids = plan.id && plan.id != plan.word && plan.id_parts.empty() &&
                        HasWholeIds(plan, text.lines, history);
   return {std::move(sample), std::move(choice), std::move(plan)};

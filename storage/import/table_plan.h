@@ -32,6 +32,7 @@ struct TablePlan {
   std::vector<NamedColumn> joined{}, id_parts{};
   bool has_whole_ids = false;      // so the id 7.0 is 7, as a data frame with gaps prints it
   bool checks_short_rows = false;  // they become whole items
+  bool has_variants = false;       // rows without a text may continue the product above them
   const KnownExport* source = nullptr;
   std::map<std::string_view, size_t> source_columns{};  // by its English headers, if it has others
   WeightColumn weights{};

@@ -32,13 +32,35 @@ size_t CellsInPlace(std::span<const std::string_view> cells,
   return 0;
 }
 
+VariantCells VariantCellsOf(const TablePlan& plan) {
+  std::vector<size_t> read, others;
+  for (size_t i = 0; plan.has_variants && i < plan.shape.columns.size(); ++i) {
+    bool is_read = false, is_exact = false;
+    for (const ItemMember& member : kItemMembers) {
+      for (const auto& [name, index] : plan.members[member]) {
+        is_read |= index == i && ReadsVariants(member);
+        is_exact |= index == i && member == kTagsMember && plan.fields.IsExact(name);
+      }
+    }
+    if (!is_exact && !AnyCovers(plan.fields.discarded_paths(), plan.shape.columns[i].name))
+      (is_read ? read : others).push_back(i);
+  }
+  const size_t read_count = read.size();
+  read.insert(read.end(), others.begin(), others.end());
+  return {std::move(read), read_count};
+}
+
 }  // namespace
 
 TableReader::TableReader(ByteSource source, TablePlan plan)
-    : plan_(std::move(plan)), csv_(std::move(source), plan_.shape.separator) {
+    : plan_(std::move(plan)),
+      csv_(std::move(source), plan_.shape.separator),
+      variants_(VariantCellsOf(plan_)) {
   if (!plan_.fields.items) plan_.fields.leniency = Leniency::kNone;
-  for (const std::string& field : plan_.shape.FieldNames())
+  for (const std::string& field : plan_.shape.FieldNames()) {
     keys_.push_back(JsonWriter().String(field).Take() + ':');
+    if (plan_.has_variants) variant_names_.push_back(StrCat(field, kVariantsSuffix));
+  }
   is_exact_.resize(keys_.size());
   for (const auto& [name, index] : plan_.members[kTagsMember])
     is_exact_[index] = is_exact_[index] || plan_.fields.IsExact(name);
@@ -51,6 +73,74 @@ TableReader::TableReader(ByteSource source, TablePlan plan)
 }
 
 bool TableReader::Next() {
+  product_.reset();
+  variants_.Clear();
+  if (!std::exchange(is_ahead_, false) && !Advance()) return false;
+  if (plan_.has_variants && CheckRow().ok() && !Cell(*plan_.word).empty()) GatherVariants();
+  return true;
+}
+
+void TableReader::GatherVariants() {
+  constexpr size_t kProductBytesMax = size_t{256} << 10, kRecordSlackBytes = 2048;
+  held_.Assign(row());
+  Product product{std::string(text()), line(), last_line()};
+  while ((is_ahead_ = Advance()) && IsVariant() &&
+         product.text.size() + text().size() < kProductBytesMax) {
+    variants_.Add(held_.row(), row());
+    StrAppend(&product.text, '\n', text());
+    product.last_line = last_line();
+  }
+  product_ = std::move(product);
+  if (variants() == 0) return;
+  size_t bytes = kRecordSlackBytes;
+  for (size_t i = 0; i < keys_.size(); ++i) {
+    if (!AnyCovers(plan_.fields.discarded_paths(), plan_.shape.columns[i].name))
+      bytes += keys_[i].size() + Cell(i).size() + 3;
+  }
+  // An item can do without its record, unless that is its value.
+  const size_t room = kRecordBytesMax - std::min(bytes, kRecordBytesMax),
+               read_room = plan_.fields.whole_record ? room : std::max(room, kRecordBytesMax / 2);
+  Note({"the rows of this product's variants are gathered into its item, like any others"});
+  if (!variants_.Fit(room, read_room, keys_)) {
+    Note(
+        {"this product has no room for some cells of its variants; they are skipped, like any "
+         "others",
+         Finding::kLoss});
+  }
+}
+
+// Shops export a product's variants and images this way.
+bool TableReader::IsVariant() const {
+  if (row().overlong || row().is_blank() || !CheckRow().ok() || !CheckShortItemRow().ok() ||
+      !Cell(*plan_.word).empty() ||
+      std::ranges::any_of(plan_.joined, [this](auto& one) { return !Cell(one.index).empty(); }))
+    return false;
+  if (plan_.source != nullptr && plan_.source->has_bare_variants) return true;
+  const auto is_same = [this](size_t index) {
+    return index < row().cells.size() && index < held_.row().cells.size() &&
+           row().cells[index] == held_.row().cells[index];
+  };
+  return is_same(*plan_.id) && std::ranges::all_of(plan_.id_parts, is_same, &NamedColumn::index);
+}
+
+void TableReader::AddVariantFields(Record* record) const {
+  for (const ItemMember& member : kItemMembers) {
+    const bool is_record = member == kValueMember && plan_.fields.whole_record;
+    if (!is_record && !ReadsVariants(member)) continue;
+    for (const auto& [name, index] : plan_.members[member]) {
+      const std::string_view list = variants_.ListOf(index);
+      if (list.empty()) continue;
+      record->members[member].push_back({.name = is_record      ? variant_names_[index]
+                                                 : name.empty() ? plan_.shape.columns[index].name
+                                                                : name,
+                                         .content = list,
+                                         .tag_name = name,
+                                         .is_json = true});
+    }
+  }
+}
+
+bool TableReader::Advance() {
   while (csv_.Next()) {
     ++rows_;
     const bool is_data = row().line >= plan_.shape.first_line;
@@ -252,7 +342,7 @@ Status TableReader::CheckShortItemRow() const {
 
 Status TableReader::CheckRow() const {
   TRIFECTA_RETURN_IF_ERROR(row().problem);
-  TRIFECTA_RETURN_IF_ERROR(problem_);
+  if (!product_) TRIFECTA_RETURN_IF_ERROR(problem_);
   return CheckWidth();
 }
 
@@ -300,6 +390,7 @@ Status TableReader::Convert(ItemObject* entry, bool is_item) {
         field.content = UntrimmedCell(column.index);
     }
   }
+  if (variants() > 0) AddVariantFields(&record);
   const NoteSink note = [this](const Finding& finding) { Note(finding); };
   TRIFECTA_RETURN_IF_ERROR(ConvertRecord(record, fields, note, entry));
   if (is_item && !fields.patches &&
@@ -329,6 +420,11 @@ std::string TableReader::RowJson() const {
     const std::string_view cell = is_exact_[i] ? UntrimmedCell(i) : Cell(i);
     if (cell.empty() || !IsValidUtf8(cell)) continue;
     AppendJsonString(&json.append(",").append(keys_[i]), cell);
+  }
+  for (size_t i = 0; variants() > 0 && i < keys_.size(); ++i) {
+    if (variants_.ListOf(i).empty()) continue;
+    AppendJsonString(&json.append(","), variant_names_[i]);
+    StrAppend(&json, ':', variants_.ListOf(i));
   }
   return std::move(json.replace(0, 1, "{")) + '}';
 }

@@ -10,6 +10,7 @@
 #include "storage/base/status.h"
 #include "storage/format/csv_reader.h"
 #include "storage/import/table_plan.h"
+#include "storage/import/variant_cells.h"
 #include "storage/record/entry_json.h"
 #include "storage/record/record.h"
 
@@ -22,17 +23,25 @@ class TableReader {
   TableReader(ByteSource source, TablePlan plan);
 
   // Moves to the next row below the header. Comments, a repeated header, a total and a second table
-  // are skipped. False at the end, and after a failure of the source: see status().
+  // are skipped, and a product takes the rows of its variants. False at the end, and after a
+  // failure of the source: see status().
   bool Next();
   const Status& status() const { return csv_.status(); }
 
   // These are valid until the next call of Next.
-  const CsvRow& row() const { return csv_.row(); }
-  // The row as the user is shown it.
-  std::string_view text() const { return plan_.is_workbook ? sheet_text_ : row().text; }
+  const CsvRow& row() const { return product_ ? held_.row() : csv_.row(); }
+  // The row as the user is shown it, with those of its variants.
+  std::string_view text() const {
+    return product_ ? product_->text : plan_.is_workbook ? sheet_text_ : row().text;
+  }
   // In a workbook, these count rows of the sheet.
-  uint64_t line() const { return plan_.is_workbook ? rows_ : row().line; }
-  uint64_t last_line() const { return plan_.is_workbook ? rows_ : row().last_line; }
+  uint64_t line() const {
+    return product_ ? product_->line : plan_.is_workbook ? rows_ : row().line;
+  }
+  uint64_t last_line() const {
+    return product_ ? product_->last_line : plan_.is_workbook ? rows_ : row().last_line;
+  }
+  size_t variants() const { return variants_.rows(); }
 
   // Converts the row, which is not blank, with ConvertRecord. An item keeps it as its record if the
   // fields say so.
@@ -45,6 +54,16 @@ class TableReader {
   NoteSink on_note;
 
  private:
+  // A row behind which the reader has gone on.
+  struct Product {
+    std::string text;
+    uint64_t line, last_line;
+  };
+
+  bool Advance();
+  void GatherVariants();
+  bool IsVariant() const;
+  void AddVariantFields(Record* record) const;
   Status ResolveQuotes();
   Status CheckFailedCells() const;
   Status CheckCell(size_t index) const;
@@ -64,10 +83,15 @@ class TableReader {
 
   TablePlan plan_;
   CsvReader csv_;
-  Status problem_;  // of the row, which is then rejected and never skipped
+  VariantCells variants_;
+  HeldRow held_;
+  std::optional<Product> product_;  // then `held_` is the row
+  bool is_ahead_ = false;           // `csv_` has the row that comes next
+  Status problem_;  // of the row of `csv_`, which is then rejected and never skipped
   std::string sheet_text_;
-  std::vector<std::string> keys_;  // of the columns in a record: quoted, with the colon
-  std::vector<bool> is_exact_;     // by column
+  std::vector<std::string> keys_;           // of the columns in a record: quoted, with the colon
+  std::vector<std::string> variant_names_;  // by column, if the plan has variants
+  std::vector<bool> is_exact_;              // by column
   size_t cells_needed_ = 0;
   uint64_t rows_ = 0;
   uint64_t weighted_rows_ = 0, sum_ = 0;  // of the converted rows

@@ -8,6 +8,7 @@
 #include <cassert>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <limits>
 #include <string>
 #include <string_view>
@@ -50,37 +51,54 @@ class NumberColumn {
  public:
   static constexpr double kAbsent = std::numeric_limits<double>::quiet_NaN();
 
-  // Its work is added to `steps`, in those of Deadline.
-  NumberColumn(const SegmentPart& part, std::string_view name, size_t* steps);
+  // In a column of three values, the middle one of a row without inner values, and of one whose
+  // inner values are unknown. Any other has their offset above kListSizeBits bits of their size.
+  static constexpr uint64_t kNoList = 0, kUnknownList = UINT64_MAX;
+  static constexpr unsigned kListSizeBits = 16;
+  static constexpr size_t kListBytesPerStep = 4;
+
+  // Receives the steps of Deadline before they are done. If it refuses them, the column is empty.
+  using Spend = std::function<bool(size_t steps)>;
+  NumberColumn(const SegmentPart& part, std::string_view name, const Spend& spend);
 
   // Whether no row has the number.
   bool empty() const { return width_ == 0 && listed_.empty(); }
+  // The steps that Within may take for the inner values of all rows.
+  size_t list_steps() const { return list_bytes_ / kListBytesPerStep; }
   // The following take rows and blocks of the part.
   NumberSpan At(uint32_t rank) const {
     assert(rank < rows_);
-    if (width_ == 0) return ListedAt(rank);
+    if (width_ == 0) return ListedAt(rank).span;
     const char* const at = values_ + size_t{rank} * width_;
     const auto least = LoadFixed<double>(at),
                greatest = LoadFixed<double>(at + width_ - sizeof least);
     return least <= greatest ? NumberSpan{least, greatest} : NumberSpan();
+  }
+  // The result may lack its name.
+  NamedNumber ValuesAt(uint32_t rank) const {
+    return width_ == sizeof(double) ? NamedNumber{{}, At(rank)} : ListAt(rank);
   }
   NumberStats OfBlock(uint32_t index) const {
     assert(index < BlocksOf(rows_));
     return width_ == 0 ? OfListedBlock(index)
                        : LoadFixed<NumberStats>(blocks_ + index * sizeof(NumberStats));
   }
-  // The bits of the rows whose spans overlap the range; see NumberSpan::Overlaps.
-  uint64_t Within(RowBlock block, double low, double high) const;
+  // The bits of the rows with a value in the range; see NamedNumber::HasWithin.
+  uint64_t Within(RowBlock block, double low, double high,
+                  NamedNumber::Unknown unknown = NamedNumber::Unknown::kMayMatch) const;
 
  private:
-  using Listed = std::pair<uint32_t, NumberSpan>;
+  using Listed = std::pair<uint32_t, NamedNumber>;
 
-  NumberSpan ListedAt(uint32_t rank) const;
+  NamedNumber ListedAt(uint32_t rank) const;
+  NamedNumber ListAt(uint32_t rank) const;
   NumberStats OfListedBlock(uint32_t index) const;
 
   uint32_t rows_;
   size_t width_ = 0;  // the bytes of each row; 0 unless the column is stored
   const char *values_ = nullptr, *blocks_ = nullptr;
+  std::string_view lists_;
+  size_t list_bytes_ = 0;  // of `lists_` or `listed_`
   std::vector<Listed> listed_;
 };
 

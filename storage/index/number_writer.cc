@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cassert>
 #include <utility>
 #include <vector>
 
@@ -15,25 +16,37 @@ void AppendNumberRow(uint32_t rank, std::string_view numbers, std::string* to) {
   PutBytes(to, numbers);
 }
 
-// Returns its offset.
-uint64_t PutColumn(std::string_view all, std::string_view name, bool has_two, uint32_t rows,
-                   const NumberWriter::Put& put) {
-  const uint64_t offset = put({});
+// Appends the rest of its entry to `table`.
+void PutColumn(std::string_view all, std::string_view name, uint8_t width, uint32_t rows,
+               const NumberWriter::Put& put, std::string* table) {
+  PutFixed(table, width);
+  PutVarint(table, put({}));
   std::string stats, values;
+  uint64_t list_bytes = 0;
   NumberRows from(all);
   for (uint32_t block = 0; block < BlocksOf(rows); ++block, values.clear()) {
     NumberStats of_block;
     for (uint32_t rank = 64 * block; rank < std::min(64 * block + 64, rows); ++rank) {
-      const NumberSpan span = FindNumber(from.Of(rank), name);
+      const auto [unused, span, inner, has_only_ends] = FindNumber(from.Of(rank), name);
+      assert(inner.size() >> NumberColumn::kListSizeBits == 0 && (width == 3 || inner.empty()));
       of_block.Add(span);
       PutFixed(&values, span.empty() ? NumberColumn::kAbsent : span.least);
-      if (has_two) PutFixed(&values, span.empty() ? NumberColumn::kAbsent : span.greatest);
+      if (width == 3) {
+        PutFixed(&values, has_only_ends ? NumberColumn::kUnknownList
+                          : inner.empty()
+                              ? NumberColumn::kNoList
+                              : list_bytes << NumberColumn::kListSizeBits | inner.size());
+      }
+      if (width > 1) PutFixed(&values, span.empty() ? NumberColumn::kAbsent : span.greatest);
+      list_bytes += inner.size();
     }
     put(values);
     PutFixed(&stats, of_block);
   }
   put(stats);
-  return offset;
+  if (width < 3) return;
+  for (NumberRows row(all); row.rank() < rows; row.Next()) put(FindNumber(row.field(), name).inner);
+  PutVarint(table, list_bytes);
 }
 
 }  // namespace
@@ -46,7 +59,9 @@ void NumberWriter::AddRow(uint32_t rank, std::string_view numbers) {
     if (use == names_.end() && names_.size() == kCountedNamesMax) return;
     if (use == names_.end()) use = names_.emplace(one.name, Use()).first;
     ++use->second.rows;
-    use->second.has_two |= one.span.least < one.span.greatest;
+    use->second.values = std::max<uint8_t>(use->second.values, one.is_list()       ? 3
+                                                               : one.has_only_ends ? 2
+                                                                                   : 1);
   });
   if (rows_ == nullptr) rows_ = std::make_unique<SpillFile>(directory_);
   bytes_.clear();
@@ -84,8 +99,7 @@ Result<std::string> NumberWriter::EndPart(uint32_t rows, const Put& put) {
   PutVarint(&table, put({}) - begin);
   for (const auto& [name, use] : columns) {
     PutBytes(&table, name);
-    PutFixed(&table, static_cast<uint8_t>(use.has_two ? 2 : 1));
-    PutVarint(&table, PutColumn(all->bytes(), name, use.has_two, rows, put));
+    PutColumn(all->bytes(), name, use.values, rows, put, &table);
   }
   return table;
 }

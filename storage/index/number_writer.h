@@ -29,7 +29,7 @@ class NumberWriter {
  private:
   struct Use {
     uint32_t rows = 0;
-    bool has_two = false;  // some row has two values
+    uint8_t values = 1;  // 2 if some row has only the ends of a list, and 3 if one has a list
   };
   using Names = std::map<std::string, Use, std::less<>>;
 

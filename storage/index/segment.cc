@@ -78,7 +78,7 @@ Result<SegmentPtr> Segment::Open(std::unique_ptr<SpillFile> file) {
   const std::string_view bytes = segment->file_->bytes();
   Decoder header(bytes);
   if (header.Bytes(kSegmentMagic.size()) != kSegmentMagic ||
-      header.Fixed<uint32_t>() != kIndexVersion || bytes.size() < kTrailerBytes) {
+      !IsReadableIndex(header.Fixed<uint32_t>()) || bytes.size() < kTrailerBytes) {
     return refuse(StrCat("not an index segment of version ", kIndexVersion));
   }
   Decoder trailer(bytes.substr(bytes.size() - kTrailerBytes));

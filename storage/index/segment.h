@@ -67,7 +67,7 @@ struct SegmentPart {
 // Thread-safe.
 class Segment {
  public:
-  // kDataDamaged unless the finished file is a whole segment of kIndexVersion.
+  // kDataDamaged unless the finished file is a whole segment of a readable version.
   static Result<std::shared_ptr<const Segment>> Open(std::unique_ptr<SpillFile> file);
 
   const SpillFile& file() const { return *file_; }

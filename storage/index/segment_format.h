@@ -9,8 +9,12 @@
 namespace trifecta::storage {
 
 // Raise it with any change to the bytes of segments or their list, or to the tokens of an item
-// that a release can have stored. A node rebuilds an index of another version from its entries.
-inline constexpr uint32_t kIndexVersion = 8;
+// that a release can have stored. A node rebuilds an index that it cannot read from its entries.
+inline constexpr uint32_t kIndexVersion = 9;
+// Version 8 only lacks the lists of numbers.
+constexpr bool IsReadableIndex(uint32_t version) {
+  return version == 8 || version == kIndexVersion;
+}
 inline constexpr std::string_view kSegmentMagic = "TRIFSEG\n";
 inline constexpr size_t kSegmentPageBytes = 4096;
 

@@ -47,7 +47,7 @@ Result<SegmentList> DecodeSegmentList(
   Decoder from(bytes);
   if (from.Bytes(kSegmentListMagic.size()) != kSegmentListMagic || !EndsWithCrc32c(bytes))
     return malformed;
-  if (const auto version = from.Fixed<uint32_t>(); version != kIndexVersion) {
+  if (const auto version = from.Fixed<uint32_t>(); !IsReadableIndex(version)) {
     return InvalidArgument(
         StrCat("the index has version ", version, ", and this release uses ", kIndexVersion));
   }

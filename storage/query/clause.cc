@@ -21,6 +21,14 @@ bool HasTagInAnyCase(const ItemView& item, std::string_view wanted) {
   });
 }
 
+bool HasValueOf(const Clause& clause, const ItemView& item) {
+  const std::span<const std::string> tags = clause.alternative_tags();
+  return std::ranges::find_first_of(tags, item.tags()) != tags.end() ||
+         std::ranges::any_of(clause.ranges, [&](const NumberRange& range) {
+           return range.Admits(FindNumber(item.numbers(), range.name), clause.unknown_values());
+         });
+}
+
 }  // namespace
 
 std::u32string WithoutCase(std::string_view text) {
@@ -79,7 +87,13 @@ Status Clauses::Add(const Clause& clause) {
     TRIFECTA_RETURN_IF_ERROR(ValidateNumberName(range.name));
     if (!std::isfinite(range.low) || !std::isfinite(range.high))
       return InvalidArgument("the ends of a range must be finite");
-    if (++ranges_ > kQueryRangesMax)
+    ++ranges_;
+    // Each value of a facet is a tag too, and has that limit.
+    const bool is_of_facet = clause.kind == Clause::kNoValue || !clause.alternative_tags().empty();
+    if (is_of_facet && ++facet_values_ > kQueryTagsMax)
+      return InvalidArgument(
+          StrCat("the query has more than ", kQueryTagsMax, " values of facets"));
+    if (ranges_ - facet_values_ > kQueryRangesMax)
       return InvalidArgument(StrCat("the query has more than ", kQueryRangesMax, " ranges"));
   }
   if (clause.kind == Clause::kMask) {
@@ -108,10 +122,7 @@ std::optional<Lift> Clauses::Judge(const ItemView& item) const {
         std::ranges::any_of(clause.strings,
                             [&item](const std::string& tag) { return HasTagInAnyCase(item, tag); }))
       return std::nullopt;
-    if (clause.kind == Clause::kAnyRange &&
-        std::ranges::none_of(clause.ranges, [&item](const NumberRange& range) {
-          return range.Admits(FindNumber(item.numbers(), range.name));
-        }))
+    if (clause.has_ranges() && HasValueOf(clause, item) == (clause.kind == Clause::kNoValue))
       return std::nullopt;
     if (!clause.requires_any() && !clause.excludes_all()) continue;
     const auto meets = [&clause](const auto& strings) {

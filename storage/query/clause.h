@@ -31,7 +31,9 @@ struct NumberRange {
   std::string name;
   double low = std::numeric_limits<double>::lowest(), high = std::numeric_limits<double>::max();
 
-  bool Admits(const NumberSpan& span) const { return low <= high && span.Overlaps(low, high); }
+  bool Admits(const NamedNumber& values, NamedNumber::Unknown unknown) const {
+    return low <= high && values.HasWithin(low, high, unknown);
+  }
   bool operator==(const NumberRange&) const = default;
 };
 
@@ -48,7 +50,10 @@ struct Clause {
     kNoMark,
     kNoTagInAnyCase,
     kAnyRange,
-    kMask
+    kMask,
+    // For these two, an item has only the values that are stored: see NamedNumber::Unknown.
+    kAnyValue,  // it has one in a range, or else one of the tags
+    kNoValue
   };
 
   static Clause AnyTag(std::vector<std::string> tags) { return {kAnyTag, std::move(tags)}; }
@@ -75,6 +80,14 @@ struct Clause {
   // Whether an item must have one of its tags or marks, and whether it must have none.
   bool requires_any() const { return kind == kAnyTag || kind == kAnyMark; }
   bool excludes_all() const { return kind == kNoTag || kind == kNoMark; }
+  bool has_ranges() const { return kind == kAnyRange || kind == kAnyValue || kind == kNoValue; }
+  NamedNumber::Unknown unknown_values() const {
+    return kind == kAnyRange ? NamedNumber::Unknown::kMayMatch : NamedNumber::Unknown::kNoMatch;
+  }
+  // With has_ranges: the tags that count like a value in a range.
+  std::span<const std::string> alternative_tags() const {
+    return std::span(strings).first(kind == kAnyValue ? strings.size() : 0);
+  }
   bool has_center() const { return kind == kNear || kind == kWithin; }
   bool operator==(const Clause&) const = default;
 
@@ -143,8 +156,8 @@ class Clauses {
 
   std::vector<Clause> list_;
   std::vector<Boost> boosts_;
-  size_t ranges_ = 0;
-  const ItemMask* mask_ = nullptr;  // of one of `list_`
+  size_t ranges_ = 0, facet_values_ = 0;  // the first includes the second
+  const ItemMask* mask_ = nullptr;        // of one of `list_`
   Position center_;
   bool is_near_ = false;
   std::optional<uint64_t> radius_;

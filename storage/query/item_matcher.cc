@@ -81,7 +81,7 @@ SortKey ItemMatcher::KeyOf(std::string_view key, uint64_t weight, std::string_vi
   for (const Clause& clause : query_->clauses().list())
     steps_ += clause.strings.size() * (1 + item.tags().size() / 3);
   if (const size_t ranges = query_->clauses().ranges(); ranges > 0)
-    steps_ += ranges * (1 + item.numbers().size() / 16);
+    steps_ += ranges * (1 + item.numbers().size() / 8);
   const std::optional<Lift> lift = query_->clauses().Judge(item);
   if (!lift) return row;
   if (query_->clauses().mask() == nullptr) return Rank(item, *lift, row);

@@ -77,7 +77,7 @@ void CountRequest::EncodeRanges(std::string* to) const {
 void MatchCounts::AddNumbers(const CountRequest& request, std::string_view field) {
   if (field.empty()) return;
   stats.resize(request.stats.size());
-  for (size_t i = 0; i < stats.size(); ++i) stats[i].Add(FindNumber(field, request.stats[i]));
+  for (size_t i = 0; i < stats.size(); ++i) stats[i].Add(FindNumber(field, request.stats[i]).span);
 }
 
 void MatchCounts::Add(const MatchCounts& other) {

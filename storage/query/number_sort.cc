@@ -13,7 +13,7 @@ SortedNumbers NumberSort::NumbersOf(std::string_view field) const {
   assert(names.size() <= kSortNamesMax);
   SortedNumbers numbers{};
   for (size_t i = 0; i < names.size(); ++i)
-    numbers[i] = names[i].Orient(FindNumber(field, names[i].name));
+    numbers[i] = names[i].Orient(FindNumber(field, names[i].name).span);
   return numbers;
 }
 

@@ -42,7 +42,7 @@ void PutClauses(std::span<const Clause> clauses, bool with_kinds, std::string* t
     if (clause.kind == Clause::kBoost) PutVarint(to, LogOf(clause.factor));
     if (clause.has_center()) to->append(clause.center.Encode());
     if (clause.kind == Clause::kWithin) PutVarint(to, clause.meters);
-    if (clause.kind == Clause::kAnyRange) PutVarint(to, clause.ranges.size());
+    if (clause.has_ranges()) PutVarint(to, clause.ranges.size());
     for (const NumberRange& range : clause.ranges) {
       PutBytes(to, range.name);
       for (const double end : {range.low, range.high}) PutFixed(to, end);

@@ -38,6 +38,11 @@ ColumnRoles::ColumnRoles(std::string setting, std::vector<Column> columns, RoleR
     : setting_(setting.empty() ? "{}" : std::move(setting)),
       columns_(std::move(columns)),
       stored_(std::move(stored)) {
+  for (const Column& column : columns_) {
+    const std::string_view name = column.name;
+    for (size_t dot = name.find('.'); dot < name.size(); dot = name.find('.', dot + 1))
+      parents_.insert(LowerLetters(name.substr(0, dot)));
+  }
   Parse();
 }
 
@@ -132,10 +137,7 @@ std::string ColumnRoles::ObstacleTo(std::string_view role, std::string_view colu
                          AnyOverlaps(PathsOf("aliases"), column);
     return is_name ? "visitors always see titles, ids and aliases" : "";
   }
-  const auto is_part = [column](const Column& one) {
-    return one.name.size() > column.size() && PathCovers(column, one.name);
-  };
-  if (!has_it && std::ranges::any_of(columns_, is_part)) return "choose among its parts";
+  if (!has_it && parents_.contains(LowerLetters(column))) return "choose among its parts";
   for (const std::string_view member : kRoles) {
     if (member != role && (role != "details" || (member != "aliases" && member != "search")))
       continue;

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -98,6 +99,7 @@ class ColumnRoles {
 
   std::string setting_;
   const std::vector<Column> columns_;
+  std::set<std::wstring> parents_;  // the LowerLetters of the paths above `columns_`
   const RoleReads stored_;
   std::map<std::string_view, Names> entries_, paths_;  // by each of kRoles
 };

@@ -2,17 +2,17 @@
 
 #include <algorithm>
 #include <cassert>
-#include <forward_list>
-#include <map>
 #include <memory>
 #include <utility>
 #include <vector>
 
 #include "storage/base/text.h"
 #include "storage/record/detail_fit.h"
+#include "storage/record/edit_sources.h"
 #include "storage/record/entry_member.h"
 #include "storage/record/item_patch.h"
 #include "storage/record/json_fields.h"
+#include "storage/record/member_merge.h"
 #include "storage/record/order_weight.h"
 #include "storage/record/searched_strings.h"
 
@@ -96,6 +96,7 @@ void SetOriginOf(RecordText record, uint8_t flags, const RecordRules& fields, co
   }
   assert(Origin::Of(item).revision == fields.revision && Origin::Of(item).edited.empty());
   assert(fields.has_records() || RecordOf(item).empty());
+  NoteRestyledNumbers(entry->restyled_numbers, &item);
 }
 
 Result<ItemObject> ConvertNamed(RecordText record, const RecordRules& fields, const NoteSink& note,
@@ -114,48 +115,6 @@ Result<ItemObject> ReadGivenMembers(RecordText members, const RecordRules& field
   located.members[kLocationMember].swap(rest.members[kLocationMember]);
   const Result<ItemObject> checked = ConvertNamed(members, located, nullptr);
   return checked.ok() ? ConvertNamed(members, rest, note, true) : checked.status();
-}
-
-// Whether the quoted `cell` spells a JSON value of the kind of `stored`, which is no string.
-bool HasTypeOf(std::string_view cell, std::string_view stored) {
-  const auto kind = [](std::string_view json) {
-    if (json == "true" || json == "false") return 'b';
-    return json.find_first_of("-0123456789") == 0 && CheckJson(json).ok() ? 'n' : '\0';
-  };
-  return cell.starts_with('"') && kind(stored) != 0 &&
-         kind(stored) == kind(cell.substr(1, cell.size() - 2));
-}
-
-// In these two, a member without a value counts as removed.
-
-// Changes qty in the object stock for a change of "stock.qty". False if there is no such object.
-bool ReplaceNestedMember(const MemberText& change, bool is_row, std::vector<MemberText>* members,
-                         std::forward_list<std::string>* owner) {
-  if (change.name.find('.') == std::string::npos) return false;
-  const auto outer = std::ranges::find_if(*members, [&change](const MemberText& one) {
-    return one.value.starts_with('{') && one.name.size() < change.name.size() &&
-           change.name[one.name.size()] == '.' && one.name != kEveryPath &&
-           PathCovers(one.name, change.name);
-  });
-  if (outer == members->end()) return false;
-  JsonWriter inner;
-  inner.BeginObject().Key(change.name.substr(outer->name.size() + 1)).Raw(change.value).EndObject();
-  outer->value = owner->emplace_front(WithMembersReplaced(outer->value, {inner.Take(), is_row}));
-  for (MemberText& flat : *members) {
-    if (IsSameName(flat.name, change.name)) flat.value = {};
-  }
-  return true;
-}
-
-// Removes "brand.name" for a change of brand that has a name.
-void DropShadowedMembers(const MemberText& change, std::vector<MemberText>* members) {
-  if (!change.value.starts_with('{')) return;
-  const std::string prefix = change.name + '.';
-  for (MemberText& flat : *members) {
-    if (!flat.name.starts_with(prefix)) continue;
-    const auto inner = FindMember(change.value, std::string_view(flat.name).substr(prefix.size()));
-    if (inner.ok() && !inner->empty()) flat.value = {};
-  }
 }
 
 }  // namespace
@@ -274,41 +233,6 @@ Result<ItemObject> ReadPartialRecord(RecordText members, const RecordRules& fiel
   record->patch = patch;
   record->item = {record->item.id, record->item.text};
   return record;
-}
-
-std::string WithMembersReplaced(std::string_view object, RecordText changes) {
-  std::vector<MemberText> members;
-  std::map<std::string, size_t> places;
-  for (MemberText& member : MembersOf(object)) {
-    const size_t place = places.try_emplace(member.name, members.size()).first->second;
-    members.resize(places.size());
-    members[place] = std::move(member);
-  }
-  std::forward_list<std::string> nested;  // owns the objects that dotted names have changed
-  for (MemberText& member : MembersOf(changes.json)) {
-    if (ReplaceNestedMember(member, changes.is_row, &members, &nested)) continue;
-    DropShadowedMembers(member, &members);
-    // Headers vary in their letter case.
-    const auto same = [&member](const MemberText& one) {
-      return IsSameName(one.name, member.name);
-    };
-    const auto namesake = changes.is_row && !places.contains(member.name)
-                              ? std::ranges::find_if(members, same)
-                              : members.end();
-    const size_t place = namesake != members.end()
-                             ? namesake - members.begin()
-                             : places.try_emplace(member.name, members.size()).first->second;
-    if (place == members.size()) members.push_back(member);
-    const bool unquotes = changes.is_row && HasTypeOf(member.value, members[place].value);
-    members[place].value =
-        unquotes ? member.value.substr(1, member.value.size() - 2) : member.value;
-  }
-  std::string json = "{";
-  for (const MemberText& member : members) {
-    if (member.value.empty()) continue;
-    StrAppend(&json, json.size() > 1 ? "," : "", member.quoted_name, ':', member.value);
-  }
-  return std::move(json) + '}';
 }
 
 }  // namespace trifecta

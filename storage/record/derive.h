@@ -63,9 +63,4 @@ Result<ItemObject> ReadPartialRecord(RecordText members, const RecordRules& fiel
                                      const NoteSink& note = nullptr,
                                      std::string_view known_id = {});
 
-// The object in which `changes` replace their namesakes. Unlike a merge patch, this replaces a
-// nested object as a whole, and stores null. A change of "a.b" goes into the object a, if there is
-// one. A cell takes the type of the number or boolean that it replaces.
-std::string WithMembersReplaced(std::string_view object, RecordText changes);
-
 }  // namespace trifecta

@@ -71,14 +71,15 @@ std::vector<std::string> SourcesInFields(const Fields& fields,
   for (const std::string& entry : fields.joined) add("text", entry);
   for (const std::string_view role : kSourceRoles) {
     const ItemMember* const member = FindItemMember(role);
-    if (member == nullptr) continue;
+    if (member == nullptr || *member == kNumbersMember) continue;
     const bool may_be_asked = *member == kDetailsMember || *member == kTagsMember;
     for (const std::string& entry : fields.members[*member]) {
       if (!may_be_asked || !AnyCovers(hidden, entry)) add(role, entry);
     }
     if (*member == kValueMember && fields.whole_record) add(role, kEveryPath);
   }
-  add(AnyCovers(hidden, fields.weight) ? "order" : "weight", fields.weight);
+  if (fields.has_weight())
+    add(AnyCovers(hidden, fields.weight) ? "order" : "weight", fields.weight);
   return sources;
 }
 
@@ -99,13 +100,34 @@ void NoteEditsFrom(std::span<const std::string> sources, const Fields& fields, I
       for (const std::string& tag : item->tags) {
         if (!fields.IsExact(tag) && IsSourceOfEdit(source, '+' + tag)) origin.AddEdit('+' + tag);
       }
-    } else if (role != kDetailsMember.name &&  // a detail is named after its path
+    } else if (role != kDetailsMember.name && role != kNumbersMember.name &&  // see NamesItsPath
                (role != kValueMember.name || !origin.Has(Origin::kValueIsRecord))) {
       origin.AddEdit(role == "order" ? "weight" : role);
     }
   }
   item->set_field(kOriginField, origin.Encode());
   DropOversizedRecord(item);
+}
+
+std::string SourceOfRestyled(std::string_view name) {
+  return StrCat(kNumbersMember.name, '=', name);
+}
+
+void NoteRestyledNumbers(std::span<const std::string> names, Item* item) {
+  if (names.empty() || RecordOf(*item).empty()) return;
+  Origin origin = Origin::Of(*item);
+  std::vector<std::string> sources;
+  for (const std::string& name : names) {
+    origin.AddEdit('#' + name);
+    sources.push_back(SourceOfRestyled(name));
+  }
+  item->set_field(kOriginField, origin.Encode());
+  NoteSources(std::move(sources), item);
+}
+
+bool IsRestyled(const Origin& origin, std::string_view edit) {
+  return edit.starts_with('#') && origin.sources &&
+         !FindName(*origin.sources, SourceOfRestyled(edit.substr(1))).empty();
 }
 
 void KeepUsedSources(Origin* origin) {
@@ -175,6 +197,8 @@ void DropPrivateEdits(const Fields& fields, Origin* origin) {
            });
   };
   std::erase_if(origin->edited, [&](std::string_view edit) {
+    if (IsRestyled(former, edit))
+      return FindName(fields.members[kNumbersMember], edit.substr(1)).empty();
     return IsEditFrom(former, edit, fields.discarded_paths()) ||
            (is_unasked(edit) && IsEditFrom(former, edit, fields.hidden));
   });

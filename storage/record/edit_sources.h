@@ -29,6 +29,12 @@ std::vector<std::string> SourcesBeyond(std::vector<std::string> sources, const F
 // the content of a private column would decide which parts follow later fields.
 void NoteEditsFrom(std::span<const std::string> sources, const Fields& fields, Item* item);
 
+// A number that a file's own style has read is an edit with such a source. It lasts as long as its
+// cell and its role.
+std::string SourceOfRestyled(std::string_view name);
+void NoteRestyledNumbers(std::span<const std::string> names, Item* item);
+bool IsRestyled(const Origin& origin, std::string_view edit);
+
 // Keeps of `sources` those that have given one of the edits.
 void KeepUsedSources(Origin* origin);
 

@@ -6,7 +6,7 @@
 #include "storage/base/expiry.h"
 #include "storage/base/text.h"
 #include "storage/record/entry_member.h"
-#include "storage/record/number_cell.h"
+#include "storage/record/numbers_json.h"
 #include "storage/record/origin_json.h"
 
 namespace trifecta {

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "storage/base/details.h"
@@ -59,6 +60,10 @@ struct ItemObject {
   // What a user's record has given, if the item had no room for it. See
   // storage/record/detail_fit.h.
   std::vector<Detail> unfitted_details{};
+  // Of a user's record: the name and the beginning of each cell that has given no number.
+  std::vector<std::pair<std::string, std::string>> unread_numbers{};
+  // The names of the numbers that RecordRules::file_styles have read differently.
+  std::vector<std::string> restyled_numbers{};
 
   Lifetime lifetime() const { return {item.expiry(), ttl}; }
   void set_lifetime(const Lifetime& lifetime) {

@@ -125,6 +125,8 @@ Fields FieldsOfSetting(std::string_view json) {
                 .decimal = one("decimal") == "," ? ',' : '.',
                 .rederives = (*setting)["rederive"].boolean(),
                 .numbers_repeats = (*setting)[kNumberRepeatsName].boolean()};
+  if (Result<NumberStyles> styles = NumberStyles::Of((*setting)[kStylesName]); styles.ok())
+    fields.styles = std::move(*styles);
   for (auto [first, rest] :
        {std::pair(&fields.word, &fields.joined), {&fields.id, &fields.id_parts}}) {
     if (rest->empty()) continue;
@@ -177,6 +179,7 @@ std::string SettingOfFields(const Fields& fields) {
     }
   }
   if (fields.decimal != '.') json.Key("decimal").String({&fields.decimal, 1});
+  if (!fields.styles.empty()) json.Key(kStylesName).Raw(fields.styles.Json());
   if (fields.numbers_repeats) json.Key(kNumberRepeatsName).Bool(true);
   if (fields.rederives) json.Key("rederive").Bool(true);
   return json.EndObject().Take();

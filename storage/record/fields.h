@@ -8,11 +8,20 @@
 
 #include "storage/base/item_members.h"
 #include "storage/record/field_path.h"
+#include "storage/record/number_style.h"
 
 namespace trifecta {
 
 // The weight field that leaves a table's weights out, unless a column has this name.
 inline constexpr std::string_view kNoWeightField = "none";
+
+// In the record of a row, the member "Price.variants" lists the further cells of the column Price
+// in the rows of a product's variants. The roles that take lists read it too.
+inline constexpr std::string_view kVariantsSuffix = ".variants";
+constexpr bool ReadsVariants(const ItemMember& member) {
+  return member == kNumbersMember || member == kDetailsMember || member == kTagsMember ||
+         member == kAliasesMember;
+}
 
 // Each field is a name, or the number of a column from 1. Before the choice of a load is complete,
 // usual names decide what is empty.
@@ -33,6 +42,7 @@ struct Fields {
   std::vector<std::string> search{}, hidden{}, discard{};  // paths, see storage/record/field_path.h
   std::vector<std::string> order{};  // paths, each after a minus if it descends
   char decimal = '.';                // the mark in the weights of rows
+  NumberStyles styles{};
   bool rederives = false;
   bool numbers_repeats = false;  // see storage/import/repeated_ids.h
 

@@ -11,6 +11,7 @@
 #include "storage/json/json.h"
 #include "storage/json/json_source.h"
 #include "storage/record/field_path.h"
+#include "storage/record/number_style.h"
 
 namespace trifecta {
 namespace {
@@ -99,7 +100,7 @@ Status CheckSomeFields(std::string_view json, bool is_whole) {
   std::vector<std::string_view> roles(known.begin(), known.end() - 1);  // that read paths
   roles.insert(roles.end(), {"search", "order"});
   known.insert(known.end(), std::begin(kMappingLists), std::end(kMappingLists));
-  known.insert(known.end(), {kDecimalName, kRederiveName, kNumberRepeatsName});
+  known.insert(known.end(), {kDecimalName, kRederiveName, kNumberRepeatsName, kStylesName});
   const auto is_name = [](const JsonValue& one) { return !one.string().empty(); };
   for (const auto& [role, names] : fields->object()) {
     if (std::ranges::count(known, role) == 0) {
@@ -109,6 +110,10 @@ Status CheckSomeFields(std::string_view json, bool is_whole) {
     if (role == kRederiveName || role == kNumberRepeatsName) {
       if (std::holds_alternative<bool>(names.value_)) continue;
       return InvalidArgument(StrCat('"', role, "\" must be true or false"));
+    }
+    if (role == kStylesName) {
+      TRIFECTA_RETURN_IF_ERROR(NumberStyles::Of(names).status());
+      continue;
     }
     if (role == kDecimalName && names.string() != "." && names.string() != ",")
       return InvalidArgument(R"("decimal" must be "." or ",")");
@@ -210,6 +215,13 @@ JsonValue ReplacedFields(const JsonValue& stored, JsonValue given) {
   // Releases before protocol 6 refuse even an empty list.
   if (NamesInSetting(given[kNumbersMember.name]).empty())
     members.erase(std::string(kNumbersMember.name));
+  JsonValue& styles =
+      members.try_emplace(std::string(kStylesName), stored[kStylesName]).first->second;
+  if (auto* const by_path = std::get_if<JsonValue::Object>(&styles.value_)) {
+    const std::vector<std::string> numbers = NamesInSetting(given[kNumbersMember.name]);
+    std::erase_if(*by_path, [&numbers](auto& one) { return FindName(numbers, one.first).empty(); });
+  }
+  if (styles.object().empty()) members.erase(std::string(kStylesName));
   for (const std::string_view name : {kRederiveName, kNumberRepeatsName}) {
     if (!given[name].boolean()) members.erase(std::string(name));
   }

@@ -58,7 +58,8 @@ bool ProtectsPaths(std::string_view text);
 std::vector<std::string> LastingPathsBeyond(std::string_view text, std::string_view other);
 
 // What the valid setting `given` becomes where it replaces `stored`, which may be null. Unless it
-// names them, `hidden` and `discard` stay, and so do the exact tags, with their fields.
+// names them, `hidden` and `discard` stay, and so do the exact tags, with their fields, and
+// the styles of the numbers.
 JsonValue ReplacedFields(const JsonValue& stored, JsonValue given);
 
 // The valid object `text` with `json` as its member `name`. Empty `json` removes that.

@@ -34,6 +34,8 @@ struct Finding {
     kPublicValue,  // an update would show `column` to visitors
     kUnpublished,  // the private `column` has `value`, such as "draft"
     kOtherSheets,  // a workbook has several, and none was named
+    // About all records.
+    kNoNumbers,  // no cell of `column` has given a number
   };
 
   // For the preview. DO NOT CHANGE the names.
@@ -45,8 +47,8 @@ struct Finding {
         "rival_weights",    "mass",           "no_update_id",
         "no_unique_id",     "numbered_ids",   "renamed_exact_tag",
         "absent_exact_tag", "one_coordinate", "public_value",
-        "unpublished",      "other_sheets"};
-    static_assert(std::size(kNames) == kOtherSheets + 1);
+        "unpublished",      "other_sheets",   "no_numbers"};
+    static_assert(std::size(kNames) == kNoNumbers + 1);
     return kNames[kind];
   }
   bool empty() const { return sentence.empty(); }

@@ -9,7 +9,7 @@
 #include "storage/base/text.h"
 #include "storage/json/json_source.h"
 #include "storage/record/entry_member.h"
-#include "storage/record/number_cell.h"
+#include "storage/record/numbers_json.h"
 
 namespace trifecta {
 namespace {

@@ -45,6 +45,19 @@ RecordField FieldOf(const std::vector<MemberText>& members, std::string_view pat
   return {path, record->cells.emplace_front(cell->string())};
 }
 
+void AddVariants(const std::vector<MemberText>& members, const RecordRules& fields,
+                 const ItemMember& member, Record* record) {
+  for (const std::string_view field : fields.members[member]) {
+    const std::string_view path = FieldPath(member, field);
+    const Result<std::string_view> cells = FindMember(members, StrCat(path, kVariantsSuffix));
+    if (!cells.ok() || cells->empty() || (member == kTagsMember && fields.IsExact(field))) continue;
+    record->members[member].push_back({.name = path,
+                                       .content = *cells,
+                                       .tag_name = field.substr(0, field.find('=')),
+                                       .is_json = true});
+  }
+}
+
 Status ReadWeightOf(const RecordField& field, const RecordRules& fields, const NoteSink& note,
                     Record* record) {
   if (!record->is_json && !field.is_json) {
@@ -151,6 +164,9 @@ Status ApplyFields(const std::vector<MemberText>& members, const RecordRules& fi
     record->id_parts.push_back(FieldOf(members, path, record));
   for (const std::string& path : fields.joined)
     record->joined.push_back(FieldOf(members, path, record));
+  const bool has_variants = !record->is_json && std::ranges::any_of(members, [](const auto& one) {
+    return one.name.ends_with(kVariantsSuffix);
+  });
   for (const ItemMember& member : kItemMembers) {
     for (const std::string_view field : fields.members[member]) {
       RecordField found = FieldOf(members, FieldPath(member, field), record);
@@ -173,6 +189,7 @@ Status ApplyFields(const std::vector<MemberText>& members, const RecordRules& fi
       }
       parts.push_back(std::move(found));
     }
+    if (has_variants && ReadsVariants(member)) AddVariants(members, fields, member, record);
   }
   return Status::Ok();
 }

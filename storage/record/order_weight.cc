@@ -4,7 +4,7 @@
 #include <cmath>
 
 #include "storage/record/json_fields.h"
-#include "storage/record/number_cell.h"
+#include "storage/record/number_style.h"
 
 namespace trifecta {
 namespace {
@@ -33,8 +33,12 @@ uint64_t OrderWeight(const std::vector<MemberText>& record, const Fields& fields
   uint64_t keys = 0;
   for (const std::string_view key : fields.order) {
     const bool descends = key.starts_with('-');
-    const Result<std::string_view> member = FindMember(record, key.substr(descends ? 1 : 0));
-    const auto number = NumberOfJson(member.ok() ? *member : "", is_row ? fields.decimal : '.');
+    const std::string_view path = key.substr(descends ? 1 : 0);
+    const Result<std::string_view> member = FindMember(record, path);
+    const std::optional<double> number =
+        NumberOfJson(member.ok() && !member->starts_with('[') ? *member : "", fields.styles[path],
+                     is_row ? fields.decimal : '.')
+            .value;
     keys = keys << bits | (number ? OrderKeyOf(descends ? *number : -*number, bits) : 0);
   }
   return (uint64_t{1} << kOrderBits) + keys;

@@ -16,7 +16,7 @@
 #include "storage/record/detail_fit.h"
 #include "storage/record/location_cell.h"
 #include "storage/record/markup.h"
-#include "storage/record/number_cell.h"
+#include "storage/record/record_numbers.h"
 #include "storage/record/record_tags.h"
 #include "storage/record/time_cell.h"
 
@@ -48,6 +48,7 @@ class RecordConverter {
       : record_(record),
         fields_(fields),
         note_(note),
+        entry_(*entry),
         item_(entry->item),
         faults_(entry->faults),
         unfitted_details_(entry->unfitted_details) {}
@@ -94,7 +95,10 @@ class RecordConverter {
   Status SetMember(const ItemMember& member) {
     const std::vector<RecordField>& parts = record_.members[member];
     if (parts.empty()) return Status::Ok();
-    if (member.type == ItemMember::kNumbers) return SetNumbers(parts);
+    if (member.type == ItemMember::kNumbers) {
+      SetRecordNumbers(record_, fields_, note_, &entry_);
+      return Status::Ok();
+    }
     const bool is_optional = member == kLocationMember || member == kDetailsMember;
     const auto set = [&] {
       for (const RecordField& field : parts) {
@@ -258,49 +262,6 @@ class RecordConverter {
     return Status::Ok();
   }
 
-  // A field without a number is no fault: Algolia's facets are numbers wherever they can be.
-  Status SetNumbers(const std::vector<RecordField>& parts) {
-    const char decimal = record_.is_json ? '.' : fields_.decimal;
-    std::vector<NamedNumber> numbers;  // one for each name
-    for (const RecordField& field : parts) {
-      if (IsAbsent(field) || !field.problem.ok()) continue;
-      // A header may differ from the path in its letter case.
-      std::string_view name = FindName(fields_.members[kNumbersMember], field.name);
-      if (name.empty()) name = field.name;
-      NumberSpan span;
-      if (IsJson(field)) {
-        span = SpanOfJson(field.content, decimal);
-      } else if (const auto number = NumberOfText(Trim(field.content), decimal)) {
-        span = {*number, *number};
-      }
-      // Algolia's routes read each facet as a number too, although most facets are texts.
-      const bool is_text = IsJson(field)
-                               ? field.content.starts_with('"') && field.content.size() > 2 &&
-                                     FindName(fields_.tags(), name).empty()
-                               : !Trim(field.content).empty();
-      if (span.empty() && is_text) {
-        note_({StrCat('\'', name, "' gives no number where it is not written like 1299", decimal,
-                      "5, true or 2027-01-31")});
-      }
-      if (span.empty()) continue;
-      if (const auto same = std::ranges::find(numbers, name, &NamedNumber::name);
-          same != numbers.end()) {
-        same->span.Add(span);
-      } else if (const Status valid = ValidateNumberName(name); !valid.ok()) {
-        note_(
-            {valid.message() + "; other numbers are skipped", Finding::kLoss, kNumbersMember.name});
-      } else if (numbers.size() == kItemNumbersMax) {
-        note_(
-            {StrCat("an item has at most ", kItemNumbersMax, " numbers; further ones are skipped"),
-             Finding::kLoss, kNumbersMember.name});
-      } else {
-        numbers.push_back({name, span});
-      }
-    }
-    item_.set_field(kNumbersMember.number, EncodeNumbers(std::move(numbers)));
-    return Status::Ok();
-  }
-
   Status SetStrings(const ItemMember& member) {
     const std::vector<RecordField>& parts = record_.members[member];
     if (fields_.patches && fields_.is_chosen && record_.is_json &&
@@ -332,7 +293,7 @@ class RecordConverter {
         return Invalid(field, "not valid UTF-8");
       for (std::string& text : *list) {
         if (record_.leniency != Leniency::kNone) std::ranges::replace_if(text, IsControl, ' ');
-        if (fields_.items && HasMarkup(text)) text = WithoutMarkup(text);
+        if (fields_.items) text = WithoutMarkup(std::move(text));
         // Exports keep a spreadsheet from reading a code as a number by writing ="0061054887".
         if (fields_.items && !IsJson(field) && text.size() > 2 && text.starts_with("=\"") &&
             text.find('"', 2) == text.size() - 1)
@@ -502,6 +463,7 @@ class RecordConverter {
   const Record& record_;
   const RecordRules& fields_;
   const NoteSink& note_;
+  ItemObject& entry_;
   Item& item_;
   std::vector<RecordFault>& faults_;
   std::vector<Detail>& unfitted_details_;

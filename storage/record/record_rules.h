@@ -2,8 +2,10 @@
 // mode of one load or write. Only the fields are stored.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -31,6 +33,8 @@ struct RecordRules : Fields {
   bool is_object_value = false;      // even one field of the value is a member of an object
   bool skips_bad_locations = false;  // the user did not ask for them, so they reject no record
   Leniency leniency = Leniency::kNone;
+  // Those in which one file differs from `styles`.
+  NumberStyles file_styles{};
   // Further names that no whole tag may have, besides those of tags().
   std::vector<std::string> reserved{};
 
@@ -46,6 +50,13 @@ struct RecordRules : Fields {
 
   // Whether a new item keeps its record.
   bool has_records() const { return keeps_records && (whole_record || !discards_all()); }
+  // Whether the path lies below a facet, and so is a number where a record has one there.
+  bool HasLeafNumber(std::string_view path) const {
+    const std::vector<std::string>& numbers = members[kNumbersMember];
+    const auto is_above = [&](const auto& name) { return IsLeafTag(path, name) && IsExact(name); };
+    return gives_leaves && std::ranges::any_of(numbers, is_above) && !AnyCovers(hidden, path) &&
+           FindName(numbers, path).empty();
+  }
   bool makes_items() const { return items || has_item_parts(); }
 };
 

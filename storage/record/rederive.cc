@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cassert>
 #include <functional>
+#include <map>
 #include <set>
 #include <string>
 #include <utility>
@@ -12,6 +13,7 @@
 #include "storage/base/text.h"
 #include "storage/record/edit_sources.h"
 #include "storage/record/json_fields.h"
+#include "storage/record/member_merge.h"
 #include "storage/record/named_details.h"
 #include "storage/record/record_tags.h"
 
@@ -81,10 +83,14 @@ std::string WithoutColumnsOf(std::string_view object, std::string_view row) {
 
 // A dotted name cannot say which element of an array it means, and a cell is no exact tag of JSON.
 Status CheckDottedChanges(RecordText changes, std::string_view record, const Fields& fields) {
+  const std::vector<MemberText> members = MembersOf(record);
+  std::map<std::string, Result<std::string_view>> outers;
   for (const MemberText& change : MembersOf(changes.json)) {
     const size_t dot = change.name.find('.');
     if (dot == std::string::npos) continue;
-    const Result<std::string_view> outer = FindMember(record, change.name.substr(0, dot));
+    const std::string name = change.name.substr(0, dot);
+    if (!outers.contains(name)) outers.emplace(name, FindMember(members, name));
+    const Result<std::string_view>& outer = outers.at(name);
     if (!outer.ok() || outer->empty()) continue;
     if (outer->starts_with('[') && WithoutJsonSpace(outer->substr(1)).starts_with('{')) {
       return {StatusCode::kInvalidItem,
@@ -181,6 +187,12 @@ class Rederivation {
     }
     if (record_ == "{}") origin_.Set(Origin::kRow, changes.is_row);
     former_record_ = std::exchange(record_, std::move(changed));
+    std::erase_if(origin_.edited, [this](std::string_view edit) {
+      if (!IsRestyled(origin_, edit)) return false;
+      const auto before = FindMember(former_record_, edit.substr(1)),
+                 after = FindMember(record_, edit.substr(1));
+      return !before.ok() || !after.ok() || *before != *after;
+    });
     return Status::Ok();
   }
 
@@ -188,7 +200,8 @@ class Rederivation {
     std::erase_if(origin_.edited, [this](std::string_view edit) {
       if (const ItemMember* member = FindItemMember(edit)) return MapsMember(fields_, *member);
       if (edit.starts_with('#'))
-        return std::ranges::count(fields_.members[kNumbersMember], edit.substr(1)) > 0;
+        return std::ranges::count(fields_.members[kNumbersMember], edit.substr(1)) > 0 &&
+               !IsRestyled(origin_, edit);
       if (edit.starts_with('=')) {
         return AnyCovers(fields_.members[kDetailsMember], edit.substr(1)) ||
                AnyCovers(fields_.search, edit.substr(1));
@@ -435,6 +448,10 @@ void StampIfDerived(const RecordRules& fields, Item* item) {
   }
   constexpr uint64_t kAnyWeight = kWeightMax / 2;
   const Origin given = Origin::Of(*item);
+  // A stamp must not tell whether a private edit happens to equal the derived part.
+  Origin public_edits = given;
+  DropPrivateEdits(fields, &public_edits);
+  if (public_edits.edited != given.edited) return;
   const uint64_t weight =
       fields.order.empty() || given.IsEdited("weight") ? kAnyWeight : given.weight;
   StoredItem derived{*item, weight};
@@ -442,6 +459,10 @@ void StampIfDerived(const RecordRules& fields, Item* item) {
   // Earlier releases derive details without names, which searches treat with more care.
   if (item->field(kDetailNamesField).empty()) derived.item.set_field(kDetailNamesField, "");
   Item stamped = *item;
+  // They also kept only the ends of a list.
+  if (const std::string_view numbers = derived.item.field(kNumbersMember.number);
+      WithoutInnerValues(numbers) == WithoutInnerValues(item->field(kNumbersMember.number)))
+    stamped.set_field(kNumbersMember.number, numbers);
   stamped.set_field(kOriginField, derived.item.field(kOriginField));
   // A client may not know that `search` gives aliases, which follow all others.
   const std::vector<std::string>& aliases = derived.item.aliases;

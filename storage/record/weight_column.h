@@ -13,6 +13,7 @@
 #include <string_view>
 
 #include "storage/base/status.h"
+#include "storage/record/amount_text.h"
 
 namespace trifecta {
 
@@ -63,20 +64,14 @@ class WeightColumn {
 
  private:
   enum class Meaning { kUndecided, kGroups, kDecimal, kUnclear };
-  // The cells that have a point, or a comma.
-  struct Mark {
-    uint64_t groups = 0, decimals = 0, either = 0;
-    bool always_zeros = true;  // after the mark, in those that may be either
-    Meaning meaning = Meaning::kUndecided;
-  };
 
-  Mark& MarkOf(char character) { return marks_[character == ',' ? 1 : 0]; }
+  Meaning& MeaningOf(char mark) { return meanings_[mark == ',' ? 1 : 0]; }
   Meaning Decide(char character);
 
   Point point_ = Point::kUnknown;
   bool rounds_ = false;  // fractions, instead of rejecting them
-  std::array<Mark, 2> marks_{};
-  uint64_t integers_ = 0, long_integers_ = 0;  // without any mark; with more than three digits
+  MarkCounts marks_;
+  std::array<Meaning, 2> meanings_{};
   bool noted_ = false;
   std::optional<std::string> note_;
 };

@@ -1,11 +1,11 @@
 #include "storage/scan/clause_cover.h"
 
 #include <algorithm>
+#include <cassert>
 
 #include "storage/base/tags.h"
 #include "storage/base/word.h"
 #include "storage/index/cells.h"
-#include "storage/match/deadline.h"
 
 namespace trifecta::storage {
 namespace {
@@ -67,54 +67,89 @@ bool ClauseCover::Open(const SegmentPart& part) {
                       trie.AppendEach(mark, tokens, !HasUnions(mark), &lists);
                       (is_required ? required_ : excluded_).push_back(Feature::AnyOf(&lists));
                     });
-  *steps_ += Deadline::kEntrySteps * trie.visits();
   std::erase(excluded_, nullptr);
+  const bool may_pass = std::ranges::count(required_, nullptr) == 0 && OpenColumns(&trie);
+  *steps_ += Deadline::kEntrySteps * trie.visits();
+  return may_pass;
+}
+
+bool ClauseCover::OpenColumns(TokenTrie* trie) {
   ranges_.clear();
+  columns_.clear();
+  bool is_in_time = true;
+  const auto spend = [&](size_t steps) {
+    return is_in_time = deadline_ == nullptr || deadline_->Spend(steps);
+  };
   for (const Clause& clause : clauses_.list()) {
-    if (clause.kind != Clause::kAnyRange) continue;
-    std::vector<OpenRange>& any = ranges_.emplace_back();
+    if (!clause.has_ranges()) continue;
+    OpenRanges& open = ranges_.emplace_back(OpenRanges{&clause});
     for (const NumberRange& range : clause.ranges) {
-      NumberColumn column(part_, range.name, steps_);
-      if (!column.empty() && range.low <= range.high) any.emplace_back(&range, std::move(column));
+      const NumberColumn& column =
+          columns_.try_emplace(range.name, part_, range.name, spend).first->second;
+      if (!is_in_time) return false;
+      if (!column.empty() && range.low <= range.high) open.ranges.emplace_back(&range, &column);
     }
-    if (any.empty()) return false;
+    if (!clause.alternative_tags().empty()) {
+      PostingLists lists;
+      trie->AppendEach(kTagTokenMark, clause.alternative_tags(), true, &lists);
+      open.tagged = Feature::AnyOf(&lists);
+    }
+    if (open.ranges.empty() && open.tagged == nullptr && clause.kind != Clause::kNoValue)
+      return false;
   }
-  return std::ranges::count(required_, nullptr) == 0;
+  return true;
 }
 
 void ClauseCover::Restart() {
   excluding_.clear();
   for (const FeaturePtr& feature : excluded_) excluding_.emplace_back(feature.get(), steps_);
+  for (OpenRanges& open : ranges_) {
+    if (open.tagged != nullptr) open.reader.emplace(open.tagged.get(), steps_);
+  }
 }
 
-void ClauseCover::Keep(Candidates* candidates, size_t steps, const auto& keep) {
-  if (candidates->empty()) return;
+void ClauseCover::Mark(Candidates* candidates, size_t steps, const auto& has) {
   const std::span<const uint32_t> ranks = candidates->ranks();
+  assert(lanes_.size() == candidates->words());
   *steps_ += steps * ranks.size();
-  lanes_.assign(candidates->words(), 0);
   for (size_t i = 0; i < ranks.size(); ++i)
-    lanes_[i / kLaneCount] |= Lanes{keep(ranks[i])} << i % kLaneCount;
+    lanes_[i / kLaneCount] |= Lanes{has(ranks[i])} << i % kLaneCount;
+}
+
+void ClauseCover::DropMarked(Candidates* candidates) {
+  if (std::ranges::max(lanes_) == 0) return;
+  for (size_t word = 0; word < lanes_.size(); ++word) lanes_[word] ^= candidates->InWord(word);
   candidates->Keep(lanes_);
+}
+
+void ClauseCover::FilterByRanges(OpenRanges* open, Candidates* candidates) {
+  open->reader ? open->reader->Probe(candidates, &lanes_) : lanes_.assign(candidates->words(), 0);
+  const NamedNumber::Unknown unknown = open->clause->unknown_values();
+  Mark(candidates, open->ranges.size(), [&](uint32_t rank) {
+    return std::ranges::any_of(open->ranges, [&](const auto& one) {
+      const NamedNumber values = one.second->ValuesAt(rank);
+      *steps_ += values.inner.size() / NumberColumn::kListBytesPerStep;
+      return one.first->Admits(values, unknown);
+    });
+  });
+  open->clause->kind == Clause::kNoValue ? DropMarked(candidates) : candidates->Keep(lanes_);
 }
 
 void ClauseCover::Filter(Candidates* candidates) {
   for (FeatureReader& reader : excluding_) {
     if (candidates->empty()) return;
     reader.Probe(candidates, &lanes_);
-    if (std::ranges::max(lanes_) == 0) continue;
-    for (size_t word = 0; word < lanes_.size(); ++word) lanes_[word] ^= candidates->InWord(word);
-    candidates->Keep(lanes_);
+    DropMarked(candidates);
   }
-  for (const std::vector<OpenRange>& any : ranges_) {
-    Keep(candidates, any.size(), [&any](uint32_t rank) {
-      return std::ranges::any_of(
-          any, [rank](const OpenRange& one) { return one.first->Admits(one.second.At(rank)); });
-    });
+  for (OpenRanges& open : ranges_) {
+    if (!candidates->empty()) FilterByRanges(&open, candidates);
   }
-  if (!clauses_.radius()) return;
+  if (!clauses_.radius() || candidates->empty()) return;
   for (const uint32_t rank : candidates->ranks()) part_.PrefetchPosition(rank);
-  Keep(candidates, 1,
+  lanes_.assign(candidates->words(), 0);
+  Mark(candidates, 1,
        [this](uint32_t rank) { return clauses_.NearnessAt(part_.PositionOf(rank)).has_value(); });
+  candidates->Keep(lanes_);
 }
 
 }  // namespace trifecta::storage

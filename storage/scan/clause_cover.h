@@ -8,6 +8,8 @@
 
 #include <cstddef>
 #include <functional>
+#include <map>
+#include <optional>
 #include <span>
 #include <string>
 #include <utility>
@@ -17,6 +19,7 @@
 #include "storage/index/number_column.h"
 #include "storage/index/segment.h"
 #include "storage/index/token_trie.h"
+#include "storage/match/deadline.h"
 #include "storage/query/clause.h"
 
 namespace trifecta::storage {
@@ -32,11 +35,13 @@ void VisitClauseTokens(const Clauses& clauses, TokenTrie* trie,
 // An object is used by one thread, and keeps its memory from part to part.
 class ClauseCover {
  public:
-  // `clauses` and `steps` must outlive this object. It adds its work to `*steps`, in the steps of
-  // Deadline.
-  ClauseCover(const Clauses* clauses, size_t* steps) : clauses_(*clauses), steps_(steps) {}
+  // The arguments must outlive this object. It adds its work to `*steps`, in the steps of Deadline.
+  // Only the opening of columns is charged to `deadline` itself, which may be null.
+  ClauseCover(const Clauses* clauses, size_t* steps, Deadline* deadline)
+      : clauses_(*clauses), steps_(steps), deadline_(deadline) {}
 
-  // Looks up the clauses in `part`. Returns false if it is already clear that no row passes.
+  // Looks up the clauses in `part`. Returns false if it is already clear that no row passes, or if
+  // the deadline has passed.
   bool Open(const SegmentPart& part);
   // Returns the sets that the caller must intersect. Their intersection is a superset of the rows
   // that pass, and Filter removes the others.
@@ -49,18 +54,30 @@ class ClauseCover {
   void Filter(Candidates* candidates);
 
  private:
-  using OpenRange = std::pair<const NumberRange*, NumberColumn>;
+  // A clause with ranges, of which it lists those that some row may meet.
+  struct OpenRanges {
+    const Clause* clause;
+    std::vector<std::pair<const NumberRange*, const NumberColumn*>> ranges{};
+    FeaturePtr tagged{};  // see Clause::alternative_tags
+    std::optional<FeatureReader> reader{};
+  };
 
-  // Keeps the `candidates` for which `keep(rank)` is true, and charges `steps` for each call.
-  void Keep(Candidates* candidates, size_t steps, const auto& keep);
+  bool OpenColumns(TokenTrie* trie);
+  void FilterByRanges(OpenRanges* open, Candidates* candidates);
+
+  // Adds to `lanes_` the `candidates` for which `has(rank)` is true, and charges `steps` for each.
+  void Mark(Candidates* candidates, size_t steps, const auto& has);
+  void DropMarked(Candidates* candidates);
 
   const Clauses& clauses_;
   size_t* const steps_;
+  Deadline* const deadline_;
 
   SegmentPart part_;
   std::vector<FeaturePtr> required_, excluded_;
   std::vector<FeatureReader> excluding_;
-  std::vector<std::vector<OpenRange>> ranges_;  // a row needs one of each list
+  std::map<std::string_view, NumberColumn> columns_;
+  std::vector<OpenRanges> ranges_;
   std::vector<Lanes> lanes_;
 };
 

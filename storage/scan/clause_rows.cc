@@ -22,11 +22,17 @@ ClauseRows::ClauseRows(const Clauses* clauses, PartRows* rows)
                     });
   rows_.ChargeLookups();
   for (const Clause& clause : clauses_.list()) {
-    if (clause.kind != Clause::kAnyRange || required_.empty()) continue;
+    if (!clause.has_ranges() || required_.empty()) continue;
     Rows any;
+    if (!clause.alternative_tags().empty())
+      any = rows_.OfTokens(kTagTokenMark, clause.alternative_tags());
     for (const NumberRange& range : clause.ranges)
-      any = rows_.arena().Or(any, rows_.OfRange(range));
-    required_ = rows_.arena().And(required_, any);
+      any = rows_.arena().Or(any, rows_.OfRange(range, clause.unknown_values()));
+    if (clause.kind == Clause::kNoValue) {
+      excluded_ = rows_.arena().Or(excluded_, any);
+    } else {
+      required_ = rows_.arena().And(required_, any);
+    }
   }
   for (const Clauses::Boost& boost : clauses_.boosts()) {
     if (!boosted_.emplace_back(rows_.OfTokens(kTagTokenMark, {&boost.tag, 1})).empty() &&

@@ -13,7 +13,8 @@ constexpr uint32_t kCandidatesMin = 16;
 
 }  // namespace
 
-IndexScan::IndexScan(const ItemMatcher* matcher) : matcher_(*matcher) {
+IndexScan::IndexScan(const ItemMatcher* matcher, Deadline* deadline)
+    : matcher_(*matcher), cover_(&matcher->query().clauses(), &steps_, deadline) {
   const std::vector<QueryTerm>& typed = matcher->query().terms();
   terms_.reserve(typed.size());
   for (size_t i = 0; i < typed.size(); ++i) {

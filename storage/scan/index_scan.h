@@ -30,11 +30,12 @@ class IndexScan {
     unsigned errors;
   };
 
-  // `matcher` must outlive this object.
-  explicit IndexScan(const ItemMatcher* matcher);
+  // The arguments must outlive this object. `deadline` may be null.
+  explicit IndexScan(const ItemMatcher* matcher, Deadline* deadline = nullptr);
 
-  // Begins a scan of `part`. Returns false if no row can match. Unless `only` is null, the scan is
-  // limited to the rows in `only`. Opening the same part twice in a row looks nothing up again.
+  // Begins a scan of `part`. Returns false if no row can match, or the deadline has passed. Unless
+  // `only` is null, the scan is limited to the rows in `only`. Opening the same part twice in a row
+  // looks nothing up again.
   bool Open(const SegmentPart& part, const Feature* only = nullptr);
   // Returns an upper bound on the number of matches.
   uint64_t candidates() const {
@@ -86,7 +87,7 @@ class IndexScan {
   std::vector<Lanes> lanes_;
   std::vector<Match> matches_;
   size_t steps_ = 0;
-  ClauseCover cover_{&matcher_.query().clauses(), &steps_};
+  ClauseCover cover_;
 };
 
 }  // namespace trifecta::storage

@@ -98,18 +98,20 @@ std::string_view PartRows::KeyOf(Kind kind, std::string_view key) {
   return key_.append(key);
 }
 
-Rows PartRows::OfRange(const NumberRange& range) {
+Rows PartRows::OfRange(const NumberRange& range, NamedNumber::Unknown unknown) {
   constexpr size_t kRowsPerStep = 8;
   if (range.low > range.high || part_.number_table == 0) return {};
   std::string key = range.name;
   for (const double end : {range.low, range.high}) PutFixed(&key, end);
+  PutFixed(&key, unknown);
   return Remember(Kind::kRange, key, [&] {
-    size_t steps = 0;
-    const NumberColumn column(part_, range.name, &steps);
-    if (!arena_.Spend(steps) || column.empty() || !arena_.Spend(part_.rows / kRowsPerStep))
+    const NumberColumn column(part_, range.name,
+                              [this](size_t steps) { return arena_.Spend(steps); });
+    if (column.empty() || !arena_.Spend(part_.rows / kRowsPerStep + column.list_steps()))
       return Rows();
-    return arena_.Transform(
-        All(), [&](RowBlock block) { return column.Within(block, range.low, range.high); });
+    return arena_.Transform(All(), [&](RowBlock block) {
+      return column.Within(block, range.low, range.high, unknown);
+    });
   });
 }
 

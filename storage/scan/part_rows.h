@@ -59,7 +59,7 @@ class PartRows {
   Rows OfLists(std::span<const PostingCursor> lists);
   // Returns exactly the rows with a number in `range`. It scans the whole column and caches the
   // result, which serves the next keystrokes with the same range.
-  Rows OfRange(const NumberRange& range);
+  Rows OfRange(const NumberRange& range, NamedNumber::Unknown unknown);
 
   // Returns `words` as bytes for a key of the cache.
   static std::string_view BytesOf(std::span<const WordSpan> words) {

@@ -56,7 +56,7 @@ Status ItemSearch::SearchByRelevance(const TermQuery& query) {
 
 Status ItemSearch::SearchByWeight(const TermQuery& query) {
   const auto search = [this](const ItemMatcher& matcher, unsigned errors_min) {
-    IndexScan scan(&matcher);
+    IndexScan scan(&matcher, &deadline_);
     // A load may have superseded all older rows, and only a full page ends their scan.
     for (const bool of_load : {true, false}) {
       for (const IndexSource& source : layers_.indexes()) {

@@ -7,7 +7,7 @@
 #include "storage/base/check.h"
 #include "storage/json/json.h"
 #include "storage/json/json_source.h"
-#include "storage/record/number_cell.h"
+#include "storage/record/numbers_json.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace trifecta;

@@ -1,13 +1,16 @@
 // The numbers of items: their JSON and bytes, patches, and what records give.
+#include <cmath>
 #include <fstream>
 #include <iterator>
 #include <string>
+#include <vector>
 
 #include "storage/base/text.h"
 #include "storage/record/derive.h"
 #include "storage/record/item_patch.h"
-#include "storage/record/number_cell.h"
+#include "storage/record/numbers_json.h"
 #include "tests/support/catch.h"
+#include "tests/support/entry_sets.h"
 
 namespace trifecta {
 namespace {
@@ -41,11 +44,59 @@ TEST_CASE("A body with numbers has the golden bytes, and they are read") {
   const auto object =
       ParseItemObject(R"({"id":7,"text":"Boot","numbers": { "size":[44,40,38], "price":9.50}})");
   REQUIRE(object.ok());
-  CHECK(EncodeItem(object->item).bytes() == golden);
+  CHECK(WithEarlyNumbers(EncodeItem(object->item)).bytes() == golden);
   std::string written;
   AppendItemMembers(&written, {"7", golden}, std::nullopt);
   CHECK(written == R"("id":"7","text":"Boot","numbers":{"price":9.5,"size":[38,44]})");
   CHECK(ProtocolNeedOf(object->item).protocol == 6);
+}
+
+TEST_CASE("A body with lists of numbers has the golden bytes, and they are read") {
+  std::ifstream file(TRIFECTA_SOURCE "/tests/golden/item-body-3-lists", std::ios::binary);
+  const std::string golden(std::istreambuf_iterator<char>(file), {});
+  const std::string members = R"("id":"7","text":"Boot","numbers":{"a":[1,9],"b":[38,40,40.5,44]})";
+  CHECK(EncodeItem(ParseItemObject('{' + members + '}')->item).bytes() == golden);
+  std::string written;
+  AppendItemMembers(&written, {"7", golden}, std::nullopt);
+  CHECK(written == members);
+}
+
+TEST_CASE("A list passes a range only by one of its values, unless protocol 6 has stored it") {
+  using enum NamedNumber::Unknown;
+  test::Twister random(1);
+  const auto draw = [&random] { return static_cast<double>(test::Below(&random, 400)) / 10 - 9; };
+  for (int round = 0; round < 5'000; ++round) {
+    std::vector<NamedNumber> given(1 + test::Below(&random, 6));
+    const double low = draw(), high = low + static_cast<double>(test::Below(&random, 4));
+    bool has_value = false;
+    for (NamedNumber& one : given) {
+      const double value = test::Below(&random, 2) == 0 ? draw() : std::round(draw());
+      one = {"n", {value, value}};
+      has_value |= value >= low && value <= high;
+    }
+    const std::string field = EncodeNumbers(given), early = WithoutInnerValues(field);
+    REQUIRE(FindNumber(field, "n").HasWithin(low, high, kMayMatch) == has_value);
+    const NamedNumber ends = FindNumber(early, "n");
+    const auto is_within = [&](double value) { return value >= low && value <= high; };
+    REQUIRE(ends.HasWithin(low, high, kMayMatch) == ends.span.Overlaps(low, high));
+    REQUIRE(ends.HasWithin(low, high, kNoMatch) ==
+            (is_within(ends.span.least) || is_within(ends.span.greatest)));
+  }
+}
+
+TEST_CASE("A list past its limit is refused in an item, and skipped with a note in a record") {
+  std::string list = "[0", notes;
+  for (size_t i = 1; i < 1'000; ++i) StrAppend(&list, ',', i, i % 2 == 0 ? ".25" : ".5");
+  CHECK_THAT(ParsedNumbers(StrCat(R"({"n":)", list, "]}")), Catch::Contains("8192 bytes"));
+  CHECK(DerivedNumbers(R"(["m","n"])", {StrCat(R"({"name":"a","m":1,"n":)", list, "]}")}, &notes) ==
+        R"({"m":1})");
+  CHECK_THAT(notes, Catch::Contains("'n' is skipped"));
+}
+
+TEST_CASE("A cell may list numbers as an array, or by the fields' separator") {
+  const RecordText row{R"({"name":"a","m":"{3,90,7}","n":"9,50|4"})", true};
+  CHECK(DerivedNumbers(R"(["m","n"])", row, nullptr, R"(,"separator":"|")") ==
+        R"({"m":[3,7,90],"n":[4,9.5]})");
 }
 
 TEST_CASE("An item's numbers may be booleans, dates and strings, and print without an exponent") {
@@ -79,25 +130,27 @@ TEST_CASE("A patch replaces only the numbers that it names") {
   CHECK(patched(R"({"numbers":null})") == "{}");
 }
 
-TEST_CASE("A record gives the least and the greatest value of a path, and none for a text") {
+TEST_CASE("A record gives all values of a path, and none for a text") {
   std::string notes;
   CHECK(
       DerivedNumbers(
           R"(["Price","variants.size","brand","absent"])",
           {R"({"name":"a","price":"9.5","brand":"Acme","variants":[{"size":44},{"size":[38,"x"]}]})"},
           &notes, R"(,"tags":["brand"])") == R"({"Price":9.5,"variants.size":[38,44]})");
-  CHECK(notes.empty());
-  CHECK(DerivedNumbers(R"(["price"])", {R"({"name":"a","price":"$19"})"}, &notes) == "{}");
+  CHECK_THAT(notes, Catch::Contains("'variants.size' gives no number") && !Catch::Contains("brand"));
+  CHECK(DerivedNumbers(R"(["price"])", {R"({"name":"a","price":"ask"})"}, &notes) == "{}");
   CHECK_THAT(notes, Catch::Contains("'price' gives no number"));
 }
 
-TEST_CASE("A cell follows the decimal mark, and gets a note if it is no number") {
+TEST_CASE("A cell follows the decimal mark, and gets a note if no style settles it") {
   const RecordText row{R"({"name":"a","price":"4,10"})", true};
   std::string notes;
   CHECK(DerivedNumbers(R"(["price"])", row, &notes, R"(,"decimal":",")") == R"({"price":4.1})");
+  CHECK(DerivedNumbers(R"(["price"])", row, &notes) == R"({"price":4.1})");
   CHECK(notes.empty());
-  CHECK(DerivedNumbers(R"(["price"])", row, &notes) == "{}");
-  CHECK_THAT(notes, Catch::Contains("'price' gives no number"));
+  const RecordText open{R"({"name":"a","price":"4,125"})", true};
+  CHECK(DerivedNumbers(R"(["price"])", open, &notes, R"(,"decimal":",")") == R"({"price":4.125})");
+  CHECK_THAT(notes, Catch::Contains("may separate thousands"));
 }
 
 TEST_CASE("The numbers of a record beyond the limit are skipped with a note") {

@@ -1,6 +1,6 @@
 // The item index of a store through upgrades, crashes, corruption and merges.
 //
-// `TRIFECTA_WRITE_GOLDEN=1 storage_tests "[write-golden-index]"` writes tests/golden/index-8, until
+// `TRIFECTA_WRITE_GOLDEN=1 storage_tests "[write-golden-index]"` writes tests/golden/index-9, until
 // it is released.
 #include <algorithm>
 #include <chrono>
@@ -327,11 +327,11 @@ TEST_CASE_METHOD(IndexedStore, "Segments merge in the background beside checkpoi
   CHECK(IndexedStoreFaults(dir.path()).empty());
 }
 
-constexpr const char* kIndex8Directory = TRIFECTA_SOURCE "/tests/golden/index-8";
+constexpr const char* kIndex9Directory = TRIFECTA_SOURCE "/tests/golden/index-9";
 
 // Two segments and collections; dead rows; inline lists, skips, bitmaps, unions, positions and
 // numbers.
-test::FolderImage WriteIndex8() {
+test::FolderImage WriteIndex9() {
   IndexedStore made;
   test::EntryMap entries = NumberedItems(1'200);
   entries[ItemLead(1) + "x"] =
@@ -343,7 +343,7 @@ test::FolderImage WriteIndex8() {
   Item located{"y", "Sydney"};
   located.Set(kDetailsMember, {"Harbour AU-2000"});
   located.Set(kLocationMember, {"-33.87,151.21"});
-  std::vector<std::string> numbers = {"n0=-1.5"};
+  std::vector<std::string> numbers = {"n0=-1.5", "n0=-0.25", "n9=1", "n9=3"};
   for (size_t i = 0; i < kItemNumbersMax; ++i) numbers.push_back(StrCat('n', i, '=', i));
   located.Set(kNumbersMember, numbers);
   entries[ItemLead(1) + "y"] = ItemState(1, 0, located);
@@ -366,10 +366,18 @@ test::FolderImage WriteIndex8() {
 
 TEST_CASE_METHOD(
     IndexedStore,
-    "The files of index version 8 are written byte for byte, and searched as they are") {
-  const test::FolderImage golden = test::ReadFolder(kIndex8Directory);
-  CHECK((WriteIndex8() == golden));
+    "The files of index version 9 are written byte for byte, and searched as they are") {
+  const test::FolderImage golden = test::ReadFolder(kIndex9Directory);
+  CHECK((WriteIndex9() == golden));
   test::WriteFolder(dir.path(), golden);
+  CHECK(IndexedStoreFaults(dir.path()).empty());
+  Open();
+  CHECK(FoundIds(*store, "1 ite") == "1198 1197 1196");
+  CHECK(stats().indexed_tablets == 0);
+}
+
+TEST_CASE_METHOD(IndexedStore, "An index of version 8 is searched as it is") {
+  test::WriteFolder(dir.path(), test::ReadFolder(TRIFECTA_SOURCE "/tests/golden/index-8"));
   CHECK(IndexedStoreFaults(dir.path()).empty());
   Open();
   CHECK(FoundIds(*store, "1 ite") == "1198 1197 1196");
@@ -388,10 +396,10 @@ TEST_CASE_METHOD(IndexedStore, "An index of version 1 to 7 is rebuilt from its b
   CHECK(IndexedStoreFaults(dir.path()).empty());
 }
 
-TEST_CASE("Writes the golden files of index version 8", "[.][write-golden-index]") {
+TEST_CASE("Writes the golden files of index version 9", "[.][write-golden-index]") {
   if (std::getenv("TRIFECTA_WRITE_GOLDEN") == nullptr) return;
-  REQUIRE(PosixFileSystem()->CreateFolder(kIndex8Directory).ok());
-  test::WriteFolder(kIndex8Directory, WriteIndex8());
+  REQUIRE(PosixFileSystem()->CreateFolder(kIndex9Directory).ok());
+  test::WriteFolder(kIndex9Directory, WriteIndex9());
 }
 
 TEST_CASE_METHOD(IndexedStore, "A store has indexed the items of its log when it opens",

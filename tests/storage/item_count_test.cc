@@ -69,7 +69,7 @@ Page SortedByScan(const Page& matches, const NumberSort& sort) {
     const ItemView item(TextOf(matches.word(i)), matches.state(i).value.bytes());
     std::vector<double> numbers;
     for (const auto& [name, descends] : sort.names) {
-      const NumberSpan span = FindNumber(item.numbers(), name);
+      const NumberSpan span = FindNumber(item.numbers(), name).span;
       numbers.push_back(span.empty() ? kInfinity : descends ? -span.greatest : span.least);
     }
     places[{numbers, -static_cast<int64_t>(matches.state(i).weight), CountCharacters(item.text()),
@@ -291,6 +291,32 @@ TEST_CASE("totals and sorts stay exact during loads, checkpoints and merges", "[
   owner.join();
   CHECK_FALSE(has_failed);
   CHECK(seen == std::set<std::string>{"2500 [0 2499 3123750 2500] #2499"});
+}
+
+TEST_CASE("ranges on names without a column end within twice their budget") {
+  constexpr uint64_t kBudget = 100'000;
+  ItemModel model(1, 4'000, 8 << 20);
+  test::EntryMap entries;
+  std::vector<Clause> ranges;
+  for (size_t i = 0; i < 2'000; ++i) {
+    Item item{StrCat(i), "lamp"};
+    std::vector<std::string> numbers(10);
+    for (size_t j = 0; j < numbers.size(); ++j) numbers[j] = StrCat('n', 100 + (i + j) % 200, "=1");
+    item.Set(kNumbersMember, numbers);
+    entries[ItemLead() + item.id] = ItemState(1, 0, item);
+    if (i < kQueryRangesMax) ranges.push_back(Clause::AnyRange({{StrCat('n', 200 + i)}}));
+  }
+  REQUIRE(test::WriteAll(&model.store(), entries).ok());
+  REQUIRE(model.store().Checkpoint().ok());
+  const bool lists = GENERATE(false, true);
+  SearchPlan plan{.prefix = ItemLead(),
+                  .query = TermQuery{lists ? *ItemQuery::Listing("", ranges)
+                                           : *ItemQuery::Parse("lamp", ranges)},
+                  .limit = 10};
+  plan.deadline.budget = std::make_shared<WorkBudget>(kBudget);
+  Page page;
+  CHECK(model.store().Search(plan, &page).code() == StatusCode::kTimeout);
+  CHECK(plan.deadline.budget->spent() < 2 * kBudget);
 }
 
 TEST_CASE("beyond 10,000 matches, only the counts of tags are lower bounds") {

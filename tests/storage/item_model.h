@@ -121,6 +121,8 @@ inline void AddRandomNumbers(test::Twister* random, Item* item) {
   for (std::string& one : numbers)
     one = StrCat(RandomNumberName(random), '=', FormatNumber(RandomNumber(random)));
   item->Set(kNumbersMember, std::move(numbers));
+  if (test::Below(random, 4) == 0)
+    item->set_field(kNumbersMember.number, WithoutInnerValues(item->field(kNumbersMember.number)));
 }
 
 inline Clause RandomRanges(test::Twister* random) {
@@ -130,7 +132,12 @@ inline Clause RandomRanges(test::Twister* random) {
     if (test::Below(random, 2) == 0) range.low = RandomNumber(random);
     if (test::Below(random, 2) == 0) range.high = RandomNumber(random);
   }
-  return Clause::AnyRange(std::move(ranges));
+  Clause clause = Clause::AnyRange(std::move(ranges));
+  if (test::Below(random, 2) == 0) return clause;
+  clause.kind = test::Below(random, 3) == 0 ? Clause::kNoValue : Clause::kAnyValue;
+  if (clause.kind == Clause::kAnyValue && test::Below(random, 2) == 0)
+    clause.strings = RandomItemTags(random);
+  return clause;
 }
 
 inline std::string IndexedStoreFaults(const std::string& directory) {

@@ -249,6 +249,7 @@ class Bulk {
     }
     TRIFECTA_RETURN_IF_ERROR(CheckNumberedIdsStay());
     reader_.ReadRecords();
+    reader_.has_styles = writer_.scope().protocol >= net::kReloadProtocol;
     reader_.is_stored = [this](std::string_view id) {
       const Result<Lookup> stored = FindStored(id);
       return !stored.ok() || stored->live();

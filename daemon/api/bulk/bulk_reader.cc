@@ -56,6 +56,7 @@ Result<bool> BulkReader::Begin(FileText* text, BodyType type, TableUse use, bool
   if (has_records_) {
     auto options = ImportOptions::Following(*fields_, use, has_patches_, leniency_);
     options.history.is_stored = is_stored;
+    options.history.has_styles = has_styles;
     options.form = FormOf(type);
     Result<ChosenImport> chosen = ChooseImport(text, options);
     if (!chosen.ok()) return chosen.status();
@@ -141,7 +142,7 @@ std::optional<ImportPlan> BulkReader::Accept(ChosenImport chosen) {
 }
 
 void BulkReader::SetFields(std::shared_ptr<const RecordRules> fields) {
-  if (reader_ && has_records_ && fields != fields_) reader_->Follow(fields);
+  if (reader_ && has_records_ && fields != fields_) reader_->Follow(*fields);
   fields_ = std::move(fields);
 }
 
@@ -157,6 +158,7 @@ Result<ItemObject> BulkReader::ParseItem(std::string_view text) {
 }
 
 void BulkReader::NoteFaults() {
+  if (fields_ != nullptr) numbers_.Add(record_);
   for (const RecordFault& fault : record_.faults) {
     if (!fault.is_noted) Note({StrCat("line ", line_, ": ", DescribeFault(fault)), Finding::kLoss});
   }
@@ -247,6 +249,7 @@ Result<bool> BulkReader::Next() {
     return true;
   }
   if (reader_) TRIFECTA_RETURN_IF_ERROR(reader_->status());
+  for (const Finding& counted : numbers_.Findings()) notes_.emplace(counted.sentence, counted);
   return false;
 }
 

@@ -16,6 +16,7 @@
 #include "storage/base/entry.h"
 #include "storage/base/status.h"
 #include "storage/import/import_choice.h"
+#include "storage/import/number_tally.h"
 #include "storage/record/entry_json.h"
 
 namespace trifecta::daemon {
@@ -50,8 +51,9 @@ class BulkReader {
   }
   // If it is set, a JSON record may be longer than a line, and this is asked for the memory.
   std::function<Status(size_t bytes)> reserve;
-  // May be null; see LoadHistory.
+  // See LoadHistory. The first may be null.
   std::function<bool(std::string_view id)> is_stored;
+  bool has_styles = true;
 
   // One of these two comes before Next. They return false if the body is said to be an array, and
   // is none. A status says that the body broke off; problem() says why a table has no entries.
@@ -123,6 +125,7 @@ class BulkReader {
   Leniency leniency_ = Leniency::kNone;
   const NoteSink note_ = [this](const Finding& found) { Note(found); };
   FindingsBySentence notes_;
+  NumberTally numbers_;
   std::string overlong_start_;
   std::vector<std::string> ignored_columns_;
 };

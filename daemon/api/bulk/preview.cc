@@ -20,6 +20,7 @@
 #include "storage/base/text.h"
 #include "storage/base/word.h"
 #include "storage/import/json_choice.h"
+#include "storage/import/number_choice.h"
 #include "storage/record/edit_sources.h"
 #include "storage/record/fields_setting.h"
 #include "storage/record/named_details.h"
@@ -97,7 +98,11 @@ class Preview {
     TRIFECTA_RETURN_IF_ERROR(
         ApplyRoleChanges(changes_, *sample_, stored_.fields, &setting_, held_));
     if (!Adopt()) return Status::Ok();
+    if (!items.empty() && HasStyles() && AddStyles(Origin::Of(items[0].item).Has(Origin::kRow)) &&
+        !Adopt())
+      return Status::Ok();
     NoteAbsentPaths();
+    NoteUnreadNumbers(items);
     for (size_t i = 0; i < items.size(); ++i) {
       const std::vector<RecordFault> faults = Rederive(*fields_, &items[i]);
       if (RecordOf(items[i].item).empty() && fields_->rederives && !fields_->discards_all())
@@ -167,6 +172,41 @@ class Preview {
     }
   }
 
+  bool HasStyles() const {
+    return context_.coordinator->collections().protocol() >= net::kReloadProtocol;
+  }
+
+  // Returns whether the stored records have given the setting a further style.
+  bool AddStyles(bool are_rows) {
+    Fields styled = *fields_;
+    std::vector<Finding> notes;
+    sample_->usual_mark = are_rows ? styled.decimal : '.';
+    AddNumberStyles(*sample_, &styled, &notes);
+    for (const Finding& note : notes) Note(note);
+    if (styled.styles == fields_->styles) return false;
+    setting_ = WithMember(setting_, kStylesName, styled.styles.Json());
+    return true;
+  }
+
+  void NoteUnreadNumbers(std::span<const StoredItem> items) {
+    if (fields_->members[kNumbersMember].empty()) return;
+    RecordRules of_numbers = RecordRules::Of(
+        {.exact = fields_->exact, .decimal = fields_->decimal, .styles = fields_->styles});
+    for (const ItemMember* member : {&kNumbersMember, &kTagsMember})
+      of_numbers.members[*member] = fields_->members[*member];
+    const NoteSink note = [this](const Finding& found) {
+      if (found.role == kNumbersMember.name) Note(found);
+    };
+    NumberTally tally;
+    for (const StoredItem& one : items) {
+      const RecordText record = RecordText::Of(one.item);
+      if (record.json.empty()) continue;
+      if (const auto derived = Derive(record, of_numbers, Leniency::kAll, note); derived.ok())
+        tally.Add(*derived);
+    }
+    for (const Finding& counted : tally.Findings()) Note(counted);
+  }
+
   RecordRules Given() const {
     RecordRules given = *Mapping{given_, WouldSplitTags(scope_)}.Parse();
     given.gives_leaves = stored_.gives_leaves;
@@ -176,6 +216,7 @@ class Preview {
 
   LoadHistory History() const {
     LoadHistory history{.starts_over = CheckFieldsSetting(given_).ok(), .creates = !scope_.exists};
+    history.has_styles = HasStyles();
     if (!stored_.fields.empty()) history.stored = FieldsOfSetting(stored_.fields);
     history.replaces = replaces_ && history.stored && !history.starts_over;
     history.must_fit = !replaces_ && history.stored && !history.starts_over;
@@ -186,7 +227,8 @@ class Preview {
     setting_ = SettingOfFields(choice.fields);
     // The parameter has the last word, also where it clears what the collection has.
     for (const MemberText& member : MembersOf(given_)) {
-      if (member.name != "tags") setting_ = WithMember(setting_, member.name, member.value);
+      if (member.name != "tags" && member.name != kStylesName)
+        setting_ = WithMember(setting_, member.name, member.value);
     }
     for (const Finding& note : choice.notes) Note(note);
     Doubt(choice.doubt);
@@ -222,6 +264,7 @@ class Preview {
   Status DeriveFile(FileText* text) {
     BulkReader reader;
     reader.reserve = [this](size_t bytes) { return request_.Reserve(bytes); };
+    reader.has_styles = HasStyles();
     reader.ReadItems();
     reader.ReadRecords();
     reader.SetFields(fields_);

@@ -1,11 +1,12 @@
 #include "daemon/api/search/number_parameters.h"
 
 #include <algorithm>
+#include <cmath>
 #include <optional>
 #include <string>
 
 #include "storage/base/text.h"
-#include "storage/record/number_cell.h"
+#include "storage/record/number_style.h"
 
 namespace trifecta::daemon {
 
@@ -23,7 +24,15 @@ Result<storage::NumberRange> ParseNumberRange(std::string_view text) {
       return InvalidArgument(StrCat(Shown(given), " is no number, and no date such as 2027-01-31"));
     *end = *number;
   }
+  TRIFECTA_RETURN_IF_ERROR(CheckIsComparable(range));
   return range;
+}
+
+Status CheckIsComparable(const storage::NumberRange& range) {
+  if (range.low != range.high || std::abs(range.low) < kInexactMagnitude) return Status::Ok();
+  return InvalidArgument(StrCat(
+      Shown(range.name),
+      " is a number, and from 2^53 on those equal their neighbors; filter by a tag or facet"));
 }
 
 Result<std::vector<storage::SortName>> ParseSortNames(std::string_view text) {
@@ -41,7 +50,8 @@ Result<std::vector<storage::SortName>> ParseSortNames(std::string_view text) {
 
 Status CheckNumberIsListed(std::string_view name, const Scope& scope) {
   if (!scope.schema->has_fields() ||
-      std::ranges::count(scope.schema->rules->members[kNumbersMember], name) > 0)
+      std::ranges::count(scope.schema->rules->members[kNumbersMember], name) > 0 ||
+      scope.schema->rules->HasLeafNumber(name))
     return Status::Ok();
   return InvalidArgument(StrCat(
       Shown(name), " is not a number of this collection; add it to ",

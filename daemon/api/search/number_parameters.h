@@ -10,6 +10,8 @@ namespace trifecta::daemon {
 
 // NAME=LOW..HIGH
 Result<storage::NumberRange> ParseNumberRange(std::string_view text);
+// Fails for a single value that stands for several integers.
+Status CheckIsComparable(const storage::NumberRange& range);
 // -released,price
 Result<std::vector<storage::SortName>> ParseSortNames(std::string_view text);
 

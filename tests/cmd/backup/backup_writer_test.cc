@@ -265,6 +265,18 @@ TEST_CASE("a backup with max_loss is the golden file, and needs format 10") {
   CheckGoldenBackup("backup-10", text + EndLine({1, "", 0, 1}, Crc32c(text), 10));
 }
 
+TEST_CASE("a backup with styles of numbers is the golden file, and needs format 10") {
+  const BackupCollection shop{
+      "shop",
+      {{"type", "items"},
+       {"fields", R"({"numbers":["price"],"styles":{"price":{"decimal":","}},"text":"name"})"}}};
+  BackupHead head = kSomeHead;
+  head.format = shop.format();
+  const std::string text = HeadLine(head) + CollectionLine(shop) + "1\t0\t" +
+                           R"({"text":"Boot","numbers":{"price":[9.5,12,20]}})" + "\n";
+  CheckGoldenBackup("backup-10-styles", text + EndLine({1, "", 0, 1}, Crc32c(text), 10));
+}
+
 TEST_CASE("a backup refuses an item that is invalid or not as it is written") {
   const auto read = [](const std::string& field) {
     return ReadPlainBackup(

@@ -124,7 +124,8 @@ TEST_CASE("rows with the same text stay apart by their ids, and a note says when
       loader.Items("name,state\nSpringfield,IL\nSpringfield,MA\n", {"--id-field", "name"});
   CHECK(merged.Says(":3: rows with the same text are merged"));
   CHECK(merged.Says("--id-field"));
-  CHECK(loader.Items("id,name\n1,Lamp\n1,Desk\n").Says(":3: rows with the same id are merged"));
+  CHECK(loader.Items("id,name\n1,Lamp\n1,Desk\n", {"--id-field", "id"})
+            .Says(":3: rows with the same id are merged"));
 }
 
 TEST_CASE("--list-separator splits cells, and a note names it") {
@@ -206,7 +207,7 @@ TEST_CASE("the ordinary rows of exports are items, with or without --items") {
   }
   const auto variants =
       loader.Load("", "Handle,Title\nring,Ring\nring,\nring,\nhat,\n", {"--items"});
-  CHECK(variants.Says(":3: this row repeats the previous id"));
+  CHECK(variants.Says(":2: the rows of this product's variants are gathered"));
   CHECK_FALSE(variants.Says(":4:"));
   CHECK(variants.Says(":5: 'Title' is empty"));
 }
@@ -232,7 +233,7 @@ TEST_CASE("--items needs no flags for GeoJSON, Algolia's tags and Shopify's newe
   CHECK(loader.Items(R"({"hits":[{"name":"Lamp","_tags":["x"],"objectID":"1"}]})").dump ==
         DumpedItem("1", "Lamp", R"("tags":["x"])"));
   CHECK(loader.Items("Title,URL handle,SKU\nRing,ring,R-1\n,ring,R-2\n").dump ==
-        DumpedItem("ring", "Ring", DumpedDetails({{"SKU", "R-1"}})));
+        DumpedItem("ring", "Ring", R"("details":"R-1 R-2","named_details":{"SKU":["R-1","R-2"]})"));
   CHECK(loader.Items("zip_code,city,state\n00501,Holtsville,NY\n00601,Adjuntas,PR\n")
             .RolesOf("city") == "text: yes");
 }
@@ -304,6 +305,18 @@ TEST_CASE("--items reads a workbook's leading zeros, dates and times") {
     CHECK(plain.dump == DumpedItem(stored, "Lamp"));
     CHECK(plain.Says("only with --items") == (std::string_view(stored) != shown));
   }
+}
+
+TEST_CASE("a number has the value of a workbook's cell, whatever its format shows") {
+  const auto [format, stored] = GENERATE(table<const char*, const char*>(
+      {{R"("$"00)", "1299"}, {R"("No. "00000)", "1299"}, {"[h]:mm:ss", "1.5"}}));
+  const std::string cell = StrCat(R"(<c s="1"><v>)", stored, "</v></c>");
+  const std::string workbook =
+      CatalogWorkbook(SheetRows({{"name", "x"}, {"Lamp", cell.c_str()}}),
+                      StrCat("<numFmts><numFmt numFmtId='164' formatCode='", format,
+                             "'/></numFmts><cellXfs><xf/><xf numFmtId='164'/></cellXfs>"));
+  CHECK(CatalogLoader().Items(workbook, {"--number-field", "x"}).dump ==
+        DumpedItem("Lamp", "Lamp", StrCat(R"("numbers":{"x":)", stored, '}')));
 }
 
 TEST_CASE("a workbook's long whole numbers keep their digits, and get no exponent") {

@@ -120,7 +120,8 @@ TEST_CASE("the exports of shops load with their SKUs, and without drafts or ship
       {"ID,SKU,Name,Published,Regular price,Parent\n1,R-1,Ring,1,5,\n2,,Hat,0,,\n3,C,Cap,0,,\n"
        "4,,Hat - Red,1,5,id:2\n5,,Cap - Red,1,5,C\n",
        DumpedItem("1", "Ring", DumpedDetails({{"SKU", "R-1"}}))},
-      {"name,slug,optionValues,sku\nRing,ring,S,R-1\n,,M,R-2\n", DumpedItem("R-1", "Ring", sku)},
+      {"name,slug,optionValues,sku\nRing,ring,S,R-1\n,,M,R-2\n",
+       DumpedItem("R-1", "Ring", R"("details":"R-1 R-2","named_details":{"sku":["R-1","R-2"]})")},
       {"Product ID;Active (0/1);Name *;Reference #;Weight\n1;1;Ring;R-1;2\n",
        DumpedItem("1", "Ring", DumpedDetails({{"Reference #", "R-1"}}))},
   });

@@ -339,6 +339,16 @@ TEST_CASE_METHOD(FormerApi, "an edit is withheld if its source is hidden, whatev
                                   !Catch::Contains("converted"));
 }
 
+TEST_CASE_METHOD(FormerApi,
+                 "an edit from a hidden path is withheld even if the fields give the same") {
+  Create(StrCat(R"("aliases":["city"],)", hidden));
+  Admin(
+      "POST", "team-a/items",
+      R"({"id":"1","text":"Lamp","aliases":["Ulm"],"record":{"sku":"1","name":"Lamp","home":"Ulm",)"
+      R"("city":"Ulm"},"origin":{"edited":["aliases"],"sources":["aliases=home"]}})");
+  CHECK_THAT(Found("q=lamp"), Catch::Contains("Lamp") && !Catch::Contains("Ulm"));
+}
+
 TEST_CASE_METHOD(FormerApi, "a derivation removes the edits whose source is private") {
   Create(StrCat('"', GENERATE("discard", "hidden"), R"(":["cost","home"],"rederive":true)"));
   Admin("POST", "team-a/items", kLampOfFlags);

@@ -45,12 +45,12 @@ struct NumbersApi : IndexApi {
   }
 };
 
-TEST_CASE_METHOD(NumbersApi,
-                 "a range includes its ends, and passes an item whose span overlaps it") {
+TEST_CASE_METHOD(NumbersApi, "a range includes its ends, and passes an item with a value in it") {
   const std::string ranking = GENERATE("ranking=weight&q=bo&", "ranking=relevance&q=bo&", "q=&");
   CHECK(Found(ranking + "range=price=12..49.5") == "ab");
   CHECK(Found(ranking + "range=price=..12") == "ad");
-  CHECK(Found(ranking + "range=size=41..42") == "a");
+  CHECK(Found(ranking + "range=size=41..42").empty());
+  CHECK(Found(ranking + "range=size=41..44") == "a");
   CHECK(Found(ranking + "range=added=2021-01-01..") == "bd");
   CHECK(Found(ranking + "range=size=42..39").empty());
   CHECK(Found(ranking + "range=") == "abcd");
@@ -162,6 +162,7 @@ TEST_CASE_METHOD(NumbersApi, "Algolia's comparisons are ranges, but equality on 
   CHECK(Filtered("stock != 0") == "a c d");
   CHECK(Filtered("rating = 1 OR price > 40") == "b d");
   CHECK(Ids(R"("numericFilters":["rating>=4",["price<13","size:40 TO 40"]])") == "a b");
+  CHECK(Filtered("size=40") == "b");
 }
 
 TEST_CASE_METHOD(NumbersApi,
@@ -171,6 +172,105 @@ TEST_CASE_METHOD(NumbersApi,
   CHECK_THAT(RefusalOfFilters("weight > 1"), Says("400", "weight"));
   CHECK_THAT(RefusalOfFilters("price > 1 OR brand:x"), Says("400", "OR cannot join"));
   CHECK_THAT(RefusalOfFilters("price > cheap"), Says("400", "expected a number"));
+}
+
+struct ListsApi : IndexApi {
+  ListsApi() {
+    Set(R"*("numericAttributesForFiltering":["u","public","Unit Price"],)*"
+        R"*("attributesForFaceting":["filterOnly(viewers)","price","status","size"])*");
+  }
+  std::string Filtered(std::string_view filters) {
+    return Ids(StrCat(R"("filters":")", filters, '"'));
+  }
+  std::string Signed(std::string_view filters) {
+    credential = SecuredKeyOf("restrictIndices=Team-A&filters=" + net::PercentEncode(filters));
+    const std::string ids = Ids();
+    credential = "full";
+    return ids;
+  }
+  std::string LeftByDeletionOf(std::string_view filters) {
+    Must("POST", "Team-A/deleteByQuery", StrCat(R"({"filters":")", filters, R"("})"));
+    return Ids();
+  }
+};
+
+TEST_CASE_METHOD(ListsApi, "a key and a deletion select a list only by one of its values") {
+  Save({R"({"objectID":"a","u":[3,90],"viewers":[1,9]})", R"({"objectID":"b","u":[7]})",
+        R"({"objectID":"c","u":[1,7,9],"viewers":[1,5,9]})"});
+  CHECK(Filtered("u:5 TO 8") == "b c");
+  CHECK(Signed("u=7") == "b c");
+  CHECK(Signed("viewers=5 OR public=1") == "c");
+  CHECK(LeftByDeletionOf("u=7") == "a");
+}
+
+TEST_CASE_METHOD(ListsApi, "under protocol 6 a list keeps its ends, and a key trusts only those") {
+  UseProtocol(6);
+  Admin("PUT", "other",
+        R"({"type":"items","fields":{"id":"objectID","search":"*","value":"*","numbers":["u"]}})");
+  const auto write = [this](std::string_view id) {
+    Must("PUT", StrCat("other/", id), R"({"u":[1,5,9]})");
+    return std::string(JsonMember(Native(StrCat("other/items/", id)), "numbers"));
+  };
+  CHECK(write("a") == R"({"u":[1,9]})");
+  UseProtocol(7);
+  CHECK(write("b") == R"({"u":[1,5,9]})");
+  CHECK(Ids(R"("filters":"u=7")", "other") == "a");
+  credential = SecuredKeyOf("restrictIndices=other&filters=u%3D7%20OR%20u%3D5");
+  CHECK(Ids("", "other") == "b");
+}
+
+TEST_CASE_METHOD(ListsApi, "integers from 2^53 on are never taken for their neighbors") {
+  Save({R"({"objectID":"a","u":1152921504606846999,"viewers":1152921504606846999})"});
+  for (const char* filters :
+       {"u=1152921504606846977", "u:1152921504606846977 TO 1152921504606846977"})
+    CHECK_THAT(Refusal("POST", "Team-A/query", StrCat(R"({"filters":")", filters, R"("})")),
+               Says("400", "2^53"));
+  CHECK(Signed("u>=1152921504606846977 AND u<=1152921504606846977").empty());
+  CHECK(Signed("u<=9223372036854775807") == "a");
+  CHECK(Filtered("viewers=1152921504606846977").empty());
+  CHECK(Filtered("viewers=1152921504606846999") == "a");
+}
+
+TEST_CASE_METHOD(ListsApi, "equality on a facet compares values, unless it would widen a key") {
+  Save({R"({"objectID":"a","name":"a","price":"10.00"})", R"({"objectID":"b","price":10})",
+        R"({"objectID":"c","price":11})"});
+  CHECK(Filtered("price=10") == "a b");
+  CHECK(Filtered("price!=10") == "c");
+  CHECK(Filtered("NOT price=10") == "c");
+  CHECK(Signed("price=10") == "b");
+  CHECK(Signed("price!=10") == "c");
+  CHECK(LeftByDeletionOf("price!=10") == "a b");
+}
+
+TEST_CASE_METHOD(ListsApi, "a deletion by a negation spares the value in any letter case") {
+  Save({R"({"objectID":"a","status":"Live"})", R"({"objectID":"b","status":"draft"})"});
+  CHECK(LeftByDeletionOf("NOT status:live") == "a");
+}
+
+TEST_CASE_METHOD(ListsApi, "the leaves of a facet are numbers, and a name ends at its operator") {
+  Save({R"({"objectID":"a","size":{"w":3},"Unit Price":1})",
+        R"({"objectID":"b","size":[{"w":1}],"Unit Price":2})"});
+  CHECK(Filtered("size.w>=2") == "a");
+  CHECK(JsonMember(Must("POST", "Team-A/query", R"({"facets":["size.w"]})"), "facets_stats") ==
+        R"({"size.w":{"min":1,"max":3,"sum":4,"avg":2}})");
+  CHECK(Ids(R"("numericFilters":["Unit Price>=2"])") == "b");
+}
+
+TEST_CASE_METHOD(IndexApi, "more boolean facets than an item has numbers fail no write") {
+  std::string facets = R"("f")", record = R"({"objectID":"a","f":true)";
+  for (size_t i = 10; i < 10 + kItemNumbersMax; ++i) {
+    StrAppend(&facets, R"(,"f)", i, '"');
+    StrAppend(&record, R"(,"f)", i, R"(":true)");
+  }
+  Set(StrCat(R"("attributesForFaceting":[)", facets, ']'));
+  Save({record + '}'});
+  CHECK(Ids(R"("filters":"f=1 AND f41=1")") == "a");
+}
+
+TEST_CASE_METHOD(NumbersApi, "a range's end is a whole time, or gets 400") {
+  CHECK(Found("range=added=..2020-01-02T00:30:00%2B01:00").empty());
+  CHECK(Found("range=added=..2020-01-02T01:30:00%2B01:00") == "a");
+  CHECK_THAT(Found("range=added=..2020-01-02T00:30:00+01:00"), Says("400", "no date"));
 }
 
 TEST_CASE_METHOD(NumbersApi, "browse and deleteBy take ranges") {

@@ -479,7 +479,7 @@ class ChangingSets : ReplicaSets {
       if (rank.tier > ranks[0].tier) break;
       const WordState& state = newest_.at(std::string(rank.key));
       places.push_back(count.sort.PlaceOf(TextOf(rank.key), state.weight, state.value.bytes()));
-      stats.Add(FindNumber(ItemView({}, state.value.bytes()).numbers(), "n"));
+      stats.Add(FindNumber(ItemView({}, state.value.bytes()).numbers(), "n").span);
     }
     std::sort(places.begin(), places.end());
     for (size_t first = 0; first <= places.size(); first += ranked.limit) {
