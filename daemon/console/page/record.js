@@ -52,7 +52,7 @@ export class RecordPanel {
     const members = Object.entries({
       Text: text, Id: id !== text && id, Weight: typeof weight === 'number' ? number(weight) : JSON.stringify(weight),
       Tags: tags.join(' \u00b7 '), Aliases: aliases.join(' \u00b7 '), Details: details,
-      Numbers: Object.entries(numbers).map(([name, values]) => `${name}=${[values].flat().join('..')}`).join(' \u00b7 '),
+      Numbers: Object.entries(numbers).map(([name, values]) => `${name}=${[values].flat().join(', ')}`).join(' \u00b7 '),
       Location: location && `${location.lat}, ${location.lon}`, Expires: expires, Value: JSON.stringify(value, null, 2),
       Record: JSON.stringify(record, null, 2),
     });

@@ -123,7 +123,7 @@ export class ResultsPage {
     const picture = make('img', { alt: '', loading: 'lazy' }), address = pictureOf(item, this.#look);
     picture.addEventListener('error', () => picture.removeAttribute('src'));
     if (address) picture.setAttribute('src', address);
-    const facts = new Map([...Object.entries(numbers).map(([name, values]) => /** @type {const} */ ([name, [values].flat().join(' to ')])),
+    const facts = new Map([...Object.entries(numbers).map(([name, values]) => /** @type {const} */ ([name, Array.isArray(values) ? `${values[0]} to ${values.at(-1)}` : String(values)])),
       ...[...texts].filter(([name]) => this.#look.details.includes(name))]);
     return make('li', {}, this.#look.image === undefined ? '' : make('div', { class: 'thumbnail' }, picture), make('div', {}, title,
       ...fields.slice(0, 1).map(({ name, matched }) => make('small', { dir: 'auto' }, name ? name + ': ' : '', ...withMarks(aroundFirstMatch(matched)))),

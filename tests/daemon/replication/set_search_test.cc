@@ -386,6 +386,21 @@ TEST_CASE("Clauses and counts have the bytes that the wire protocol describes") 
   CHECK(Encode(ReplyHead(), reply).ends_with("\x01\x08\x03\x01\x01\x03n=x\x02\0\0\0"s));
 }
 
+TEST_CASE("The clauses on stored values have the bytes that the wire protocol describes") {
+  using namespace std::string_literals;
+  using storage::Clause;
+  const std::string range = "\x01\x01p\0\0\0\0\0\0\xf0\x3f\0\0\0\0\0\0\0\x40"s;
+  const std::vector<Clause> clauses = {
+      {.kind = Clause::kAnyValue, .strings = {"t"}, .ranges = {{"p", 1, 2}}},
+      {.kind = Clause::kNoValue, .ranges = {{"p", 1, 2}}}};
+  const std::string bytes =
+      Encode(SearchRequest{.fences = {{0, 1}}, .plan = SetPlan("q", 1, 0, clauses)});
+  CHECK(bytes.find(StrCat("\x02\x0b\x01\x01t", range, "\x0c\0"s, range)) != std::string::npos);
+  SearchRequest decoded;
+  REQUIRE(Decode(bytes, &decoded).ok());
+  CHECK(Encode(decoded) == bytes);
+}
+
 TEST_CASE("Ranges, sorts and statistics have the bytes that the wire protocol describes") {
   using namespace std::string_literals;
   const std::string one = "\0\0\0\0\0\0\xf0\x3f"s, two = "\0\0\0\0\0\0\0\x40"s;
