@@ -15,10 +15,26 @@ NumberEvidence::Context ContextOf(const RecordSample& sample, const SampledColum
   return {sample.usual_mark, sample.is_workbook, NamesMoney(column.field), std::move(earlier)};
 }
 
+// Those from 1970 to 2099, under a header of dates.
+bool HasSpreadsheetDays(const SampledColumn& column) {
+  const auto is_day = [](const std::string& cell) {
+    const double number = ParseDecimal<double>(cell).value_or(0);
+    return number >= 25'569 && number <= 73'050;
+  };
+  return RankAsDate(column.field) > 1 && !column.examples.empty() &&
+         std::ranges::all_of(column.examples, is_day);
+}
+
 NumberStyle StyleOfColumn(const RecordSample& sample, const std::string& path,
                           const NumberStyle& earlier, std::vector<Finding>* notes) {
   const SampledColumn* const column = sample.Find(path);
   if (column == nullptr) return earlier;
+  if (HasSpreadsheetDays(*column)) {
+    notes->push_back({StrCat('\'', path,
+                             "' seems to hold a spreadsheet's day numbers, which are not read as "
+                             "dates; format the column as dates, and save the file again"),
+                      Finding::kRemark, kNumbersMember.name, path});
+  }
   const NumberEvidence::Context context = ContextOf(sample, *column, earlier);
   NumberStyle style = column->numbers.Decide(context), other = style;
   if (!column->numbers.IsGuess(context)) return style;

@@ -138,6 +138,11 @@ TEST_CASE_METHOD(PriceLoader,
       Items("name,birthday,salary\nAnn,1970-01-03,$5\nBo,1970-01-04,$6\n").Says("numbers="));
 }
 
+TEST_CASE_METHOD(PriceLoader, "a spreadsheet's day numbers stay numbers, with a note") {
+  CHECK(Items("name,date\nMug,45235\n", {"--number-field", "date"}).Says("day numbers"));
+  CHECK(Numbers() == R"({"date":45235})");
+}
+
 TEST_CASE_METHOD(PriceLoader, "a product has the prices and the codes of all its variants") {
   const std::string file =
       "Handle,Title,Variant SKU,Variant Price,Cost\ntee,Tee,T-30,30,7001\ntee,,T-10,10,7002\n"
