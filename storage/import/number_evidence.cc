@@ -30,7 +30,7 @@ bool IsYear(std::string_view text) {
 
 void NumberEvidence::Observe(std::string_view cell) {
   cell = Trim(cell);
-  const auto digits = std::ranges::count_if(cell, [](char c) { return c >= '0' && c <= '9'; });
+  const auto digits = std::ranges::count_if(cell, IsDecimalDigit);
   booleans_ += EqualsIgnoringCase(cell, "true") || EqualsIgnoringCase(cell, "false") ? 1 : 0;
   if (digits == 0) return;
   ++cells_;

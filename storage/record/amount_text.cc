@@ -35,12 +35,6 @@ constexpr std::string_view kMultipliers[] = {
     "million", "Million", "billion", "Billion", "lakh", "Lakh", "crore", "Crore",
     "Cr",      "тыс",     "млн",     "万",      "萬",   "千",   "億",    "亿"};
 
-bool IsAmountDigit(char c) { return c >= '0' && c <= '9'; }
-
-bool AreDigits(std::string_view text) {
-  return !text.empty() && std::ranges::all_of(text, IsAmountDigit);
-}
-
 // A byte of a Latin or Cyrillic letter.
 bool MayBeLetter(char c) {
   const auto byte = static_cast<uint8_t>(c);
@@ -50,13 +44,13 @@ bool MayBeLetter(char c) {
 // "1,234,567", or "12,34,567" as in India.
 bool IsGrouped(std::string_view text, char mark) {
   size_t end = text.find(mark);
-  if (end > kGroupDigits || !AreDigits(text.substr(0, end)) || text[0] == '0') return false;
+  if (end > kGroupDigits || !IsDigits(text.substr(0, end)) || text[0] == '0') return false;
   while (end != std::string_view::npos) {
     text.remove_prefix(end + 1);
     end = text.find(mark);
     const std::string_view group = text.substr(0, end);
     const bool is_short = end == kGroupDigits - 1 && mark == ',';
-    if (!AreDigits(group) || (group.size() != kGroupDigits && !is_short)) return false;
+    if (!IsDigits(group) || (group.size() != kGroupDigits && !is_short)) return false;
   }
   return true;
 }
@@ -123,7 +117,7 @@ bool AreMereWords(std::string_view before, std::string_view after, bool has_curr
   if (static_cast<uint8_t>(after[0]) < 0x80 && !MayBeLetter(after[0]) &&
       kOpenings.find(after[0]) == std::string_view::npos)
     return false;
-  if (std::ranges::any_of(after, IsAmountDigit) &&
+  if (std::ranges::any_of(after, IsDecimalDigit) &&
       (!has_currency || std::ranges::any_of(kCurrencies, has_currency_after) ||
        !(MayBeLetter(after[0]) || after[0] == '/' || after[0] == '(')))
     return false;
@@ -157,7 +151,7 @@ std::optional<MarkedNumber> MarkedNumber::Of(std::string_view text) {
     if (first == last && may_be_decimal) number.decimal_mark = plain[first];
     return number;
   }
-  if (!may_be_decimal || !AreDigits(plain.substr(last + 1))) return std::nullopt;
+  if (!may_be_decimal || !IsDigits(plain.substr(last + 1))) return std::nullopt;
   number.decimal_mark = plain[last];
   if (first == last) return number;
   number.group_mark = plain[first];
@@ -176,7 +170,7 @@ std::string MarkedNumber::Plain() const {
 }
 
 std::optional<WrittenAmount> WrittenAmount::Of(std::string_view text) {
-  if (text.size() > kAmountBytesMax || std::ranges::none_of(text, IsAmountDigit))
+  if (text.size() > kAmountBytesMax || std::ranges::none_of(text, IsDecimalDigit))
     return std::nullopt;
   std::string spaced = WithPlainSpaces(text);
   std::ranges::replace_if(
@@ -185,8 +179,8 @@ std::optional<WrittenAmount> WrittenAmount::Of(std::string_view text) {
   const auto is_mark = [all](size_t at) { return all[at] == '.' || all[at] == ','; };
   size_t begin = all.find_first_of(kAmountDigits), end = begin;
   while (end < all.size() &&
-         (IsAmountDigit(all[end]) || ((is_mark(end) || all[end] == ' ') && end + 1 < all.size() &&
-                                      IsAmountDigit(all[end + 1]))))
+         (IsDecimalDigit(all[end]) || ((is_mark(end) || all[end] == ' ') && end + 1 < all.size() &&
+                                       IsDecimalDigit(all[end + 1]))))
     ++end;
   // As in $.99, but not in Rs.499.
   if (begin > 0 && is_mark(begin - 1) && (begin == 1 || !MayBeLetter(all[begin - 2]))) --begin;

@@ -1,6 +1,7 @@
 // Amounts as people write them: "1.299,00 €", "$4.99", "12'500", "1500 JPY".
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -10,6 +11,11 @@
 namespace trifecta {
 
 inline constexpr size_t kGroupDigits = 3;
+
+constexpr bool IsDecimalDigit(char c) { return c >= '0' && c <= '9'; }
+constexpr bool IsDigits(std::string_view text) {
+  return !text.empty() && std::ranges::all_of(text, IsDecimalDigit);
+}
 
 // Replaces the marks that can only separate groups of digits with a space.
 std::string WithPlainSpaces(std::string_view text);

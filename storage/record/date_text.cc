@@ -10,6 +10,7 @@
 
 #include "storage/base/ascii.h"
 #include "storage/base/text.h"
+#include "storage/record/amount_text.h"
 
 namespace trifecta {
 namespace {
@@ -254,8 +255,7 @@ class DateReader {
 }  // namespace
 
 std::optional<WrittenDate> WrittenDate::Of(std::string_view text, bool day_first) {
-  const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
-  if (text.size() > kDateBytesMax || std::ranges::count_if(text, is_digit) < int{kYearDigits})
+  if (text.size() > kDateBytesMax || std::ranges::count_if(text, IsDecimalDigit) < int{kYearDigits})
     return std::nullopt;
   const std::string lower = LowerCase(text);
   return DateReader(lower, day_first).ReadDate();

@@ -14,10 +14,6 @@ namespace {
 constexpr std::string_view kDigits = "0123456789";
 constexpr size_t kFigureBytesMax = 40;
 
-bool IsDigits(std::string_view text) {
-  return !text.empty() && std::ranges::all_of(text, [](char c) { return c >= '0' && c <= '9'; });
-}
-
 }  // namespace
 
 bool IsFigure(std::string_view text) {
