@@ -9,8 +9,16 @@
 namespace trifecta::cmd {
 namespace {
 
+// A node of an earlier protocol stores only the ends of a list, but a backup must keep all values.
+ProtocolNeed NeedOfCopy(const Item& item) {
+  bool has_inner = false;
+  VisitNumbers(item.field(kNumbersMember.number),
+               [&has_inner](const NamedNumber& one) { has_inner |= !one.inner.empty(); });
+  return has_inner ? ProtocolNeed{net::kReloadProtocol, "lists of numbers"} : ProtocolNeedOf(item);
+}
+
 WordObject EntryOfItem(const net::ExportedEntry& exported, uint64_t* format) {
-  if (format != nullptr) *format = std::max(*format, ItemFormat(ProtocolNeedOf(*exported.item)));
+  if (format != nullptr) *format = std::max(*format, ItemFormat(NeedOfCopy(*exported.item)));
   return {exported.word, exported.weight, {}, ItemField(*exported.item), exported.blocked};
 }
 

@@ -5,6 +5,7 @@
 #include "cmd/cli/shell_line.h"
 #include "storage/base/text.h"
 #include "storage/json/json_source.h"
+#include "tests/cmd/backup/backup_text.h"
 #include "tests/cmd/load/table_loader.h"
 #include "tests/support/catch.h"
 
@@ -35,6 +36,17 @@ struct PriceLoader : CatalogLoader {
 
 constexpr const char* kGermanPrices = "id;name;price\n1;Mug;9,50\n2;Sofa;1.299\n";
 constexpr const char* kBothPrices = R"({"price":9.5} {"price":1299})";
+
+TEST_CASE_METHOD(PriceLoader, "a backup has format 10 if a list has values between its ends") {
+  const auto [sizes, format] = GENERATE(table<const char*, int>({{"38,44", 9}, {"38,40,44", 10}}));
+  Load("a.ndjson", StrCat(R"({"id":"1","name":"Boot","size":[)", sizes, "]}\n"),
+       {"--number-field", "size"});
+  const std::string backup = node.Ok({"backup", "-"});
+  CHECK(Unpacked(backup).starts_with(StrCat(R"({"trifecta_backup":)", format, ',')));
+  node.Ok({"collection", "drop", "c1", "--yes"});
+  node.Ok({"restore", files.Write("backup", backup)});
+  CHECK(Numbers() == StrCat(R"({"size":[)", sizes, "]}"));
+}
 
 TEST_CASE_METHOD(PriceLoader, "a load, a later role and an upload read prices by their column") {
   const auto [file, numbers] = GENERATE(table<const char*, const char*>({
