@@ -1,7 +1,7 @@
 # Programs that measure: bench_NAME.cc becomes bench_NAME, what they share lies beside them and in
 # common/, engines/ and items/. `./dev bench` builds and runs them. The stores that ours is compared with
 # come from Debian and are used here alone.
-pkg_check_modules(PEERS REQUIRED IMPORTED_TARGET lmdb marisa rocksdb sqlite3 hiredis)
+pkg_check_modules(PEERS REQUIRED IMPORTED_TARGET lmdb marisa rocksdb sqlite3)
 find_library(LEVELDB_LIBRARY leveldb REQUIRED)
 
 file(GLOB bench_sources CONFIGURE_DEPENDS *.cc common/*.cc items/*.cc)

@@ -1,5 +1,5 @@
 // The headline benchmark: search-box traffic against real daemons over HTTP, compared in one run
-// with plain queries, writes, items, a cluster, etcd and another build.
+// with plain queries, writes, items, a cluster and another build.
 #include <algorithm>
 #include <array>
 #include <chrono>
@@ -14,7 +14,6 @@
 #include "tests/bench/common/positive_flags.h"
 #include "tests/bench/common/table.h"
 #include "tests/bench/common/tool_load.h"
-#include "tests/bench/engines/etcd.h"
 #include "tests/bench/http_workloads.h"
 #include "tests/bench/increment_lines.h"
 #include "tests/bench/items/item_client.h"
@@ -62,9 +61,6 @@ constexpr char kUsage[] = R"(usage: bench_search_box [FLAGS]
                      restart     plain during a load, then a restart after kill -9; on one node
                      kill        how long updates stall after SIGKILL of their leader; from 3 nodes
                      pause       the same after SIGSTOP
-                   etcd, in clusters only:
-                     etcd-put    one phrase per request
-                     etcd-get    the keystrokes as ranges of those keys; implies etcd-put
   --nodes COUNTS     cluster sizes (1,3)
   --coordinators N   spread the connections over at most N nodes (all)
   --rounds N         report the median of N rounds; the workloads alternate (5)
@@ -128,8 +124,6 @@ constexpr auto kWorkloads = std::to_array<Workload>({
     {"restart", "Plain query during a load, 4 connections", kRestart},
     {"kill", "Stall of updates after SIGKILL", kLeaderKill},
     {"pause", "Stall of updates after SIGSTOP", kLeaderPause},
-    {"etcd-put", "etcd: put", kAdd, kEtcd},
-    {"etcd-get", "etcd: range of 10 keys", kAdd, kEtcd},  // runs with the puts, whose keys it reads
 });
 
 // One workload on one cluster.
@@ -161,8 +155,7 @@ bool RunsOn(const Workload& workload, size_t nodes) {
   if (workload.access != kOpen) return nodes <= 3;
   if (workload.kind == kRestart) return nodes == 1;
   if (workload.kind == kRepair || IsStall(workload.kind)) return nodes >= 3;
-  return nodes > 1 ||
-         (workload.name != "mixed" && workload.name != "one" && workload.data != kEtcd);
+  return nodes > 1 || (workload.name != "mixed" && workload.name != "one");
 }
 
 std::vector<Trial> ChooseTrials(const Flags& flags) {
@@ -178,7 +171,6 @@ std::vector<Trial> ChooseTrials(const Flags& flags) {
     }
   }
   const auto chosen = [&](std::string_view name) { return std::ranges::count(names, name) > 0; };
-  if (chosen("etcd-get")) names.emplace_back("etcd-put");
   const std::vector<size_t> sizes =
       running ? std::vector{Positives<uint16_t>(flags, "ports", "").size()}
               : Positives<size_t>(flags, "nodes", "1,3");
@@ -188,7 +180,7 @@ std::vector<Trial> ChooseTrials(const Flags& flags) {
       if ((!chosen("all") && !chosen(workload.name)) || !RunsOn(workload, nodes)) continue;
       if (running && (StartsNodes(workload.kind) || workload.data != kWords)) continue;
       all.push_back({{std::string(workload.title)}, &workload, nodes, false});
-      if (!beside || workload.data == kEtcd || IsLines(workload.kind)) continue;
+      if (!beside || IsLines(workload.kind)) continue;
       all.push_back({{StrCat(workload.title, " (baseline)")}, &workload, nodes, true});
     }
   }
@@ -216,7 +208,6 @@ class Testbed {
     const Workload& workload = *trial.workload;
     if (IsLoad(workload.kind)) return [this, &trial](double) { return Load(trial); };
     if (IsStall(workload.kind)) return [this, &trial](double) { return Stall(trial); };
-    if (workload.data == kEtcd) return PrepareEtcd(trial);
     if (!clusters_.contains(trial.ClusterName())) Load(trial);
     LoadedCluster* cluster = clusters_.at(trial.ClusterName()).get();
     if (IsLines(workload.kind)) {
@@ -284,16 +275,6 @@ class Testbed {
                            : MeasureRestart(cluster, client.Plan(seconds), list_, work_);
   }
 
-  std::function<RoundResult(double)> PrepareEtcd(const Trial& trial) {
-    const Etcd& etcd = etcd_.try_emplace(trial.nodes, trial.nodes, work_).first->second;
-    return [this, &etcd, &trial, keystrokes = Keystrokes(list_, sampler_)](double seconds) mutable {
-      return MeasureRound(PlanRound({}, etcd.ports(), seconds, [&](std::string* text) {
-        if (trial.workload->name == "etcd-get") return Etcd::AppendRange(keystrokes.Next(), text);
-        Etcd::AppendPut(list_.phrases()[random_() % list_.size()], text);
-      }));
-    };
-  }
-
   const Flags& flags_;
   const size_t count_, coordinators_;
   const std::string daemon_, baseline_;
@@ -301,10 +282,8 @@ class Testbed {
   const PhraseSampler sampler_{list_};
   const WorkFolder work_;
   const std::string file_ = PhrasesFile(list_, work_);
-  std::mt19937_64 random_{1};
   std::unique_ptr<ItemSet> items_;
   std::map<std::string, std::unique_ptr<LoadedCluster>> clusters_;
-  std::map<size_t, Etcd> etcd_;
 };
 
 volatile std::sig_atomic_t interrupted = 0;
@@ -386,7 +365,6 @@ void PrintRatios(const std::vector<Trial>& all) {
           &RoundResult::log_syncs);
     } else if (name == "add") {
       if (nodes == 3) add("Add / on one node", &trial, find("add", 1), {.min = 0.6});
-      add("Add / etcd", &trial, find("etcd-put", nodes), {.min = 1});
       add("Add with / without a repair", find("repair", nodes), &trial, {.min = 0.8});
     }
   }

@@ -19,7 +19,7 @@ constexpr char kUsage[] = R"(usage: bench_storage [FLAGS]
 
   --set NAMES      words, paths, urls, codes or files of sorted words (words,codes,paths,urls)
   --keys N         use at most N words of each data set
-  --engines NAMES  trifecta, lmdb, leveldb, rocksdb, sqlite, marisa, redis (all)
+  --engines NAMES  trifecta, lmdb, leveldb, rocksdb, marisa (all)
   --rounds N       report the median of N rounds; the order of the engines rotates (3)
   --queries N      lookups and completions per pass (1m)
   --seconds N      end a pass after N seconds (3)

@@ -123,9 +123,8 @@ EngineFigures ReadAndDelete(const NamedEngine& named, const EngineWorkload& work
   const uint64_t before = AnonymousBytes();
   figures.open_ms = OpenMilliseconds(engine.get(), folder);
   Read(engine.get(), work, &figures);
-  const bool server = engine->process() != getpid();
-  const uint64_t held = AnonymousBytes(engine->process());
-  figures.memory_mib = static_cast<double>(server ? held : held - std::min(held, before)) / 0x1p20;
+  const uint64_t held = AnonymousBytes();
+  figures.memory_mib = static_cast<double>(held - std::min(held, before)) / 0x1p20;
   if (engine->updatable()) {
     figures.add_again = Load(engine.get(), work.shuffled, false);
     engine->Compact();  // deletes begin from where the adds began

@@ -36,7 +36,7 @@ struct Workload {
   };
   // How searches of items reach the nodes. Algolia's route is used with a search key.
   enum class Access { kOpen, kTls, kToken, kSearchKey, kAlgolia };
-  enum class Data { kWords, kItems, kEtcd };
+  enum class Data { kWords, kItems };
 
   std::string_view name = {};  // in --workloads
   std::string_view title = {};

@@ -59,20 +59,6 @@ std::vector<size_t> PhraseList::Draw(size_t count, uint64_t seed) const {
   return drawn;
 }
 
-PackedWords PhraseList::DrawPrefixes(size_t length, size_t count) const {
-  PackedWords prefixes;
-  for (uint64_t seed = 1; prefixes.size() < count; ++seed) {
-    for (const size_t i : Draw(count, seed)) {
-      const std::string_view phrase = phrases_[i];
-      if (phrase.size() < length || prefixes.size() == count) continue;
-      size_t end = length;
-      while (IsWithinCharacter(phrase, end)) ++end;
-      prefixes.Add(phrase.substr(0, end));
-    }
-  }
-  return prefixes;
-}
-
 PhraseSampler::PhraseSampler(const PhraseList& list) {
   uint64_t sum = 0;
   for (const uint64_t weight : list.weights()) sums_.push_back(sum += weight);

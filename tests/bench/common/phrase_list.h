@@ -24,7 +24,6 @@ class PhraseList {
   const std::vector<std::string_view>& phrases() const { return phrases_; }
   const std::vector<uint64_t>& weights() const { return weights_; }
   uint64_t weight(size_t i) const { return weights_[i]; }
-  void SetWeight(size_t i, uint64_t weight) { weights_[i] = weight; }
 
   // Where the best phrases with a prefix stand in the list: the greatest weight first, then by
   // bytes. `typed_first`: the phrase that is the prefix itself comes before all others.
@@ -32,9 +31,6 @@ class PhraseList {
 
   // `count` phrases as people choose them, heavy ones more often; always the same ones.
   std::vector<size_t> Draw(size_t count, uint64_t seed) const;
-  // What was typed of such phrases after so many bytes, or a few more where a character would be
-  // cut.
-  PackedWords DrawPrefixes(size_t length, size_t count) const;
 
  private:
   std::shared_ptr<const WordList> lines_;

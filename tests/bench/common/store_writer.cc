@@ -8,8 +8,6 @@
 namespace trifecta::bench {
 namespace {
 
-constexpr size_t kBatchWords = 10'000;
-
 uint64_t Now() {
   const auto now = std::chrono::system_clock::now().time_since_epoch();
   const auto time = std::chrono::duration_cast<std::chrono::milliseconds>(now).count();
@@ -34,17 +32,6 @@ void StoreWriter::Write(std::span<const std::string_view> words, std::span<const
   }
   outcomes_.resize(entries_.size());
   Must(store_->Write(entries_, outcomes_));
-}
-
-void LoadStore(storage::Store* store, std::span<const std::string_view> words,
-               std::span<const uint64_t> weights) {
-  StoreWriter writer(store, 1);
-  for (size_t begin = 0; begin < words.size(); begin += kBatchWords) {
-    const size_t count = std::min(kBatchWords, words.size() - begin);
-    writer.Add(words.subspan(begin, count),
-               weights.empty() ? weights : weights.subspan(begin, count));
-  }
-  Must(store->Checkpoint());
 }
 
 }  // namespace trifecta::bench

@@ -37,8 +37,4 @@ class StoreWriter {
   std::vector<storage::WriteOutcome> outcomes_;
 };
 
-// Adds all words of a list in batches, with one weight for each or none at all, and checkpoints.
-void LoadStore(storage::Store* store, std::span<const std::string_view> words,
-               std::span<const uint64_t> weights = {});
-
 }  // namespace trifecta::bench

@@ -1,14 +1,10 @@
-// Lucene's suggesters, as Debian packages them, under measurement: the weighted automaton for what is
-// typed rightly, and the fuzzy one for what is not. lucene_suggester.cc runs it and reads what it
-// prints.
+// Measures Lucene's AnalyzingInfixSuggester. lucene_suggester.cc runs this program and reads its output.
 //
-//   java -cp JARS LuceneSuggester.java PHRASES QUERIES ROUNDS [INDEX]
+//   java -cp JARS LuceneSuggester.java PHRASES QUERIES ROUNDS INDEX
 //
-// With INDEX it measures AnalyzingInfixSuggester instead, and builds its index in that directory.
-// PHRASES: "phrase TAB weight" lines. QUERIES: "group TAB errors TAB typed" lines. For each group it
-// prints its name, nanoseconds a search (the median of all rounds), the median and the 99th
-// percentile of single searches (the median of all rounds for each), and the sum of the weights of all answers to the group's first
-// hundred queries, which tells whether they are the right ones; and for each suggester its bytes.
+// PHRASES has lines of "phrase TAB weight", QUERIES has lines of "group TAB typed", and INDEX is the
+// directory for the index. For each group, the output has the name, the nanoseconds per search (the
+// median of all rounds), and the sum of the weights of all results of the first hundred queries.
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -23,11 +19,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.lucene.analysis.Analyzer;
 import org.apache.lucene.analysis.Tokenizer;
-import org.apache.lucene.analysis.core.KeywordAnalyzer;
 import org.apache.lucene.analysis.core.LowerCaseFilter;
 import org.apache.lucene.analysis.miscellaneous.ASCIIFoldingFilter;
 import org.apache.lucene.analysis.util.CharTokenizer;
@@ -35,9 +29,6 @@ import org.apache.lucene.index.IndexWriter;
 import org.apache.lucene.search.suggest.InputIterator;
 import org.apache.lucene.search.suggest.Lookup;
 import org.apache.lucene.search.suggest.analyzing.AnalyzingInfixSuggester;
-import org.apache.lucene.search.suggest.analyzing.AnalyzingSuggester;
-import org.apache.lucene.search.suggest.analyzing.FuzzySuggester;
-import org.apache.lucene.search.suggest.fst.WFSTCompletionLookup;
 import org.apache.lucene.store.MMapDirectory;
 import org.apache.lucene.util.BytesRef;
 import org.apache.lucene.util.Version;
@@ -71,23 +62,13 @@ public class LuceneSuggester {
   }
 
   static class Group {
-    int errors;
     List<String> queries = new ArrayList<>();
     List<long[]> rounds = new ArrayList<>();  // nanoseconds of each search
     long weights;
   }
 
-  static Lookup suggester(int errors) {
-    if (errors == 0) return new WFSTCompletionLookup(false);
-    Analyzer whole = new KeywordAnalyzer();
-    // The last five: errors, neighbours swapped are one, the first character is right, as soon as
-    // three are typed, and characters are bytes, which is its quicker way.
-    return new FuzzySuggester(whole, whole, AnalyzingSuggester.EXACT_FIRST, 256, -1, true, errors,
-                              true, 1, 3, false);
-  }
-
   // Terms are runs of letters and digits, in lower case and without accents.
-  static Lookup infixSuggester(File index) throws IOException {
+  static AnalyzingInfixSuggester infixSuggester(File index) throws IOException {
     Analyzer terms = new Analyzer() {
       protected TokenStreamComponents createComponents(String field, Reader text) {
         Tokenizer source = new CharTokenizer(text) {
@@ -146,43 +127,28 @@ public class LuceneSuggester {
   static void print(String name, Group group) {
     long mean = median(group.rounds.stream().mapToLong(
         times -> Arrays.stream(times).sum() / times.length));
-    int asked = group.rounds.stream().mapToInt(times -> times.length).min().getAsInt();
-    long[] searches = IntStream.range(0, asked).mapToLong(
-        i -> median(group.rounds.stream().mapToLong(times -> times[i]))).sorted().toArray();
-    System.out.printf("%s\t%d\t%d\t%d\t%d%n", name, mean, searches[asked / 2],
-                      searches[asked * 99 / 100], group.weights);
+    System.out.printf("%s\t%d\t%d%n", name, mean, group.weights);
   }
 
   public static void main(String[] args) throws Exception {
     Map<String, Group> groups = new LinkedHashMap<>();
     for (String line : Files.readAllLines(Path.of(args[1]), StandardCharsets.UTF_8)) {
-      String[] parts = line.split("\t", 3);
-      Group group = groups.computeIfAbsent(parts[0], name -> new Group());
-      group.errors = Integer.parseInt(parts[1]);
-      group.queries.add(parts[2]);
+      String[] parts = line.split("\t", 2);
+      groups.computeIfAbsent(parts[0], name -> new Group()).queries.add(parts[1]);
     }
-    for (int errors = 0; errors <= 2; ++errors) {
-      final int wanted = errors;
-      if (groups.values().stream().noneMatch(group -> group.errors == wanted)) continue;
-      boolean infix = args.length > 3;
-      Lookup suggester = infix ? infixSuggester(new File(args[3])) : suggester(errors);
-      suggester.build(new Phrases(Path.of(args[0])));
-      if (infix) mergeSegments((AnalyzingInfixSuggester) suggester);
-      // The first rounds are for the compiler.
-      int rounds = Integer.parseInt(args[2]);
-      for (int round = infix ? -10 : -2; round < rounds; ++round) {
-        for (Group group : groups.values()) {
-          if (group.errors != errors) continue;
-          if (round == 0) group.rounds.clear();
-          round(suggester, group);
-        }
+    AnalyzingInfixSuggester suggester = infixSuggester(new File(args[3]));
+    suggester.build(new Phrases(Path.of(args[0])));
+    mergeSegments(suggester);
+    // The first rounds are for the compiler.
+    for (int round = -10; round < Integer.parseInt(args[2]); ++round) {
+      for (Group group : groups.values()) {
+        if (round == 0) group.rounds.clear();
+        round(suggester, group);
       }
-      for (Map.Entry<String, Group> group : groups.entrySet()) {
-        if (group.getValue().errors != errors) continue;
-        check(suggester, group.getValue());
-        print(group.getKey(), group.getValue());
-      }
-      System.out.printf("bytes %d\t%d%n", errors, suggester.ramBytesUsed());
+    }
+    for (Map.Entry<String, Group> group : groups.entrySet()) {
+      check(suggester, group.getValue());
+      print(group.getKey(), group.getValue());
     }
   }
 }

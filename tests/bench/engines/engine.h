@@ -4,8 +4,6 @@
 // An engine lives in a process of its own, which ends at the first error (common/die.h).
 #pragma once
 
-#include <sys/types.h>
-
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -57,18 +55,13 @@ class Engine {
 
   // Looks at every word, in order.
   virtual ScanSum Scan() = 0;
-
-  // The process whose memory counts: the engine's own, unless it is a server.
-  virtual pid_t process() const;
 };
 
 std::unique_ptr<Engine> MakeTrifecta();
 std::unique_ptr<Engine> MakeLmdb();
 std::unique_ptr<Engine> MakeLevelDb();
 std::unique_ptr<Engine> MakeRocksDb();
-std::unique_ptr<Engine> MakeSqlite();
 std::unique_ptr<Engine> MakeMarisa();
-std::unique_ptr<Engine> MakeRedis();
 
 struct NamedEngine {
   std::string name;

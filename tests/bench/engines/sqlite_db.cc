@@ -25,11 +25,6 @@ void SqliteDb::Run(const std::string& sql) {
   }
 }
 
-void SqliteDb::Compact() {
-  Run("vacuum");
-  Run("pragma wal_checkpoint(truncate)");
-}
-
 SqliteStatement::SqliteStatement(SqliteDb* db, const char* sql) : db_(db->db_) {
   Check(sqlite3_prepare_v3(db_, sql, -1, SQLITE_PREPARE_PERSISTENT, &statement_, nullptr));
 }

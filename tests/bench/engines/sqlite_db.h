@@ -19,8 +19,6 @@ class SqliteDb {
   SqliteDb& operator=(const SqliteDb&) = delete;
 
   void Run(const std::string& sql);
-  // Brings the file to its smallest form.
-  void Compact();
 
  private:
   friend class SqliteStatement;

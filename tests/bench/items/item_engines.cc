@@ -237,17 +237,17 @@ Contender MeasureInfixSuggester(const ItemSet& set, const QueryGroups& groups,
   std::ofstream file(path);
   for (const WeightedItem& item : set.items) file << item.text << '\t' << item.weight << '\n';
   if (!file.flush()) Die("cannot write " + path);
-  std::map<std::string, LuceneQueries> queries;
+  std::map<std::string, PackedWords> queries;
   for (size_t group = 0; group < kGroups; ++group) {
-    PackedWords& typed = queries[StrCat(group)].typed;
+    PackedWords& typed = queries[StrCat(group)];
     for (size_t i = 0; i < kQueriesPerPass; ++i) typed.Add(groups[group][i]);
   }
-  const LuceneRun figures = MeasureLucene(directory, path, queries, run.rounds, true);
+  const auto figures = MeasureLucene(directory, path, queries, run.rounds);
   Contender lucene{"Lucene", 0.2, true, nullptr};
   PerGroup theirs{};
   for (size_t group = 0; group < kGroups; ++group) {
-    lucene.rounds[group] = {figures.groups.at(StrCat(group)).mean_ns / 1e3};
-    theirs[group] = static_cast<double>(figures.groups.at(StrCat(group)).weights);
+    lucene.rounds[group] = {figures.at(StrCat(group)).mean_ns / 1e3};
+    theirs[group] = static_cast<double>(figures.at(StrCat(group)).weights);
   }
   CheckComparable(lucene.title, theirs, weights);
   return lucene;
