@@ -35,7 +35,7 @@ if [[ ${1-} != --inside ]]; then
   (($#)) || set -- README.md man/trifecta.7 \
     docs/getting-started.md docs/data/{collections,expiry,items,records,tables,upkeep,words}.md docs/search/*.md \
     docs/web/{algolia,from-algolia,search-keys}.md docs/operate/{backups,search-nodes}.md \
-    docs/recipes/shop-results.md \
+    docs/recipes/{documentation-search,shop-results}.md \
     docs/recipes/another-region.md=tests/recipes/test_another_region.py \
     docs/recipes/city-picker.md=tests/recipes/test_city_picker.py \
     docs/recipes/product-search.md=tests/recipes/test_product_search.py \
