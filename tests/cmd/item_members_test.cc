@@ -143,7 +143,8 @@ TEST_CASE("a match in the details is marked, explained and paged") {
                  R"("matched_fields":[{"name":"x","matched":["long battery ","life"]}],)"
                  R"("explain":{"cost":1,"exact_cost":0.125,)"));
   CHECK(node.Ok({"-C", "c", "search", "ts100", "--explain"}) ==
-        "Buttery\n  ts100: word 'TS-100' in x, cost 0\n  total cost 0.125, close, exact x32, "
+        "Buttery\n  ts100: word 'TS-100' in x, cost 0\n  total cost 0.125, close, exact name, "
+        "exact x32, "
         "no_synonym x2, phrase x4, short x64, whole_last x2, whole_words x4\n");
 }
 

@@ -137,7 +137,8 @@ TEST_CASE("A record gives all values of a path, and none for a text") {
           R"(["Price","variants.size","brand","absent"])",
           {R"({"name":"a","price":"9.5","brand":"Acme","variants":[{"size":44},{"size":[38,"x"]}]})"},
           &notes, R"(,"tags":["brand"])") == R"({"Price":9.5,"variants.size":[38,44]})");
-  CHECK_THAT(notes, Catch::Contains("'variants.size' gives no number") && !Catch::Contains("brand"));
+  CHECK_THAT(notes,
+             Catch::Contains("'variants.size' gives no number") && !Catch::Contains("brand"));
   CHECK(DerivedNumbers(R"(["price"])", {R"({"name":"a","price":"ask"})"}, &notes) == "{}");
   CHECK_THAT(notes, Catch::Contains("'price' gives no number"));
 }

@@ -81,6 +81,21 @@ def remove_names(entry: Any, recorded: Any) -> None:
         entry["origin"] = origin
 
 
+def with_spans(value: Any) -> Any:
+    """Cuts each list of `numbers` to its ends, which were all that 0.6.0 kept of it."""
+    if isinstance(value, list):
+        return list(map(with_spans, value))
+    if not isinstance(value, dict):
+        return value
+    spans = {key: with_spans(member) for key, member in value.items()}
+    if isinstance(numbers := spans.get("numbers"), dict):
+        for name, values in numbers.items():
+            if isinstance(values, list):
+                require(values == sorted(set(values)), f"{name} is not ascending: {values}")
+                numbers[name] = [values[0], values[-1]]
+    return spans
+
+
 def write_to_sealed(node: Endpoint, exchange: Any) -> None:
     """The source of an interrupted move refuses the record, unless its seal has been lifted."""
     target = exchange["target"]
@@ -102,6 +117,7 @@ class Recording:
         self._restored = restored_at is not None
         self._state = json.loads(self._read("state.json"))
         self._taken_at: float = restored_at or self._state["taken_at"]
+        self._is_written = self._restored  # only items that were not written must keep their spans
         self._has_names = "bolts" in self._state["collections"]  # recorded from 0.6.0 on
 
     def check(self, node: Endpoint, programs: Programs) -> None:
@@ -118,8 +134,8 @@ class Recording:
             if collection in rederived and not self._has_names:
                 for entry, former in zip(entries, recorded):
                     remove_names(entry, former)
-            require_match(entries, recorded, self._fade(node, collection),
-                          f"{node.address}: {name}")
+            self._require_match(entries, recorded, self._fade(node, collection),
+                                f"{node.address}: {name}")
             require(list(map(set, entries)) == list(map(set, recorded)),
                     f"{node.address}: {name}: an entry has gained a member")
 
@@ -130,6 +146,7 @@ class Recording:
         """The stored settings must act as they did. Changes the data, so `check` comes first."""
         if "query_log" not in self._state:  # recorded from 0.4.0 on
             return
+        self._is_written = True
         sealed = [f"/1/indexes/{name}" for name in self._state.get("sealed", [])]
         for exchange in parse_lines(self._read("writes.jsonl")):
             if exchange["target"].lower() in sealed:
@@ -219,8 +236,11 @@ class Recording:
         require("without" not in exchange or exchange["without"] not in response.body,
                 f"{where} shows a hidden member: {response.body}")
         collection = target.removeprefix(f"{COLLECTIONS}/").partition("/")[0]
-        require_match(json.loads(response.body), exchange["body"], self._fade(node, collection),
-                      f"{where}: body")
+        self._require_match(json.loads(response.body), exchange["body"],
+                            self._fade(node, collection), f"{where}: body")
+
+    def _require_match(self, actual: Any, recorded: Any, fade: float | None, where: str) -> None:
+        require_match(with_spans(actual) if self._is_written else actual, recorded, fade, where)
 
     def _read(self, name: str) -> str:
         path = self._directory / name
