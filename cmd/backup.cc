@@ -188,8 +188,14 @@ class Backup {
       return RaiseFormat(WordFormat(entry), highest);
     };
     const Status read =
-        ExportCollection(&context_.client(), listed.name, look, false, &needed_format_);
+        ExportCollection(&context_.client(), listed.name, look, false, FormatRaiser());
     return needed_format_ < highest ? read : Status::Ok();
+  }
+
+  ItemObserver FormatRaiser() {
+    return [this](const Item& item) {
+      needed_format_ = std::max(needed_format_, FormatOfItem(item, protocol_));
+    };
   }
 
   // Fails if `format`, or what was read before, needs a later format than the first line names.
@@ -389,7 +395,7 @@ class Backup {
     };
     if (info.type() == "words" || info.has_items()) {
       TRIFECTA_RETURN_IF_ERROR(ExportCollection(&context_.client(), info.name, write,
-                                                collection->raw_weights_at != 0, &needed_format_));
+                                                collection->raw_weights_at != 0, FormatRaiser()));
     } else if (info.count > 0) {
       return taken_ = {StatusCode::kInternal,
                        StrCat("collection '", info.name, "' has entries of type ", info.type(),

@@ -158,6 +158,16 @@ Result<BackupEnd> ParseEndLine(std::string_view line, uint32_t crc) {
                    (*json)["blocks"].number(), (*json)["collections"].number()};
 }
 
+// In an earlier format, as in an export of an earlier protocol, each list is only the ends of one.
+uint64_t FormatOfItem(const Item& item, uint64_t protocol) {
+  bool needs_lists = false;
+  VisitNumbers(item.field(kNumbersMember.number), [&](const NamedNumber& one) {
+    needs_lists |= one.has_only_ends || !one.inner.empty() ||
+                   (one.is_list() && protocol >= net::kReloadProtocol);
+  });
+  return needs_lists ? BackupFormatOf(net::kReloadProtocol) : ItemFormat(ProtocolNeedOf(item));
+}
+
 std::string ItemField(const Item& item) {
   if (item.text.empty()) return "";
   ItemObject object{item, {}, {}, {}};

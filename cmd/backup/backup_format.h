@@ -83,6 +83,9 @@ constexpr uint64_t ItemFormat(const ProtocolNeed& need) {
   return need.protocol < kTaggedFieldsProtocol ? 2 : BackupFormatOf(need.protocol);
 }
 
+// The lowest format that holds an item that a cluster of that protocol has exported.
+uint64_t FormatOfItem(const Item& item, uint64_t protocol);
+
 // The lowest format that holds a word of the default collection.
 inline uint64_t WordFormat(const WordObject& word) {
   if (word.lifetime.expires != 0) return kExpiryBackupFormat;

@@ -1,6 +1,5 @@
 #include "cmd/backup/collection_export.h"
 
-#include <algorithm>
 #include <map>
 
 #include "cmd/backup/backup_format.h"
@@ -9,16 +8,8 @@
 namespace trifecta::cmd {
 namespace {
 
-// A node of an earlier protocol stores only the ends of a list, but a backup must keep all values.
-ProtocolNeed NeedOfCopy(const Item& item) {
-  bool has_inner = false;
-  VisitNumbers(item.field(kNumbersMember.number),
-               [&has_inner](const NamedNumber& one) { has_inner |= !one.inner.empty(); });
-  return has_inner ? ProtocolNeed{net::kReloadProtocol, "lists of numbers"} : ProtocolNeedOf(item);
-}
-
-WordObject EntryOfItem(const net::ExportedEntry& exported, uint64_t* format) {
-  if (format != nullptr) *format = std::max(*format, ItemFormat(NeedOfCopy(*exported.item)));
+WordObject EntryOfItem(const net::ExportedEntry& exported, const ItemObserver& observe) {
+  if (observe) observe(*exported.item);
   return {exported.word, exported.weight, {}, ItemField(*exported.item), exported.blocked};
 }
 
@@ -26,18 +17,18 @@ WordObject EntryOfItem(const net::ExportedEntry& exported, uint64_t* format) {
 
 Status ExportCollection(net::Client* client, const std::string& name,
                         const std::function<Status(const WordObject& entry)>& sink,
-                        bool raw_weights, uint64_t* format) {
+                        bool raw_weights, const ItemObserver& observe) {
   // The blocks are read before and after the words. With either read alone, a word that is blocked
   // or unblocked in between would be in neither list.
   std::map<std::string, WordObject> blocks;
   const auto keep = [&](const net::ExportedEntry& block) {
     WordObject& kept = blocks[block.word];
-    kept = block.item ? EntryOfItem(block, format) : WordObject(block);
+    kept = block.item ? EntryOfItem(block, observe) : WordObject(block);
     kept.blocked = true;
     return Status::Ok();
   };
   const auto pass = [&](const net::ExportedEntry& entry) {
-    return entry.item ? sink(EntryOfItem(entry, format)) : sink(entry);
+    return entry.item ? sink(EntryOfItem(entry, observe)) : sink(entry);
   };
   const auto read = [&](const net::ExportSink& take, bool blocked) {
     std::string unknown;

@@ -32,14 +32,17 @@ constexpr size_t kRestoreSendersMax = 8;
 // A publish mostly waits for leases to expire.
 constexpr size_t kPublishersMax = 16;
 
-std::string BulkLineOf(const BackupItem& entry, uint64_t weight) {
+std::string BulkLineOf(const BackupItem& entry, uint64_t weight, bool marks_ends) {
   const auto blocked = entry.kind == BackupItem::Kind::kBlock ? std::optional(true) : std::nullopt;
   if (!entry.item) {
     return WordJson(
         {std::string(entry.word), weight, {}, std::string(entry.value), blocked, {entry.expiry}});
   }
-  return ItemJson(
-      {*entry.item, entry.item->text.empty() ? std::nullopt : std::optional(weight), {}, blocked});
+  Item item = *entry.item;
+  if (marks_ends)
+    item.set_field(kNumbersMember.number, WithoutInnerValues(item.field(kNumbersMember.number)));
+  const auto given = item.text.empty() ? std::nullopt : std::optional(weight);
+  return ItemJson({std::move(item), given, {}, blocked});
 }
 
 class RestoreJob {
@@ -66,6 +69,7 @@ class RestoreJob {
     bool more = backup.Next(&item);
     has_sections_ = backup.head().format > 1;
     precedes_names_ = backup.head().format < BackupFormatOf(net::kDetailsProtocol);
+    marks_ends_ = backup.head().format == BackupFormatOf(net::kNumbersProtocol);
     if (backup.status().ok() && !Prepare(contents)) return FailEarly();
     if (!contents && !out_.json()) {
       out_.Note(
@@ -117,6 +121,11 @@ class RestoreJob {
       return !refusal_ && CheckTarget({});
     }
     if (!client_.CheckRelease().ok()) return FailCall();
+    if (marks_ends_) {
+      const Result<uint64_t> protocol = client_.Protocol();
+      if (!protocol.ok()) return FailCall();
+      marks_ends_ = *protocol >= net::kReloadProtocol;
+    }
     std::string after;
     do {
       const auto page = client_.ListCollections(selected_, after);
@@ -277,9 +286,9 @@ class RestoreJob {
     if (!IsSelected(collection_)) return true;
     if (!CreateWithSettings()) return false;
     const bool blocked = item.kind == BackupItem::Kind::kBlock;
-    const std::string line = has_sections_
-                                 ? BulkLineOf(item, collection_.WeightAt(item.weight, begun_at_))
-                                 : std::string(item.line.text);
+    const std::string line =
+        has_sections_ ? BulkLineOf(item, collection_.WeightAt(item.weight, begun_at_), marks_ends_)
+                      : std::string(item.line.text);
     const bool full = batch_->words + batch_->kept >= options_.batch_lines ||
                       batch_->body.size() + line.size() + 1 >= net::kBulkBatchBytes;
     if (full && !BeginGeneration()) return false;
@@ -493,9 +502,10 @@ class RestoreJob {
   const std::chrono::steady_clock::time_point start_ = std::chrono::steady_clock::now();
   bool merges_items_ = false;  // the collection has yet to learn what they may hold
   std::unique_ptr<Input> input_;
-  bool precedes_names_ = false;     // it may be from a release whose details had no names
-  bool has_sections_ = false;       // the backup has format 2 or later
-  bool checked_ = false;            // all target collections were checked in advance
+  bool precedes_names_ = false;  // it may be from a release whose details had no names
+  bool marks_ends_ = false;      // its lists have only their ends, and the cluster must be told so
+  bool has_sections_ = false;    // the backup has format 2 or later
+  bool checked_ = false;         // all target collections were checked in advance
   std::set<std::string> existing_;  // named collections that the cluster is known to have
   std::vector<Pending> pending_;
   // What to set at the end.

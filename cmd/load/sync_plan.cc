@@ -10,6 +10,7 @@
 #include "storage/json/json.h"
 #include "storage/json/json_source.h"
 #include "storage/record/entry_json.h"
+#include "storage/record/origin_json.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -63,7 +64,8 @@ std::string_view PartBefore(std::string_view json, std::string_view name) {
 // back, and a whole item that equals the stored one leaves its record alone.
 bool HaveSameContent(std::string_view given, std::string_view stored) {
   if (given == stored) return true;
-  if (JsonMember(stored, "origin").empty()) return false;
+  const std::string_view origin = JsonMember(stored, "origin");
+  if (origin.empty() || !JsonMember(origin, kOnlyEndsName).empty()) return false;
   const std::string_view own = PartBefore(given, "origin");
   return own == PartBefore(stored, "origin") ||
          (JsonMember(given, "record").empty() && own == PartBefore(stored, "record"));

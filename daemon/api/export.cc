@@ -167,7 +167,8 @@ class Export {
     } else {
       const ItemView item(name, entry.value.bytes());
       AppendItemMembers(to, item, raw_weights_ ? entry.weight : CurrentWeight(entry, now));
-      records_ ? AppendRecordMembers(to, item) : AppendSearchedOrigin(to, item);
+      const bool names_ends = !cli_ && scope_.protocol >= net::kReloadProtocol;
+      records_ ? AppendRecordMembers(to, item, names_ends) : AppendSearchedOrigin(to, item);
     }
   }
 

@@ -38,12 +38,12 @@ std::string ItemWritten(const SingleWrite& write, const MutationResult& done) {
 }
 
 std::string StoredItemJson(std::string_view id, const WordState& state, trifecta::Clock* clock,
-                           bool with_record = false) {
+                           bool with_record = false, bool names_ends = false) {
   std::string json = "{";
   const ItemView item(id, state.value.bytes());
   AppendItemMembers(&json, item, CurrentWeight(state, clock->WallMilliseconds()));
   if (with_record) {
-    AppendRecordMembers(&json, item);
+    AppendRecordMembers(&json, item, names_ends);
   } else if (!item.field(kDetailNamesField).empty()) {
     AppendSearchedOrigin(&json, item);  // a client may write the item back
   }
@@ -130,9 +130,11 @@ void GetItem(const ApiContext& context, const Request& request, ItemCall&& call,
     response = EntryNotFound(CollectionType::kItems, call.id, found->blocked);
     return;
   }
-  if (const auto cli = OlderCli::Of(request.Header("user-agent")))
-    found->value = cli->EarlyBody(found->value);
-  response.body = StoredItemJson(call.id, *found, context.clock, *records == 1);
+  const auto cli = OlderCli::Of(request.Header("user-agent"));
+  if (cli) found->value = cli->EarlyBody(found->value);
+  const bool names_ends =
+      !cli && context.coordinator->collections().protocol() >= net::kReloadProtocol;
+  response.body = StoredItemJson(call.id, *found, context.clock, *records == 1, names_ends);
 }
 
 template <auto handler>

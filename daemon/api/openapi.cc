@@ -349,7 +349,7 @@ std::vector<ObjectSchema> Schemas() {
                 {"searched_details", "boolean", false}, {"cut", "boolean", false},
                 {"private_details", "string[]", false}, {"weight", "integer", false},
                 {"edited", "string[]", false}, {"failed", "string[]", false},
-                {"sources", "string[]", false}}},
+                {"sources", "string[]", false}, {"only_ends", "string[]", false}}},
     {"Derivation", {{"done", "boolean"}, {"stale", "integer"}, {"failed", "integer"},
                     {"no_record", "integer"}, {"cut", "integer", false},
                     {"errors", "DerivationError[]"}}},

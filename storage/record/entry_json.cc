@@ -23,6 +23,17 @@ Status UnknownEntryMember(std::string_view name, bool is_item) {
   return InvalidArgument(StrCat("unknown member \"", name, "\": ", advice));
 }
 
+void TakeOnlyEnds(dom::element root, Item* item) {
+  dom::array names;
+  if (root["origin"][kOnlyEndsName].get(names) != simdjson::SUCCESS) return;
+  std::vector<NamedNumber> numbers = NumbersIn(item->field(kNumbersMember.number));
+  for (const dom::element name : names) {
+    const auto one = std::ranges::find(numbers, std::string_view(name), &NamedNumber::name);
+    if (one != numbers.end() && one->is_list() && one->inner.empty()) one->has_only_ends = true;
+  }
+  item->set_field(kNumbersMember.number, EncodeNumbers(std::move(numbers)));
+}
+
 Status ReadEntry(std::string_view text, bool is_item, ItemObject* record) {
   const auto members = NamesOfEntry(is_item);
   const auto read = [&](dom::element root) -> Status {
@@ -52,6 +63,7 @@ Status ReadEntry(std::string_view text, bool is_item, ItemObject* record) {
       if (!details.ok()) return details.status();
       TakeNamedDetails(root, std::move(*details), &record->item);
     }
+    if (!record->item.field(kNumbersMember.number).empty()) TakeOnlyEnds(root, &record->item);
     if (is_item || (seen & 1) != 0 || !record->item.id.empty()) return Status::Ok();
     return InvalidArgument(R"(no member "word": expected {"word": "..."})");
   };
@@ -90,18 +102,23 @@ void AppendMembersOf(std::string* to, const auto& item, std::optional<uint64_t> 
   }
 }
 
-// Unless it `is_needed`, an origin without flags and private details is left out.
-void AppendOriginOf(std::string* to, const auto& item, const Origin& origin, bool is_needed) {
+// Unless it `is_needed`, an origin without flags and names is left out.
+void AppendOriginOf(std::string* to, const auto& item, const Origin& origin, bool is_needed,
+                    std::span<const std::string_view> only_ends = {}) {
   std::vector<std::string_view> names;
   if (!item.field(kDetailNamesField).empty()) names = PrivateNamesOf(DetailsOf(item));
-  if (is_needed || origin.flags != 0 || !names.empty())
-    StrAppend(to, R"(,"origin":)", OriginJson(origin, names));
+  if (is_needed || origin.flags != 0 || !names.empty() || !only_ends.empty())
+    StrAppend(to, R"(,"origin":)", OriginJson(origin, names, only_ends));
 }
 
-void AppendRecordOf(std::string* to, const auto& item) {
+void AppendRecordOf(std::string* to, const auto& item, bool names_ends = true) {
   const std::string_view record = item.field(kRecordField);
   if (!record.empty()) StrAppend(to, R"(,"record":)", record);
-  AppendOriginOf(to, item, Origin::Of(item), !record.empty());
+  std::vector<std::string_view> only_ends;
+  VisitNumbers(names_ends ? item.field(kNumbersMember.number) : "", [&](const NamedNumber& one) {
+    if (one.has_only_ends) only_ends.push_back(one.name);
+  });
+  AppendOriginOf(to, item, Origin::Of(item), !record.empty(), only_ends);
 }
 
 void AppendIdAndText(std::string* to, const ItemView& item) {
@@ -226,7 +243,9 @@ void AppendShownMembers(std::string* to, const ItemView& item, std::optional<uin
   AppendMembersOf(to, item, weight, false);
 }
 
-void AppendRecordMembers(std::string* to, const ItemView& item) { AppendRecordOf(to, item); }
+void AppendRecordMembers(std::string* to, const ItemView& item, bool names_ends) {
+  AppendRecordOf(to, item, names_ends);
+}
 
 void AppendSearchedOrigin(std::string* to, const ItemView& item) {
   if (item.details().empty()) return;

@@ -60,7 +60,8 @@ bool ReadOriginMember(const MemberText& member, Origin* origin) {
   if (member.name == "failed") return ReadOriginList(member.value, false, &origin->failed);
   if (member.name == "sources")
     return member.value == "null" || ReadOriginSources(member.value, &origin->sources.emplace());
-  if (member.name == kPrivateDetailsName) {  // the details themselves store it
+  // The details and the numbers themselves store these.
+  if (member.name == kPrivateDetailsName || member.name == kOnlyEndsName) {
     const auto is_string = [](std::string_view one) {
       return WithoutJsonSpace(one).starts_with('"');
     };
@@ -78,14 +79,15 @@ bool ReadOriginMember(const MemberText& member, Origin* origin) {
 
 }  // namespace
 
-std::string OriginJson(const Origin& origin, std::span<const std::string_view> private_details) {
+std::string OriginJson(const Origin& origin, std::span<const std::string_view> private_details,
+                       std::span<const std::string_view> only_ends) {
   std::string json;
   for (const auto& [name, flag] : kOriginFlags) {
     if (origin.Has(flag)) StrAppend(&json, ",\"", name, "\":true");
   }
-  if (!private_details.empty()) {
-    StrAppend(&json, ",\"", kPrivateDetailsName, "\":");
-    AppendJsonStrings(&json, private_details);
+  for (const auto& [name, list] :
+       {std::pair(kPrivateDetailsName, private_details), std::pair(kOnlyEndsName, only_ends)}) {
+    if (!list.empty()) AppendJsonStrings(&json.append(StrCat(",\"", name, "\":")), list);
   }
   if (origin.weight != 0) StrAppend(&json, R"(,"weight":)", origin.weight);
   if (!origin.edited.empty()) AppendJsonStrings(&json.append(R"(,"edited":)"), origin.edited);

@@ -277,6 +277,22 @@ TEST_CASE("a backup with styles of numbers is the golden file, and needs format 
   CheckGoldenBackup("backup-10-styles", text + EndLine({1, "", 0, 1}, Crc32c(text), 10));
 }
 
+TEST_CASE("a backup with the ends of a list is the golden file, and needs format 10") {
+  const std::string field =
+      R"({"text":"Boot","numbers":{"size":[38,44],"width":[1,2]},"origin":{"only_ends":["size"]}})";
+  BackupHead head = kSomeHead;
+  head.format = FormatOfItem(*ParseItemField("1", field), net::kProtocolFloor);
+  const std::string text =
+      HeadLine(head) + CollectionLine({"shop", {{"type", "items"}}}) + "1\t0\t" + field + "\n";
+  CheckGoldenBackup("backup-10-ends", text + EndLine({1, "", 0, 1}, Crc32c(text), 10));
+}
+
+TEST_CASE("two values in an export need format 10 only if the cluster keeps whole lists") {
+  const Item item = *ParseItemField("1", R"({"text":"Boot","numbers":{"size":[38,44]}})");
+  CHECK(FormatOfItem(item, net::kProtocolFloor) == 9);
+  CHECK(FormatOfItem(item, net::kReloadProtocol) == 10);
+}
+
 TEST_CASE("a backup refuses an item that is invalid or not as it is written") {
   const auto read = [](const std::string& field) {
     return ReadPlainBackup(

@@ -2,7 +2,9 @@
 #include <string>
 #include <vector>
 
+#include "cmd/backup/backup_format.h"
 #include "cmd/cli/shell_line.h"
+#include "storage/base/crc32c.h"
 #include "storage/base/text.h"
 #include "storage/json/json_source.h"
 #include "tests/cmd/backup/backup_text.h"
@@ -37,15 +39,37 @@ struct PriceLoader : CatalogLoader {
 constexpr const char* kGermanPrices = "id;name;price\n1;Mug;9,50\n2;Sofa;1.299\n";
 constexpr const char* kBothPrices = R"({"price":9.5} {"price":1299})";
 
-TEST_CASE_METHOD(PriceLoader, "a backup has format 10 if a list has values between its ends") {
-  const auto [sizes, format] = GENERATE(table<const char*, int>({{"38,44", 9}, {"38,40,44", 10}}));
-  Load("a.ndjson", StrCat(R"({"id":"1","name":"Boot","size":[)", sizes, "]}\n"),
+TEST_CASE_METHOD(PriceLoader, "a whole list stays whole through a backup, which has format 10") {
+  const std::string sizes = GENERATE("[38,44]", "[38,40,44]");
+  Load("a.ndjson", StrCat(R"({"id":"1","name":"Boot","size":)", sizes, "}\n"),
        {"--number-field", "size"});
   const std::string backup = node.Ok({"backup", "-"});
-  CHECK(Unpacked(backup).starts_with(StrCat(R"({"trifecta_backup":)", format, ',')));
+  CHECK(Unpacked(backup).starts_with(R"({"trifecta_backup":10,)"));
   node.Ok({"collection", "drop", "c1", "--yes"});
   node.Ok({"restore", files.Write("backup", backup)});
-  CHECK(Numbers() == StrCat(R"({"size":[)", sizes, "]}"));
+  CHECK(Numbers() == StrCat(R"({"size":)", sizes, '}'));
+  CHECK(Search({"", "--range", "size=41..41"}).empty());
+}
+
+TEST_CASE_METHOD(PriceLoader, "the ends of a list of 0.6.0 match between them until a sync") {
+  const std::string item = R"({"id":"1","text":"Boot","numbers":{"size":[38,44]}})";
+  const std::string text =
+      HeadLine({.cluster = "words", .cluster_id = "46a7c62a", .started = "", .format = 9}) +
+      CollectionLine({"c1", {{"type", "items"}}}) + "1\t0\t" + WithMember(item, "id", "") + '\n';
+  node.Ok({"restore", files.Write("9", text + EndLine({1, "", 0, 1}, Crc32c(text), 9))});
+  CHECK(Search({"", "--range", "size=41..41"}) == "Boot\n");
+
+  const bool is_dump = GENERATE(false, true);
+  const std::string copy = files.Write(
+      "copy", is_dump ? node.Ok({"-C", "c1", "dump", "--records"}) : node.Ok({"backup", "-"}));
+  node.Ok({"collection", "drop", "c1", "--yes"});
+  node.Ok({"-C", "c1", is_dump ? "load" : "restore", copy});
+  CHECK(Numbers() == R"({"size":[38,44]})");
+  CHECK(Search({"", "--range", "size=41..41"}) == "Boot\n");
+
+  node.Ok({"-C", "c1", "load", "--sync", files.Write("a.ndjson", WithMember(item, "weight", "0"))});
+  CHECK(Search({"", "--range", "size=41..41"}).empty());
+  CHECK(Search({"", "--range", "size=44..44"}) == "Boot\n");
 }
 
 TEST_CASE_METHOD(PriceLoader, "a load, a later role and an upload read prices by their column") {
