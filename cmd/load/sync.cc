@@ -33,9 +33,7 @@ Sync::Sync(Context* context, const LoadOptions& options, const net::CollectionIn
       options_(options),
       of_items_(collection.has_items()),
       reject_(std::move(reject)),
-      client_(SyncClientOptions(context->client().options(),
-                                options.target.keeps_records || !options.fields.search.empty() ||
-                                    !options.fields.members[kNumbersMember].empty())),
+      client_(SyncClientOptions(context->client().options(), of_items_)),
       plan_({options.sync.keep_weights, options.sync.tag, options.sync.expect, rewrites_all},
             net::HalfLifeSeconds(collection.settings), TemporaryDirectory(context->process())),
       originals_(TemporaryDirectory(context->process())),
