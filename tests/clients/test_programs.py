@@ -1,8 +1,9 @@
 """HTTP clients of Debian, each used as its own manual begins, and the examples of the manual."""
 import json
+import os
 import unittest
 
-from world import World, literals, section
+from world import SOURCE, World, literals, section
 
 WORD = "Zürich/a b"
 BODY = json.dumps({"word": WORD}, ensure_ascii=False)
@@ -80,6 +81,15 @@ class Programs(World):
     def test_the_example_that_writes(self):
         self.write("example.mjs", literals(section("trifecta-clients.7", "Writing"))[0])
         self.assertEqual(self.run_ok("node example.mjs"), "D-18 Cordless drill\nS-2 Hand saw\n")
+
+    def test_the_typed_client_compiles_and_searches(self):
+        generate, program = literals(section("trifecta-clients.7", "A typed client"))
+        os.symlink(f"{SOURCE}/build/clients/node_modules", self.path("node_modules"))
+        self.write("search.mts", program)
+        self.run_ok("trifecta -C shop add 'Cordless drill' --id D-18")
+        self.run_ok(generate)
+        self.run_ok("npx tsc --strict --module nodenext --target es2022 search.mts")
+        self.assertEqual(self.run_ok("node search.mjs"), "D-18 Cordless drill\n")
 
 
 if __name__ == "__main__":
