@@ -19,9 +19,15 @@ class TokenNumbers {
     return {bytes_.data() + ends_[i], ends_[i + 1] - ends_[i]};
   }
 
-  uint32_t NumberOf(std::string_view token) {
-    if (size_t{2} * size() >= slots_.size()) Grow();
+  // Also begins to fetch the token's slot, which is seldom in the CPU's cache.
+  uint32_t HashOf(std::string_view token) const {
     const auto hash = static_cast<uint32_t>(HashBytes(token));
+    __builtin_prefetch(&slots_[hash & (slots_.size() - 1)]);
+    return hash;
+  }
+
+  uint32_t NumberOf(std::string_view token, uint32_t hash) {
+    if (size_t{2} * size() >= slots_.size()) Grow();
     size_t at = hash & (slots_.size() - 1);
     for (; slots_[at].number != kFree; at = (at + 1) & (slots_.size() - 1)) {
       if (slots_[at].hash == hash && (*this)[slots_[at].number] == token) return slots_[at].number;
@@ -38,7 +44,7 @@ class TokenNumbers {
   };
 
   void Grow() {
-    std::vector<Slot> slots(std::max<size_t>(64, 4 * slots_.size()));
+    std::vector<Slot> slots(4 * slots_.size());
     for (const Slot& slot : slots_) {
       if (slot.number == kFree) continue;
       size_t at = slot.hash & (slots.size() - 1);
@@ -48,7 +54,7 @@ class TokenNumbers {
     slots_.swap(slots);
   }
 
-  std::vector<Slot> slots_;
+  std::vector<Slot> slots_ = std::vector<Slot>(64);
   std::string bytes_;
   std::vector<uint32_t> ends_ = {0};
 };
@@ -108,8 +114,8 @@ Inversion::Inversion(std::span<const IndexedItem>* items) : lead(LeadOf(items->f
   item_numbers.reserve(rows.size());
   uint32_t rank = 0;
   size_t earlier_entries = 0;  // of earlier rows
-  const auto add = [&](std::string_view text, bool is_word, uint32_t value) {
-    const uint32_t token = known.NumberOf(text), list = 2 * token + (is_word ? 1 : 0);
+  const auto add = [&](std::string_view text, uint32_t hash, bool is_word, uint32_t value) {
+    const uint32_t token = known.NumberOf(text, hash), list = 2 * token + (is_word ? 1 : 0);
     if (list >= entries_through.size()) entries_through.resize(2 * list + 2);
     if (entries_through[list] > earlier_entries) {
       unsorted[entries_through[list] - 1].value |= value;
@@ -119,10 +125,17 @@ Inversion::Inversion(std::span<const IndexedItem>* items) : lead(LeadOf(items->f
     }
     return token;
   };
-  ItemTokens item_tokens([&](std::string_view text) { add(text, false, rank); },
-                         [&](std::string_view text, unsigned flags) {
-                           return add(text, true, rank << kWordFlagBits | flags);
-                         });
+  // The tokens with a list wait for the end of their row, so that their slots arrive together.
+  std::string waiting_bytes;
+  std::vector<std::pair<uint32_t, uint32_t>> waiting;  // size and hash
+  ItemTokens item_tokens(
+      [&](std::string_view text) {
+        waiting_bytes += text;
+        waiting.emplace_back(text.size(), known.HashOf(text));
+      },
+      [&](std::string_view text, unsigned flags) {
+        return add(text, known.HashOf(text), true, rank << kWordFlagBits | flags);
+      });
   for (; rank < rows.size(); ++rank) {
     constexpr uint32_t kAhead = 4;
     if (rank + 2 * kAhead < rows.size()) {
@@ -133,6 +146,10 @@ Inversion::Inversion(std::span<const IndexedItem>* items) : lead(LeadOf(items->f
     earlier_entries = unsorted.size();
     const auto [words, position, its_numbers] =
         item_tokens.Visit({item.key.substr(lead.size()), item.body});
+    for (const char* text = waiting_bytes.data(); const auto& [size, hash] : waiting)
+      add({std::exchange(text, text + size), size}, hash, false, rank);
+    waiting_bytes.clear();
+    waiting.clear();
     records += words;
     positions.push_back(position);
     item_numbers.push_back(its_numbers);
