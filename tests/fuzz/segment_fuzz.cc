@@ -73,7 +73,9 @@ void UseNumbers(const SegmentPart& part) {
   RowCache cache(1 << 20);
   RowArena arena(&deadline, &cache);
   PartRows rows(&part, false, &cache, &arena);
-  rows.OfRange({"n", 2, 895}).Visit([&](uint32_t rank) { TRIFECTA_CHECK(rank < part.rows); });
+  rows.OfRange({"n", 2, 895}, NamedNumber::Unknown::kMayMatch).Visit([&](uint32_t rank) {
+    TRIFECTA_CHECK(rank < part.rows);
+  });
   rows.All().VisitBlocks([&tally](RowBlock block) { tally.AddRows(block); });
   TRIFECTA_CHECK(tally.EndSource(source).empty());
 }
