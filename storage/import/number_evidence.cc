@@ -22,6 +22,11 @@ NumberStyle::Decimal DecimalOf(char mark) {
 
 char OtherMark(char mark) { return mark == '.' ? ',' : '.'; }
 
+// The cells that can be read only if `mark` is the decimal mark.
+uint64_t VotesFor(char mark, const MarkCounts& marks) {
+  return marks[mark].decimals + marks[OtherMark(mark)].groups;
+}
+
 bool IsYear(std::string_view text) {
   return text.size() == 4 && (text[0] == '1' || text[0] == '2') && ParseDecimal<unsigned>(text);
 }
@@ -92,22 +97,19 @@ bool NumberEvidence::HasReadableDates() const {
 }
 
 char NumberEvidence::EvidentDecimal(char usual) const {
-  const auto votes = [this](char mark) {
-    return marks_[mark].decimals + marks_[OtherMark(mark)].groups;
-  };
-  if (votes(OtherMark(usual)) > votes(usual)) return OtherMark(usual);
-  return votes(usual) > 0 ? usual : '\0';
+  if (VotesFor(OtherMark(usual), marks_) > VotesFor(usual, marks_)) return OtherMark(usual);
+  return VotesFor(usual, marks_) > 0 ? usual : '\0';
 }
 
 bool NumberEvidence::IsGuess(const Context& context) const {
-  return marks_.point.either + marks_.comma.either > 0 && EvidentDecimal(context.usual) == 0 &&
-         context.earlier.decimal == NumberStyle::kUnstated;
+  if (marks_.point.either + marks_.comma.either == 0) return false;
+  if (EvidentDecimal(context.usual) == 0) return context.earlier.decimal == NumberStyle::kUnstated;
+  return VotesFor('.', marks_) > 0 && VotesFor(',', marks_) > 0;
 }
 
 NumberStyle::Decimal NumberEvidence::DecideDecimal(const Context& context) const {
-  if (IsGuess(context)) return GuessDecimal(context);
   const char mark = EvidentDecimal(context.usual);
-  if (mark == 0) return context.earlier.decimal;
+  if (mark == 0) return IsGuess(context) ? GuessDecimal(context) : context.earlier.decimal;
   const bool is_open = marks_.point.either + marks_.comma.either == 0;
   if (is_open && mark == '.' && context.usual == '.' &&
       context.earlier.decimal == NumberStyle::kUnstated)

@@ -146,6 +146,12 @@ TEST_CASE_METHOD(PriceLoader, "a guessed mark has a note that says how to change
   CHECK(Numbers() == R"({"price":9} {"price":1.299})");
 }
 
+TEST_CASE_METHOD(PriceLoader, "if the cells disagree about the mark, the majority has a note") {
+  CHECK(Items("name;price\nA;9,50\nB;8,50\nC;7.50\nD;1.299\n", {"--number-field", "price"})
+            .Says("1.299 is read as 1299"));
+  CHECK(Numbers() == R"({"price":9.5} {"price":8.5} {"price":7.5} {"price":1299})");
+}
+
 TEST_CASE_METHOD(PriceLoader,
                  "cells without a number are counted, and a whole column is a warning") {
   const std::string file = "name,price,date\nA,ask,3/4/2026\nB,5,5/6/2026\nC,n/a,\n";
