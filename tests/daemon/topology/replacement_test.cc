@@ -9,6 +9,7 @@
 #include "storage/base/text.h"
 #include "tests/daemon/topology/placed_collections.h"
 #include "tests/support/catch.h"
+#include "tests/support/sanitizers.h"
 
 namespace trifecta::replication {
 namespace {
@@ -49,7 +50,7 @@ TEST_CASE("A thousand nightly replacements leave a bounded number of partitions"
   CAPTURE(nodes, feeds.size(), feeds[0].collection, feeds[0].keys);
   PlacedCollections fresh(nodes, 3, 1), replaced(nodes, 3, 1);
   const size_t needed = ReplaceNightly(&fresh, feeds, feeds.size()).back();
-  const std::vector<size_t> partitions = ReplaceNightly(&replaced, feeds, 1'000);
+  const std::vector<size_t> partitions = ReplaceNightly(&replaced, feeds, test::Seeds(1'000));
   CHECK(std::ranges::max(partitions) <= needed * 3 / 2);
 }
 
