@@ -51,7 +51,6 @@ std::wstring LowerLetters(std::string_view text) {
 }
 
 bool IsSameName(std::string_view a, std::string_view b) {
-  if (a == b) return true;
   SkipSameLetters(&a, &b);
   return a.empty() && b.empty();
 }

@@ -460,9 +460,8 @@ void StampIfDerived(const RecordRules& fields, Item* item) {
   if (item->field(kDetailNamesField).empty()) derived.item.set_field(kDetailNamesField, "");
   Item stamped = *item;
   // They also kept only the ends of a list.
-  const std::string_view numbers = derived.item.field(kNumbersMember.number);
-  if (const std::string_view own = item->field(kNumbersMember.number);
-      numbers != own && WithoutInnerValues(numbers) == WithoutInnerValues(own))
+  if (const std::string_view numbers = derived.item.field(kNumbersMember.number);
+      WithoutInnerValues(numbers) == WithoutInnerValues(item->field(kNumbersMember.number)))
     stamped.set_field(kNumbersMember.number, numbers);
   stamped.set_field(kOriginField, derived.item.field(kOriginField));
   // A client may not know that `search` gives aliases, which follow all others.
