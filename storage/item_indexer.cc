@@ -193,17 +193,19 @@ bool ItemIndexer::IndexTails(bool may_defer) {
 }
 
 // The pause lets writes accumulate, so that they make few runs and keep their CPUs. It ends when
-// somebody waits for the next round.
+// somebody waits for the next round. Without visitors it is longer, because each round copies the
+// overlays and the smallest runs.
 void ItemIndexer::IndexAndPause() {
-  constexpr Clock::duration kPauseMin = std::chrono::milliseconds(5);
   constexpr Clock::duration kPauseMax = std::chrono::milliseconds(250);
   const Clock::time_point began = Clock::now();
+  const Clock::duration pause_min =
+      std::chrono::milliseconds(searched_.HasAnySince(began - std::chrono::seconds(1)) ? 5 : 25);
   working_since_ = std::min(working_since_.load(), waiting_since_.load());
   waiting_since_ = kNever;
   if (IndexTails(true)) layers_->index_progress()->Notify();
   if (!HasFrozenBacklog(*layers_)) working_since_ = kNever;
   const Clock::time_point until =
-      Clock::now() + std::clamp(3 * (Clock::now() - began), kPauseMin, kPauseMax);
+      Clock::now() + std::clamp(3 * (Clock::now() - began), pause_min, kPauseMax);
   layers_->index_progress()->Pause(until, [this] { return IsCrowded(); });
 }
 

@@ -18,10 +18,15 @@ class SearchedLeads {
   using Time = std::chrono::steady_clock::time_point;
 
   void Note(std::string_view lead, Time now) {
-    std::atomic<uint32_t>& second = seconds_[HashBytes(lead) % seconds_.size()];
-    // Most searches store nothing, so their threads share the cache line.
-    if (second.load(std::memory_order_relaxed) < SecondOf(now))
-      second.store(SecondOf(now), std::memory_order_relaxed);
+    // Most searches store nothing, so their threads share the cache lines.
+    for (std::atomic<uint32_t>* second : {&seconds_[HashBytes(lead) % seconds_.size()], &latest_}) {
+      if (second->load(std::memory_order_relaxed) < SecondOf(now))
+        second->store(SecondOf(now), std::memory_order_relaxed);
+    }
+  }
+  // Returns whether any collection has been searched since `time`, to the second.
+  bool HasAnySince(Time time) const {
+    return latest_.load(std::memory_order_relaxed) >= SecondOf(time);
   }
   // Returns whether the collection has been searched since `time`, to the second.
   bool HasSince(std::string_view lead, Time time) const {
@@ -36,6 +41,7 @@ class SearchedLeads {
   }
 
   std::array<std::atomic<uint32_t>, 16'384> seconds_{};  // by the hash of the lead
+  std::atomic<uint32_t> latest_ = 0;
 };
 
 }  // namespace trifecta::storage
