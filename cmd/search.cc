@@ -143,17 +143,23 @@ class Search {
     }
     request_.tags = TagsAsStored(context_);
     AddContextOptions(context_, &request_);
+    uint64_t offset = ParseDecimal<uint64_t>(context_.arguments().Value("offset")).value_or(0);
     while (more_ && left_ > 0) {
-      request_.limit = std::min(left_, net::kSearchLimitMax);
+      // The node refuses an offset beyond that.
+      request_.limit =
+          std::min(left_, net::kSearchLimitMax - std::min(offset, net::kSearchLimitMax - 1));
+      offset = 0;
       auto page = context_.client().Search(request_);
       if (!page.ok()) return context_.FailCall();
       if (!Print(*page)) return kExitPipeClosed;
-      // The counts cover all pages.
-      const auto counts = [](const auto& one) {
-        return net::FindContextParameter(one.first)->kind == net::ContextParameter::kCount;
+      const auto drop = [this](net::ContextParameter::Kind kind) {
+        return std::erase_if(request_.context, [kind](const auto& one) {
+          return net::FindContextParameter(one.first)->kind == kind;
+        });
       };
-      if (std::erase_if(request_.context, counts) > 0 || !counted_.total)
-        counted_ = std::move(*page);
+      drop(net::ContextParameter::kStart);
+      // The counts cover all pages.
+      if (drop(net::ContextParameter::kCount) > 0 || !counted_.total) counted_ = std::move(*page);
     }
     Finish();
     if (!complete_) {

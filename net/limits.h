@@ -15,7 +15,11 @@ inline constexpr size_t kHeadersMax = 100;
 // The request target: room for two encoded words and the rest of a query.
 inline constexpr size_t kTargetBytesMax = size_t{8} * 1024;
 // Parameters of one query: no route knows more than a dozen; comparing each with each stays cheap.
-inline constexpr size_t kQueryParametersMax = 256;  // fits all clauses of a search
+inline constexpr size_t kQueryParametersMax = 256;
+// The tags, ids and comparisons in the filters of one search, besides those of its key.
+inline constexpr size_t kFilterValuesMax = 1'000;
+// The body of a search or of a deletion by filter: room for so many tags, percent-encoded.
+inline constexpr size_t kSearchBodyBytesMax = size_t{1} << 20;
 // A body of an ordinary request, buffered by the event loop before a worker is taken.
 inline constexpr size_t kBufferedBodyBytes = size_t{64} * 1024;
 

@@ -38,7 +38,7 @@ Result<std::string> Decode(std::string_view text, bool plus_is_space) {
   return bytes;
 }
 
-Status AddParameter(std::string_view piece, QueryParameters* parameters) {
+Status AddParameter(std::string_view piece, size_t most, QueryParameters* parameters) {
   const size_t equals = piece.find('=');
   Result<std::string> name = Decode(piece.substr(0, equals), true);
   if (!name.ok()) return name.status();
@@ -46,8 +46,8 @@ Status AddParameter(std::string_view piece, QueryParameters* parameters) {
   Result<std::string> value = Decode(
       equals == std::string_view::npos ? std::string_view() : piece.substr(equals + 1), true);
   if (!value.ok()) return value.status();
-  if (parameters->size() == kQueryParametersMax) {
-    return {StatusCode::kInvalidArgument, StrCat("more than ", kQueryParametersMax, " parameters")};
+  if (parameters->size() == most) {
+    return {StatusCode::kInvalidArgument, StrCat("more than ", most, " parameters")};
   }
   parameters->emplace_back(std::move(*name), std::move(*value));
   return Status::Ok();
@@ -74,12 +74,12 @@ std::string PercentEncode(std::string_view bytes) {
   return text;
 }
 
-Result<QueryParameters> ParseQuery(std::string_view query) {
+Result<QueryParameters> ParseQuery(std::string_view query, size_t most) {
   QueryParameters parameters;
   while (!query.empty()) {
     const size_t end = std::min(query.find('&'), query.size());
     if (end > 0) {
-      Status status = AddParameter(query.substr(0, end), &parameters);
+      Status status = AddParameter(query.substr(0, end), most, &parameters);
       if (!status.ok()) return status.WithContext("query");
     }
     query.remove_prefix(std::min(end + 1, query.size()));

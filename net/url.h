@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "net/limits.h"
 #include "storage/base/status.h"
 
 namespace trifecta::net {
@@ -22,7 +23,7 @@ std::string PercentEncode(std::string_view bytes);
 
 // "q=tria&limit=5" to decoded pairs, in order. A name ends at the first "=", so "q=a=b" gives
 // ("q", "a=b"); a parameter without "=" has the value "". A name may come several times.
-// kInvalidArgument for a bad escape, an empty name, or more than kQueryParametersMax parameters.
-Result<QueryParameters> ParseQuery(std::string_view query);
+// kInvalidArgument for a bad escape, an empty name, or more than `most` parameters.
+Result<QueryParameters> ParseQuery(std::string_view query, size_t most = kQueryParametersMax);
 
 }  // namespace trifecta::net

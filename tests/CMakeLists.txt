@@ -151,6 +151,9 @@ if(TRIFECTA_TESTS AND NOT TRIFECTA_SANITIZE)
                           --busy --seeds=2)
   trifecta_add_model_test("a key cannot tell apart collections that differ only in private data"
                           --twins --seeds=12)
+  trifecta_add_model_test("hits, totals, facets and sorts describe one set" --laws --seeds=12)
+  trifecta_add_model_test("counts of several partitions describe one set"
+                          --laws --first=13 --seeds=8 --nodes=3)
   trifecta_add_script_test("the demo, with and without a terminal" demo_test.sh)
   trifecta_add_script_test("real word lists and a million URLs survive the loss of a node"
                            demo_checks.sh ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})

@@ -31,7 +31,7 @@ class ComparisonResolver {
     const storage::Clause tags{one.kind, {one.strings.begin(), one.strings.end()}};
     Status listed;
     for (const storage::NumberRange& range : one.ranges) {
-      if (listed.ok()) listed = CheckNumberIsListed(range.name, scope_);
+      if (listed.ok()) listed = CheckNumberHasRanges(range.name, scope_);
     }
     const Status mapped =
         tags.strings.empty() ? listed : CheckTagsAreMapped({&tags, 1}, *scope_.schema);
@@ -42,9 +42,11 @@ class ComparisonResolver {
     return one.ranges.empty() || !listed.ok() ? mapped : AddOfNumbers(std::move(one));
   }
 
-  Result<std::vector<storage::Clause>> Take() {
-    Result<std::vector<storage::Clause>> clauses = SimplifyClauses(std::move(of_tags_));
-    if (clauses.ok()) std::ranges::move(of_numbers_, std::back_inserter(*clauses));
+  std::vector<storage::Clause> Take() {
+    std::vector<storage::Clause> clauses = SimplifyClauses(std::move(of_tags_));
+    std::ranges::move(of_numbers_, std::back_inserter(clauses));
+    if (!excluded_.empty())
+      clauses.push_back({.kind = storage::Clause::kNoValue, .ranges = std::move(excluded_)});
     return clauses;
   }
 
@@ -66,8 +68,7 @@ class ComparisonResolver {
                              .ranges = std::move(one.equals)});
       return;
     }
-    if (!one.equals.empty())
-      of_numbers_.push_back({.kind = storage::Clause::kNoValue, .ranges = std::move(one.equals)});
+    std::ranges::move(one.equals, std::back_inserter(excluded_));
     of_tags_.push_back(std::move(one));
   }
 
@@ -89,6 +90,7 @@ class ComparisonResolver {
   const Visibility* const viewer_;
   Clauses of_tags_;
   std::vector<storage::Clause> of_numbers_;
+  std::vector<storage::NumberRange> excluded_;
 };
 
 }  // namespace

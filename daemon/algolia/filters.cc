@@ -21,12 +21,18 @@
 namespace trifecta::daemon::algolia {
 namespace {
 
+// A body of 64 KiB has no room for more. It bounds the work on repeats, which have no other limit.
+constexpr size_t kWrittenFiltersMax = 16'384;
+
+bool IsOfIds(const Clause& clause) {
+  return clause.kind == storage::Clause::kNoId || clause.kind == storage::Clause::kAnyId;
+}
+
 Status AddFilter(std::string_view attribute, std::string_view value, bool is_negated,
                  Clauses* clauses) {
   using enum storage::Clause::Kind;
   if (attribute == "objectID") {
-    if (!is_negated) return InvalidArgument("objectID can only be excluded; filter by tags");
-    clauses->push_back({kNoId, {std::string(value)}});
+    clauses->push_back({is_negated ? kNoId : kAnyId, {std::string(value)}});
     return Status::Ok();
   }
   if (attribute.empty() || value.empty()) return InvalidArgument("expected name:value");
@@ -73,8 +79,7 @@ Status AddEquality(std::string_view attribute, std::string_view text, bool diffe
     return InvalidArgument(StrCat("expected a number at ", Shown(text), "; use name:value"));
   TRIFECTA_RETURN_IF_ERROR(AddFilter(attribute, *number, is_negated, clauses));
   Clause& clause = clauses->back();
-  if (clause.kind == storage::Clause::kNoId ||
-      clause.strings.contains(std::string(kFalseComparison)))
+  if (IsOfIds(clause) || clause.strings.contains(std::string(kFalseComparison)))
     return Status::Ok();
   clause.is_numeric = true;
   if (const Result<double> value = ComparedNumber(text); value.ok()) {
@@ -92,17 +97,22 @@ Status AddEquality(std::string_view attribute, std::string_view text, bool diffe
 Status AddAlternatives(Clauses alternatives, Clauses* clauses) {
   if (alternatives.empty()) return Status::Ok();
   Clause& any = clauses->emplace_back(Clause{alternatives[0].kind});
+  any.filters = 0;
+  const auto ids = std::ranges::count(alternatives, storage::Clause::kAnyId, &Clause::kind);
+  if (ids > 0 && ids < std::ssize(alternatives))
+    return InvalidArgument("OR joins objectID only with objectID; send several searches");
   bool are_tags = true, are_ranges = true, has_range = false;
   for (Clause& one : alternatives) {
     const bool differs = !any.strings.empty() && any.strings != one.strings;
     has_range |= one.kind == storage::Clause::kAnyRange;
-    are_tags &=
-        !has_range && one.kind == any.kind && (any.kind == storage::Clause::kAnyTag || !differs);
+    are_tags &= !has_range && one.kind == any.kind &&
+                (any.kind == storage::Clause::kAnyTag || ids > 0 || !differs);
     are_ranges &= !one.ranges.empty();
     any.strings.merge(one.strings);
     std::ranges::move(one.ranges, std::back_inserter(any.ranges));
     std::ranges::move(one.equals, std::back_inserter(any.equals));
     any.is_numeric |= one.is_numeric;
+    any.filters += one.filters;
   }
   if (!are_ranges) any.ranges.clear();
   if (are_tags) return Status::Ok();
@@ -166,6 +176,7 @@ class ExpressionParser {
   }
 
   Status Operand(unsigned depth, Clauses* clauses) {
+    if (++operands_ > kWrittenFiltersMax) return CheckFilterValues(operands_);
     const bool is_negated = Take("NOT");
     if (rest_.starts_with('-')) return Expected("quotes, or NOT for a negation,");
     if (Take('(')) {
@@ -231,6 +242,7 @@ class ExpressionParser {
   }
 
   std::string_view rest_;
+  size_t operands_ = 0;
 };
 
 Status AddListed(std::string_view filter, FilterList kind, Clauses* clauses) {
@@ -296,7 +308,7 @@ void AddScoredTag(std::string_view filter, ScoredTags* tags) {
   Clauses parsed;
   if (score <= 0 || !AddListed(filter, FilterList::kFacets, &parsed).ok()) return;
   const Clause& clause = parsed[0];
-  if (clause.kind != storage::Clause::kNoId)
+  if (!IsOfIds(clause))
     tags->emplace(clause.kind == storage::Clause::kNoTag ? -1 : score, *clause.strings.begin());
 }
 
@@ -344,6 +356,8 @@ Status ParseFilterList(const JsonValue& list, FilterList kind, Clauses* clauses)
       return InvalidArgument("comma-separated filters are not supported; use a list");
     }
   }
+  if (const size_t written = FiltersIn(list).size(); written > kWrittenFiltersMax)
+    return CheckFilterValues(written);
   if (list.array().empty()) return AddListedClause(list, kind, clauses);
   for (const JsonValue& any : list.array())
     TRIFECTA_RETURN_IF_ERROR(AddListedClause(any, kind, clauses));
@@ -379,7 +393,7 @@ Status CheckTagsAreMapped(std::span<const storage::Clause> clauses, const Schema
   for (const storage::Clause& clause : clauses) {
     for (const std::string& tag : clause.strings) {
       const std::string_view name = tag.find('=') == std::string::npos ? "" : NameOfTag(tag);
-      if (clause.kind == storage::Clause::kNoId || tag == kFalseComparison ||
+      if (clause.has_ids() || tag == kFalseComparison ||
           std::ranges::count(fields->tags(), name, NameOfTag) > 0 ||
           (!name.empty() && fields->IsExact(tag)))
         continue;
@@ -391,7 +405,7 @@ Status CheckTagsAreMapped(std::span<const storage::Clause> clauses, const Schema
   return Status::Ok();
 }
 
-Result<std::vector<storage::Clause>> SimplifyClauses(Clauses clauses) {
+std::vector<storage::Clause> SimplifyClauses(Clauses clauses) {
   // Not even an item that has this tag may pass.
   const std::set<std::string> never = {std::string(kFalseComparison)};
   if (std::ranges::any_of(clauses, [&](const Clause& one) {
@@ -400,25 +414,32 @@ Result<std::vector<storage::Clause>> SimplifyClauses(Clauses clauses) {
     clauses.push_back({storage::Clause::kNoTag, never});
   std::ranges::stable_sort(clauses, {}, [](const Clause& clause) { return clause.strings.size(); });
   std::vector<storage::Clause> kept;
-  std::map<storage::Clause::Kind, size_t> strings;
-  for (const Clause& clause : clauses) {
-    const auto implies_it = [&](const storage::Clause& other) {
-      return other.kind == clause.kind && std::ranges::includes(clause.strings, other.strings) &&
-             (clause.kind == storage::Clause::kAnyTag ||
-              other.strings.size() == clause.strings.size());
-    };
+  std::map<storage::Clause::Kind, std::set<std::string>> excluded;
+  std::multimap<std::string_view, const Clause*> by_first;  // the kept ones
+  size_t strings = 0;
+  for (Clause& clause : clauses) {
     // A visitor's recent search may be a text that no entry can have as its id.
-    if ((clause.kind == storage::Clause::kNoId && !ValidateItemId(*clause.strings.begin()).ok()) ||
-        std::ranges::any_of(kept, implies_it))
+    if (IsOfIds(clause))
+      std::erase_if(clause.strings, [](const auto& id) { return !ValidateItemId(id).ok(); });
+    if (clause.kind == storage::Clause::kNoTag || clause.kind == storage::Clause::kNoId) {
+      if (!clause.strings.empty()) excluded[clause.kind].merge(clause.strings);
+      continue;
+    }
+    const auto begins_subset = [&](const std::string& first) {
+      const auto [begin, end] = by_first.equal_range(first);
+      return std::any_of(begin, end, [&clause](const auto& other) {
+        return other.second->kind == clause.kind &&
+               std::ranges::includes(clause.strings, other.second->strings);
+      });
+    };
+    // Beyond the limit, the comparisons would only delay the refusal.
+    if (strings <= net::kFilterValuesMax && std::ranges::any_of(clause.strings, begins_subset))
       continue;
     kept.push_back({clause.kind, {clause.strings.begin(), clause.strings.end()}});
-    strings[clause.kind] += clause.strings.size();
-    if (strings[clause.kind] > kTagParametersMax) {
-      return InvalidArgument(StrCat("the filters ",
-                                    clause.kind == storage::Clause::kAnyTag ? "select" : "exclude",
-                                    " more than ", kTagParametersMax, " values"));
-    }
+    strings += clause.strings.size();
+    if (!clause.strings.empty()) by_first.emplace(*clause.strings.begin(), &clause);
   }
+  for (const auto& [kind, all] : excluded) kept.push_back({kind, {all.begin(), all.end()}});
   return kept;
 }
 

@@ -20,14 +20,15 @@ namespace trifecta::daemon::algolia {
 // The attribute that stands for the tags without a name.
 inline constexpr std::string_view kTagsAttribute = "_tags";
 
-// An item must have one of the tags, or else must lack all tags or ids. A comparison may also, or
-// only, be read as ranges, of which an item must be in one.
+// An item must have one of the tags or ids, or else must lack all tags or ids. A comparison may
+// also, or only, be read as ranges, of which an item must be in one.
 struct Clause {
   storage::Clause::Kind kind = storage::Clause::kAnyTag;  // kAnyRange: it has no `strings`
   std::set<std::string> strings{};
   bool is_numeric = false;  // it comes from a comparison
   std::vector<storage::NumberRange> ranges{};
   std::vector<storage::NumberRange> equals{};  // the values that its `strings` spell
+  size_t filters = 1;                          // that OR has joined
 };
 using Clauses = std::vector<Clause>;
 
@@ -44,8 +45,8 @@ Status ParseFilter(std::string_view name, const JsonValue& value, Clauses* claus
 // All those of a secured key, where whatever might widen the key by mistake is an error.
 Result<Clauses> ParseSignedFilters(const net::QueryParameters& filters);
 
-// Omits the clauses that others imply, and checks the limits.
-Result<std::vector<storage::Clause>> SimplifyClauses(Clauses clauses);
+// Omits the clauses that others imply, and unites the exclusions of each kind.
+std::vector<storage::Clause> SimplifyClauses(Clauses clauses);
 
 // Fails if the setting `fields` gives no tags by the name of one of theirs.
 Status CheckTagsAreMapped(std::span<const storage::Clause> clauses, const Schema& schema);

@@ -20,12 +20,16 @@
 namespace trifecta::daemon::algolia {
 namespace {
 
-net::SettingValues SettingsOfNewIndex(const Index& index) {
+net::SettingValues SettingsOfNewIndex(const Index& index, net::ProtocolVersion protocol) {
+  net::IndexSetting setting{index.name};
   return {{"ranking", "relevance"},
-          {"fields", std::string(net::kIndexFields)},
+          {"fields",
+           protocol < net::kReloadProtocol
+               ? std::string(net::kIndexFields)
+               : net::RenewedFields(net::kIndexFields, net::IndexSetting{index.name}, &setting)},
           {"tag_strings", "whole"},
           {"records", "true"},
-          {"algolia", *net::kIndexSetting.Parse(net::IndexSetting{index.name}.Json())},
+          {"algolia", *net::kIndexSetting.Parse(setting.Json())},
           {std::string(net::kKeyReachSetting.name), StrCat(net::kKeyReachMax)}};
 }
 
@@ -157,7 +161,8 @@ Result<CatalogRecord> IndexCall::Establish(const Index& which) const {
   if (!found.ok()) return found.status();
   Result<CatalogRecord> record =
       *found ? collections().ReadRecord(which.collection, Part())
-             : collections().Establish(which.collection, SettingsOfNewIndex(which), Part());
+             : collections().Establish(which.collection,
+                                       SettingsOfNewIndex(which, collections().protocol()), Part());
   if (!record.ok()) return record;
   Scope established;
   established.SetRecord(*record);
@@ -169,7 +174,8 @@ Result<CatalogRecord> IndexCall::Preview(const Index& which) const {
   const Result<std::optional<Scope>> found = FindWritable(which);
   if (!found.ok()) return found.status();
   Result<CatalogRecord> record = collections().ReadRecord(which.collection, Part());
-  if (record.ok() && !*found) record->Establish(SettingsOfNewIndex(which), 0);
+  if (record.ok() && !*found)
+    record->Establish(SettingsOfNewIndex(which, collections().protocol()), 0);
   return record;
 }
 

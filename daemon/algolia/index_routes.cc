@@ -176,7 +176,7 @@ void Serve(const ApiContext& context, const net::Request& request, net::Response
 struct IndexRoute {
   // kEach: the handler checks every index that the request names, or needs none.
   enum Right { kRead, kWrite, kEach };
-  // kLong has no deadline, and kBatch is also read as it arrives.
+  // kLong is a kList without a deadline, and kBatch is also read as it arrives.
   enum Size { kSmall, kList, kLong, kBatch };
 
   Right right;
@@ -273,7 +273,7 @@ ApiRoute RouteOf(const IndexRoute& row, std::string_view pattern) {
   route.any_parameters = true;
   if (row.takes_keys) route.parameters = {kAlgoliaKeyName};
   route.needs_no_body = row.size != kBatch;
-  if (row.size == kList) route.body_bytes_max = kListBytesMax;
+  if (row.size == kList || row.size == kLong) route.body_bytes_max = kListBytesMax;
   if (row.size >= kLong) route.lane = net::Lane::kStream;
   if (row.size == kBatch) {
     route.parameters = {"consistency"};

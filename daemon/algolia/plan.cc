@@ -9,10 +9,12 @@
 
 #include "daemon/algolia/comparisons.h"
 #include "daemon/api/authorization.h"
+#include "daemon/api/search/number_parameters.h"
 #include "net/api/algolia_name.h"
 #include "storage/base/ascii.h"
 #include "storage/base/origin.h"
 #include "storage/base/text.h"
+#include "storage/record/item_group.h"
 
 namespace trifecta::daemon::algolia {
 namespace {
@@ -79,24 +81,47 @@ void GuardNegations(std::vector<storage::Clause> filters, const Schema& schema,
 }
 
 Status AddComparisons(const Query& query, const Scope& scope, SearchRequest* search) {
-  TRIFECTA_RETURN_IF_ERROR(CheckTagsAreMapped(query.signed_tags, *scope.schema));
+  std::vector<storage::Clause>& of_key = search->signed_clauses;
+  TRIFECTA_RETURN_IF_ERROR(CheckTagsAreMapped(of_key, *scope.schema));
   const Visibility visibility(*scope.schema, search->viewer);
   auto own = ResolveComparisons(query.comparisons, scope, &visibility);
-  auto of_key = own.ok() ? ResolveComparisons(query.signed_comparisons, scope, nullptr) : own;
-  if (!of_key.ok()) return of_key.status();
+  auto compared = own.ok() ? ResolveComparisons(query.signed_comparisons, scope, nullptr) : own;
+  if (!compared.ok()) return compared.status();
   std::ranges::move(*own, std::back_inserter(search->clauses));
-  for (const storage::Clause& clause : *of_key)
-    (clause.ranges.empty() ? search->clauses : search->signed_ranges).push_back(clause);
-  of_key->insert(of_key->begin(), query.signed_tags.begin(), query.signed_tags.end());
-  GuardNegations(std::move(*of_key), *scope.schema, &search->clauses);
+  std::ranges::move(*compared, std::back_inserter(of_key));
+  GuardNegations(of_key, *scope.schema, &of_key);
   return Status::Ok();
 }
 
+// The first few of a sorted index, and then its further criteria that are numbers.
+std::vector<storage::SortName> SortNamesOf(const Query& query, const Scope& scope) {
+  const size_t most =
+      scope.protocol < net::kReloadProtocol ? storage::kUsualSortNamesMax : storage::kSortNamesMax;
+  const size_t required = std::min(query.sort.size(), storage::kUsualSortNamesMax);
+  std::vector<storage::SortName> names;
+  for (const std::string& key : query.criteria) {
+    storage::SortName one = storage::SortName::Of(key);
+    if (names.size() == most ||
+        (names.size() >= required && !scope.schema->rules->Declares(one.name)))
+      break;
+    names.push_back(std::move(one));
+  }
+  return names;
+}
+
+// A weight rounds several criteria. Without a text or a lift, only they decide the order.
+bool SortsByTies(const Query& query, const SearchRequest& search, const Scope& scope) {
+  const bool has_pins =
+      search.uses_pins && scope.pins() != nullptr && !scope.pins()->For(search.text).ids.empty();
+  return query.may_sort_by_ties && query.sort.empty() && query.criteria.size() > 1 &&
+         scope.protocol >= net::kReloadProtocol && Trim(search.text).empty() && !has_pins &&
+         std::ranges::none_of(search.clauses, &storage::Clause::lifts) &&
+         SortNamesOf(query, scope).size() >= std::max<size_t>(scope.schema->rules->order.size(), 2);
+}
+
 // A sort precedes nearness and optional filters, which Algolia would use only for ties.
-void AddSort(std::vector<std::string> keys, SearchRequest* search) {
-  keys.resize(std::min(keys.size(), storage::kSortNamesMax));
-  std::ranges::transform(keys, std::back_inserter(search->count->sort.names),
-                         storage::SortName::Of);
+void AddSort(const Query& query, const Scope& scope, SearchRequest* search) {
+  search->count->sort.names = SortNamesOf(query, scope);
   search->has_owners_sort = true;
   std::erase_if(search->clauses, std::mem_fn(&storage::Clause::lifts));
 }
@@ -104,16 +129,28 @@ void AddSort(std::vector<std::string> keys, SearchRequest* search) {
 // Words have no clauses. The search finds enough of them for all pages, whichever are excluded.
 Result<storage::SearchPlan> CompileWithHiddenWords(Query* query, const Scope& scope) {
   SearchRequest search = query->search;
-  search.format.limit = query->reach + search.clauses.size();
-  search.clauses.clear();
-  Result<storage::SearchPlan> plan = CompileSearch(search, scope);
-  if (!plan.ok()) return plan;
-  for (const storage::Clause& clause : query->search.clauses) {
-    if (clause.kind != storage::Clause::kNoId)
-      return Status(StatusCode::kWrongCollectionType, "words have no tags or locations");
-    query->hidden_words.push_back(clause.strings[0]);
+  bool has_only_ids = true;
+  for (auto* const clauses : {&search.clauses, &search.signed_clauses}) {
+    for (storage::Clause& clause : std::exchange(*clauses, {})) {
+      has_only_ids &= clause.kind == storage::Clause::kNoId;
+      std::ranges::move(clause.strings, std::back_inserter(query->hidden_words));
+    }
   }
-  return plan;
+  search.format.limit = query->reach + query->hidden_words.size();
+  Result<storage::SearchPlan> plan = CompileSearch(search, scope);
+  if (!plan.ok() || has_only_ids) return plan;
+  return Status(StatusCode::kWrongCollectionType, "words have no tags or locations");
+}
+
+// No clause excludes a word, but a result must not be favored for having it.
+std::string WithoutExcludedWords(std::string_view text) {
+  std::string kept;
+  for (size_t begin = 0, end = 0; begin < text.size(); begin = end) {
+    end = std::min(text.find(' ', text.find_first_not_of(' ', begin)), text.size());
+    const std::string_view word = Trim(text.substr(begin, end - begin));
+    if (word.size() < 2 || word[0] != '-') kept += text.substr(begin, end - begin);
+  }
+  return Trim(kept).empty() ? std::string(text) : kept;
 }
 
 Status ObeySettings(const Scope& scope, Query* query) {
@@ -126,12 +163,18 @@ Status ObeySettings(const Scope& scope, Query* query) {
             "it with that name"};
   }
   query->sort = scope.schema->index_sort;
+  query->criteria = scope.schema->index_criteria;
   if (const Schema* const replica = query->replica_schema.get()) {
     if (!index.ListsReplica(query->replica))
       return {StatusCode::kCollectionNotFound, "the primary of this replica does not list it"};
     TRIFECTA_RETURN_IF_ERROR(visibility.CheckReplica(*replica));
-    if (!replica->index_sort.empty()) query->sort = replica->index_sort;
+    if (!replica->index_sort.empty()) {
+      query->sort = replica->index_sort;
+      query->criteria = replica->index_criteria;
+    }
   }
+  if (index.ExcludesWords() && std::ranges::count(query->given, "advancedSyntax") == 0)
+    search.text = WithoutExcludedWords(search.text);
   TRIFECTA_RETURN_IF_ERROR(ApplyDefaults(index.settings, query));
   query->reach = visibility.Reach(kHitsMax);
   query->hits_per_page = std::min(query->hits_per_page, query->reach);
@@ -141,11 +184,14 @@ Status ObeySettings(const Scope& scope, Query* query) {
     return InvalidArgument(StrCat("facet: ", Shown(query->facet), " is filterOnly"));
   }
   search.format.limit = std::min(query->first_hit() + query->hit_count(), query->reach);
+  search.format.offset = query->first_hit();
   if (const std::string_view path = index.settings["attributeForDistinct"].string();
       !path.empty() && query->hits_per_value > 0 && !search.distinct) {
-    // Reading this many makes nbHits exact for most searches that have few matches.
-    search.distinct = {Distinct::kMember, std::string(path), query->hits_per_value, 0,
-                       kKeyResultsMax};
+    search.distinct.grouping = GroupingBy(Grouping::kMember, std::string(path),
+                                          static_cast<uint32_t>(query->hits_per_value));
+    // Protocol 6 counts no groups. Reading this many makes nbHits exact for searches with few
+    // matches.
+    if (scope.protocol < net::kReloadProtocol) search.distinct.matches_min = kKeyResultsMax;
   }
   return Status::Ok();
 }
@@ -166,7 +212,8 @@ Result<storage::SearchPlan> CompileQuery(Query* query, const Scope& scope) {
   const bool has_items = scope.settings.type == CollectionType::kItems;
   if (!has_items && !(query->comparisons.empty() && query->signed_comparisons.empty()))
     return Status(StatusCode::kWrongCollectionType, "words have no numbers");
-  if (!has_items && !query->search.clauses.empty()) return CompileWithHiddenWords(query, scope);
+  if (!has_items && !(query->search.clauses.empty() && query->search.signed_clauses.empty()))
+    return CompileWithHiddenWords(query, scope);
   SearchRequest search = query->search;
   TRIFECTA_RETURN_IF_ERROR(AddComparisons(*query, scope, &search));
   if (query->is_facet_search) return CompileSearch(search, scope);
@@ -179,7 +226,10 @@ Result<storage::SearchPlan> CompileQuery(Query* query, const Scope& scope) {
   }
   search.count = std::make_shared<storage::CountRequest>(CountOf(*query, has_items));
   if (has_items) search.count->stats = StatsOf(*query, scope);
-  if (!query->sort.empty() && query->hit_count() > 0) AddSort(query->sort, &search);
+  search.is_drop_down = query->facets.empty() && query->sort.empty();
+  query->sorts_by_ties = has_items && query->hit_count() > 0 && SortsByTies(*query, search, scope);
+  if (query->sorts_by_ties || (!query->sort.empty() && query->hit_count() > 0))
+    AddSort(*query, scope, &search);
   return CompileSearch(search, scope);
 }
 
@@ -189,6 +239,7 @@ Result<std::vector<storage::Clause>> FiltersOf(const Query& query, const Scope& 
   auto clauses = ResolveComparisons(query.comparisons, scope, deletes ? nullptr : &visibility);
   if (!clauses.ok()) return clauses;
   std::ranges::copy(query.search.clauses, std::back_inserter(*clauses));
+  UseStoredNames(scope, &*clauses);
   if (!deletes) return clauses;
   TRIFECTA_RETURN_IF_ERROR(CheckTagsAreMapped(*clauses, *scope.schema));
   GuardNegations(*clauses, *scope.schema, &*clauses);

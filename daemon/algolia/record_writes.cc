@@ -114,7 +114,7 @@ Result<std::string> UpdateRecord(IndexCall& call) {
 Result<std::string> DeleteRecord(IndexCall& call) { return WriteOne(call, "deleteObject"); }
 
 Result<std::string> DeleteByFilter(IndexCall& call) {
-  const Result<std::string_view> body = call.Body();
+  const Result<std::string_view> body = call.Body(net::kSearchBodyBytesMax);
   const auto queries = body.ok() ? ParseSingle(call.index.name, *body) : body.status();
   if (!queries.ok()) return queries.status();
   const Query& query = queries->front();

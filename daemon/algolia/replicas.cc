@@ -133,16 +133,11 @@ Status DropReplicas(const IndexCall& call, const net::IndexSetting& before,
 
 Result<std::vector<std::string>> SortedPathsOf(const IndexCall& call,
                                                const net::IndexSetting& index) {
-  std::vector<std::string> paths;
-  for (const std::string& name : index.Replicas()) {
-    const auto record = call.collections().ReadRecord(IndexNamed(name).collection, call.Part());
+  return index.SortedPaths([&call](const std::string& name) -> Result<net::IndexSetting> {
+    const Result<CatalogRecord> record = call.collections().ReadRecord(name, call.Part());
     if (!record.ok()) return record.status();
-    for (const std::string& key : IndexSettingOf(*record).Sort()) {
-      std::string path = storage::SortName::Of(key).name;
-      if (std::ranges::count(paths, path) == 0) paths.push_back(std::move(path));
-    }
-  }
-  return paths;
+    return IndexSettingOf(*record);
+  });
 }
 
 }  // namespace trifecta::daemon::algolia

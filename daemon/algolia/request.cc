@@ -211,6 +211,13 @@ Status SearchFacetValues(Query* query) {
   return Status::Ok();
 }
 
+size_t ValuesIn(std::span<const storage::Clause> filters, const Clauses& comparisons) {
+  size_t values = 0;
+  for (const storage::Clause& one : filters) values += one.strings.size();
+  for (const Clause& one : comparisons) values += one.filters;
+  return values;
+}
+
 Status ReadQuery(std::string_view index, std::string_view facet, const JsonValue& object,
                  Query* query) {
   Clauses clauses;
@@ -219,8 +226,8 @@ Status ReadQuery(std::string_view index, std::string_view facet, const JsonValue
   Result<std::string> collection = net::CollectionOfIndex(index);
   if (!collection.ok()) return collection.status();
   query->comparisons = TakeComparisons(&clauses);
-  Result<std::vector<storage::Clause>> filters = SimplifyClauses(std::move(clauses));
-  if (!filters.ok()) return filters.status();
+  std::vector<storage::Clause> filters = SimplifyClauses(std::move(clauses));
+  TRIFECTA_RETURN_IF_ERROR(CheckFilterValues(ValuesIn(filters, query->comparisons)));
   if (query->radius && !query->center)
     return InvalidArgument("aroundRadius: a radius needs aroundLatLng");
   if (!facet.empty()) {
@@ -234,7 +241,7 @@ Status ReadQuery(std::string_view index, std::string_view facet, const JsonValue
   query->index = index;
   query->collection = std::move(*collection);
   SearchRequest& search = query->search;
-  search.clauses = std::move(*filters);
+  search.clauses = std::move(filters);
   if (query->center && !query->is_facet_search)
     search.clauses.push_back(storage::Clause::Near(*query->center));
   if (query->center && query->radius)
@@ -290,12 +297,9 @@ Status AddKeyFilters(const net::Grant& grant, Query* query) {
   Result<Clauses> parsed = ParseSignedFilters(grant.filters);
   if (!parsed.ok()) return parsed.status();
   query->signed_comparisons = TakeComparisons(&*parsed);
-  Result<std::vector<storage::Clause>> clauses = SimplifyClauses(std::move(*parsed));
-  if (!clauses.ok()) return clauses.status().WithContext("the key");
-  query->signed_tags = std::move(*clauses);
-  query->search.clauses.insert(query->search.clauses.end(), query->signed_tags.begin(),
-                               query->signed_tags.end());
-  return Status::Ok();
+  std::vector<storage::Clause>& clauses = query->search.signed_clauses;
+  clauses = SimplifyClauses(std::move(*parsed));
+  return CheckFilterValues(ValuesIn(clauses, query->signed_comparisons)).WithContext("the key");
 }
 
 std::string SignedIndexOf(const net::Grant& grant, std::string_view collection,

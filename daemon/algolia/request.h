@@ -23,7 +23,7 @@ inline constexpr size_t kHitsMax = 1'000;
 
 struct HitTotal {
   uint64_t hits = 0;
-  bool is_exact = true;  // otherwise a lower bound, or with `distinct` an estimate
+  bool is_exact = true;  // otherwise a lower bound
 };
 
 struct Query {
@@ -39,10 +39,9 @@ struct Query {
   Attributes snippeted{Attributes::kNone};
   std::string pre_tag = "<em>", post_tag = "</em>", ellipsis = "…";
   bool advanced_syntax = false, exact_phrases = true, excluded_words = true;
-  size_t hits_per_value = 0;                 // `distinct`
-  Clauses comparisons, signed_comparisons;   // which only the collection's fields can resolve
-  std::vector<storage::Clause> signed_tags;  // the other filters of a secured key
-  std::string signed_index;                  // as a secured key spells it
+  size_t hits_per_value = 0;                // `distinct`
+  Clauses comparisons, signed_comparisons;  // which only the collection's fields can resolve
+  std::string signed_index;                 // as a secured key spells it
   std::optional<Location> center;
   std::optional<uint32_t> radius;
   bool has_ranking_info = false;
@@ -63,11 +62,14 @@ struct Query {
   // CompileQuery sets these.
   replication::SchemaPtr schema = replication::Schema::None();
   std::vector<std::string> sort;           // see net::IndexSetting::Sort
+  std::span<const std::string> criteria;   // see net::IndexSetting::Criteria
+  bool sorts_by_ties = false;              // instead of by their rounded weight
   size_t reach = 0;                        // the number of hits that its pages cover
   std::span<const std::string> uncounted;  // facets that it must not show
   std::vector<std::string> hidden_words;   // which the search finds, but the result omits
 
-  HitTotal total;  // once the search has its result
+  bool may_sort_by_ties = true;  // until that has failed
+  HitTotal total;                // once the search has its result
 
   size_t end_hit() const { return std::min<uint64_t>(search.format.limit, total.hits); }
   bool Shows(std::string_view word) const { return std::ranges::count(hidden_words, word) == 0; }

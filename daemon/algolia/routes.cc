@@ -123,16 +123,22 @@ class BatchSearch final : public SearchCall {
       query_.replica = std::exchange(query_.collection, primary->collection);
       query_.replica_schema = scope.schema;
       query_.signed_index = SignedIndexOf(batch_->grant, primary->collection, primary->name);
-      return Redirect(primary->collection);
+      return Redirect({primary->collection});
     }
     if (!MaySearch(query_.collection)) return Status(StatusCode::kPermissionDenied, "refused");
     return CompileQuery(&query_, scope);
   }
 
   Result<Hits> ChooseHits(const SearchResult& result) override {
-    TRIFECTA_RETURN_IF_ERROR(CheckIsSorted(result));
+    if (!query_.sorts_by_ties) TRIFECTA_RETURN_IF_ERROR(CheckIsSorted(result));
     if (!query_.is_facet_search) query_.total = TotalOf(query_, result);
     return Hits{query_.first_hit(), query_.end_hit()};
+  }
+
+  // A sort needs replicas that can count, and the weights do not.
+  bool FallsBack(const Status& status) override {
+    if (status.code() != StatusCode::kUnavailable || !query_.sorts_by_ties) return false;
+    return std::exchange(query_.may_sort_by_ties, false);
   }
 
   void Respond(const Result<VisibleResult>& result) override {
@@ -168,7 +174,8 @@ void Search(const ApiContext& context, const net::Request& sent, net::Response& 
     return;
   }
   std::string room;
-  const std::optional<std::string_view> body = SmallBodyOf(sent, &room, &response);
+  const std::optional<std::string_view> body =
+      SmallBodyOf(sent, &room, &response, net::kSearchBodyBytesMax);
   if (!body) return;
   net::GrantPtr key;
   std::optional<net::Request> with_key;
@@ -188,6 +195,8 @@ void Search(const ApiContext& context, const net::Request& sent, net::Response& 
     return;
   }
   const auto budget = NewSearchBudget(context, request, queries->size());
+  constexpr size_t kBodyByteSteps = 2;
+  budget->Charge(kBodyByteSteps * body->size());
   for (Query& query : *queries) {
     if (Refuses(&response, AddKeyFilters(*request.grant, &query))) return;
     query.search.budget = budget;
@@ -216,6 +225,7 @@ std::vector<ApiRoute> AlgoliaRoutes() {
   for (ApiRoute& route : routes) {
     route.resource = Resource::kCollections;
     route.any_parameters = true;
+    route.body_bytes_max = net::kSearchBodyBytesMax;
   }
   return routes;
 }

@@ -27,7 +27,9 @@ JsonValue Tidied(JsonValue fields) { return ReplacedFields({}, std::move(fields)
 // What the collection's owner has written, beside what its settings give.
 JsonValue OwnFieldsOf(const CatalogRecord& record) {
   net::IndexSetting none;
-  return Tidied(net::WithIndexSettings(FieldsOf(record), IndexSettingOf(record), &none));
+  const net::IndexSetting index = IndexSettingOf(record);
+  return Tidied(net::WithInternalNumbers(net::WithIndexSettings(FieldsOf(record), index, &none),
+                                         index, nullptr));
 }
 
 // The values that make `record` have `settings`, and `fields` with what those give in place of what
@@ -45,8 +47,10 @@ Result<net::SettingValues> ChangesOf(const IndexCall& call, const CatalogRecord&
   after.sorted = std::move(*sorted);
   std::get<JsonValue::Object>(fields.value_)["rederive"].value_ = true;
   const auto parse = [&](bool gives_numbers) {
-    return net::kFieldsSetting.Parse(
-        Tidied(net::WithIndexSettings(fields, before, &after, gives_numbers)));
+    JsonValue all = net::WithIndexSettings(fields, before, &after, gives_numbers);
+    if (call.collections().protocol() >= net::kReloadProtocol)
+      all = net::WithInternalNumbers(std::move(all), before, gives_numbers ? &after : nullptr);
+    return net::kFieldsSetting.Parse(Tidied(std::move(all)));
   };
   Result<std::string> text = parse(true);
   // Settings that an earlier release took may leave no room for numbers, or name a discarded path.

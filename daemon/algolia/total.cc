@@ -1,10 +1,8 @@
 #include "daemon/algolia/total.h"
 
 #include <algorithm>
-#include <cassert>
 #include <variant>
 
-#include "daemon/coordinator/counted_results.h"
 #include "storage/base/key.h"
 
 namespace trifecta::daemon::algolia {
@@ -30,19 +28,11 @@ HitTotal TotalOf(const Query& query, const SearchResult& result) {
       result.plan.count == nullptr ? nullptr : result.page.counts();
   if (!std::holds_alternative<storage::TermQuery>(result.plan.query) || counts == nullptr)
     return TotalOfWords(query, result.page, counts);
-  const Distinct& distinct = query.search.distinct;
-  const size_t counted = distinct ? distinct.counted_read : CountedResultsOf(result);
-  HitTotal total{std::max<uint64_t>(counts->total, counted), counts->is_total_exact()};
-  size_t found = result.page.size();
-  if (distinct) {
-    found = distinct.kept;
-    total.is_exact = distinct.has_read_counted;
-    assert(total.is_exact || distinct.counted_read > 0);
-    total.hits = total.is_exact ? distinct.counted_kept
-                                : total.hits * distinct.counted_kept / distinct.counted_read;
-  }
-  total.hits = std::max<uint64_t>(total.hits, std::min(found, query.hit_count()));
-  return total;
+  // The first page of a drop-down may have costlier matches.
+  const size_t shown = std::min(result.page.size(), query.hit_count());
+  const size_t counted =
+      storage::EndOfCounted(result.plan, result.page, result.pinned(), counts->cost);
+  return {std::max<uint64_t>({counts->results(), counted, shown}), counts->are_results_exact()};
 }
 
 }  // namespace trifecta::daemon::algolia

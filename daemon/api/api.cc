@@ -1,6 +1,7 @@
 #include "daemon/api/api.h"
 
 #include <algorithm>
+#include <iterator>
 
 #include "daemon/api/authorization.h"
 #include "daemon/api/parameters.h"
@@ -131,6 +132,45 @@ bool IsFromCli(const net::Request& request) {
   return request.Header("user-agent").starts_with("trifecta/");
 }
 
+void Serve(const ApiContext& context, const ApiRoute& route, bool serves_visitors,
+           const net::Request& request, net::Response* response) {
+  if (PassesGate(context, route, request, response)) {
+    if ((serves_visitors || route.is_quick != nullptr) && !IsFromCli(request))
+      context.bulk_pacer->NoteRequest(request.arrived);
+    Handle(context, route, request, response);
+  }
+  if (serves_visitors && IsFromVisitor(context, request)) HideServerErrorCause(response);
+}
+
+void ServeForm(const ApiContext& context, const ApiRoute& route, const net::Request& sent,
+               net::Response* response) {
+  constexpr std::string_view kFormType = "application/x-www-form-urlencoded";
+  if (const std::string type = MediaType(sent.Header("content-type"));
+      !type.empty() && type != kFormType) {
+    *response = net::ProblemResponse(
+        415, "unsupported_media_type",
+        StrCat("the body is ", Shown(type), "; send the parameters as ", kFormType));
+    return;
+  }
+  std::string room;
+  const auto body = SmallBodyOf(sent, &room, response, route.body_bytes_max);
+  if (!body) return;
+  Result<net::QueryParameters> form =
+      net::ParseQuery(*body, net::kFilterValuesMax + net::kQueryParametersMax);
+  if (!form.ok()) {
+    *response = net::ResponseFor(InvalidArgument(
+        StrCat("request body: ", form.status().message(), "; expected a form, with at most ",
+               net::kFilterValuesMax, " tags, ids and ranges")));
+    return;
+  }
+  net::Request request = sent;
+  request.method = "GET";
+  std::ranges::move(*form, std::back_inserter(request.query));
+  const net::GrantPtr grant = AuthorizeAsGet(context, route, request, response);
+  request.grant = grant.get();
+  if (grant != nullptr) Serve(context, route, true, request, response);
+}
+
 net::Route Gated(const ApiContext& context, ApiRoute route) {
   route.parameters.insert(route.parameters.end(), std::begin(kGatedParameters),
                           std::end(kGatedParameters));
@@ -143,12 +183,8 @@ net::Route Gated(const ApiContext& context, ApiRoute route) {
   const bool serves_visitors = TakesKeys(route);
   served.handler = [&context, route, serves_visitors](const net::Request& request,
                                                       net::Response& response) {
-    if (PassesGate(context, route, request, &response)) {
-      if ((serves_visitors || route.is_quick != nullptr) && !IsFromCli(request))
-        context.bulk_pacer->NoteRequest(request.arrived);
-      Handle(context, route, request, &response);
-    }
-    if (serves_visitors && IsFromVisitor(context, request)) HideServerErrorCause(&response);
+    route.takes_form ? ServeForm(context, route, request, &response)
+                     : Serve(context, route, serves_visitors, request, &response);
   };
   served.is_quick = route.is_quick;
   served.needs_no_body = route.needs_no_body;

@@ -52,12 +52,14 @@ const net::Grant& GrantBeforeBody() {
   return kNothing;
 }
 
-// Such a client still sends its application ID.
 bool MayHaveKeyInBody(const ApiContext& context, const ApiRoute& route, const net::HttpHead& head) {
+  // Such a client of Algolia still sends its application ID.
   constexpr std::string_view kIdName = "x-algolia-application-id";
-  return head.path.starts_with(kAlgoliaPath) && TakesKeys(route) && head.method == "POST" &&
-         context.token->search_keys() != nullptr && CredentialOf(head).key_or_bearer().empty() &&
-         (head.query.find(kIdName) != std::string_view::npos || !head.Header(kIdName).empty());
+  const bool names_application =
+      head.path.starts_with(kAlgoliaPath) &&
+      (head.query.find(kIdName) != std::string_view::npos || !head.Header(kIdName).empty());
+  return (names_application || route.takes_form) && TakesKeys(route) && head.method == "POST" &&
+         context.token->search_keys() != nullptr && CredentialOf(head).key_or_bearer().empty();
 }
 
 net::Response KeyForbidden(std::string_view detail) {
@@ -219,7 +221,9 @@ Refusal CheckAccess(const ApiContext& context, const ApiRoute& route, net::HttpH
     if (grant == nullptr) return Unauthorized(head);
     if (route.resource != Resource::kCluster && TakesKeys(route)) AddUnverifiedTags(head, &grant);
   }
-  if (Refusal refusal = CheckRoute(*grant, route, head.path)) return refusal;
+  if (grant.get() != &GrantBeforeBody()) {
+    if (Refusal refusal = CheckRoute(*grant, route, head.path)) return refusal;
+  }
   head.grant = std::move(grant);
   return std::nullopt;
 }
@@ -287,6 +291,20 @@ net::GrantPtr AuthorizeKeyOfBody(const ApiContext& context, std::string_view bod
   if (verified.ok()) return *verified;
   *refusal = InvalidKey(verified.status().message());
   return nullptr;
+}
+
+net::GrantPtr AuthorizeAsGet(const ApiContext& context, const ApiRoute& route,
+                             const net::Request& request, net::Response* refusal) {
+  const std::optional<std::string_view> key = request.Query(kKeyParameter);
+  const std::string query = key ? StrCat(kKeyParameter, '=', net::PercentEncode(*key)) : "";
+  net::HttpHead head;
+  head.method = "GET";
+  head.path = request.path;
+  head.query = query;
+  head.host = request.Header("host");
+  head.headers.assign(request.headers.begin(), request.headers.end());
+  head.remote = request.remote;
+  return Authorize(context, route, head, refusal) ? head.grant : nullptr;
 }
 
 bool AuthorizeCollection(const net::Grant& grant, std::string_view collection, Permission needed,

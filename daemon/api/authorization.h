@@ -33,6 +33,10 @@ bool AuthorizeUnrouted(const ApiContext& context, net::HttpHead& head, net::Resp
 bool AwaitsKeyOfBody(const net::Request& request);
 net::GrantPtr AuthorizeKeyOfBody(const ApiContext& context, std::string_view body,
                                  net::Response* refusal);
+// For a route that takes a form, whose parameters `request` has by now. They may include the key.
+// Null after a refusal.
+net::GrantPtr AuthorizeAsGet(const ApiContext& context, const ApiRoute& route,
+                             const net::Request& request, net::Response* refusal);
 
 // For handlers of Resource::kCollections.
 bool AuthorizeCollection(const net::Grant& grant, std::string_view collection,

@@ -38,6 +38,19 @@ JsonWriter& BeginCollection(const Request& request, std::string_view name,
   return json;
 }
 
+// Adds the one for a request that has set the fields.
+void WriteNotes(std::vector<std::string> notes, const net::SettingValues& given,
+                const CatalogRecord& record, JsonWriter& json) {
+  const std::string_view fields = net::kFieldsSetting.In(given);
+  if (record.Get(net::SettingNamed("ranking")) == "weight" &&
+      !FieldsOfSetting(fields).members[kDetailsMember].empty()) {
+    notes.emplace_back(R"(this collection ranks by weight, which searches no details; to search )"
+                       R"(them, set "ranking":"relevance")");
+  }
+  std::erase(notes, "");
+  if (!notes.empty()) json.Key("notes").Strings(notes);
+}
+
 std::string GenerationBody(std::string_view name, Generation generation,
                            std::optional<uint64_t> replaced = std::nullopt) {
   JsonWriter json;
@@ -125,6 +138,7 @@ void CreateCollection(const ApiContext& context, const Request& request,
   BeginCollection(request, collection.name, created->record, json)
       .Key("created")
       .Bool(created->created);
+  WriteNotes({}, *values, created->record, json);
   response.body = json.EndObject().Take();
 }
 
@@ -144,10 +158,10 @@ void ChangeCollection(const ApiContext& context, const Request& request,
   }
   JsonWriter json;
   BeginCollection(request, collection.name, *record, json);
-  if (before.ok() && record->provenance().shows_details) {
-    const std::string note = ShownDetailsNote(before->WithheldDetails(), record->mapping().fields);
-    if (!note.empty()) json.Key("notes").Strings(std::span(&note, 1));
-  }
+  std::vector<std::string> notes;
+  if (before.ok() && record->provenance().shows_details)
+    notes.push_back(ShownDetailsNote(before->WithheldDetails(), record->mapping().fields));
+  WriteNotes(std::move(notes), *values, *record, json);
   RespondAfterLeases(context, json.EndObject().Take(), response);
 }
 

@@ -50,6 +50,7 @@ Result<storage::Page> ReadEntryPage(Coordinator* coordinator, const Scope& scope
     storage::AppendTagClauses(filter.tags, &filters);
     auto listing = storage::ItemQuery::Listing(filter.prefix, std::move(filters));
     if (!listing.ok()) return listing.status();
+    TRIFECTA_RETURN_IF_ERROR(coordinator->CheckProtocol((*listing)->clauses().need()));
     plan.prefix = scope.lead;
     plan.query = storage::TermQuery{std::move(*listing)};
     plan.values = true;

@@ -1,5 +1,6 @@
 #include "daemon/api/entry_write.h"
 
+#include <algorithm>
 #include <memory>
 #include <utility>
 
@@ -7,11 +8,13 @@
 #include "daemon/api/parameters.h"
 #include "storage/base/clock.h"
 #include "storage/base/text.h"
+#include "storage/record/json_fields.h"
+#include "storage/record/member_merge.h"
 
 namespace trifecta::daemon {
 namespace {
 
-Result<CheckedWrite> CheckSingleWrite(const net::Request& request, const SingleWrite& write) {
+Result<WriteCall> WriteCallOf(const net::Request& request, const SingleWrite& write) {
   WriteCall call{request.method == "DELETE" ? WriteCall::kDelete : WriteCall::kAdd};
   if (write.record.patch) call.operation = WriteCall::kPatch;
   if (call.operation == WriteCall::kAdd) {
@@ -20,7 +23,13 @@ Result<CheckedWrite> CheckSingleWrite(const net::Request& request, const SingleW
     call.existing = *existing == 1;
     call.if_absent = !request.Header("if-none-match").empty();
   }
-  const Result<CheckedWrite> checked = CheckWrite(write.record, call, write.collection.type);
+  return call;
+}
+
+Result<CheckedWrite> CheckSingleWrite(const net::Request& request, const SingleWrite& write) {
+  const Result<WriteCall> call = WriteCallOf(request, write);
+  if (!call.ok()) return call.status();
+  const Result<CheckedWrite> checked = CheckWrite(write.record, *call, write.collection.type);
   if (checked.status().code() != StatusCode::kInvalidItem) return checked;
   return checked.status().WithContext("request body");
 }
@@ -99,7 +108,74 @@ void ResolveForWrite(Collections* collections, const std::shared_ptr<SingleWrite
                        std::move(create_if_absent));
 }
 
+void Store(const ApiContext& context, const std::shared_ptr<SingleWrite>& write, const Scope& scope,
+           const net::ResponseCallback& respond) {
+  auto report = [&context, write, respond](const Status& status,
+                                           std::span<const MutationResult> done) {
+    respond(RespondTo(context, *write, status, done));
+  };
+  context.coordinator->WriteIn(scope, CompileSingleWrite(write.get(), scope), write->options,
+                               std::move(report));
+}
+
+// A record without its id takes that of the write.
+Result<ItemObject> ItemOfOwnRecord(std::string_view record, const RecordRules& fields,
+                                   SingleWrite* write) {
+  const std::string& id = write->record.item.id;
+  std::string with_id;
+  if (const Result<std::string_view> own = FindMember(record, fields.id);
+      record.starts_with('{') && !id.empty() && !fields.id.empty() && fields.id_parts.empty() &&
+      own.ok() && own->empty()) {
+    record = with_id = WithMembersReplaced(
+        record, {JsonWriter().BeginObject().Key(fields.id).String(id).EndObject().Take()});
+  }
+  const auto note = [&notes = write->notes](const Finding& finding) {
+    if (std::ranges::count(notes, finding.sentence) == 0) notes.push_back(finding.sentence);
+  };
+  Result<ItemObject> entry = ReadWholeRecord({record}, fields, true, note);
+  const Status valid = entry.ok() ? ValidateItem(entry->item) : entry.status();
+  if (!valid.ok()) return Status(StatusCode::kInvalidItem, "the record: " + valid.message());
+  if (id.empty() || entry->item.id == id) return entry;
+  return InvalidArgument(StrCat("the record has the id ", Shown(entry->item.id),
+                                ", but the URL has ", Shown(id), "; make them agree"));
+}
+
+Status TakeRecord(const ApiContext& context, const Scope& scope, std::string_view record,
+                  const WriteCall& call, SingleWrite* write) {
+  if (!scope.schema->has_fields()) {
+    return InvalidArgument(R"(records=true requires the setting fields; set it with PATCH )"
+                           R"({"fields":{"id":"sku","text":"name"}})");
+  }
+  if (scope.schema->rules->numbers_repeats) return InvalidArgument(std::string(kNumberedIdsCause));
+  Result<ItemObject> entry = ItemOfOwnRecord(WithoutJsonSpace(record), *scope.schema->rules, write);
+  const Result<CheckedWrite> checked =
+      entry.ok() ? CheckWrite(*entry, call, CollectionType::kItems) : entry.status();
+  if (!checked.ok()) return checked.status();
+  write->record = std::move(*entry);
+  write->checked = *checked;
+  TRIFECTA_RETURN_IF_ERROR(context.members->lexicon()->Check(write->record.item.text));
+  return context.coordinator->CheckProtocol(checked->need);
+}
+
 }  // namespace
+
+void RunRecordWrite(const ApiContext& context, const net::Request& request, std::string record,
+                    SingleWrite&& pending, net::Response& response) {
+  const Result<WriteCall> call = WriteCallOf(request, pending);
+  if (Refuses(&response, call.status(), context.coordinator->CheckProtocol(kNeedOfRecords))) return;
+  pending.clock = context.clock;
+  const auto write = std::make_shared<SingleWrite>(std::move(pending));
+  response.later = [&context, write, call = *call,
+                    record = std::move(record)](const net::ResponseCallback& respond) {
+    const auto store = [&context, write, call, record, respond](const Result<Scope>& scope) {
+      const Status taken =
+          scope.ok() ? TakeRecord(context, *scope, record, call, write.get()) : scope.status();
+      taken.ok() ? Store(context, write, *scope, respond) : respond(net::ResponseFor(taken));
+    };
+    context.coordinator->collections().Resolve(write->collection, Access::kChangeWords,
+                                               write->options, store);
+  };
+}
 
 void RunSingleWrite(const ApiContext& context, const net::Request& request, SingleWrite&& pending,
                     net::Response& response) {
@@ -118,13 +194,8 @@ void RunSingleWrite(const ApiContext& context, const net::Request& request, Sing
   }
   response.later = [&context, write](const net::ResponseCallback& respond) {
     auto store = [&context, write, respond](const Result<Scope>& scope) {
-      if (!scope.ok()) return respond(RespondTo(context, *write, scope.status(), {}));
-      auto report = [&context, write, respond](const Status& status,
-                                               std::span<const MutationResult> done) {
-        respond(RespondTo(context, *write, status, done));
-      };
-      context.coordinator->WriteIn(*scope, CompileSingleWrite(write.get(), *scope), write->options,
-                                   std::move(report));
+      scope.ok() ? Store(context, write, *scope, respond)
+                 : respond(RespondTo(context, *write, scope.status(), {}));
     };
     if (write->collection.name.empty()) return store(Scope());
     ResolveForWrite(&context.coordinator->collections(), write, std::move(store));

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "daemon/api/audit_log.h"
 #include "daemon/api/routes.h"
@@ -19,7 +20,8 @@ struct SingleWrite {
   CallOptions options;
   CollectionRef collection;
   ItemObject record;
-  CheckedWrite checked{};  // RunSingleWrite fills in these five
+  std::vector<std::string> notes{};  // on what an item lacks of its record
+  CheckedWrite checked{};            // RunSingleWrite fills in these five
   trifecta::Clock* clock = nullptr;
   MutationBatch batch{};
   std::string new_ranking{};        // of the collection of items that this write has created
@@ -30,6 +32,10 @@ struct SingleWrite {
 // here blocks, so the event loop may run it.
 void RunSingleWrite(const ApiContext& context, const net::Request& request, SingleWrite&& pending,
                     net::Response& response);
+// The same for the item that the collection's fields make of `record`, which is valid JSON. The
+// write has at most the id.
+void RunRecordWrite(const ApiContext& context, const net::Request& request, std::string record,
+                    SingleWrite&& pending, net::Response& response);
 
 // ApiRoute::is_quick for these writes.
 bool IsShortWrite(std::string_view body);

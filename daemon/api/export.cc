@@ -167,7 +167,7 @@ class Export {
     } else {
       const ItemView item(name, entry.value.bytes());
       AppendItemMembers(to, item, raw_weights_ ? entry.weight : CurrentWeight(entry, now));
-      const bool names_ends = !cli_ && scope_.protocol >= net::kReloadProtocol;
+      const bool names_ends = OlderCli::NamesEnds(cli_, scope_.protocol);
       records_ ? AppendRecordMembers(to, item, names_ends) : AppendSearchedOrigin(to, item);
     }
   }

@@ -34,6 +34,7 @@ std::string ItemWritten(const SingleWrite& write, const MutationResult& done) {
         Decay(done.half_life).CountOf(done.state.weight, write.clock->WallMilliseconds()));
   }
   if (!write.new_ranking.empty()) json.Key("ranking").String(write.new_ranking);
+  if (!write.notes.empty()) json.Key("notes").Strings(write.notes);
   return json.EndObject().Take();
 }
 
@@ -79,9 +80,17 @@ Result<ItemCall> ParseItemCall(const Request& request) {
 
 void AddItem(const ApiContext& context, const Request& request, ItemCall&& call,
              Response& response) {
+  const Result<size_t> records = ChoiceParameter(request, "records", {"false", "true"});
+  if (Refuses(&response, records.status())) return;
   std::string room;
   const std::optional<std::string_view> body = SmallBodyOf(request, &room, &response);
   if (!body) return;
+  if (*records == 1) {
+    if (Refuses(&response, CheckJson(*body).WithContext("request body"), CheckTakesWords(context)))
+      return;
+    SingleWrite write{ItemWritten, call.options, std::move(call.collection), {{call.id, {}}}};
+    return RunRecordWrite(context, request, std::string(*body), std::move(write), response);
+  }
   Result<ItemObject> given = ParseItemObject(*body, call.id);
   if (Refuses(&response, given.status().WithContext("request body"))) return;
   if (Refuses(&response, CheckTakesWords(context),
@@ -132,8 +141,7 @@ void GetItem(const ApiContext& context, const Request& request, ItemCall&& call,
   }
   const auto cli = OlderCli::Of(request.Header("user-agent"));
   if (cli) found->value = cli->EarlyBody(found->value);
-  const bool names_ends =
-      !cli && context.coordinator->collections().protocol() >= net::kReloadProtocol;
+  const bool names_ends = OlderCli::NamesEnds(cli, context.coordinator->collections().protocol());
   response.body = StoredItemJson(call.id, *found, context.clock, *records == 1, names_ends);
 }
 
@@ -149,9 +157,9 @@ std::vector<ApiRoute> ItemRoutes() {
   constexpr std::string_view kItems = "/api/v1/collections/*/items";
   constexpr std::string_view kItem = "/api/v1/collections/*/items/*";
   std::vector<ApiRoute> routes = {
-      {"POST", kItems, ForItem<AddItem>, {"existing", "consistency", "generation"}},
-      {"PUT", kItems, ForItem<AddItem>, {"id", "existing", "consistency", "generation"}},
-      {"PUT", kItem, ForItem<AddItem>, {"existing", "consistency", "generation"}},
+      {"POST", kItems, ForItem<AddItem>, {"records", "existing", "consistency", "generation"}},
+      {"PUT", kItems, ForItem<AddItem>, {"id", "records", "existing", "consistency", "generation"}},
+      {"PUT", kItem, ForItem<AddItem>, {"records", "existing", "consistency", "generation"}},
       {"PATCH", kItems, ForItem<PatchItem>, {"id", "consistency", "generation"}},
       {"PATCH", kItem, ForItem<PatchItem>, {"consistency", "generation"}},
       {"DELETE", kItems, ForItem<DeleteItem>, {"id", "consistency", "generation"}},

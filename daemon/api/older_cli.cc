@@ -21,7 +21,8 @@ namespace {
 bool HasOnlyImpliedNumbers(const CatalogRecord& record) {
   if (record.Get(net::kIndexSetting).empty()) return false;
   const auto index = net::IndexSetting::Of(record.Get(net::kIndexSetting));
-  const Result<JsonValue> fields = ParseJson(record.Get(net::kFieldsSetting));
+  const Result<JsonValue> fields =
+      ParseJson(WithoutInternalNumbers(record.Get(net::kFieldsSetting)));
   net::IndexSetting none;
   return fields.ok() && !index.HasSorts() &&
          NamesInSetting(net::WithIndexSettings(*fields, index, &none)[kNumbersMember.name]).empty();
@@ -77,6 +78,8 @@ net::SettingValues OlderCli::SettingsOf(const CatalogRecord& record) const {
   if (protocol_ < net::kReloadProtocol) {
     omit(net::kIndexSetting, "lower_case");
     omit(net::kFieldsSetting, kStylesName);
+    if (const auto fields = shown.find(net::kFieldsSetting.name); fields != shown.end())
+      fields->second = WithoutInternalNumbers(fields->second);
   }
   if (protocol_ < net::kNumbersProtocol && HasOnlyImpliedNumbers(record))
     omit(net::kFieldsSetting, kNumbersMember.name);

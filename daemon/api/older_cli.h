@@ -23,6 +23,11 @@ class OlderCli {
   // later release has given an index unasked, so that its backup is one of its own release.
   static net::SettingValues SettingsFor(std::string_view user_agent, const CatalogRecord& record);
 
+  // Whether the lines of an export or lookup say which lists of numbers have only their ends.
+  static bool NamesEnds(const std::optional<OlderCli>& cli, net::ProtocolVersion cluster) {
+    return !cli && cluster >= net::kReloadProtocol;
+  }
+
   // Whether its backup holds the settings, synonyms and pins of the collection. Blocks.
   Status CheckBackup(Collections* collections, const Scope& scope,
                      const CallOptions& options) const;

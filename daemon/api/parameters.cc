@@ -29,9 +29,11 @@ std::string Joined(std::span<const std::string_view> names) {
   return text;
 }
 
-bool MayRepeat(std::string_view name) {
+// Only a search has context parameters. On other routes, `id` names one item.
+bool MayRepeat(std::string_view name, std::span<const std::string_view> known) {
   const net::ContextParameter* const parameter = net::FindContextParameter(name);
-  return name == "tag" || (parameter != nullptr && parameter->most > 1);
+  return name == "tag" ||
+         (parameter != nullptr && parameter->most > 1 && std::ranges::count(known, "q") > 0);
 }
 
 }  // namespace
@@ -64,7 +66,7 @@ Status CheckGivenOnce(const net::Request& request, std::span<const std::string_v
   for (const std::string_view name : known) {
     if (std::count_if(request.query.begin(), request.query.end(),
                       [name](const auto& one) { return one.first == name; }) > 1 &&
-        !MayRepeat(name)) {
+        !MayRepeat(name, known)) {
       return {StatusCode::kInvalidArgument,
               StrCat("the query parameter ", name, " is given twice")};
     }

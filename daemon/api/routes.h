@@ -56,6 +56,8 @@ struct ApiRoute {
   bool compares_settings = false;                     // evaluates If-Match
   bool needs_no_body = false;                         // net::Route::needs_no_body
   bool has_bulk_route = false;                        // which a 413 then recommends
+  // Its body has further parameters, and it is otherwise the GET of its pattern.
+  bool takes_form = false;
   Resource resource = Resource::kCluster;
   // What a token needs for that. None: to read for a GET, and otherwise to write.
   std::optional<net::Permission> right{};

@@ -7,6 +7,7 @@
 #include "storage/base/decay.h"
 #include "storage/base/expiry.h"
 #include "storage/json/json_source.h"
+#include "storage/record/internal_numbers.h"
 #include "storage/record/item_patch.h"
 #include "storage/record/rederive.h"
 
@@ -70,18 +71,23 @@ Value BodyOf(const Item& item, const Scope& scope, uint64_t* weight) {
   const RecordRules& fields = *scope.schema->rules;
   const bool drops = (IsPublished(scope) || scope.is_temporary) && !fields.discard.empty();
   const bool stamps = fields.revision != 0 && (!RecordOf(item).empty() || fields.rederives);
-  if (!drops && !stamps) return EncodeItem(item, half_life);
-  const uint64_t revision = Origin::Of(item).revision;
-  if (revision != 0 && (revision >= fields.revision || !IsPublished(scope)))
+  const uint64_t revision = drops || stamps ? Origin::Of(item).revision : 0;
+  const bool is_final = (!drops && !stamps) ||
+                        (revision != 0 && (revision >= fields.revision || !IsPublished(scope)));
+  if (is_final && !fields.has_internal_numbers() && item.field(kInternalNumbersField).empty())
     return EncodeItem(item, half_life);
   Item stamped = item;
-  if (drops) DropDiscarded(fields, &stamped);
-  if (fields.rederives && IsPublished(scope) && !RecordOf(stamped).empty()) {
-    uint64_t fading = kNoWeight;  // such a weight never follows the record
-    RederiveWritten(fields, &stamped, half_life == 0 ? weight : &fading);
-  } else if (stamps) {
-    StampIfDerived(fields, &stamped);
+  stamped.set_field(kInternalNumbersField, "");
+  if (!is_final) {
+    if (drops) DropDiscarded(fields, &stamped);
+    if (fields.rederives && IsPublished(scope) && !RecordOf(stamped).empty()) {
+      uint64_t fading = kNoWeight;  // such a weight never follows the record
+      RederiveWritten(fields, &stamped, half_life == 0 ? weight : &fading);
+    } else if (stamps) {
+      StampIfDerived(fields, &stamped);
+    }
   }
+  SetInternalNumbers(fields, &stamped);
   return EncodeItem(stamped, half_life);
 }
 
@@ -129,8 +135,9 @@ void CompileWrite(std::string_view id, const ItemObject& record, const CheckedWr
   const Mapping& mapping = scope.schema->mapping;
   const bool patches_record =
       record.patch && !record.patch->record.empty() && !mapping.fields.empty();
+  const RecordRules& fields = *scope.schema->rules;
   if (IsMerge(write.kind) || patches_record ||
-      (record.patch && !scope.schema->rules->exact.empty())) {
+      (record.patch && (!fields.exact.empty() || fields.has_internal_numbers()))) {
     mutation.value =
         replication::MergeSettings{half_life, mapping, IsMerge(write.kind) && record.patch->is_row}
             .Encode();
@@ -150,7 +157,7 @@ void CompileWrite(std::string_view id, const ItemObject& record, const CheckedWr
   if (MayKeepHiddenWeight(mutation, record.item, scope)) derive(0);
   batch->Add(scope.lead, std::move(mutation));
   // The sweep may not have reached what the block remembered.
-  if (write.kind == MutationKind::kUnblockItem && scope.schema->rules->rederives) derive(kNoWeight);
+  if (write.kind == MutationKind::kUnblockItem && fields.rederives) derive(kNoWeight);
 }
 
 MutationBatch WithCurrentFields(Mutations mutations, const Scope& scope) {

@@ -19,10 +19,10 @@
 namespace trifecta::replication {
 namespace {
 
-// Protocol 6 kept only the ends of lists, and no leaves of facets. Keys can read an index's records
-// anyway, so the further values tell them nothing.
+// Protocol 6 kept only the ends of lists, no leaves of facets, and no internal numbers. Keys can
+// read an index's records anyway, so the further values tell them nothing.
 bool RederivesIndexedNumbers(std::string_view fields, std::string_view index) {
-  return !index.empty() && Rederives(fields) && !JsonMember(fields, kNumbersMember.name).empty();
+  return !index.empty() && Rederives(fields);
 }
 
 constexpr Version kRecordVersion{1, 0};

@@ -148,9 +148,9 @@ struct CatalogRecord {
   // Whether its items follow fields that have last changed before details had names, and so are to
   // be derived once more.
   bool AwaitsDetailNames() const;
-  // Whether it is to be derived once more, because kReloadProtocol gives it aliases, or recognizes
-  // more of its hidden names. From then on, the ranking gets the revision after that of such
-  // fields.
+  // Whether it is to be derived once more, because kReloadProtocol gives it aliases or numbers, or
+  // recognizes more of its hidden names. From then on, the ranking gets the revision after that of
+  // such fields.
   bool AwaitsPresentRules() const;
   // Whether it is an index that release 0.5.0 has stored, which also accepts its name in lower
   // case. Only those lack `key_reach`. When one gets that setting, the setting `algolia` notes its

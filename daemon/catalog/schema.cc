@@ -22,6 +22,7 @@ Schema::Schema(CatalogRecord record, net::ProtocolVersion protocol)
           FieldsHistory(record_.provenance().history).RevisionsWithTagsOf(mapping.revision)),
       index(net::IndexSetting::Of(record_.Get(net::kIndexSetting))),
       index_sort(index.Sort()),
+      index_criteria(index.Criteria()),
       filter_only(index.FilterOnly()),
       ranking(
           static_cast<storage::Ranking>(record_.Get(OptionOf(net::SettingNamed("ranking"))).value)),

@@ -59,7 +59,7 @@ class Schema {
   // Their items have the tags that the fields give now. There is at least one.
   const std::vector<uint64_t> revisions_of_tags;
   const net::IndexSetting index;
-  const std::vector<std::string> index_sort, filter_only;  // of `index`
+  const std::vector<std::string> index_sort, index_criteria, filter_only;  // of `index`
   const storage::Ranking ranking;
   const bool is_wide;                     // the tolerance
   const std::string_view language;        // empty: none

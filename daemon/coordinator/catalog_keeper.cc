@@ -95,12 +95,33 @@ void CatalogKeeper::RenewFields(const std::string& name) {
   const Result<CatalogRecord> stored = replication::StoredRecord(*store_, name);
   if (!stored.ok() || !needs_renewal(*stored)) return;
   (void)collections_->Commit(name, {}, [&](CatalogRecord* record) {
-    if (needs_renewal(*record)) {
-      record->Change({}, collections_->NextRevision(*record), protocol,
-                     record->Get(net::kFieldsSetting));
+    if (!needs_renewal(*record)) return Status::Ok();
+    const Result<net::SettingValues> values =
+        protocol >= net::kReloadProtocol ? RenewedIndexSettings(*record) : net::SettingValues();
+    if (values.ok()) {
+      const std::string before(record->Get(net::kFieldsSetting));
+      record->Change(*values, collections_->NextRevision(*record), protocol, before);
     }
-    return Status::Ok();
+    return values.status();
   });
+}
+
+Result<net::SettingValues> CatalogKeeper::RenewedIndexSettings(const CatalogRecord& record) const {
+  const auto before = net::IndexSetting::Of(record.Get(net::kIndexSetting));
+  net::IndexSetting after = before;
+  Result<std::vector<std::string>> sorted =
+      before.SortedPaths([this](const std::string& name) -> Result<net::IndexSetting> {
+        const Result<CatalogRecord> replica = collections_->ReadRecord(name, {});
+        if (!replica.ok()) return replica.status();
+        return net::IndexSetting::Of(replica->Get(net::kIndexSetting));
+      });
+  if (!sorted.ok()) return sorted.status();
+  after.sorted = std::move(*sorted);
+  const std::string fields = net::RenewedFields(record.Get(net::kFieldsSetting), before, &after);
+  const Result<std::string> index = net::kIndexSetting.Parse(after.Json());
+  if (fields.empty() || !index.ok()) return net::SettingValues();
+  return net::SettingValues{{std::string(net::kFieldsSetting.name), fields},
+                            {std::string(net::kIndexSetting.name), *index}};
 }
 
 void CatalogKeeper::LiftSeal(const std::string& name, const Watch& watch) {

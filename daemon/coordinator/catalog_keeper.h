@@ -44,6 +44,8 @@ class CatalogKeeper {
   // Makes the items stale that may match hidden paths or lack the names of their details or their
   // searched aliases, if the nodes then derive them again.
   void RenewFields(const std::string& name);
+  // What an index's settings would change if they were sent again; nothing for another collection.
+  Result<net::SettingValues> RenewedIndexSettings(const CatalogRecord& record) const;
   void LiftSeal(const std::string& name, const Watch& watch);
   // Looks at one page of items. Returns whether the next page follows at once.
   bool CheckWithheld(const std::string& name, Watch* watch);

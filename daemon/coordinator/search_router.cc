@@ -51,6 +51,25 @@ Status TakeSortedPage(const storage::SearchPlan& plan, storage::Page* page) {
   return storage::GradePage(plan, page->size(), page);
 }
 
+// The class of the counted matches; 0 if there are none. The page is graded.
+unsigned CountedClassOf(const SearchResult& result) {
+  const storage::Page& page = result.page;
+  const storage::MatchCounts* const counts = page.counts();
+  if ((page.empty() || !result.plan.after.empty()) && counts != nullptr && counts->total > 0)
+    return counts->cost;
+  const auto& terms = std::get<storage::TermQuery>(result.plan.query);
+  return page.empty() ? 0 : terms.ClassOf(storage::SortKey::Of(page.grading(0), {}));
+}
+
+// Whether the best match of the scope keeps the matches of `narrowed` out of the set.
+bool HasBetterMatch(const SearchResult& scope, const SearchResult& narrowed) {
+  const auto typos_of = [](const SearchResult& one) {
+    return std::get<storage::TermQuery>(one.plan.query).typos.allowed;
+  };
+  return !scope.page.empty() &&
+         (typos_of(scope) < typos_of(narrowed) || scope.plan.set->cost < narrowed.plan.set->cost);
+}
+
 }  // namespace
 
 // A search in progress. One step at a time uses it.
@@ -76,6 +95,7 @@ struct SearchRouter::Pending {
   // If the timeout is too short for any peer to be late: from when on it is to blame for a failure.
   replication::Millis hurried_at = replication::kNever;
   bool may_be_local = true;
+  bool is_of_scope = false;              // a step of another search
   int recounts_left = 6;                 // enough for the rings of a partition's move
   std::vector<net::NodeNumber> lagging;  // replicas that are too stale to count
   replication::Millis pause = 25;        // the next one while all replicas are
@@ -94,6 +114,11 @@ struct SearchRouter::Pending {
 };
 
 void SearchRouter::Search(storage::SearchPlan plan, const CallOptions& options, OnFound done) {
+  Begin(NewSearch(std::move(plan), options, std::move(done)));
+}
+
+SearchRouter::PendingPtr SearchRouter::NewSearch(storage::SearchPlan plan,
+                                                 const CallOptions& options, OnFound done) {
   const auto search = std::make_shared<Pending>();
   search->plan = std::move(plan);
   search->freshness = Freshness::Of(catch_up_, options);
@@ -103,7 +128,7 @@ void SearchRouter::Search(storage::SearchPlan plan, const CallOptions& options, 
   search->options = options;
   search->done = std::move(done);
   replication::ReserveFor(search->plan, &search->result.page);
-  Begin(search);
+  return search;
 }
 
 void SearchRouter::Begin(const PendingPtr& search) {
@@ -370,6 +395,22 @@ void SearchRouter::ConcludeCount(const PendingPtr& search) {
   Finish(search);
 }
 
+void SearchRouter::SearchScope(const PendingPtr& search) {
+  const auto conclude = [this, search](const Status& status, SearchResult&& scope) {
+    if (!status.ok()) return search->done(status, {});
+    SearchResult& result = search->result;
+    if (HasBetterMatch(scope, result)) {
+      result.plan.set->cost = 0;
+      result.page.Clear();
+      result.page.set_counts(std::make_shared<storage::MatchCounts>());
+    }
+    OnSettled(search);
+  };
+  const PendingPtr scope = NewSearch(search->plan.ForScope(), search->options, conclude);
+  scope->is_of_scope = true;
+  Begin(scope);
+}
+
 // Pins -------------------------------------------------------------------------------------------
 
 void SearchRouter::ReadPinned(Pending* search) const {
@@ -441,6 +482,14 @@ void SearchRouter::Finish(const PendingPtr& search) {
     return Fail(search, graded);
   if (search->plan.count != nullptr && page.counts() == nullptr)
     return Resume(search, &SearchRouter::Count);
+  if (std::optional<storage::CountedSet>& set = search->result.plan.set) {
+    if (!set->cost) {
+      set->cost = CountedClassOf(search->result);
+      if (*set->cost > 0 && set->scope != nullptr)
+        return Resume(search, &SearchRouter::SearchScope);
+    }
+    page.Resize(storage::EndOfCounted(search->result.plan, page, 0, *set->cost));
+  }
   if (search->plan.count != nullptr && !search->plan.count->sort.empty()) {
     if (const Status sorted = TakeSortedPage(search->result.plan, &page); !sorted.ok())
       return Fail(search, sorted);
@@ -452,7 +501,8 @@ void SearchRouter::Finish(const PendingPtr& search) {
       ExpireIfDue(pins->keys[i], now, &search->pinned[i]);
     search->result.pinning = storage::ApplyPins(search->result.plan, search->pinned, &page);
   }
-  counts_[static_cast<size_t>(search->route)].fetch_add(1, std::memory_order_relaxed);
+  if (!search->is_of_scope)
+    counts_[static_cast<size_t>(search->route)].fetch_add(1, std::memory_order_relaxed);
   search->done(Status::Ok(), std::move(search->result));
 }
 

@@ -9,6 +9,9 @@
 // to take it. The first two also bring the counts of a plan. After the last, one replica of each
 // partition counts what it has. The first also reads the pinned items, which take a lookup after
 // the others.
+//
+// The page of a counted search ends with its set (storage::CountedSet). If filters have narrowed it
+// and its matches need a correction, a second search tells whether its scope has better ones.
 #pragma once
 
 #include <array>
@@ -55,6 +58,7 @@ class SearchRouter {
   using PendingPtr = std::shared_ptr<Pending>;
   using Step = void (SearchRouter::*)(const PendingPtr&);
 
+  PendingPtr NewSearch(storage::SearchPlan plan, const CallOptions& options, OnFound done);
   void Begin(const PendingPtr& search);
   void Attempt(const PendingPtr& search);
   // True if the attempt has its page. Otherwise the search has ended, or continues elsewhere.
@@ -79,6 +83,9 @@ class SearchRouter {
   // Begins the search again after a pause, or finishes it, if no replica is fresh enough to count.
   void AwaitCounter(const PendingPtr& search);
   void ConcludeCount(const PendingPtr& search);
+
+  // Empties the result if the scope of its set has a better match.
+  void SearchScope(const PendingPtr& search);
 
   // For a store that is fresh enough. A failure leaves them to FetchPinned.
   void ReadPinned(Pending* search) const;

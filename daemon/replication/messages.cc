@@ -9,6 +9,8 @@
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
 #include "storage/match/pattern.h"
+#include "storage/record/fields_setting.h"
+#include "storage/record/item_group.h"
 
 namespace trifecta::replication {
 namespace {
@@ -81,17 +83,16 @@ std::vector<storage::Clause> ReadClauses(FieldReader* from, bool with_kinds) {
   using storage::Clause;
   std::vector<Clause> clauses(from->Count(storage::kQueryTagsMax, 1, "too many tags"),
                               Clause::AnyTag({}));
-  size_t strings_left = storage::kQueryTagsMax,
-         ranges_left = storage::kQueryRangesMax + storage::kQueryTagsMax;
+  size_t strings_left = storage::kQueryTagsMax, ranges_left = storage::kQueryRangesMax;
   for (Clause& clause : clauses) {
     if (with_kinds)
       clause.kind =
-          static_cast<Clause::Kind>(from->Number(Clause::kNoValue, "unknown kind of clause"));
+          static_cast<Clause::Kind>(from->Number(Clause::kAnyId, "unknown kind of clause"));
     clause.strings.resize(from->Count(strings_left, 1, "too many tags"));
     strings_left -= clause.strings.size();
     for (std::string& string : clause.strings)
-      string = clause.kind == Clause::kNoId ? from->Text(kWordBytesMax)
-                                            : from->Bytes(kTagBytesMax, "a tag is too long");
+      string = clause.has_ids() ? from->Text(kWordBytesMax)
+                                : from->Bytes(kTagBytesMax, "a tag is too long");
     if (clause.kind == Clause::kMask) {
       // Each would be parsed before the query refuses a second one.
       if (std::ranges::count(clauses, Clause::kMask, &Clause::kind) > 1)
@@ -102,7 +103,8 @@ std::vector<storage::Clause> ReadClauses(FieldReader* from, bool with_kinds) {
     if (clause.has_ranges()) clause.ranges.resize(from->Count(ranges_left, 1, "too many ranges"));
     ranges_left -= clause.ranges.size();
     for (storage::NumberRange& range : clause.ranges)
-      range = {std::string(from->Text(kNumberNameBytesMax)), from->Real(), from->Real()};
+      range = {std::string(from->Bytes(kNumberNameBytesMax, "a name is too long")), from->Real(),
+               from->Real()};
     if (!clause.has_center()) continue;
     const std::optional<Location> center = Location::Decode(from->Raw(Location::kBytes));
     if (!center) from->Fail("invalid location");
@@ -189,6 +191,16 @@ storage::NumberSort ReadNumberSort(FieldReader* from) {
   return sort;
 }
 
+std::optional<Grouping> ReadGrouping(FieldReader* from) {
+  const auto source =
+      static_cast<Grouping::Source>(from->Number(Grouping::kMember, "unknown source of groups"));
+  const std::string_view name = from->Bytes(kSettingBytesMax, "the name of a group is too long");
+  const auto per_group = static_cast<uint32_t>(from->Number(UINT32_MAX, "groups are too large"));
+  if (per_group == 0 || (source == Grouping::kText) != name.empty()) from->Fail("invalid groups");
+  if (!from->ok()) return std::nullopt;
+  return GroupingBy(source, std::string(name), per_group);
+}
+
 std::shared_ptr<const storage::CountRequest> ReadCountRequest(FieldReader* from) {
   using storage::CountRequest;
   auto count = std::make_shared<CountRequest>();
@@ -199,8 +211,11 @@ std::shared_ptr<const storage::CountRequest> ReadCountRequest(FieldReader* from)
   count->values_max = from->Number(CountRequest::kValuesMax, "too many values to count");
   if (const uint64_t cost = from->Number(storage::kCostMax + 1, "a cost is too high"); cost > 0)
     count->cost = static_cast<unsigned>(cost - 1);
-  const uint8_t parts = from->Flags(CountRequest::kHasValueText | CountRequest::kHasNumbers);
+  const uint8_t parts = from->Flags(CountRequest::kHasValueText | CountRequest::kHasNumbers |
+                                    CountRequest::kHasGrouping | CountRequest::kListsGroups);
   if ((parts & CountRequest::kHasValueText) != 0) count->value_text = from->Text(kWordBytesMax);
+  if ((parts & CountRequest::kHasGrouping) != 0) count->grouping = ReadGrouping(from);
+  count->lists_groups = (parts & CountRequest::kListsGroups) != 0;
   if ((parts & CountRequest::kHasNumbers) == 0) return count;
   count->stats.resize(from->Count(CountRequest::kStatsMax, 1, "too many statistics"));
   for (std::string& name : count->stats) name = from->Text(kNumberNameBytesMax);

@@ -82,7 +82,8 @@ struct Mutation {
 };
 
 // What a merge or kDerive needs of its collection's settings, and so does a patch if it has a
-// record or there are exact tags. It brings them along, because a leader reads no catalog.
+// record or there are exact tags or internal numbers. It brings them along, because a leader reads
+// no catalog.
 struct MergeSettings {
   uint32_t half_life = 0;
   Mapping mapping;

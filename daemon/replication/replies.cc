@@ -1,6 +1,7 @@
 // The replies of messages.h.
 
 #include <algorithm>
+#include <bit>
 #include <cmath>
 #include <memory>
 
@@ -83,10 +84,37 @@ EntryOutcome ReadOutcome(FieldReader* from, OutcomeContext* context) {
   return outcome;
 }
 
+// It is added to the form of counts.
+constexpr uint8_t kWithGroups = 2;
+
+void PutGroupCounts(std::string* to, const storage::GroupCounts& groups) {
+  PutFixed(to, static_cast<uint8_t>(groups.is_exact));
+  PutVarint(to, groups.unlisted);
+  PutVarint(to, groups.listed.size());
+  for (const auto& [hash, kept] : groups.listed) {
+    PutFixed(to, hash);
+    PutVarint(to, kept);
+  }
+}
+
+storage::GroupCounts ReadGroupCounts(FieldReader* from, uint64_t total) {
+  storage::GroupCounts groups;
+  groups.is_exact = from->Bool();
+  groups.unlisted = from->Number(total, "a count exceeds the total");
+  groups.listed.resize(
+      from->Count(storage::GroupCounts::kGroupsMax, sizeof(GroupHash) + 1, "too many groups"));
+  for (auto& [hash, kept] : groups.listed) {
+    hash = std::bit_cast<GroupHash>(from->Real());
+    kept = static_cast<uint32_t>(
+        from->Number(std::min<uint64_t>(total, UINT32_MAX), "a count exceeds the total"));
+  }
+  return groups;
+}
+
 void PutMatchCounts(std::string* to, const storage::MatchCounts* counts) {
   const bool has_numbers = counts != nullptr && !(counts->stats.empty() && counts->sorted.empty());
-  PutFixed(to, static_cast<uint8_t>(counts == nullptr ? 0 : has_numbers ? 2 : 1));
-  if (counts == nullptr) return;
+  if (counts == nullptr) return PutFixed(to, uint8_t{0});
+  PutFixed(to, static_cast<uint8_t>((has_numbers ? 2 : 1) + (counts->groups ? kWithGroups : 0)));
   PutFixed(to, static_cast<uint8_t>(counts->cost));
   PutVarint(to, counts->total);
   PutFixed(to, static_cast<uint8_t>(counts->exact));
@@ -95,6 +123,7 @@ void PutMatchCounts(std::string* to, const storage::MatchCounts* counts) {
     PutBytes(to, tag);
     PutVarint(to, count);
   }
+  if (counts->groups) PutGroupCounts(to, *counts->groups);
   if (!has_numbers) return;
   PutVarint(to, counts->stats.size());
   for (const NumberStats& one : counts->stats) {
@@ -116,7 +145,7 @@ NumberStats ReadNumberStats(FieldReader* from, uint64_t total) {
 
 std::shared_ptr<const storage::MatchCounts> ReadMatchCounts(FieldReader* from) {
   using storage::CountRequest;
-  const uint64_t form = from->Number(2, "unknown form of counts");
+  const uint64_t form = from->Number(2 + kWithGroups, "unknown form of counts");
   if (form == 0) return nullptr;
   auto counts = std::make_shared<storage::MatchCounts>();
   counts->cost = from->Byte();
@@ -129,7 +158,8 @@ std::shared_ptr<const storage::MatchCounts> ReadMatchCounts(FieldReader* from) {
     if (!ValidateTag(tag).ok()) from->Fail("invalid tag");
     count = from->Number(counts->total, "a count exceeds the total");
   }
-  if (form == 1) return counts;
+  if (form > kWithGroups) counts->groups = ReadGroupCounts(from, counts->total);
+  if (form % 2 == 1) return counts;
   counts->stats.resize(from->Count(CountRequest::kStatsMax, 1, "too many statistics"));
   for (NumberStats& one : counts->stats) one = ReadNumberStats(from, counts->total);
   ReadPage(from, &counts->sorted);

@@ -47,6 +47,7 @@ Status SelectForMerge(const net::Ring& ring, const SearchRequest& request,
 storage::SearchPlan CountingShare(const net::Ring& ring, const SearchRequest& request) {
   auto count = std::make_shared<storage::CountRequest>(*request.plan.count);
   count->values_max = storage::CountRequest::kValuesMax;
+  count->lists_groups = true;
   for (const PartitionFence& fence : request.fences)
     AddRange(&count->ranges, ring.RangeOf(fence.partition));
   storage::SearchPlan plan = request.plan;

@@ -182,6 +182,8 @@ std::shared_ptr<const storage::MatchCounts> SetSearch::TakeCounts() {
   if (request_.plan.count == nullptr || counted_ < partitions_) return nullptr;
   counts_.Trim(request_.plan.count->values_max);
   if (!counts_.sorted.empty()) request_.plan.count->sort.Select(&counts_.sorted);
+  if (const auto& grouping = request_.plan.count->grouping; grouping && counts_.groups)
+    counts_.groups->Unite(*grouping);
   return std::make_shared<storage::MatchCounts>(std::move(counts_));
 }
 

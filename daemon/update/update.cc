@@ -13,6 +13,7 @@
 #include "storage/base/key.h"
 #include "storage/base/remembered.h"
 #include "storage/record/edit_sources.h"
+#include "storage/record/internal_numbers.h"
 #include "storage/record/item_patch.h"
 #include "storage/record/rederive.h"
 
@@ -72,9 +73,11 @@ StoredItem StoredItemOf(const Mutation& update, const Lookup& state) {
   return {ItemView(id, state.value.bytes()).ToItem(), state.weight};
 }
 
-// A weight that fades is a time, and never follows the record.
-void MakeLive(const StoredItem& stored, uint64_t weight, uint32_t half_life, Lookup* state) {
+// A weight that fades is a time, and never follows the record. `fields` may be null.
+void MakeLive(StoredItem stored, const RecordRules* fields, uint64_t weight, uint32_t half_life,
+              Lookup* state) {
   assert(!stored.item.text.empty());
+  if (fields != nullptr) SetInternalNumbers(*fields, &stored.item);
   if (weight == kNoWeight)
     weight = half_life == 0 ? stored.weight : state->live() ? state->weight : 0;
   MakeLive(weight, EncodeItem(stored.item, half_life), state);
@@ -134,11 +137,12 @@ bool PatchEntry(const Mutation& update, uint64_t now, net::ProtocolVersion proto
   }
   if (update.weight != kNoWeight && half_life == 0 && !RecordOf(stored->item).empty())
     NoteGivenWeight(update.weight, &stored->item);
+  const RecordRules* const fields = update.value.empty() ? nullptr : &rules->Of(update);
   if (protocol >= kNeedOfSources.protocol)
-    TraceEdits(*update.patch, update.weight != kNoWeight,
-               update.value.empty() ? nullptr : &rules->Of(update),
+    TraceEdits(*update.patch, update.weight != kNoWeight, fields,
                Origin::Of(ItemView({}, state->value.bytes())), &stored->item);
-  MakeLive(*stored, merged_weight ? Decay(half_life).WeightOf(*merged_weight, now) : update.weight,
+  MakeLive(std::move(*stored), fields,
+           merged_weight ? Decay(half_life).WeightOf(*merged_weight, now) : update.weight,
            half_life, state);
   return true;
 }
@@ -154,7 +158,7 @@ bool MergeIntoEntry(const Mutation& update, CarriedRules* rules, Lookup* state,
     result->problem = Value(merged.message());
     return false;
   }
-  MakeLive(stored, update.weight, settings.half_life, state);
+  MakeLive(std::move(stored), &rules->Of(update), update.weight, settings.half_life, state);
   return true;
 }
 
@@ -170,7 +174,8 @@ bool DeriveEntry(const Mutation& update, CarriedRules* rules, Lookup* state) {
   if (!is_stale && !takes_weight) return false;
   StoredItem stored = StoredItemOf(update, *state);
   if (is_stale) Rederive(rules->Of(update), &stored);
-  MakeLive(stored, takes_weight ? update.weight : kNoWeight, half_life, state);
+  MakeLive(std::move(stored), &rules->Of(update), takes_weight ? update.weight : kNoWeight,
+           half_life, state);
   assert(!HasStaleItem(*state, mapping.revision));  // or else a sweep would never end
   return true;
 }

@@ -7,9 +7,11 @@
 #include <variant>
 
 #include "net/api/algolia_name.h"
+#include "net/api/collection_settings.h"
 #include "storage/base/ascii.h"
 #include "storage/base/item_members.h"
 #include "storage/base/text.h"
+#include "storage/record/field_path.h"
 #include "storage/record/fields_setting.h"
 
 namespace trifecta::net {
@@ -18,7 +20,9 @@ namespace {
 using Paths = std::vector<std::string>;
 
 constexpr std::string_view kSearchedName = "searchableAttributes",
-                           kNumericName = "numericAttributesForFiltering";
+                           kNumericName = "numericAttributesForFiltering",
+                           kFormerNumericName = "numericAttributesToIndex",
+                           kDistinctName = "attributeForDistinct";
 
 // "a" for "afterDistinct(searchable(a))".
 std::string WithoutModifiers(std::string_view attribute) {
@@ -92,15 +96,22 @@ Paths HiddenPathsOf(const IndexSetting& index) {
   return NamesInSetting(index.settings["unretrievableAttributes"]);
 }
 
+Paths ListedNumbersOf(const IndexSetting& index) {
+  const JsonValue& listed = index.settings[kNumericName];
+  return AttributesIn(listed.is_null() ? index.settings[kFormerNumericName] : listed);
+}
+
 // An item has room for few, so the facets come last: most of them are texts.
 Paths NumberPathsOf(const IndexSetting& index) {
   auto [paths, ties] = RankingKeysOf(index);
   std::ranges::move(ties, std::back_inserter(paths));
   for (std::string& path : paths) path.erase(0, path.starts_with('-') ? 1 : 0);
   paths.insert(paths.begin(), index.sorted.begin(), index.sorted.end());
-  std::ranges::move(AttributesIn(index.settings[kNumericName]), std::back_inserter(paths));
+  std::ranges::move(ListedNumbersOf(index), std::back_inserter(paths));
   std::ranges::move(FacetPathsOf(index), std::back_inserter(paths));
-  std::erase_if(paths, [](const std::string& path) { return !ValidateNumberName(path).ok(); });
+  std::erase_if(paths, [](const std::string& path) {
+    return path == kEveryPath || !ValidateNumberName(path).ok();
+  });
   return paths;
 }
 
@@ -124,7 +135,7 @@ Status CheckSetting(std::string_view name, const JsonValue& value) {
   if (name == "slaves" && !strings.empty()) return InvalidArgument("its name is replicas now");
   for (const std::string& replica : name == "replicas" ? AttributesIn(value) : Paths())
     TRIFECTA_RETURN_IF_ERROR(CollectionOfIndex(replica).status());
-  if (name == "attributeForDistinct" && !std::holds_alternative<std::string>(value.value_))
+  if (name == kDistinctName && !std::holds_alternative<std::string>(value.value_))
     return InvalidArgument("expected the name of an attribute");
   const bool sorts = (name == "replicas" && !strings.empty()) ||
                      (name == "ranking" && std::ranges::any_of(strings, IsSortKey));
@@ -200,7 +211,8 @@ void IndexSetting::NoteOwnFields(const JsonValue& fields) {
 std::vector<std::string> IndexSetting::Ignored() const {
   std::vector<std::string> names;
   for (const auto& [setting, value] : settings.object()) {
-    if (setting != "attributeForDistinct" && setting != kPaginationLimitName &&
+    const bool is_within_reach = setting == kPaginationLimitName && value.number() <= kKeyReachMax;
+    if (setting != kDistinctName && !is_within_reach && setting != kFormerNumericName &&
         std::ranges::count(kSearchDefaults, setting) == 0 &&
         std::ranges::count(kListSettings, setting) == 0 && setting != kNumericName &&
         setting != "replicas" &&
@@ -223,6 +235,33 @@ std::vector<std::string> IndexSetting::Sort() const {
   if (primary.empty() && settings["ranking"].is_null()) return {};
   auto [keys, ties] = RankingKeysOf(*this);
   return keys.empty() && !primary.empty() ? ties : keys;
+}
+
+std::vector<std::string> IndexSetting::Criteria() const {
+  auto [keys, ties] = RankingKeysOf(*this);
+  std::ranges::move(ties, std::back_inserter(keys));
+  return keys;
+}
+
+Result<std::vector<std::string>> IndexSetting::SortedPaths(
+    const std::function<Result<IndexSetting>(const std::string& collection)>& read) const {
+  Paths paths;
+  for (const std::string& replica : Replicas()) {
+    const Result<std::string> collection = CollectionOfIndex(replica);
+    const Result<IndexSetting> own = collection.ok() ? read(*collection) : collection.status();
+    if (!own.ok()) return own.status();
+    for (std::string& path : own->Criteria()) {
+      path.erase(0, path.starts_with('-') ? 1 : 0);
+      if (std::ranges::count(paths, path) == 0) paths.push_back(std::move(path));
+    }
+  }
+  return paths;
+}
+
+bool IndexSetting::ExcludesWords() const {
+  const JsonValue& features = settings["advancedSyntaxFeatures"];
+  return settings["advancedSyntax"].boolean() &&
+         (features.is_null() || std::ranges::count(NamesInSetting(features), "excludeWords") > 0);
 }
 
 std::vector<std::string> IndexSetting::Replicas() const {
@@ -279,6 +318,33 @@ JsonValue WithIndexSettings(JsonValue fields, const IndexSetting& before, IndexS
   }
   after->NoteOwnFields({std::move(owners)});
   return fields;
+}
+
+JsonValue WithInternalNumbers(JsonValue fields, const IndexSetting& before,
+                              const IndexSetting* after) {
+  auto& members = std::get<JsonValue::Object>(fields.value_);
+  if (!before.settings[kDistinctName].string().empty()) members.erase(std::string(kGroupName));
+  if (after != nullptr && !after->settings[kDistinctName].string().empty())
+    members.insert_or_assign(std::string(kGroupName), after->settings[kDistinctName]);
+  if (!fields["text"].is_null() || fields[kValueMember.name].string() != kEveryPath) return fields;
+  JsonValue::Array numbers;
+  for (const std::string& path : NamesInSetting(fields[kNumbersMember.name])) {
+    if (path != kEveryPath) numbers.push_back({path});
+  }
+  if (after != nullptr && ListedNumbersOf(*after).empty())
+    numbers.push_back({std::string(kEveryPath)});
+  members.erase(std::string(kNumbersMember.name));
+  if (!numbers.empty()) members.emplace(kNumbersMember.name, JsonValue{std::move(numbers)});
+  return fields;
+}
+
+std::string RenewedFields(std::string_view fields, const IndexSetting& before,
+                          IndexSetting* after) {
+  const Result<JsonValue> stored = ParseJson(fields);
+  if (!stored.ok() || before.name.empty()) return "";
+  const Result<std::string> text = kFieldsSetting.Parse(ReplacedFields(
+      {}, WithInternalNumbers(WithIndexSettings(*stored, before, after), before, after)));
+  return text.ok() && *text != fields ? *text : "";
 }
 
 }  // namespace trifecta::net

@@ -8,6 +8,7 @@
 // Some of these settings become parts of the setting `fields`, and some are defaults of searches.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -56,6 +57,13 @@ struct IndexSetting {
   std::vector<std::string> FilterOnly() const;
   // The paths that its searches sort by, each after a minus if it descends.
   std::vector<std::string> Sort() const;
+  // Those, and then the paths that break ties.
+  std::vector<std::string> Criteria() const;
+  // What `sorted` should be. `read` returns the setting of the replica with a name.
+  Result<std::vector<std::string>> SortedPaths(
+      const std::function<Result<IndexSetting>(const std::string& collection)>& read) const;
+  // Whether a word of a query that begins with a minus is one to exclude.
+  bool ExcludesWords() const;
   // Their names, without virtual().
   std::vector<std::string> Replicas() const;
   bool ListsReplica(std::string_view collection) const;
@@ -70,5 +78,11 @@ Status CheckIndexSetting(std::string_view json);
 // `after` give, and sets `after->own`. All other parts stay.
 JsonValue WithIndexSettings(JsonValue fields, const IndexSetting& before, IndexSetting* after,
                             bool gives_numbers = true);
+// The same for what they give from kReloadProtocol on: `group`, and "*" among the numbers of an
+// index whose fields name no text. A null `after` gives neither.
+JsonValue WithInternalNumbers(JsonValue fields, const IndexSetting& before,
+                              const IndexSetting* after);
+// Both, as if the settings were sent again. Empty if that changes nothing, or fails.
+std::string RenewedFields(std::string_view fields, const IndexSetting& before, IndexSetting* after);
 
 }  // namespace trifecta::net

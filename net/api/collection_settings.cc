@@ -145,7 +145,8 @@ std::string_view Setting::In(const SettingValues& values) const {
 ProtocolVersion Setting::ProtocolOf(std::string_view text) const {
   if (this == &kIndexSetting && IndexSetting::Of(text).takes_lower_case) return kReloadProtocol;
   if (this == &kWithheldSetting && !JsonMember(text, kEditsName).empty()) return kReloadProtocol;
-  if (this == &kFieldsSetting && !JsonMember(text, "styles").empty()) return kReloadProtocol;
+  if (this == &kFieldsSetting && (!JsonMember(text, "styles").empty() || HasInternalNumbers(text)))
+    return kReloadProtocol;
   if (this == &kIndexSetting && !JsonMember(text, "own").empty()) return kPolicyProtocol;
   if (this == &kIndexSetting
           ? IndexSetting::Of(text).HasSorts()

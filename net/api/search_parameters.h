@@ -1,10 +1,12 @@
-// The parameters of a search that only named collections have: its clauses, counts and sort. The
-// node's parser, OpenAPI, and the CLI's options all follow this table.
+// The parameters of a search that only named collections have: its clauses, counts, sort and
+// offset. The node's parser, OpenAPI, and the CLI's options all follow this table.
 #pragma once
 
 #include <algorithm>
 #include <cstddef>
 #include <string_view>
+
+#include "net/limits.h"
 
 namespace trifecta::net {
 
@@ -13,6 +15,7 @@ struct ContextParameter {
     kPlain,
     kTag,    // its value is a tag, or TAG:FACTOR
     kCount,  // it describes all pages, so only the first one needs it
+    kStart,  // a cursor takes its place on later pages
   };
 
   std::string_view name, flag;
@@ -34,19 +37,21 @@ inline constexpr ContextParameter kContextParameters[] = {
     {"boost", "--boost", "TAG:FACTOR", ContextParameter::kTag, 32,
      "multiply the score of items with this tag; may be repeated",
      "With relevance: TAG:FACTOR multiplies the score of items with that tag."},
-    {"and_tag", "--and-tag", "TAG", ContextParameter::kTag, 32,
+    {"and_tag", "--and-tag", "TAG", ContextParameter::kTag, kFilterValuesMax,
      "only items with this tag, even beside another of its name",
      "Only items with this tag, even beside another of its name."},
-    {"not_tag", "--not-tag", "TAG", ContextParameter::kTag, 32,
+    {"not_tag", "--not-tag", "TAG", ContextParameter::kTag, kFilterValuesMax,
      "leave out the items with this tag; may be repeated", "Leave out the items with this tag."},
-    {"not_id", "--not-id", "ID", ContextParameter::kPlain, 32,
+    {"id", "--id", "ID", ContextParameter::kPlain, kFilterValuesMax,
+     "only the item with this id; may be repeated", "Only the items with these ids."},
+    {"not_id", "--not-id", "ID", ContextParameter::kPlain, kFilterValuesMax,
      "leave out the item with this id; may be repeated", "Leave out the item with this id."},
     {"facet", "--facet", "NAME", ContextParameter::kCount, 16,
      "count the matches by the values of this tag; may be repeated",
      "Count the matches by the values of the tags with this name."},
     {"total", "--total", "", ContextParameter::kCount, 1, "count the matches",
      "Count the matches."},
-    {"range", "--range", "NAME=LOW..HIGH", ContextParameter::kPlain, 32,
+    {"range", "--range", "NAME=LOW..HIGH", ContextParameter::kPlain, kFilterValuesMax,
      "only items whose number lies in this range; may be repeated",
      "NAME=LOW..HIGH: only items whose number lies in this range."},
     {"sort", "--sort", "NAMES", ContextParameter::kPlain, 1,
@@ -61,6 +66,9 @@ inline constexpr ContextParameter kContextParameters[] = {
     {"distinct_tag", "--distinct-tag", "NAME", ContextParameter::kPlain, 1,
      "only the best item of each value of this tag",
      "Keep only the best item of each value of the tag with this name."},
+    {"offset", "--offset", "N", ContextParameter::kStart, 1, "skip the first N results",
+     "Skip so many results. With limit, it is at most 1,000.",
+     R"({"type":"integer","minimum":0,"maximum":999,"default":0})"},
 };
 
 // Null if there is none.
@@ -69,6 +77,7 @@ constexpr const ContextParameter* FindContextParameter(std::string_view name) {
   return found == std::end(kContextParameters) ? nullptr : found;
 }
 
-inline constexpr std::string_view kRangeName = "range", kSortName = "sort", kStatsName = "stats";
+inline constexpr std::string_view kRangeName = "range", kSortName = "sort", kStatsName = "stats",
+                                  kIdName = "id", kOffsetName = "offset";
 
 }  // namespace trifecta::net

@@ -28,6 +28,7 @@
 #include "net/api/rule_list.h"
 #include "net/client/http_client.h"
 #include "net/endpoint.h"
+#include "net/protocol_version.h"
 #include "storage/base/entry.h"
 #include "storage/base/item.h"
 #include "storage/base/status.h"
@@ -316,9 +317,9 @@ class Client {
   Result<std::string> Version();
   // The protocol of the cluster, for any token. For a node before 0.7.0, it is that of its release.
   Result<uint64_t> Protocol();
-  // Fails with the code "unsupported" if the node is older than kProtocolFloor. Such a node ignores
+  // Fails with the code "unsupported" if the node is older than `least`. Such a node ignores
   // parameters that it does not know, even those that keep paths private.
-  Status CheckRelease();
+  Status CheckRelease(ProtocolVersion least = kProtocolFloor);
   // If the last call was refused as unknown by such a node, makes that its problem.
   void BlameOlderRelease();
   // The body of /ready whatever its status; `ready` says which it was.

@@ -1,6 +1,7 @@
 // What the API offers, call by call. How a call finds a node that answers it is in client.cc.
 #include <algorithm>
 
+#include "net/api/search_parameters.h"
 #include "net/client/client.h"
 #include "net/url.h"
 #include "storage/base/text.h"
@@ -310,9 +311,25 @@ Result<SearchPage> Client::Search(const SearchRequest& request) {
     if (!request.is_logged) call.target += "&log=false";
     if (!request.visitor.empty()) AddParameter(&call, "visitor", request.visitor);
   }
+  constexpr size_t kOtherParametersMax = 24;
+  const bool is_long =
+      call.target.size() > kTargetBytesMax ||
+      request.tags.size() + request.context.size() > kQueryParametersMax - kOtherParametersMax;
+  const auto is_recent = [](const auto& one) {
+    return one.first == kIdName || one.first == kOffsetName;
+  };
+  const bool needs_present = std::ranges::any_of(request.context, is_recent);
+  std::string form;
+  if (is_long) {
+    call.method = "POST";
+    call.body = form = call.target.substr(call.target.find('?') + 1);
+    call.target.erase(call.target.find('?'));
+    call.headers.emplace_back("Content-Type", "application/x-www-form-urlencoded");
+  }
   auto reply = Call(std::move(call), {});
   if (!reply.ok()) return reply.status();
-  if (!request.context.empty()) TRIFECTA_RETURN_IF_ERROR(CheckRelease());
+  if (!request.context.empty())
+    TRIFECTA_RETURN_IF_ERROR(CheckRelease(needs_present ? kReloadProtocol : kProtocolFloor));
   const std::string_view values = request.values ? JsonMember(reply->body, "values") : "";
   const std::string rest = WithNullFor(reply->body, values);
   const std::string_view items = JsonMember(rest, "items");
@@ -481,14 +498,14 @@ Result<uint64_t> Client::Protocol() {
   return std::min<uint64_t>(minor.value_or(kProtocolFloor), kProtocolFloor);
 }
 
-Status Client::CheckRelease() {
+Status Client::CheckRelease(ProtocolVersion least) {
   const std::string asked = node();
-  if (!asked.empty() && asked == recent_node_) return Status::Ok();
+  if (!asked.empty() && asked == recent_node_ && least <= kProtocolFloor) return Status::Ok();
   const Result<uint64_t> protocol = Protocol();
   if (!protocol.ok()) return protocol.status();
   if (!asked.empty() && node() != asked)
     return InvalidResponse(InvalidArgument(StrCat(asked, " stopped responding; retry")));
-  if (*protocol >= kProtocolFloor) {
+  if (*protocol >= least) {
     recent_node_ = node();
     return Status::Ok();
   }
@@ -496,7 +513,7 @@ Status Client::CheckRelease() {
   problem_.node = node();
   problem_.code = "unsupported";
   problem_.detail = StrCat("it runs an older release, 0.", *protocol, ", and this command needs 0.",
-                           unsigned{kProtocolFloor}, ".0 or later");
+                           unsigned{least}, ".0 or later");
   return Fail();
 }
 

@@ -330,8 +330,9 @@ Value WithEarlyNumbers(const Value& body) {
   if (!body.bytes().starts_with(kTaggedBodyMark)) return body;
   const ItemView stored({}, body.bytes());
   const std::string early = WithoutInnerValues(stored.numbers());
-  if (early == stored.numbers()) return body;
+  if (early == stored.numbers() && stored.field(kInternalNumbersField).empty()) return body;
   Item item = stored.ToItem();
+  item.set_field(kInternalNumbersField, "");
   item.set_field(kNumbersMember.number, early);
   return EncodeItem(item, HalfLifeOf(body.bytes()));
 }

@@ -130,7 +130,7 @@ uint32_t TextLengthOf(std::string_view id, std::string_view body);
 size_t SearchedBytesOf(std::string_view body);
 
 // What an entry stores while some node has protocol 6, which keeps only the ends of a list of
-// numbers.
+// numbers, and no internal ones.
 Value WithEarlyNumbers(const Value& body);
 
 // Whether two bodies of items are the same apart from their values, which no index holds.
@@ -159,6 +159,14 @@ class ItemView {
   }
   std::string_view numbers() const {
     return fields_.empty() ? fields_ : TaggedField(fields_, kNumbersMember.number);
+  }
+  std::string_view internal_numbers() const {
+    const std::string_view bytes = TaggedField(fields_, kInternalNumbersField);
+    return bytes.substr(bytes.empty() ? 0 : 1);
+  }
+  // From the one of those two that has such names.
+  NamedNumber Number(std::string_view name) const {
+    return FindNumber(IsInternalNumber(name) ? internal_numbers() : numbers(), name);
   }
   std::string_view field(size_t number) const {
     return number == kValueMember.number ? value_ : TaggedField(fields_, number);

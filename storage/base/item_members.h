@@ -118,6 +118,10 @@ inline constexpr const ItemMember& kNumbersMember = kItemMembers[6];
 inline constexpr auto kTaggedMembers = std::span(kItemMembers).subspan<3>();
 // The tagged field that belongs to the details: see storage/base/details.h. DO NOT CHANGE.
 inline constexpr size_t kDetailNamesField = 66;
+// The tagged field of storage/record/internal_numbers.h. Its first byte tells whether some have
+// found no room, and the rest is like the field of numbers. DO NOT CHANGE.
+inline constexpr size_t kInternalNumbersField = 67;
+inline constexpr char kAllInternalNumbers = 0, kCutInternalNumbers = 1;
 
 constexpr bool IsMemberOfWords(const ItemMember& member) {
   return member == kValueMember || member == kExpiresMember;

@@ -24,6 +24,13 @@ inline constexpr size_t kNumberListBytesMax = 8192;
 inline constexpr double kInexactMagnitude = 0x1p53;
 inline constexpr double kInfinity = std::numeric_limits<double>::infinity();
 
+// The first byte of the name of an internal number (storage/record/internal_numbers.h). No valid
+// name has one, and they sort first. DO NOT CHANGE.
+inline constexpr char kGroupNumberMark = '\x01', kUndeclaredNumberMark = '\x02';
+constexpr bool IsInternalNumber(std::string_view name) {
+  return name.starts_with(kGroupNumberMark) || name.starts_with(kUndeclaredNumberMark);
+}
+
 // The least and the greatest of some finite values. The default has none.
 struct NumberSpan {
   double least = kInfinity, greatest = -kInfinity;

@@ -183,7 +183,9 @@ std::vector<std::string> MarksOf(const ItemView& item) {
   if (origin.Has(Origin::kValueIsRecord) || !item.field(kRecordField).empty())
     marks.emplace_back(kRecordMark);
   if (!origin.failed.empty()) marks.emplace_back(kFailedMark);
-  if (origin.Has(Origin::kCutDetails)) marks.emplace_back(kCutMark);
+  if (origin.Has(Origin::kCutDetails) ||
+      item.field(kInternalNumbersField).starts_with(kCutInternalNumbers))
+    marks.emplace_back(kCutMark);
   return marks;
 }
 

@@ -93,7 +93,7 @@ void NoteEdits(const Item& from, Item* to);
 void NoteGivenWeight(uint64_t weight, Item* item);
 
 // Marks are tokens of the index that no request can name. An item has one for its revision, and
-// these if it keeps a record, if a part has failed, and if its details were cut.
+// these if it keeps a record, if a part has failed, and if details or numbers were cut.
 inline constexpr std::string_view kRecordMark = "k", kFailedMark = "f", kCutMark = "c";
 std::string RevisionMark(uint64_t revision);
 std::vector<std::string> MarksOf(const ItemView& item);

@@ -7,6 +7,7 @@
 
 #include "storage/base/key.h"
 #include "storage/collect/item_results.h"
+#include "storage/collect/selected_items.h"
 #include "storage/scan/index_scan.h"
 #include "storage/scan/path_search.h"
 
@@ -18,24 +19,6 @@ constexpr uint32_t kFirstBlocks = 1'024, kBlocksAtOnce = 16;
 
 }  // namespace
 
-unsigned CountedCostOf(const TermQuery& query, const SortKey& key) {
-  if (!key.matches()) return MatchCounts::kNoMatch;
-  const RelevanceQuery* const relevance = query.parsed->relevance();
-  if (relevance == nullptr) return key.tier;
-  const unsigned cost = CostMaxOf(Grade::LevelIn(key, relevance->decay()));
-  return cost < kCostUnit ? 0 : cost;
-}
-
-size_t EndOfCounted(const SearchPlan& plan, const Page& page, size_t begin, unsigned cost) {
-  const auto* const terms = std::get_if<TermQuery>(&plan.query);
-  if (terms == nullptr) return page.size();
-  for (; begin < page.size() && page.is_graded(begin); ++begin) {
-    const unsigned own = CountedCostOf(*terms, SortKey::Of(page.grading(begin), {}));
-    if (own == MatchCounts::kNoMatch || own > cost) break;
-  }
-  return begin;
-}
-
 MatchCounts CountPage(const SearchPlan& plan, const Page& page) {
   const auto* const terms = std::get_if<TermQuery>(&plan.query);
   const CountRequest& request = *plan.count;
@@ -43,13 +26,15 @@ MatchCounts CountPage(const SearchPlan& plan, const Page& page) {
   WorkBudget work(WorkBudget::kUnlimited);
   Deadline unlimited(&work);
   TagTally tally(&request, &unlimited);
+  std::optional<GroupTally> groups;
+  if (request.grouping) groups.emplace(&request, &unlimited);
   MatchCounts counts;
   size_t first = 0;  // of the entries that the count covers
   while (first + 1 < page.size() && !request.Covers(page.word(first))) ++first;
   const unsigned cost = request.cost.value_or(
       page.empty()       ? MatchCounts::kNoMatch
       : terms == nullptr ? 0
-                         : CountedCostOf(*terms, SortKey::Of(page.grading(first), {})));
+                         : terms->ClassOf(SortKey::Of(page.grading(first), {})));
   const size_t end = EndOfCounted(plan, page, 0, cost);
   for (size_t i = first; i < end; ++i) {
     if (!request.Covers(page.word(i))) continue;
@@ -57,9 +42,11 @@ MatchCounts CountPage(const SearchPlan& plan, const Page& page) {
     ++counts.total;
     tally.AddItem(TextOf(page.word(i)), body);
     if (!request.stats.empty()) counts.AddNumbers(request, ItemView({}, body).numbers());
+    if (groups) groups->AddItem({TextOf(page.word(i)), body});
     if (!request.sort.empty()) counts.sorted.AddFrom(page, i);
   }
   counts.Add(tally.Take());
+  if (groups) counts.groups = groups->Take();
   if (!counts.sorted.empty()) request.sort.Select(&counts.sorted);
   if (plan.deadline.budget != nullptr) plan.deadline.budget->Charge(work.spent());
   if (end >= plan.limit) counts.Limit(MatchCounts::kNothing);
@@ -82,6 +69,21 @@ ItemCount::ItemCount(ItemLayers* layers, const SearchPlan& plan, unsigned cost, 
       key_(lead_) {}
 
 Result<MatchCounts> ItemCount::Run() {
+  const std::vector<std::string>* const ids = query_.parsed->clauses().selected_ids();
+  const auto judge = [this](auto key, const WordState& state, const MemtableRecord* record) {
+    if (request_.Covers(key)) Match(key, state.weight, state.value.bytes(), record);
+    return true;
+  };
+  TRIFECTA_RETURN_IF_ERROR(
+      ids == nullptr ? Scan() : VisitSelectedItems(layers_.view(), lead_, *ids, &deadline_, judge));
+  Result<MatchCounts> counts = tally_.Take(layers_.view(), lead_);
+  if (!deadline_.Spend(0)) return Deadline::Exceeded();
+  if (ids == nullptr) TRIFECTA_RETURN_IF_ERROR(layers_.Check());
+  if (counts.ok()) counts->cost = cost_;
+  return counts;
+}
+
+Status ItemCount::Scan() {
   layers_.SettleIfUnwritten();
   TRIFECTA_RETURN_IF_ERROR(query_.parsed->relevance() != nullptr ? ScanWithRelevance()
                            : query_.parsed->terms().empty()      ? ScanAll()
@@ -90,13 +92,8 @@ Result<MatchCounts> ItemCount::Run() {
     if (tally_.is_complete() && request_.Covers(record->word()))
       Match(record->word(), record->weight(), record->value(), record);
   };
-  if (tally_.is_complete())
-    TRIFECTA_RETURN_IF_ERROR(layers_.VisitTails(query_.parsed->text(), &deadline_, judge));
-  Result<MatchCounts> counts = tally_.Take(layers_.view(), lead_);
-  if (!deadline_.Spend(0)) return Deadline::Exceeded();
-  TRIFECTA_RETURN_IF_ERROR(layers_.Check());
-  if (counts.ok()) counts->cost = cost_;
-  return counts;
+  return tally_.is_complete() ? layers_.VisitTails(query_.parsed->text(), &deadline_, judge)
+                              : Status::Ok();
 }
 
 bool ItemCount::GoesOn(size_t steps) {
@@ -142,10 +139,30 @@ Status ItemCount::ScanIndexes(const auto& scan) {
       if (tagged == nullptr) continue;
     }
     TRIFECTA_RETURN_IF_ERROR(scan(source, tagged == nullptr ? source.rows() : tagged.get()));
+    const MatchTally::Unread unread = tally_.EndSource(source);
     TRIFECTA_RETURN_IF_ERROR(
-        ReadRows(source, tally_.EndSource(source),
+        ReadRows(source, unread.for_tags,
                  [this](std::string_view key, uint64_t, std::string_view body,
                         const MemtableRecord*) { tally_.tags().AddItem(TextOf(key), body); }));
+    TRIFECTA_RETURN_IF_ERROR(ReadGroups(source, unread.for_groups));
+  }
+  return Status::Ok();
+}
+
+// It ends at a quarter of the budget, which leaves the rest for other counts and the page.
+Status ItemCount::ReadGroups(const IndexSource& source, std::span<const uint32_t> ranks) {
+  constexpr size_t kRanksAtOnce = 128;
+  const auto add = [this](std::string_view key, uint64_t, std::string_view body,
+                          const MemtableRecord*) {
+    tally_.groups().AddItem({TextOf(key), body});
+  };
+  for (size_t i = 0; i < ranks.size(); i += kRanksAtOnce) {
+    if (budget_ != nullptr && budget_->is_quarter_spent()) {
+      tally_.groups().NoteOmission();
+      break;
+    }
+    TRIFECTA_RETURN_IF_ERROR(
+        ReadRows(source, ranks.subspan(i, std::min(kRanksAtOnce, ranks.size() - i)), add));
   }
   return Status::Ok();
 }
@@ -360,7 +377,7 @@ uint64_t ItemCount::CurrentBits(const IndexSource& source, RowBlock block) {
 
 void ItemCount::Match(std::string_view key, uint64_t weight, std::string_view body,
                       const MemtableRecord* record) {
-  const unsigned cost = CountedCostOf(query_, matcher_.KeyOf(key, 0, body));
+  const unsigned cost = query_.ClassOf(matcher_.KeyOf(key, 0, body));
   if (deadline_.Spend(matcher_.TakeSteps()) && cost <= cost_)
     tally_.AddItem(TextOf(key), weight, body, record);
 }

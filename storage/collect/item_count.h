@@ -25,11 +25,6 @@ namespace trifecta::storage {
 class ClauseRows;
 class QueryEdges;
 
-// As MatchCounts::cost.
-unsigned CountedCostOf(const TermQuery& query, const SortKey& key);
-// The first entry of a graded page, from `begin` on, that is no match or costs more than `cost`.
-size_t EndOfCounted(const SearchPlan& plan, const Page& page, size_t begin, unsigned cost);
-
 // What a page of a plan with a `count` shows by itself. Its items are graded; words have no cost.
 MatchCounts CountPage(const SearchPlan& plan, const Page& page);
 
@@ -49,6 +44,8 @@ class ItemCount {
   bool GoesOn(size_t steps);
   // Calls `scan(source, rows)` for each index. Null `rows` stand for all.
   Status ScanIndexes(const auto& scan);
+  Status ReadGroups(const IndexSource& source, std::span<const uint32_t> ranks);
+  Status Scan();
   Status ScanAll();
   Status ScanByWeight();
   Status ScanWithRelevance();

@@ -47,6 +47,10 @@ class ItemResults {
   void Judge(const MemtableRecord* record) {
     Match(record->word(), record->weight(), record->value(), {.record = record});
   }
+  // Matches the current state of an item.
+  void Judge(std::string_view key, const WordState& state) {
+    Match(key, state.weight, state.value.bytes(), {.state = state});
+  }
 
   // Adds the results with their gradings to an empty page.
   Status Fetch(Page* page);

@@ -11,6 +11,7 @@ namespace trifecta::storage {
 MatchTally::MatchTally(const CountRequest* request, Deadline* deadline)
     : request_(*request), deadline_(*deadline), tags_(request, deadline) {
   if (!request->sort.empty()) sorted_.emplace(&request->sort, deadline);
+  if (request->grouping) groups_.emplace(request, deadline);
 }
 
 void MatchTally::AddItem(std::string_view id, uint64_t weight, std::string_view body,
@@ -19,6 +20,7 @@ void MatchTally::AddItem(std::string_view id, uint64_t weight, std::string_view 
   if (!is_complete()) return;
   if (request_.Tallies(counts_.total++)) tags_.AddItem(id, body);
   if (sorted_) sorted_->AddItem(id, weight, body, record);
+  if (groups_) groups_->AddItem({id, body});
   if (request_.stats.empty()) return;
   const std::string_view numbers = ItemView(id, body).numbers();
   deadline_.Spend(request_.stats.size() * (1 + numbers.size() / 16));
@@ -39,30 +41,31 @@ void MatchTally::AddRows(RowBlock block) {
   deadline_.Spend((ranks_.size() - before) / 2);
   counts_.total += count;
   assert(blocks_.empty() || blocks_.back().index <= block.index);
-  if (request_.has_numbers()) blocks_.push_back(block);
+  if (reads_columns()) blocks_.push_back(block);
 }
 
 bool MatchTally::AddAll(const Rows& rows) {
   const uint64_t count = rows.count();
   if (request_.Tallies(total()) || count > request_.matches_max - total()) return false;
   counts_.total += count;
-  if (request_.has_numbers())
-    rows.VisitBlocks([this](RowBlock block) { blocks_.push_back(block); });
+  if (reads_columns()) rows.VisitBlocks([this](RowBlock block) { blocks_.push_back(block); });
   return true;
 }
 
-std::vector<uint32_t> MatchTally::EndSource(const IndexSource& source) {
+MatchTally::Unread MatchTally::EndSource(const IndexSource& source) {
   constexpr size_t kRecordSteps = 15, kStoredItemSteps = 100;
+  Unread unread;
   if (!blocks_.empty()) {
     AddStats(source.part);
     if (sorted_) sorted_->AddRows(source, blocks_);
+    if (groups_) unread.for_groups = groups_->AddRows(source.part, blocks_);
     blocks_.clear();
   }
   const size_t item_steps = source.segment == nullptr ? kRecordSteps : kStoredItemSteps;
-  if (ranks_.empty() || !tags_.AddRows(source.part, ranks_, item_steps * ranks_.size()))
-    return std::exchange(ranks_, {});
+  if (!ranks_.empty() && !tags_.AddRows(source.part, ranks_, item_steps * ranks_.size()))
+    unread.for_tags.swap(ranks_);
   ranks_.clear();
-  return {};
+  return unread;
 }
 
 void MatchTally::AddStats(const SegmentPart& part) {
@@ -92,6 +95,7 @@ Result<MatchCounts> MatchTally::Take(const View& view, std::string_view lead) {
   counts_.Add(tags_.Take());
   if (!request_.prefixes.empty() && total() > 0 && !request_.Tallies(total() - 1))
     counts_.Limit(MatchCounts::kAllButTags);
+  if (groups_) counts_.groups = groups_->Take();
   if (sorted_) TRIFECTA_RETURN_IF_ERROR(sorted_->Fetch(view, lead, &counts_.sorted));
   return std::move(counts_);
 }

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "storage/collect/group_tally.h"
 #include "storage/collect/sorted_top.h"
 #include "storage/collect/tag_tally.h"
 #include "storage/index/rows.h"
@@ -24,6 +25,8 @@ class MatchTally {
   bool is_complete() const { return counts_.is_total_exact(); }
   void Stop() { counts_.Limit(MatchCounts::kNothing); }
   TagTally& tags() { return tags_; }
+  // The request has a grouping.
+  GroupTally& groups() { return *groups_; }
 
   // `record` is null for the item of a segment's row.
   void AddItem(std::string_view id, uint64_t weight, std::string_view body,
@@ -33,22 +36,26 @@ class MatchTally {
   // The same for several blocks. Returns false, and adds none, if their tags or a limit call for
   // AddRows.
   bool AddAll(const Rows& rows);
-  // Returns the ranks whose tags are cheaper to read from their items, which the caller passes to
-  // tags().
-  std::vector<uint32_t> EndSource(const IndexSource& source);
+  // The ranks whose items the caller reads, and passes to tags() and groups().
+  struct Unread {
+    std::vector<uint32_t> for_tags, for_groups;
+  };
+  Unread EndSource(const IndexSource& source);
 
   // Without a cost. Check the deadline afterwards.
   Result<MatchCounts> Take(const View& view, std::string_view lead);
 
  private:
+  bool reads_columns() const { return request_.has_numbers() || groups_; }
   void AddStats(const SegmentPart& part);
 
   const CountRequest& request_;
   Deadline& deadline_;
   TagTally tags_;
   std::optional<SortedTop> sorted_;
+  std::optional<GroupTally> groups_;
   MatchCounts counts_;
-  // Of the current source: the rows whose tags count, and all of them if numbers are asked for.
+  // Of the current source: the rows whose tags count, and all of them if it reads columns.
   std::vector<uint32_t> ranks_;
   std::vector<RowBlock> blocks_;
 };

@@ -1,11 +1,13 @@
 #include "storage/collect/pinned_page.h"
 
 #include <algorithm>
+#include <cassert>
+#include <map>
 #include <memory>
 #include <utility>
 
 #include "storage/base/key.h"
-#include "storage/collect/item_count.h"
+#include "storage/query/item_matcher.h"
 
 namespace trifecta::storage {
 namespace {
@@ -35,20 +37,34 @@ Page PinnedItems(const SearchPlan& plan, std::span<const Lookup> states, const P
   return pinned;
 }
 
-MatchCounts CountsWithPinned(const SearchPlan& plan, const Page& pinned, MatchCounts counts) {
-  Deadline unlimited;
-  TagTally tally(plan.count.get(), &unlimited);
-  uint64_t uncounted = 0;
-  for (size_t i = 0; i < pinned.size(); ++i) {
-    const SortKey key = SortKey::Of(pinned.grading(i), pinned.word(i));
-    if (counts.total > 0 && CountedCostOf(std::get<TermQuery>(plan.query), key) <= counts.cost)
-      continue;
-    ++uncounted;
-    tally.AddItem(TextOf(key.key), pinned.state(i).value.bytes());
+// `distinct` keeps every pinned item, and then as many others of its group as there is room for.
+void AddPinnedGroups(const Grouping& grouping, const Page& pinned,
+                     const std::vector<bool>& is_counted, GroupCounts* groups) {
+  std::map<GroupHash, uint32_t> pinned_by_group;
+  for (size_t i = 0, steps = 0; i < pinned.size(); ++i) {
+    const GroupHash hash =
+        grouping.Of({TextOf(pinned.word(i)), pinned.state(i).value.bytes()}, &steps);
+    if (hash != kNoGroup) ++pinned_by_group[hash];
+    if (is_counted[i]) continue;
+    hash == kNoGroup ? void(++groups->unlisted) : groups->listed.push_back({hash, 1});
   }
-  if (uncounted == 0) return counts;
-  counts.Add({counts.cost, uncounted, MatchCounts::kAll, tally.Take().tags});
-  counts.Trim(plan.count->values_max);
+  groups->Unite(grouping);
+  for (const auto& [hash, count] : pinned_by_group)
+    groups->unlisted += count - std::min(count, grouping.per_group);
+}
+
+// A pinned item outside the counted matches adds only to the total.
+MatchCounts CountsWithPinned(const SearchPlan& plan, const Page& pinned, MatchCounts counts) {
+  const auto& terms = std::get<TermQuery>(plan.query);
+  std::vector<bool> is_counted(pinned.size());
+  for (size_t i = 0; i < pinned.size() && counts.total > 0; ++i)
+    is_counted[i] = terms.ClassOf(SortKey::Of(pinned.grading(i), pinned.word(i))) <= counts.cost;
+  counts.total += std::ranges::count(is_counted, false);
+  if (const std::optional<Grouping>& grouping = plan.count->grouping) {
+    assert(plan.count->lists_groups);
+    AddPinnedGroups(*grouping, pinned, is_counted,
+                    counts.groups ? &*counts.groups : &counts.groups.emplace());
+  }
   return counts;
 }
 

@@ -44,7 +44,7 @@ struct Pinning {
 size_t PlaceInPage(const Page& page, std::string_view key);
 
 // `states` has one for each key of the plan's pins. The page is graded, and stays so; an item that
-// does not match the text has the tier SortKey::kNoMatch. Its counts include the pinned items
+// does not match the text has the tier SortKey::kNoMatch. Its total includes the pinned items
 // afterwards.
 Pinning ApplyPins(const SearchPlan& plan, std::span<const Lookup> states, Page* page);
 

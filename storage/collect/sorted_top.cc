@@ -60,8 +60,10 @@ SortedTop::SortedTop(const NumberSort* sort, Deadline* deadline)
 }
 
 SortedNumbers SortedTop::Worst() const {
-  return is_full_ ? hits_[sort_.limit - 1].place.numbers
-                  : SortedNumbers{kInfinity, kInfinity, kInfinity};
+  if (is_full_) return hits_[sort_.limit - 1].place.numbers;
+  SortedNumbers last;
+  last.fill(kInfinity);
+  return last;
 }
 
 void SortedTop::AddItem(std::string_view id, uint64_t weight, std::string_view body,

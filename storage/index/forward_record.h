@@ -10,7 +10,7 @@ namespace trifecta::storage {
 struct ForwardRecord {
   std::string_view words{};  // the bytes of a WordRecord
   Position position{};
-  std::string_view numbers{};  // that field of the item
+  std::string_view numbers{};  // its internal ones, and then that field of the item
 
   std::string_view position_bytes() const {
     return {reinterpret_cast<const char*>(&position), sizeof position};

@@ -144,15 +144,17 @@ Inversion::Inversion(std::span<const IndexedItem>* items) : lead(LeadOf(items->f
     }
     const IndexedItem& item = *rows[rank].item;
     earlier_entries = unsorted.size();
-    const auto [words, position, its_numbers] =
-        item_tokens.Visit({item.key.substr(lead.size()), item.body});
+    const ItemView view(item.key.substr(lead.size()), item.body);
+    const auto [words, position, its_numbers] = item_tokens.Visit(view);
     for (const char* text = waiting_bytes.data(); const auto& [size, hash] : waiting)
       add({std::exchange(text, text + size), size}, hash, false, rank);
     waiting_bytes.clear();
     waiting.clear();
     records += words;
     positions.push_back(position);
-    item_numbers.push_back(its_numbers);
+    item_numbers.push_back(its_numbers.data() == view.numbers().data()
+                               ? its_numbers
+                               : std::string_view(joined_numbers.emplace_front(its_numbers)));
     rows[rank].record_bytes = static_cast<uint32_t>(words.size());
   }
   SortEntries(known, unsorted, this);

@@ -63,7 +63,9 @@ ForwardRecord ItemTokens::Visit(const ItemView& item) {
   for (const std::string& mark : MarksOf(item)) VisitMarked(kOriginTokenMark, mark);
   const Position position = Position::Of(item.location());
   if (position.is_set()) VisitMarked(kCellTokenMark, CellToken(position));
-  return {record_, position, item.numbers()};
+  const std::string_view internal = item.internal_numbers();
+  return {record_, position,
+          internal.empty() ? item.numbers() : numbers_.assign(internal).append(item.numbers())};
 }
 
 size_t ItemTokens::ReadDetailsOf(const ItemView& item) {

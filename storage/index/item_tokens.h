@@ -59,7 +59,7 @@ class ItemTokens {
   ItemTerms terms_;
   TextParts parts_;
   std::vector<DetailView> details_;
-  std::string record_, token_;
+  std::string record_, token_, numbers_;
   bool is_recording_ = false, is_at_next_place_ = false;
   std::vector<uint64_t> beginnings_;  // the WordHead of each part
   std::vector<std::string> name_repeats_;

@@ -76,7 +76,9 @@ NumberColumn::NumberColumn(const SegmentPart& part, std::string_view name, const
   constexpr size_t kTableSteps = 10, kListedBytesPerStep = 8;
   if (part.number_table == 0 || !spend(kTableSteps)) return;
   ColumnTable table(part);
+  bool has_undeclared = false;
   while (table.Next()) {
+    has_undeclared |= table.name.starts_with(kUndeclaredNumberMark);
     if (table.name != name) continue;
     const size_t width = table.values * sizeof(double),
                  fixed_bytes = rows_ * width + BlocksOf(rows_) * sizeof(NumberStats);
@@ -90,6 +92,7 @@ NumberColumn::NumberColumn(const SegmentPart& part, std::string_view name, const
     list_bytes_ = lists_.size();
     return;
   }
+  if (has_undeclared && !name.starts_with(kUndeclaredNumberMark)) return;  // all have columns
   if (!spend(table.other_bytes() / kListedBytesPerStep)) return;
   for (NumberRows row(table.ReadOthers()); row.rank() < rows_; row.Next()) {
     const NamedNumber found = FindNumber(row.field(), name);

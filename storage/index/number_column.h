@@ -1,8 +1,8 @@
 // Reads the numbers of a part's rows (docs/internals/disk-format.md, "Columns of numbers").
 //
-// Items can bring any names, so only the commonest have a stored column. That of another name is
-// gathered from a list when it is opened. As everywhere in a segment, corruption gives empty
-// results and sets Segment::corrupt.
+// Items can bring any names, so only the commonest have a stored column, declared ones first. That
+// of another name is gathered from a list when it is opened. As everywhere in a segment, corruption
+// gives empty results and sets Segment::corrupt.
 #pragma once
 
 #include <cassert>

@@ -11,6 +11,9 @@
 namespace trifecta::storage {
 namespace {
 
+// Such a name gets a column only if all others have one. NumberColumn relies on that.
+bool IsUndeclared(std::string_view name) { return name.starts_with(kUndeclaredNumberMark); }
+
 void AppendNumberRow(uint32_t rank, std::string_view numbers, std::string* to) {
   PutVarint(to, rank);
   PutBytes(to, numbers);
@@ -52,11 +55,12 @@ void PutColumn(std::string_view all, std::string_view name, uint8_t width, uint3
 }  // namespace
 
 void NumberWriter::AddRow(uint32_t rank, std::string_view numbers) {
-  constexpr size_t kCountedNamesMax = 1'024;
+  constexpr size_t kCountedNamesMax = 2'048;
   if (numbers.empty()) return;
   VisitNumbers(numbers, [this](const NamedNumber& one) {
     auto use = names_.find(one.name);
-    if (use == names_.end() && names_.size() == kCountedNamesMax) return;
+    const size_t most = IsUndeclared(one.name) ? kCountedNamesMax / 2 : kCountedNamesMax;
+    if (use == names_.end() && names_.size() >= most) return;
     if (use == names_.end()) use = names_.emplace(one.name, Use()).first;
     ++use->second.rows;
     use->second.values = std::max<uint8_t>(use->second.values, one.is_list()       ? 3
@@ -72,7 +76,9 @@ void NumberWriter::AddRow(uint32_t rank, std::string_view numbers) {
 void NumberWriter::KeepCommonest(Names* names) {
   std::vector<Names::iterator> all;
   for (auto one = names->begin(); one != names->end(); ++one) all.push_back(one);
-  std::ranges::stable_sort(all, std::greater(), [](auto one) { return one->second.rows; });
+  std::ranges::stable_sort(all, std::greater(), [](auto one) {
+    return std::pair(!IsUndeclared(one->first), one->second.rows);
+  });
   for (size_t i = kNumberColumnsMax; i < all.size(); ++i) names->erase(all[i]);
 }
 

@@ -51,6 +51,7 @@ class WorkBudget {
   bool is_exhausted() const { return is_limited() && spent_ > steps_; }
   // Work that a response can do without ends here, and leaves the rest for the response.
   bool is_half_spent() const { return is_limited() && spent_ > steps_ / 2; }
+  bool is_quarter_spent() const { return is_limited() && spent_ > steps_ / 4; }
   bool is_abandoned() const { return is_abandoned_; }
   bool is_out_of_memory() const { return memory_ != nullptr && memory_->is_refused(); }
 

@@ -4,6 +4,8 @@
 #include <bit>
 #include <cmath>
 #include <functional>
+#include <map>
+#include <tuple>
 
 #include "storage/base/origin.h"
 #include "storage/base/tags.h"
@@ -13,23 +15,58 @@
 namespace trifecta::storage {
 namespace {
 
-bool HasTagInAnyCase(const ItemView& item, std::string_view wanted) {
-  const std::string_view name = NameOfTag(wanted);
-  return std::ranges::any_of(item.tags(), [&](std::string_view tag) {
-    return NameOfTag(tag) == name &&
-           WithoutCase(tag.substr(name.size())) == WithoutCase(wanted.substr(name.size()));
+bool HasAnyOf(std::span<const std::string> sorted, const auto& strings) {
+  return !sorted.empty() && std::ranges::any_of(strings, [sorted](std::string_view one) {
+    return std::ranges::binary_search(sorted, one);
   });
 }
 
 bool HasValueOf(const Clause& clause, const ItemView& item) {
-  const std::span<const std::string> tags = clause.alternative_tags();
-  return std::ranges::find_first_of(tags, item.tags()) != tags.end() ||
-         std::ranges::any_of(clause.ranges, [&](const NumberRange& range) {
-           return range.Admits(FindNumber(item.numbers(), range.name), clause.unknown_values());
+  return HasAnyOf(clause.alternative_tags(), item.tags()) ||
+         clause.VisitRangesByName([&](std::span<const NumberRange> ranges) {
+           return AnyAdmits(ranges, item.Number(ranges[0].name), clause.unknown_values());
          });
 }
 
+Status ValidateRange(const NumberRange& range) {
+  const std::string_view name = range.name;
+  TRIFECTA_RETURN_IF_ERROR(
+      ValidateNumberName(name.substr(name.starts_with(kUndeclaredNumberMark))));
+  return std::isfinite(range.low) && std::isfinite(range.high)
+             ? Status::Ok()
+             : InvalidArgument("the ends of a range must be finite");
+}
+
+// Sorts the ranges, and unites those that overlap.
+void NormalizeRanges(std::vector<NumberRange>* ranges) {
+  std::erase_if(*ranges, [](const NumberRange& one) { return one.low > one.high; });
+  std::ranges::sort(*ranges, {},
+                    [](const NumberRange& one) { return std::tie(one.name, one.low); });
+  std::vector<NumberRange> all = std::exchange(*ranges, {});
+  for (NumberRange& one : all) {
+    if (ranges->empty() || ranges->back().name != one.name || ranges->back().high < one.low) {
+      ranges->push_back(std::move(one));
+    } else {
+      ranges->back().high = std::max(ranges->back().high, one.high);
+    }
+  }
+}
+
 }  // namespace
+
+bool AnyAdmits(std::span<const NumberRange> ranges, const NamedNumber& values,
+               NamedNumber::Unknown unknown) {
+  if (ranges.size() == 1) return ranges[0].Admits(values, unknown);
+  const auto overlaps = [ranges](const NumberSpan& span) {
+    const auto first = std::ranges::lower_bound(ranges, span.least, {}, &NumberRange::high);
+    return first != ranges.end() && first->low <= span.greatest;
+  };
+  if (values.has_only_ends && unknown == NamedNumber::Unknown::kMayMatch)
+    return overlaps(values.span);
+  bool is_found = false;
+  values.VisitValues([&](double value) { return !(is_found = overlaps({value, value})); });
+  return is_found;
+}
 
 std::u32string WithoutCase(std::string_view text) {
   std::u32string letters;
@@ -41,28 +78,32 @@ std::u32string WithoutCase(std::string_view text) {
 }
 
 void AppendTagClauses(std::span<const std::string> tags, std::vector<Clause>* clauses) {
-  const auto first = std::ssize(*clauses);
+  std::map<std::string_view, size_t> places;
   for (const std::string& tag : tags) {
-    const auto same = std::find_if(
-        clauses->begin() + first, clauses->end(),
-        [&](const Clause& other) { return NameOfTag(other.strings.front()) == NameOfTag(tag); });
-    (same == clauses->end() ? clauses->emplace_back(Clause::AnyTag({})) : *same)
-        .strings.push_back(tag);
+    const auto [place, is_new] = places.emplace(NameOfTag(tag), clauses->size());
+    if (is_new) clauses->push_back(Clause::AnyTag({}));
+    (*clauses)[place->second].strings.push_back(tag);
   }
 }
 
 Result<Clauses> Clauses::Of(std::vector<Clause> list) {
   Clauses clauses;
-  size_t tags = 0;
   for (const Clause& clause : list) {
-    tags += clause.strings.size();
-    if (const Status added = clauses.Add(clause); !added.ok())
+    clauses.strings_ += clause.strings.size();
+    clauses.ranges_ += clause.ranges.size();
+  }
+  if (clauses.strings_ > kQueryTagsMax) {
+    return InvalidArgument(
+        StrCat("the query has ", clauses.strings_, " tags, and the limit is ", kQueryTagsMax));
+  }
+  if (clauses.ranges_ > kQueryRangesMax)
+    return InvalidArgument(StrCat("the query has more than ", kQueryRangesMax, " ranges"));
+  clauses.list_ = std::move(list);
+  for (Clause& clause : clauses.list_) {
+    if (const Status added = clauses.Add(&clause); !added.ok())
       return InvalidArgument(added.message());
   }
-  if (tags > kQueryTagsMax)
-    return InvalidArgument(
-        StrCat("the query has ", tags, " tags, and the limit is ", kQueryTagsMax));
-  clauses.list_ = std::move(list);
+  std::ranges::sort(clauses.caseless_);
   std::vector<Boost>& boosts = clauses.boosts_;
   std::ranges::sort(boosts, std::greater(), &Boost::factor);
   for (Boost& boost : boosts) {
@@ -72,10 +113,14 @@ Result<Clauses> Clauses::Of(std::vector<Clause> list) {
   return clauses;
 }
 
-Status Clauses::Add(const Clause& clause) {
+Status Clauses::Add(Clause* own) {
+  const Clause& clause = *own;
   for (const std::string& string : clause.strings) {
-    TRIFECTA_RETURN_IF_ERROR(clause.kind == Clause::kNoId ? ValidateItemId(string)
-                                                          : ValidateTag(string));
+    TRIFECTA_RETURN_IF_ERROR(clause.has_ids() ? ValidateItemId(string) : ValidateTag(string));
+    if (clause.kind == Clause::kNoTagInAnyCase) {
+      const std::string_view name = NameOfTag(string);
+      caseless_.emplace_back(name, WithoutCase(string.substr(name.size())));
+    }
     if (clause.kind != Clause::kBoost) continue;
     if (!(clause.factor >= kBoostMin && clause.factor <= kBoostMax))
       return InvalidArgument("the factor of a boost must be from 0.001 to 1000000");
@@ -83,19 +128,15 @@ Status Clauses::Add(const Clause& clause) {
       return InvalidArgument(StrCat("the query has more than ", kBoostsMax, " boosts"));
     boosts_.push_back({string, clause.factor});
   }
-  for (const NumberRange& range : clause.ranges) {
-    TRIFECTA_RETURN_IF_ERROR(ValidateNumberName(range.name));
-    if (!std::isfinite(range.low) || !std::isfinite(range.high))
-      return InvalidArgument("the ends of a range must be finite");
-    ++ranges_;
-    // Each value of a facet is a tag too, and has that limit.
-    const bool is_of_facet = clause.kind == Clause::kNoValue || !clause.alternative_tags().empty();
-    if (is_of_facet && ++facet_values_ > kQueryTagsMax)
-      return InvalidArgument(
-          StrCat("the query has more than ", kQueryTagsMax, " values of facets"));
-    if (ranges_ - facet_values_ > kQueryRangesMax)
-      return InvalidArgument(StrCat("the query has more than ", kQueryRangesMax, " ranges"));
+  std::ranges::sort(own->strings);
+  if (clause.kind == Clause::kAnyId) {
+    own->strings.erase(std::ranges::unique(own->strings).begin(), own->strings.end());
+    if (selected_ids() == nullptr || clause.strings.size() < selected_ids()->size())
+      selecting_ = own - list_.data();
   }
+  for (const NumberRange& range : clause.ranges) TRIFECTA_RETURN_IF_ERROR(ValidateRange(range));
+  NormalizeRanges(&own->ranges);
+  clause.VisitRangesByName([this](auto /*ranges*/) { return ++number_names_ == 0; });
   if (clause.kind == Clause::kMask) {
     if (mask_ != nullptr || clause.mask == nullptr)
       return InvalidArgument("a query takes one mask");
@@ -116,19 +157,42 @@ bool Clauses::only_require_tags() const {
   return std::ranges::count(list_, Clause::kAnyTag, &Clause::kind) == std::ssize(list_);
 }
 
+ProtocolNeed Clauses::need() const {
+  constexpr size_t kEarlyStringsMax = 512, kEarlyRangesMax = 64;
+  if (selected_ids() != nullptr) return {7, "filters by id"};
+  if (strings_ > kEarlyStringsMax || ranges_ > kEarlyRangesMax) return {7, "so many filters"};
+  return {};
+}
+
+bool Clauses::HasCaselessTag(const ItemView& item) const {
+  return std::ranges::any_of(item.tags(), [this](std::string_view tag) {
+    const std::string_view name = NameOfTag(tag);
+    const auto namesakes = std::ranges::equal_range(
+        caseless_, name, {}, [](const auto& one) -> std::string_view { return one.first; });
+    return !namesakes.empty() && std::ranges::binary_search(
+                                     namesakes, WithoutCase(tag.substr(name.size())), {},
+                                     [](const auto& one) -> const auto& { return one.second; });
+  });
+}
+
+size_t Clauses::StepsToJudge(const ItemView& item) const {
+  if (list_.empty()) return 0;
+  const size_t lookups = list_.size() * std::bit_width(strings_ / list_.size());
+  const size_t bytes =
+      number_names_ == 0 ? 0 : item.numbers().size() + item.internal_numbers().size();
+  return lookups * (1 + item.tags().size() / 3) + number_names_ * (1 + bytes / 8);
+}
+
 std::optional<Lift> Clauses::Judge(const ItemView& item) const {
+  if (!caseless_.empty() && HasCaselessTag(item)) return std::nullopt;
   for (const Clause& clause : list_) {
-    if (clause.kind == Clause::kNoTagInAnyCase &&
-        std::ranges::any_of(clause.strings,
-                            [&item](const std::string& tag) { return HasTagInAnyCase(item, tag); }))
-      return std::nullopt;
     if (clause.has_ranges() && HasValueOf(clause, item) == (clause.kind == Clause::kNoValue))
       return std::nullopt;
+    if (clause.kind == Clause::kAnyId && !std::ranges::binary_search(clause.strings, item.id()))
+      return std::nullopt;
     if (!clause.requires_any() && !clause.excludes_all()) continue;
-    const auto meets = [&clause](const auto& strings) {
-      return std::ranges::find_first_of(clause.strings, strings) != clause.strings.end();
-    };
-    const bool has_any = clause.has_marks() ? meets(MarksOf(item)) : meets(item.tags());
+    const bool has_any = clause.has_marks() ? HasAnyOf(clause.strings, MarksOf(item))
+                                            : HasAnyOf(clause.strings, item.tags());
     if (has_any != clause.requires_any()) return std::nullopt;
   }
   const std::optional<uint64_t> nearness =
@@ -147,7 +211,7 @@ std::optional<uint64_t> Clauses::MetersTo(const ItemView& item) const {
 
 bool Clauses::Excludes(std::string_view id) const {
   return std::ranges::any_of(list_, [id](const Clause& clause) {
-    return clause.kind == Clause::kNoId && std::ranges::count(clause.strings, id) > 0;
+    return clause.kind == Clause::kNoId && std::ranges::binary_search(clause.strings, id);
   });
 }
 

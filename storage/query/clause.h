@@ -2,6 +2,7 @@
 // lifts its score. This file alone defines the results; storage/scan/clause_rows.h saves work.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <limits>
@@ -20,11 +21,9 @@
 
 namespace trifecta::storage {
 
-// Of tags and ids together. Each tag is a list to read, so this bounds the work of a search.
-inline constexpr size_t kQueryTagsMax = 512;
-
-// Each one is a column to scan.
-inline constexpr size_t kQueryRangesMax = 64;
+// Of tags and ids together, and of ranges. They leave room for the spellings of a request's
+// filters, and for those of its key.
+inline constexpr size_t kQueryTagsMax = 4'096, kQueryRangesMax = 4'096;
 
 // Both ends are included, and finite. It has no values if `low` is above `high`.
 struct NumberRange {
@@ -36,6 +35,10 @@ struct NumberRange {
   }
   bool operator==(const NumberRange&) const = default;
 };
+
+// Whether one of the ranges admits the values. They ascend, are disjoint, and none is empty.
+bool AnyAdmits(std::span<const NumberRange> ranges, const NamedNumber& values,
+               NamedNumber::Unknown unknown);
 
 struct Clause {
   // In the encoding of a plan. DO NOT CHANGE.
@@ -53,7 +56,8 @@ struct Clause {
     kMask,
     // For these two, an item has only the values that are stored: see NamedNumber::Unknown.
     kAnyValue,  // it has one in a range, or else one of the tags
-    kNoValue
+    kNoValue,
+    kAnyId  // no index serves it: see storage/collect/selected_items.h
   };
 
   static Clause AnyTag(std::vector<std::string> tags) { return {kAnyTag, std::move(tags)}; }
@@ -76,6 +80,7 @@ struct Clause {
 
   // Such a clause needs relevance.
   bool lifts() const { return kind == kBoost || kind == kNear; }
+  bool has_ids() const { return kind == kNoId || kind == kAnyId; }
   bool has_marks() const { return kind == kAnyMark || kind == kNoMark; }
   // Whether an item must have one of its tags or marks, and whether it must have none.
   bool requires_any() const { return kind == kAnyTag || kind == kAnyMark; }
@@ -89,6 +94,15 @@ struct Clause {
     return std::span(strings).first(kind == kAnyValue ? strings.size() : 0);
   }
   bool has_center() const { return kind == kNear || kind == kWithin; }
+  // Calls `visit(ranges)` for those of each name, until it returns true, and returns whether it
+  // has. In a clause of Clauses, they are as AnyAdmits needs them.
+  bool VisitRangesByName(const auto& visit) const {
+    for (auto first = ranges.begin(), end = first; first != ranges.end(); first = end) {
+      end = std::ranges::upper_bound(first, ranges.end(), first->name, {}, &NumberRange::name);
+      if (visit(std::span<const NumberRange>(first, end))) return true;
+    }
+    return false;
+  }
   bool operator==(const Clause&) const = default;
 
   Kind kind;
@@ -119,16 +133,24 @@ class Clauses {
   // kInvalidArgument if they exceed a limit, or a tag or id is invalid.
   static Result<Clauses> Of(std::vector<Clause> list);
 
+  // The strings of each are sorted.
   const std::vector<Clause>& list() const { return list_; }
   bool lifts() const { return is_near_ || !boosts_.empty(); }
   // Whether protocol 3 can express them.
   bool only_require_tags() const;
-  size_t ranges() const { return ranges_; }
+  // What nodes of protocol 6 would refuse.
+  ProtocolNeed need() const;
+  // The fewest ids among which all items that pass are; null if no clause selects ids.
+  const std::vector<std::string>* selected_ids() const {
+    return selecting_ < list_.size() ? &list_[selecting_].strings : nullptr;
+  }
   // May be null.
   const ItemMask* mask() const { return mask_; }
 
   // Nothing if the item is rejected.
   std::optional<Lift> Judge(const ItemView& item) const;
+  // The work of that, in the steps of Deadline.
+  size_t StepsToJudge(const ItemView& item) const;
   // From the center, if both it and the item's location exist.
   std::optional<uint64_t> MetersTo(const ItemView& item) const;
 
@@ -152,12 +174,16 @@ class Clauses {
   }
 
  private:
-  Status Add(const Clause& clause);
+  Status Add(Clause* clause);
+  bool HasCaselessTag(const ItemView& item) const;
 
   std::vector<Clause> list_;
   std::vector<Boost> boosts_;
-  size_t ranges_ = 0, facet_values_ = 0;  // the first includes the second
-  const ItemMask* mask_ = nullptr;        // of one of `list_`
+  size_t strings_ = 0, ranges_ = 0, number_names_ = 0;
+  // Of all kNoTagInAnyCase, sorted: the names, and the letters of the rest.
+  std::vector<std::pair<std::string, std::u32string>> caseless_;
+  const ItemMask* mask_ = nullptr;  // of one of `list_`
+  size_t selecting_ = SIZE_MAX;     // the place of selected_ids()
   Position center_;
   bool is_near_ = false;
   std::optional<uint64_t> radius_;

@@ -78,10 +78,7 @@ SortKey ItemMatcher::KeyOf(std::string_view key, uint64_t weight, std::string_vi
   SortKey row{SortKey::kNoMatch, weight, TextLengthOf(id, value), key};
   if (!IsItemBody(value)) return row;
   const ItemView item(id, value);
-  for (const Clause& clause : query_->clauses().list())
-    steps_ += clause.strings.size() * (1 + item.tags().size() / 3);
-  if (const size_t ranges = query_->clauses().ranges(); ranges > 0)
-    steps_ += ranges * (1 + item.numbers().size() / 8);
+  steps_ += query_->clauses().StepsToJudge(item);
   const std::optional<Lift> lift = query_->clauses().Judge(item);
   if (!lift) return row;
   if (query_->clauses().mask() == nullptr) return Rank(item, *lift, row);

@@ -47,9 +47,15 @@ void CountRequest::Encode(std::string* to) const {
   PutVarint(to, matches_max);
   PutVarint(to, values_max);
   PutVarint(to, cost ? *cost + 1 : 0);
-  PutFixed(to, static_cast<uint8_t>((value_text ? kHasValueText : 0) |
-                                    (has_numbers() ? kHasNumbers : 0)));
+  PutFixed(to, static_cast<uint8_t>(
+                   (value_text ? kHasValueText : 0) | (has_numbers() ? kHasNumbers : 0) |
+                   (grouping ? kHasGrouping : 0) | (lists_groups ? kListsGroups : 0)));
   if (value_text) PutBytes(to, *value_text);
+  if (grouping) {
+    PutVarint(to, grouping->source);
+    PutBytes(to, grouping->name);
+    PutVarint(to, grouping->per_group);
+  }
   if (!has_numbers()) return;
   PutVarint(to, stats.size());
   for (const std::string& name : stats) PutBytes(to, name);
@@ -74,6 +80,22 @@ void CountRequest::EncodeRanges(std::string* to) const {
   }
 }
 
+uint64_t GroupCounts::kept() const {
+  return std::accumulate(listed.begin(), listed.end(), unlisted,
+                         [](uint64_t sum, const Group& one) { return sum + one.kept; });
+}
+
+void GroupCounts::Unite(const Grouping& grouping) {
+  std::ranges::sort(listed, {}, &Group::hash);
+  for (size_t i = 1; i < listed.size(); ++i) {
+    Group &before = listed[i - 1], &own = listed[i];
+    if (own.hash != before.hash) continue;
+    own.kept = static_cast<uint32_t>(
+        std::min<uint64_t>(uint64_t{own.kept} + std::exchange(before.kept, 0), grouping.per_group));
+  }
+  std::erase_if(listed, [](const Group& one) { return one.kept == 0; });
+}
+
 void MatchCounts::AddNumbers(const CountRequest& request, std::string_view field) {
   if (field.empty()) return;
   stats.resize(request.stats.size());
@@ -90,6 +112,12 @@ void MatchCounts::Add(const MatchCounts& other) {
     stats.resize(std::max(stats.size(), other.stats.size()));
     for (size_t i = 0; i < other.stats.size(); ++i) stats[i].Add(other.stats[i]);
     for (size_t i = 0; i < other.sorted.size(); ++i) sorted.AddFrom(other.sorted, i);
+    if (!other.groups) return;
+    if (!groups) groups.emplace();
+    groups->unlisted += other.groups->unlisted;
+    groups->listed.insert(groups->listed.end(), other.groups->listed.begin(),
+                          other.groups->listed.end());
+    groups->is_exact &= other.groups->is_exact;
   }
 }
 
@@ -140,7 +168,7 @@ size_t MatchCounts::bytes() const {
   for (size_t i = 0; i < sorted.size(); ++i)
     sum += sizeof(WordState) + sorted.word(i).size() + sorted.state(i).value.size();
   for (const TagCount& one : tags) sum += sizeof(TagCount) + one.tag.size();
-  return sum;
+  return sum + (groups ? groups->listed.size() * sizeof(GroupCounts::Group) : 0);
 }
 
 }  // namespace trifecta::storage

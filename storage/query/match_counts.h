@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "storage/base/grouping.h"
 #include "storage/base/word_range.h"
 #include "storage/query/number_sort.h"
 
@@ -25,7 +26,7 @@ struct CountRequest {
   static constexpr size_t kUsualMatches = 10'000, kManyMatches = 2'000'000,
                           kAllMatches = size_t{1} << 40;
   // In the encoding. DO NOT CHANGE.
-  enum Parts : uint8_t { kHasValueText = 1, kHasNumbers = 2 };
+  enum Parts : uint8_t { kHasValueText = 1, kHasNumbers = 2, kHasGrouping = 4, kListsGroups = 8 };
 
   // Of the tags to count: distinct results of PrefixOfTag, or only the empty one for all tags.
   std::vector<std::string> prefixes{};
@@ -40,9 +41,11 @@ struct CountRequest {
   std::vector<std::string> stats{};  // the names of numbers, each once
   // The plan's own page then only tells the lowest cost.
   NumberSort sort{};
+  std::optional<Grouping> grouping{};  // for MatchCounts::groups
+  bool lists_groups = false;           // so that further items can be added to them
 
   bool has_numbers() const { return !stats.empty() || !sort.empty(); }
-  bool is_mere_total() const { return prefixes.empty() && !has_numbers(); }
+  bool is_mere_total() const { return prefixes.empty() && !has_numbers() && !grouping; }
   // Whether the tags of one more match are counted after so many. A completion counts all.
   bool Tallies(uint64_t matches) const {
     return !prefixes.empty() && (value_text || matches < kUsualMatches);
@@ -62,6 +65,23 @@ struct TagCount {
   bool operator==(const TagCount&) const = default;
 };
 
+// How many of some items `distinct` keeps.
+struct GroupCounts {
+  static constexpr size_t kGroupsMax = 100'000;  // that one store tells apart
+  struct Group {
+    GroupHash hash;
+    uint32_t kept;  // items
+  };
+
+  uint64_t kept() const;
+  // Unites the groups that Add has listed several times.
+  void Unite(const Grouping& grouping);
+
+  uint64_t unlisted = 0;        // kept items that `listed` lacks
+  std::vector<Group> listed{};  // with CountRequest::lists_groups
+  bool is_exact = true;         // otherwise some items were left out
+};
+
 struct MatchCounts {
   static constexpr unsigned kNoMatch = 255;
   // Of the tags after Trim, so that they fit a message beside a page.
@@ -70,15 +90,18 @@ struct MatchCounts {
   // the encoding of a reply. DO NOT CHANGE.
   enum Exact : uint8_t { kNothing, kAll, kAllButTags };
 
-  // Of the counted matches. By weight it is their typos. With relevance it is in eighths, but 0 for
-  // all that need no correction.
+  // The class of the counted matches: see TermQuery::ClassOf.
   unsigned cost = kNoMatch;
   uint64_t total = 0;
   Exact exact = kAll;
   std::vector<TagCount> tags{};
   std::vector<NumberStats> stats{};  // for each of CountRequest::stats, or none if all are empty
   Page sorted{};                     // see CountRequest::sort
+  std::optional<GroupCounts> groups{};
 
+  // The total of a response: that of `groups` if there are any.
+  uint64_t results() const { return groups ? groups->kept() : total; }
+  bool are_results_exact() const { return is_total_exact() && (!groups || groups->is_exact); }
   bool is_exhaustive() const { return exact == kAll; }
   bool is_total_exact() const { return exact != kNothing; }
   // Lowers `exact` to that.
@@ -87,8 +110,8 @@ struct MatchCounts {
   }
   // Adds an item's field of numbers to the statistics.
   void AddNumbers(const CountRequest& request, std::string_view field);
-  // Adds the counts of other items. Only those of the lower cost remain. Trim and
-  // NumberSort::Select must follow.
+  // Adds the counts of other items. Only those of the lower cost remain. Trim,
+  // NumberSort::Select and GroupCounts::Unite must follow.
   void Add(const MatchCounts& other);
   // Sums up equal tags, and keeps the commonest values of each name. Orders the tags by prefix,
   // falling count and value.

@@ -15,7 +15,8 @@
 
 namespace trifecta::storage {
 
-inline constexpr size_t kSortNamesMax = 3;
+// Of an index's criteria; and of the parameter `sort`, and all that protocol 6 carries.
+inline constexpr size_t kSortNamesMax = 8, kUsualSortNamesMax = 3;
 
 struct SortName {
   // Of "price" or "-price".

@@ -1,6 +1,7 @@
 #include "storage/query/search_plan.h"
 
 #include <algorithm>
+#include <cassert>
 #include <string_view>
 #include <utility>
 
@@ -58,6 +59,20 @@ bool TermQuery::Admits(const SortKey& key) const {
           Grade::LevelIn(key, parsed->relevance()->decay()) <= LevelMaxOf(tier_max));
 }
 
+unsigned TermQuery::ClassOf(const SortKey& key) const {
+  if (!key.matches()) return MatchCounts::kNoMatch;
+  const RelevanceQuery* const relevance = parsed->relevance();
+  return relevance == nullptr ? key.tier
+                              : ClassOfCost(CostMaxOf(Grade::LevelIn(key, relevance->decay())));
+}
+
+unsigned TermQuery::ClassOfCost(unsigned cost) const {
+  if (parsed->relevance() == nullptr) return cost;
+  if (cost < kCostUnit) return 0;
+  // Under protocol 6, each cost is a class.
+  return parsed->relevance()->options().has_narrow_rules ? cost : std::min(cost | 1, kCostMax);
+}
+
 Order SearchPlan::order() const {
   if (is_ranked()) return Order::kRanked;
   return std::get<ByteRange>(query).descending ? Order::kDescending : Order::kAscending;
@@ -78,6 +93,7 @@ SearchPlan SearchPlan::After(Cursor cursor, size_t results) const {
 bool SearchPlan::NeedsCostlierMatches(const Page& found) const {
   const auto* const terms = std::get_if<TermQuery>(&query);
   if (terms == nullptr || terms->tier_max == kQueryErrorsMax || !after.empty()) return false;
+  if (set) return found.empty();
   return found.empty() || !found.grading(0).is_phrase || HasOneTerm(*terms) ||
          (terms->tier_max == TierOf(0) && found.grading(0).tier > TierOf(0));
 }
@@ -125,6 +141,18 @@ std::optional<SearchPlan> SearchPlan::Corrected(const Page& found) const {
   SearchPlan next = *this;
   next.prefix = StrCat(LeadOf(prefix), WithoutLeadingBlanks(TextOf(prefix)));
   return next;
+}
+
+SearchPlan SearchPlan::ForScope() const {
+  assert(set && set->scope != nullptr);
+  TermQuery terms = std::get<TermQuery>(query);
+  terms.parsed = set->scope;
+  return {.prefix = prefix,
+          .query = std::move(terms),
+          .limit = 1,
+          .values = true,
+          .deadline = deadline,
+          .set = CountedSet()};
 }
 
 std::optional<SearchPlan> SearchPlan::Widened() const {
@@ -187,6 +215,16 @@ void SearchPlan::Encode(std::string* to) const {
   if (!has_language) return;
   PutBytes(to, options.language.code);
   for (const RelevanceOptions::Synonym& synonym : options.synonyms) PutVarint(to, synonym.cost);
+}
+
+size_t EndOfCounted(const SearchPlan& plan, const Page& page, size_t begin, unsigned cost) {
+  const auto* const terms = std::get_if<TermQuery>(&plan.query);
+  if (terms == nullptr) return page.size();
+  for (; begin < page.size() && page.is_graded(begin); ++begin) {
+    const unsigned own = terms->ClassOf(SortKey::Of(page.grading(begin), {}));
+    if (own == MatchCounts::kNoMatch || own > cost) break;
+  }
+  return begin;
 }
 
 SearchPlan PlanOfMarkedItems(std::string lead, Clause clause, bool is_listing, size_t limit) {

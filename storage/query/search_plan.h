@@ -53,6 +53,19 @@ struct TermQuery {
 
   // Whether an item with this sort key is among the results.
   bool Admits(const SortKey& key) const;
+  // The class of a match, which rises with the sort key, or MatchCounts::kNoMatch. By weight it is
+  // the number of typos. With relevance it is 0 for a cost below 1, and otherwise the greatest
+  // cost, in eighths, that has the same quarters.
+  unsigned ClassOf(const SortKey& key) const;
+  unsigned ClassOfCost(unsigned cost) const;
+};
+
+// Keeps the pages of a counted search to the set that its counts describe: the matches of the
+// lowest class in its scope, less those that its other clauses reject.
+struct CountedSet {
+  std::optional<unsigned> cost{};  // that class, once it is known
+  // The query without the clauses that only narrow the set; null if it has none.
+  std::shared_ptr<const ItemQuery> scope{};
 };
 
 struct PinRequest;
@@ -86,6 +99,9 @@ struct SearchPlan {
   // For the coordinator alone; may be null. The plan has relevance. See
   // storage/collect/pinned_page.h.
   std::shared_ptr<const PinRequest> pins{};
+  // For the coordinator alone. A plan of items without it is a drop-down, which costlier matches
+  // fill.
+  std::optional<CountedSet> set{};
 
   Order order() const;
   bool is_ranked() const { return !std::holds_alternative<ByteRange>(query); }
@@ -108,6 +124,8 @@ struct SearchPlan {
   std::optional<SearchPlan> Relaxed(const Page& found) const;
   // The plan to start over with if the final result shows that leading blanks were not meant.
   std::optional<SearchPlan> Corrected(const Page& found) const;
+  // The plan for the best match in the scope of the `set`, which has one.
+  SearchPlan ForScope() const;
   // A plan that matches whatever this one does, and that many searches have in common.
   std::optional<SearchPlan> Widened() const;
   // What a replica runs for a merge by version: in byte order, it covers the tombstones too, and
@@ -115,9 +133,12 @@ struct SearchPlan {
   SearchPlan ForMerge(const WordRange& range) const;
 
   // Appends the bytes by which peers and caches know the plan (docs/internals/wire-protocol.md).
-  // They omit the deadline, the count, the pins and what ForMerge sets.
+  // They omit the deadline, the count, the pins, the set and what ForMerge sets.
   void Encode(std::string* to) const;
 };
+
+// The first entry of a graded page, from `begin` on, that is no match or has a class above `cost`.
+size_t EndOfCounted(const SearchPlan& plan, const Page& page, size_t begin, unsigned cost);
 
 // The search for the items under `lead` that pass the clause: the best ones, or all by their ids.
 SearchPlan PlanOfMarkedItems(std::string lead, Clause clause, bool is_listing, size_t limit);

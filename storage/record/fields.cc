@@ -67,6 +67,8 @@ void Fields::AdoptPolicyOf(const Fields& stored) {
   }
   decimal = stored.decimal;
   rederives = stored.rederives;
+  all_numbers = stored.all_numbers;
+  group = stored.group;
 }
 
 std::vector<std::string> Fields::Columns() const {
@@ -124,7 +126,8 @@ Fields FieldsOfSetting(std::string_view json) {
                 .order = all("order"),
                 .decimal = one("decimal") == "," ? ',' : '.',
                 .rederives = (*setting)["rederive"].boolean(),
-                .numbers_repeats = (*setting)[kNumberRepeatsName].boolean()};
+                .numbers_repeats = (*setting)[kNumberRepeatsName].boolean(),
+                .group = one(kGroupName)};
   if (Result<NumberStyles> styles = NumberStyles::Of((*setting)[kStylesName]); styles.ok())
     fields.styles = std::move(*styles);
   for (auto [first, rest] :
@@ -137,6 +140,8 @@ Fields FieldsOfSetting(std::string_view json) {
     if (member != kValueMember || !fields.whole_record) fields.members[member] = all(member.name);
     fields.only_named[member] = setting->object().contains(member.name);
   }
+  fields.all_numbers =
+      fields.whole_record && std::erase(fields.members[kNumbersMember], kEveryPath) > 0;
   return fields;
 }
 
@@ -160,6 +165,10 @@ std::string SettingOfFields(const Fields& fields) {
   for (const ItemMember& member : kItemMembers) {
     if (member == kValueMember && fields.whole_record) {
       json.Key(member.name).String("*");
+    } else if (member == kNumbersMember && fields.all_numbers && fields.whole_record) {
+      std::vector<std::string> names = fields.members[member];
+      names.emplace_back(kEveryPath);
+      list(member.name, names);
     } else if (!fields.members[member].empty() ||
                (fields.only_named[member] && member != kNumbersMember)) {
       list(member.name, fields.members[member]);
@@ -180,6 +189,7 @@ std::string SettingOfFields(const Fields& fields) {
   }
   if (fields.decimal != '.') json.Key("decimal").String({&fields.decimal, 1});
   if (!fields.styles.empty()) json.Key(kStylesName).Raw(fields.styles.Json());
+  if (!fields.group.empty()) json.Key(kGroupName).String(fields.group);
   if (fields.numbers_repeats) json.Key(kNumberRepeatsName).Bool(true);
   if (fields.rederives) json.Key("rederive").Bool(true);
   return json.EndObject().Take();

@@ -45,6 +45,9 @@ struct Fields {
   NumberStyles styles{};
   bool rederives = false;
   bool numbers_repeats = false;  // see storage/import/repeated_ids.h
+  // For these two, see storage/record/internal_numbers.h.
+  bool all_numbers = false;  // "*" is among the numbers of the setting, but not of `members`
+  std::string group{};       // a path
 
   bool operator==(const Fields&) const = default;
   bool discards_all() const { return discard.size() == 1 && discard[0] == kEveryPath; }
@@ -59,6 +62,7 @@ struct Fields {
   bool ValueShows(std::string_view path) const { return whole_record || AnyCovers(values(), path); }
   // Whether `search` reads the path, and no role shows it.
   bool OnlySearches(std::string_view path) const;
+  bool has_internal_numbers() const { return all_numbers || !group.empty(); }
   bool has_weight() const { return !weight.empty() && weight != kNoWeightField; }
   bool has_word_members() const { return !values().empty() || !members[kExpiresMember].empty(); }
   bool has_item_parts() const;

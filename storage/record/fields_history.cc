@@ -24,9 +24,9 @@ constexpr std::string_view kSkippedPaths = "hidden";
 // Lists the roles that a change has left as they were.
 constexpr std::string_view kSameRoles = "same";
 // The members of the fields that cannot affect a tag.
-constexpr std::string_view kMembersBesideTags[] = {"text",    "aliases", "details", "search",
-                                                   "weight",  "order",   "value",   "location",
-                                                   "expires", "numbers", "hidden",  "rederive"};
+constexpr std::string_view kMembersBesideTags[] = {
+    "text",     "aliases", "details", "search", "weight",   "order",   "value",
+    "location", "expires", "numbers", "hidden", "rederive", kGroupName};
 // Precedes a role whose paths only the items of a hidden generation may still hold.
 constexpr char kReleasedMark = '-';
 // Each clean revision is a list that a search reads.

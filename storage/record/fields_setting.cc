@@ -90,35 +90,53 @@ Status CheckMappingLists(const JsonValue& fields) {
 
 }  // namespace
 
+std::span<const FieldsMember> FieldsMembers() {
+  static const std::vector<FieldsMember> kAll = [] {
+    using enum FieldsMember::Type;
+    std::vector<FieldsMember> all = {
+        {"id", kNames, true}, {"text", kNames, true}, {"weight", kString, true}};
+    for (const ItemMember& member : kItemMembers) all.push_back({member.name, kNames, true});
+    all.push_back({"separator", kString});
+    for (const std::string_view name : kMappingLists)
+      all.push_back({name, kNames, name == "search" || name == "order"});
+    all.insert(all.end(), {{kDecimalName, kString},
+                           {kRederiveName, kFlag},
+                           {kNumberRepeatsName, kFlag},
+                           {kStylesName, kStyles},
+                           {kGroupName, kString}});
+    return all;
+  }();
+  return kAll;
+}
+
 Status CheckFieldsSetting(std::string_view json) { return CheckSomeFields(json, true); }
 
 Status CheckSomeFields(std::string_view json, bool is_whole) {
   const Result<JsonValue> fields = ParseJson(json);
   if (!fields.ok()) return fields.status();
-  std::vector<std::string_view> known = {"id", "text", "weight", "separator"};
-  for (const ItemMember& member : kItemMembers) known.insert(known.end() - 1, member.name);
-  std::vector<std::string_view> roles(known.begin(), known.end() - 1);  // that read paths
-  roles.insert(roles.end(), {"search", "order"});
-  known.insert(known.end(), std::begin(kMappingLists), std::end(kMappingLists));
-  known.insert(known.end(), {kDecimalName, kRederiveName, kNumberRepeatsName, kStylesName});
+  std::vector<std::string_view> known, roles;
+  for (const FieldsMember& member : FieldsMembers()) {
+    known.push_back(member.name);
+    if (member.reads_paths) roles.push_back(member.name);
+  }
   const auto is_name = [](const JsonValue& one) { return !one.string().empty(); };
   for (const auto& [role, names] : fields->object()) {
-    if (std::ranges::count(known, role) == 0) {
+    const auto member = std::ranges::find(FieldsMembers(), role, &FieldsMember::name);
+    if (member == FieldsMembers().end()) {
       return InvalidArgument(
           StrCat("unknown member \"", role, "\": expected ", StrJoin(known, ", ")));
     }
-    if (role == kRederiveName || role == kNumberRepeatsName) {
+    if (member->type == FieldsMember::kFlag) {
       if (std::holds_alternative<bool>(names.value_)) continue;
       return InvalidArgument(StrCat('"', role, "\" must be true or false"));
     }
-    if (role == kStylesName) {
+    if (member->type == FieldsMember::kStyles) {
       TRIFECTA_RETURN_IF_ERROR(NumberStyles::Of(names).status());
       continue;
     }
     if (role == kDecimalName && names.string() != "." && names.string() != ",")
       return InvalidArgument(R"("decimal" must be "." or ",")");
-    const bool takes_list = role == "id" || role == "text" || FindItemMember(role) != nullptr ||
-                            std::ranges::count(kMappingLists, role) > 0;
+    const bool takes_list = member->type == FieldsMember::kNames;
     const bool is_list = std::holds_alternative<JsonValue::Array>(names.value_) &&
                          std::ranges::all_of(names.array(), is_name);
     if (role == kLocationMember.name && names.array().size() > 2)
@@ -134,6 +152,9 @@ Status CheckSomeFields(std::string_view json, bool is_whole) {
   if (is_whole && !has("text") && !(has("search") && has("id")))
     return InvalidArgument(
         R"("text" is required, as in {"text":"name"}, unless there are "id" and "search")");
+  if (is_whole && (*fields)[kValueMember.name].string() != kEveryPath &&
+      std::ranges::count(NamesInSetting((*fields)[kNumbersMember.name]), kEveryPath) > 0)
+    return InvalidArgument(R"("*" among the "numbers" requires "value":"*"; list the paths)");
   TRIFECTA_RETURN_IF_ERROR(CheckMappingLists(*fields));
   return CheckPrivateLists(*fields, roles);
 }
@@ -184,6 +205,19 @@ std::vector<std::string> LiftedPaths(std::string_view stored, std::string_view n
   std::vector<std::string> lifted = private_paths(stored);
   std::erase_if(lifted, [kept = private_paths(next)](auto& path) { return AnyCovers(kept, path); });
   return lifted;
+}
+
+bool HasInternalNumbers(std::string_view text) {
+  return HasFilledMember(text, kGroupName) ||
+         std::ranges::count(ListInSetting(text, kNumbersMember.name), kEveryPath) > 0;
+}
+
+std::string WithoutInternalNumbers(std::string_view text) {
+  std::vector<std::string> numbers = ListInSetting(text, kNumbersMember.name);
+  std::string rest = WithMember(text, kGroupName, "");
+  if (std::erase(numbers, kEveryPath) == 0) return rest;
+  return WithMember(rest, kNumbersMember.name,
+                    numbers.empty() ? "" : JsonWriter().Strings(numbers).Take());
 }
 
 bool HasMappingMembers(std::string_view text) {

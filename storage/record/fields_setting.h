@@ -5,6 +5,7 @@
 // storage/record/fields.h has its meaning.
 #pragma once
 
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -16,9 +17,19 @@ namespace trifecta {
 
 inline constexpr size_t kSettingBytesMax = 4096;
 inline constexpr size_t kOrderKeysMax = 3;
-inline constexpr std::string_view kNumberRepeatsName = "number_repeats";
+inline constexpr std::string_view kNumberRepeatsName = "number_repeats", kGroupName = "group";
 // They stay unless a change names them.
 inline constexpr std::string_view kLastingLists[] = {"exact", "hidden", "discard"};
+
+struct FieldsMember {
+  enum Type { kString, kNames, kFlag, kStyles };  // kNames: one string, or a list
+
+  std::string_view name;
+  Type type;
+  bool reads_paths = false;
+};
+// All that the setting may have.
+std::span<const FieldsMember> FieldsMembers();
 
 // `json` is a valid object. Fails with kInvalidArgument, and names the member.
 Status CheckFieldsSetting(std::string_view json);
@@ -47,6 +58,9 @@ std::vector<std::string> LiftedPaths(std::string_view stored, std::string_view n
 std::vector<std::string> KeyFieldsOf(std::string_view text);
 // The setting that replaces `stored` without inheriting from it.
 std::string NamingLastingLists(std::string text, std::string_view stored);
+// Whether it has `group`, or "*" among its numbers.
+bool HasInternalNumbers(std::string_view text);
+std::string WithoutInternalNumbers(std::string_view text);
 // Whether it has a member that release 0.4.0 refuses.
 bool HasMappingMembers(std::string_view text);
 

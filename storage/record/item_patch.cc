@@ -171,6 +171,7 @@ std::string WithSources(std::string_view patch, std::string_view sources) {
 
 Result<Item> ApplyItemPatch(const ItemView& item, const ItemPatch& patch) {
   Item patched = item.ToItem();
+  patched.set_field(kInternalNumbersField, "");
   if (!patch.parts.text.empty()) patched.text = patch.parts.text;
   for (const ItemMember& member : kItemMembers) {
     if (!patch.names[member]) continue;

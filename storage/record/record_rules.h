@@ -57,6 +57,10 @@ struct RecordRules : Fields {
     return gives_leaves && std::ranges::any_of(numbers, is_above) && !AnyCovers(hidden, path) &&
            FindName(numbers, path).empty();
   }
+  // Whether items have the number at the path under that very name.
+  bool Declares(std::string_view path) const {
+    return std::ranges::count(members[kNumbersMember], path) > 0 || HasLeafNumber(path);
+  }
   bool makes_items() const { return items || has_item_parts(); }
 };
 

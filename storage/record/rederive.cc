@@ -141,7 +141,9 @@ class Rederivation {
         item_(stored->item),
         weight_(stored->weight),
         origin_(Origin::Of(item_)),
-        record_(RecordOf(item_)) {}
+        record_(RecordOf(item_)) {
+    item_.set_field(kInternalNumbersField, "");
+  }
 
   bool has_record() const { return !record_.empty(); }
 

@@ -49,7 +49,8 @@ struct RelevanceOptions {
   bool corrects_less = false;
   // Those of protocol 6, which all nodes must apply alike while a cluster is upgraded. No code and
   // no term with digits gets a typo. With `corrects_less`, no term gets two typos, and even a
-  // single term needs all its triples. A code in the details is no exact name.
+  // single term needs all its triples. A code in the details is no exact name. Each cost is a
+  // class of its own.
   bool has_narrow_rules = false;
 
   Strictness strictness() const { return {strength_min, corrects_less}; }

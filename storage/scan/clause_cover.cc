@@ -1,6 +1,7 @@
 #include "storage/scan/clause_cover.h"
 
 #include <algorithm>
+#include <bit>
 #include <cassert>
 
 #include "storage/base/tags.h"
@@ -83,12 +84,13 @@ bool ClauseCover::OpenColumns(TokenTrie* trie) {
   for (const Clause& clause : clauses_.list()) {
     if (!clause.has_ranges()) continue;
     OpenRanges& open = ranges_.emplace_back(OpenRanges{&clause});
-    for (const NumberRange& range : clause.ranges) {
-      const NumberColumn& column =
-          columns_.try_emplace(range.name, part_, range.name, spend).first->second;
-      if (!is_in_time) return false;
-      if (!column.empty() && range.low <= range.high) open.ranges.emplace_back(&range, &column);
-    }
+    clause.VisitRangesByName([&](std::span<const NumberRange> ranges) {
+      const std::string& name = ranges[0].name;
+      const NumberColumn& column = columns_.try_emplace(name, part_, name, spend).first->second;
+      if (!column.empty()) open.ranges.emplace_back(ranges, &column);
+      return !is_in_time;
+    });
+    if (!is_in_time) return false;
     if (!clause.alternative_tags().empty()) {
       PostingLists lists;
       trie->AppendEach(kTagTokenMark, clause.alternative_tags(), true, &lists);
@@ -125,11 +127,12 @@ void ClauseCover::DropMarked(Candidates* candidates) {
 void ClauseCover::FilterByRanges(OpenRanges* open, Candidates* candidates) {
   open->reader ? open->reader->Probe(candidates, &lanes_) : lanes_.assign(candidates->words(), 0);
   const NamedNumber::Unknown unknown = open->clause->unknown_values();
-  Mark(candidates, open->ranges.size(), [&](uint32_t rank) {
+  const size_t steps = open->ranges.size() * std::bit_width(open->clause->ranges.size());
+  Mark(candidates, steps, [&](uint32_t rank) {
     return std::ranges::any_of(open->ranges, [&](const auto& one) {
       const NamedNumber values = one.second->ValuesAt(rank);
       *steps_ += values.inner.size() / NumberColumn::kListBytesPerStep;
-      return one.first->Admits(values, unknown);
+      return AnyAdmits(one.first, values, unknown);
     });
   });
   open->clause->kind == Clause::kNoValue ? DropMarked(candidates) : candidates->Keep(lanes_);

@@ -57,7 +57,7 @@ class ClauseCover {
   // A clause with ranges, of which it lists those that some row may meet.
   struct OpenRanges {
     const Clause* clause;
-    std::vector<std::pair<const NumberRange*, const NumberColumn*>> ranges{};
+    std::vector<std::pair<std::span<const NumberRange>, const NumberColumn*>> ranges{};  // by name
     FeaturePtr tagged{};  // see Clause::alternative_tags
     std::optional<FeatureReader> reader{};
   };

@@ -26,8 +26,10 @@ ClauseRows::ClauseRows(const Clauses* clauses, PartRows* rows)
     Rows any;
     if (!clause.alternative_tags().empty())
       any = rows_.OfTokens(kTagTokenMark, clause.alternative_tags());
-    for (const NumberRange& range : clause.ranges)
-      any = rows_.arena().Or(any, rows_.OfRange(range, clause.unknown_values()));
+    clause.VisitRangesByName([&](std::span<const NumberRange> ranges) {
+      any = rows_.arena().Or(any, rows_.OfRanges(ranges, clause.unknown_values()));
+      return false;
+    });
     if (clause.kind == Clause::kNoValue) {
       excluded_ = rows_.arena().Or(excluded_, any);
     } else {

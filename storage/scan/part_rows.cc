@@ -1,6 +1,7 @@
 #include "storage/scan/part_rows.h"
 
 #include <algorithm>
+#include <bit>
 #include <cassert>
 #include <cstring>
 #include <utility>
@@ -98,19 +99,29 @@ std::string_view PartRows::KeyOf(Kind kind, std::string_view key) {
   return key_.append(key);
 }
 
-Rows PartRows::OfRange(const NumberRange& range, NamedNumber::Unknown unknown) {
+Rows PartRows::OfRanges(std::span<const NumberRange> ranges, NamedNumber::Unknown unknown) {
   constexpr size_t kRowsPerStep = 8;
-  if (range.low > range.high || part_.number_table == 0) return {};
-  std::string key = range.name;
-  for (const double end : {range.low, range.high}) PutFixed(&key, end);
+  assert(!ranges.empty() && ranges.front().name == ranges.back().name);
+  if (part_.number_table == 0) return {};
+  std::string key;
+  PutBytes(&key, ranges[0].name);
+  for (const NumberRange& range : ranges) {
+    for (const double end : {range.low, range.high}) PutFixed(&key, end);
+  }
   PutFixed(&key, unknown);
   return Remember(Kind::kRange, key, [&] {
-    const NumberColumn column(part_, range.name,
+    const NumberColumn column(part_, ranges[0].name,
                               [this](size_t steps) { return arena_.Spend(steps); });
-    if (column.empty() || !arena_.Spend(part_.rows / kRowsPerStep + column.list_steps()))
+    const size_t passes = std::bit_width(ranges.size());
+    if (column.empty() || !arena_.Spend(passes * (part_.rows / kRowsPerStep + column.list_steps())))
       return Rows();
     return arena_.Transform(All(), [&](RowBlock block) {
-      return column.Within(block, range.low, range.high, unknown);
+      uint64_t bits = column.Within(block, ranges.front().low, ranges.back().high, unknown);
+      for (uint64_t rest = ranges.size() == 1 ? 0 : bits; rest != 0; rest &= rest - 1) {
+        const uint32_t rank = 64 * block.index + std::countr_zero(rest);
+        if (!AnyAdmits(ranges, column.ValuesAt(rank), unknown)) bits ^= rest & -rest;
+      }
+      return bits;
     });
   });
 }

@@ -57,9 +57,10 @@ class PartRows {
   Rows OfTokens(char mark, std::span<const std::string> tokens);
   // Returns exactly the rows that are in any of `lists`.
   Rows OfLists(std::span<const PostingCursor> lists);
-  // Returns exactly the rows with a number in `range`. It scans the whole column and caches the
-  // result, which serves the next keystrokes with the same range.
-  Rows OfRange(const NumberRange& range, NamedNumber::Unknown unknown);
+  // Returns exactly the rows with a number in one of the `ranges`, which have one name and are as
+  // AnyAdmits needs them. It scans the whole column once and caches the result, which serves the
+  // next keystrokes with the same ranges.
+  Rows OfRanges(std::span<const NumberRange> ranges, NamedNumber::Unknown unknown);
 
   // Returns `words` as bytes for a key of the cache.
   static std::string_view BytesOf(std::span<const WordSpan> words) {

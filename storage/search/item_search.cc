@@ -4,6 +4,7 @@
 
 #include "storage/base/key.h"
 #include "storage/collect/item_listing.h"
+#include "storage/collect/selected_items.h"
 #include "storage/scan/best_first.h"
 
 namespace trifecta::storage {
@@ -21,11 +22,32 @@ ItemSearch::~ItemSearch() { deadline_.Release(); }
 
 Status ItemSearch::Fill(Page* page) {
   const auto& query = std::get<TermQuery>(plan_.query);
+  if (query.parsed->clauses().selected_ids() != nullptr) return SearchSelected(query, page);
   if (query.parsed->is_listing()) return List(page);
   TRIFECTA_RETURN_IF_ERROR(query.parsed->relevance() == nullptr ? SearchByWeight(query)
                                                                 : SearchByRelevance(query));
   TRIFECTA_RETURN_IF_ERROR(results_.Fetch(page));
   return layers_.Check();
+}
+
+Status ItemSearch::SearchSelected(const TermQuery& query, Page* page) {
+  std::span<const std::string> ids = *query.parsed->clauses().selected_ids();
+  const auto visit = [&](const SelectedItemVisitor& take) {
+    return VisitSelectedItems(layers_.view(), plan_.prefix, ids, &deadline_, take);
+  };
+  if (!query.parsed->is_listing()) {
+    TRIFECTA_RETURN_IF_ERROR(visit([this](auto key, const auto& state, const auto* /*record*/) {
+      results_.Judge(key, state);
+      return true;
+    }));
+    return results_.Fetch(page);
+  }
+  ids = {std::ranges::upper_bound(ids, TextOf(plan_.after.key)), ids.end()};
+  ItemMatcher matcher(query.parsed.get(), 0);
+  return visit([&](auto key, const auto& state, const auto* /*record*/) {
+    if (matcher.KeyOf(key, 0, state.value.bytes()).matches()) page->Add({key, state});
+    return page->size() < limit_;
+  });
 }
 
 Status ItemSearch::List(Page* page) {

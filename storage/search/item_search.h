@@ -39,6 +39,7 @@ class ItemSearch {
 
   Status SearchByRelevance(const TermQuery& query);
   Status SearchByWeight(const TermQuery& query);
+  Status SearchSelected(const TermQuery& query, Page* page);
   Status List(Page* page);
   // Adds the results with at least `errors_min` errors.
   Status Scan(const IndexSource& source, IndexScan* scan, unsigned errors_min);

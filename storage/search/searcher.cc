@@ -64,7 +64,7 @@ Status Searcher::Search(const View& view, bool counts_hold, const SearchPlan& pl
     status = Count(view, counts_hold, items ? &*items : nullptr, plan, page);
   // A count that one budget has cut short is no result for another request.
   const bool may_be_cut = plan.count != nullptr && plan.deadline.budget != nullptr &&
-                          plan.deadline.budget->is_half_spent();
+                          plan.deadline.budget->is_quarter_spent();
   if (changes && status.ok() && !may_be_cut) cache.Keep(std::move(key), *changes, *page);
   return status;
 }

@@ -18,15 +18,17 @@ SEARCH_SECRET = "s" * 32
 class Deployment:
     """One node or a cluster. It is safe to use from several threads."""
 
-    def __init__(self, programs: Path, directory: Path, size: int, *flags: str) -> None:
+    def __init__(self, programs: Path, directory: Path, size: int, *flags: str,
+                 copies: int = 3) -> None:
         directory.mkdir()
         self.programs = Programs("tested", programs)
         self.directory = directory
         self.size = size
+        self.copies = min(copies, size)
         self.kills = 0
         self.nodes = Cluster(directory, [0] * size).nodes
         for node in self.nodes:
-            node.flags += flags
+            node.flags += [*flags, *[f"--replication-factor={copies}"] * (copies < size)]
         self._killer = threading.Lock()
         self._restarts = [threading.Lock() for _ in self.nodes]
         (directory / "cli-token").write_text(SCOPED_TOKEN)
@@ -48,7 +50,7 @@ class Deployment:
             node.send("GET", "/api/v1/cluster", headers={"Authorization": f"Bearer {TOKEN}"}))
         members = [(member["state"], member["protocol_version"]) for member in view["nodes"]]
         return (members == [("up", view["protocol_version"])] * self.size
-                and view["copies"] == self.size and not view.get("operation"))
+                and view["copies"] == self.copies and not view.get("operation"))
 
     def version(self) -> tuple[int, ...]:
         text = json.loads(self.nodes[0].send("GET", "/version"))["version"]

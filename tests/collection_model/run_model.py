@@ -21,6 +21,7 @@ from pathlib import Path
 import busy_catalog
 import independence
 import invariants
+import laws
 import replacements  # noqa: F401 (it registers its operations)
 from deployment import Deployment, Failure
 from operation import OPERATIONS
@@ -59,6 +60,8 @@ def parse_arguments() -> argparse.Namespace:
                         help="instead, count and sort a large catalog while it is reloaded")
     parser.add_argument("--twins", action="store_true",
                         help="instead, compare two collections that differ only in private data")
+    parser.add_argument("--laws", action="store_true",
+                        help="instead, check that hits, totals, facets and sorts describe one set")
     parser.add_argument("--verbose", action="store_true", help="also print the steps that pass")
     arguments = parser.parse_args()
     if "TRIFECTA_BIN" not in os.environ:
@@ -151,22 +154,26 @@ def run_busy_seeds(arguments: argparse.Namespace, directory: Path) -> bool:
     return True
 
 
-def run_twin_seeds(arguments: argparse.Namespace, directory: Path) -> bool:
-    """Seeds share their nodes, and run at once."""
+def run_shared_seeds(arguments: argparse.Namespace, directory: Path) -> bool:
+    """The seeds of --twins or --laws share their nodes, and run at once."""
     size, failures = arguments.nodes or 1, 0
+    flag, flags = ("twins", []) if arguments.twins else ("laws", laws.FLAGS)
+    # Without a node that has every partition, counts are merged.
+    copies = size if arguments.twins else 1
     with (contextlib.closing(Deployment(Path(os.environ["TRIFECTA_BIN"]).resolve(),
-                                        directory / "twins", size)) as deployment,
+                                        directory / flag, size, *flags, copies=copies)) as deployment,
           ThreadPoolExecutor(THREADS[size]) as pool):
         deployment.start()
-        all_twins = [independence.Twins(seed, deployment)
-                     for seed in range(arguments.first, arguments.first + arguments.seeds)]
-        for twins, run in [(one, pool.submit(one.run)) for one in all_twins]:
+        runs = [independence.Twins(seed, deployment) if arguments.twins
+                else laws.Laws(seed, deployment)
+                for seed in range(arguments.first, arguments.first + arguments.seeds)]
+        for one, run in [(one, pool.submit(one.run)) for one in runs]:
             if error := run.exception():
                 failures += 1
-                print(f"seed {twins.seed}:", *twins.log, f"FAILED {describe(error)}",
-                      f"Repeat: --twins --first={twins.seed} --seeds=1 --nodes={size}", sep="\n  ")
+                print(f"seed {one.seed}:", *one.log, f"FAILED {describe(error)}",
+                      f"Repeat: --{flag} --first={one.seed} --seeds=1 --nodes={size}", sep="\n  ")
     print(f"{arguments.seeds - failures} of {arguments.seeds} seeds passed, with "
-          f"{sum(one.comparisons for one in all_twins)} comparisons")
+          f"{sum(one.comparisons for one in runs)} comparisons")
     return failures == 0
 
 
@@ -179,7 +186,8 @@ def main() -> None:
         signal.signal(number, lambda number, _: sys.exit(128 + number))
     directory = Path(tempfile.mkdtemp(prefix="trifecta-model-"))
     try:
-        run = run_busy_seeds if arguments.busy else run_twin_seeds if arguments.twins else run_seeds
+        run = (run_busy_seeds if arguments.busy
+               else run_shared_seeds if arguments.twins or arguments.laws else run_seeds)
         if not run(arguments, directory):
             raise Failure("some seeds have failed")
     except Failure as failure:

@@ -1,4 +1,5 @@
-// The input as a range, a sort, a sorted cursor, and the JSON and the field of an item's numbers.
+// The input as a range, a sort, a sorted or counted cursor, the JSON and the field of an item's
+// numbers, and a record with internal numbers.
 #include <cstdint>
 #include <string_view>
 
@@ -7,6 +8,7 @@
 #include "storage/base/check.h"
 #include "storage/json/json.h"
 #include "storage/json/json_source.h"
+#include "storage/record/internal_numbers.h"
 #include "storage/record/numbers_json.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
@@ -20,10 +22,20 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   storage::CountRequest count{.sort = {{{"a"}, {"b"}}, 1}};
   if (daemon::ParseSortedCursor(text, &query, &count).ok() && !text.empty())
     TRIFECTA_CHECK(count.sort.after->numbers == count.sort.after->numbers);  // no NaN
+  if (std::string_view rest = text; const auto cost = daemon::TakeCountedClass(&rest))
+    TRIFECTA_CHECK(*cost <= storage::kCostMax && !rest.empty());
 
   const std::string canonical = EncodeNumbers(NumbersIn(text));
   TRIFECTA_CHECK(EncodeNumbers(NumbersIn(canonical)) == canonical);
   if (!CheckJson(text).ok()) return 0;
+  if (Item item{"7", "a", {}, {}, std::string(WithoutJsonSpace(text))};
+      size <= kItemValueBytesMax) {
+    static const auto kRules = Mapping{R"({"group":"a.b","numbers":"*","value":"*"})"}.Parse();
+    SetInternalNumbers(*kRules, &item);
+    const Value body = EncodeItem(item);
+    const std::string_view internal = ItemView("7", body.bytes()).internal_numbers();
+    TRIFECTA_CHECK(ValidateItem(item).ok() && EncodeNumbers(NumbersIn(internal)) == internal);
+  }
   if (const Result<std::string> field = ParseNumbers(WithoutJsonSpace(text)); field.ok()) {
     std::string json;
     AppendNumbers(&json, *field);

@@ -46,6 +46,8 @@ def require_match(actual: Any, recorded: Any, fade: float | None, where: str) ->
                 if key in CLOSED_OBJECTS and isinstance(value, dict):
                     require(actual[key].keys() == value.keys(), f"{where}.{key} gained a member")
     elif isinstance(recorded, list) and isinstance(actual, list):
+        if where.endswith(".fields.numbers"):  # an index gains its undeclared numbers
+            actual = [name for name in actual if name != "*" or name in recorded]
         require(len(actual) == len(recorded),
                 f"{where} has {len(actual)} elements, not {len(recorded)}")
         for index, (found, value) in enumerate(zip(actual, recorded)):
@@ -134,10 +136,13 @@ class Recording:
             if collection in rederived and not self._has_names:
                 for entry, former in zip(entries, recorded):
                     remove_names(entry, former)
+                    if "numbers" not in former:  # the settings of an index give them
+                        entry.pop("numbers", None)
             self._require_match(entries, recorded, self._fade(node, collection),
                                 f"{node.address}: {name}")
-            require(list(map(set, entries)) == list(map(set, recorded)),
-                    f"{node.address}: {name}: an entry has gained a member")
+            for entry, former in zip(entries, recorded):
+                require(set(entry) == set(former),
+                        f"{node.address}: {name}: {entry} has a member that {former} lacks")
 
         for exchange in parse_lines(self._read("responses.jsonl")):
             self._replay(node, exchange)

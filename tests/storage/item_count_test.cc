@@ -109,10 +109,11 @@ std::string CountsByScan(const Page& all, const SearchPlan& plan) {
     const std::string_view body = all.state(i).value.bytes();
     const SortKey key = matcher.KeyOf(all.word(i), 0, body);
     if (!key.matches()) continue;
-    MatchCounts& counts = by_cost[query.relevance() == nullptr
-                                      ? key.tier
-                                      : std::max(LevelOf(kCostUnit - 1),
-                                                 Grade::LevelIn(key, query.relevance()->decay()))];
+    MatchCounts& counts =
+        by_cost[query.relevance() == nullptr
+                    ? key.tier
+                    : std::max(LevelOf(kCostUnit - 1),
+                               Grade::LevelIn(key, query.relevance()->decay()) | 1)];
     if (!request.Covers(all.word(i))) continue;
     ++counts.total;
     const ItemView item({}, body);
@@ -304,7 +305,7 @@ TEST_CASE("ranges on names without a column end within twice their budget") {
     for (size_t j = 0; j < numbers.size(); ++j) numbers[j] = StrCat('n', 100 + (i + j) % 200, "=1");
     item.Set(kNumbersMember, numbers);
     entries[ItemLead() + item.id] = ItemState(1, 0, item);
-    if (i < kQueryRangesMax) ranges.push_back(Clause::AnyRange({{StrCat('n', 200 + i)}}));
+    if (i < 64) ranges.push_back(Clause::AnyRange({{StrCat('n', 200 + i)}}));
   }
   REQUIRE(test::WriteAll(&model.store(), entries).ok());
   REQUIRE(model.store().Checkpoint().ok());

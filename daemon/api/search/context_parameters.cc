@@ -9,6 +9,7 @@
 #include "daemon/api/search/number_parameters.h"
 #include "net/api/search_parameters.h"
 #include "storage/base/text.h"
+#include "storage/record/item_group.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -50,11 +51,11 @@ Status AddBoost(const std::string& value, SearchRequest* to) {
 
 template <Clause::Kind kKind>
 Status AddClause(const std::string& value, SearchRequest* to) {
-  // Exclusions share a clause, so that a scan probes them at once.
+  // Exclusions share a clause, so that a scan probes them at once. Ids are alternatives.
   if (kKind == Clause::kAnyTag || to->clauses.empty() || to->clauses.back().kind != kKind)
     to->clauses.push_back({kKind});
   to->clauses.back().strings.push_back(value);
-  return kKind == Clause::kNoId ? ValidateItemId(value) : ValidateTag(value);
+  return to->clauses.back().has_ids() ? ValidateItemId(value) : ValidateTag(value);
 }
 
 Status CheckTagName(const std::string& value) {
@@ -106,20 +107,33 @@ Status AddStats(const std::string& value, SearchRequest* to) {
   return ValidateNumberName(value);
 }
 
-Status SetDistinct(Distinct distinct, SearchRequest* to) {
+Status SetDistinct(Grouping grouping, SearchRequest* to) {
   if (to->distinct) return InvalidArgument("give only one of distinct and distinct_tag, once");
-  to->distinct = std::move(distinct);
+  to->distinct.grouping = std::move(grouping);
   return Status::Ok();
 }
 
 Status AddDistinctText(const std::string& value, SearchRequest* to) {
-  if (value == "true") return SetDistinct({Distinct::kText}, to);
+  if (value == "true") return SetDistinct(GroupingBy(Grouping::kText), to);
   return value == "false" ? Status::Ok() : InvalidArgument("expected true or false");
 }
 
 Status AddDistinctTag(const std::string& value, SearchRequest* to) {
   TRIFECTA_RETURN_IF_ERROR(CheckTagName(value));
-  return SetDistinct({Distinct::kTag, value}, to);
+  return SetDistinct(GroupingBy(Grouping::kTag, value), to);
+}
+
+Status SetOffset(const std::string& value, SearchRequest* to) {
+  const std::optional<uint32_t> offset = value.empty() ? 0 : ParseDecimal<uint32_t>(value);
+  if (!offset) return InvalidArgument("expected a whole number, from 0");
+  if (*offset == 0) return Status::Ok();
+  if (!to->after.empty()) return InvalidArgument("it cannot be combined with after");
+  SearchFormat& format = to->format;
+  format.limit += format.offset = *offset;
+  format.paged = true;
+  if (format.limit <= kSearchLimitMax) return Status::Ok();
+  return InvalidArgument(StrCat("with limit, it is at most ", kSearchLimitMax,
+                                "; follow \"next\" for further results"));
 }
 
 struct ValueParser {
@@ -138,6 +152,7 @@ constexpr ValueParser kValueParsers[] = {
     ParserOf("boost", AddBoost),
     ParserOf("and_tag", AddClause<Clause::kAnyTag>),
     ParserOf("not_tag", AddClause<Clause::kNoTag>),
+    ParserOf(net::kIdName, AddClause<Clause::kAnyId>),
     ParserOf("not_id", AddClause<Clause::kNoId>),
     ParserOf("facet", AddFacet),
     ParserOf("total", SetTotal),
@@ -146,6 +161,7 @@ constexpr ValueParser kValueParsers[] = {
     ParserOf(net::kStatsName, AddStats),
     ParserOf("distinct", AddDistinctText),
     ParserOf("distinct_tag", AddDistinctTag),
+    ParserOf(net::kOffsetName, SetOffset),
 };
 static_assert(std::size(kValueParsers) == std::size(net::kContextParameters));
 static_assert(net::FindContextParameter("boost")->most == storage::kBoostsMax);

@@ -1,88 +1,102 @@
 #include "daemon/api/search/distinct.h"
 
 #include <algorithm>
-#include <optional>
-#include <string_view>
-#include <unordered_map>
+#include <cassert>
+#include <memory>
 #include <utility>
 
-#include "daemon/coordinator/counted_results.h"
-#include "storage/base/tags.h"
+#include "daemon/api/search/search_cursor.h"
+#include "storage/base/key.h"
 #include "storage/match/deadline.h"
-#include "storage/record/json_fields.h"
 
 namespace trifecta::daemon {
 namespace {
 
-// Nothing for an item that stays in any case. Adds its work to `steps`.
-std::optional<std::string> DistinctValueOf(const ItemView& item, const Distinct& distinct,
-                                           size_t* steps) {
-  if (distinct.source == Distinct::kText) {
-    *steps += item.text().size();
-    const std::wstring letters = LowerLetters(item.text());
-    return std::string(reinterpret_cast<const char*>(letters.data()),
-                       letters.size() * sizeof(wchar_t));
-  }
-  std::string_view value;
-  if (distinct.source == Distinct::kTag) {
-    *steps += 2 * item.tags().size();
-    for (const std::string_view tag : item.tags()) {
-      if (NameOfTag(tag) == distinct.name && (value.empty() || tag < value)) value = tag;
-    }
-  } else {
-    *steps += item.value().size() / 2;
-    value = JsonMember(item.value(), distinct.name);
-  }
-  if (distinct.source == Distinct::kMember && value.empty()) {
-    *steps += item.value().size() * (1 + std::ranges::count(distinct.name, '.'));
-    const Result<std::string_view> nested = FindMember(item.value(), distinct.name);
-    if (nested.ok()) value = *nested;
-  }
-  return value.empty() || value == "null" ? std::nullopt : std::optional(std::string(value));
-}
+// That a round reads, and that a page reads unless counts promise more results.
+constexpr size_t kRoundMatchesMax = 1'000;
+// After so many, a page that has a result ends.
+constexpr size_t kPageMatchesMax = 100'000;
 
 }  // namespace
 
 size_t Distinct::MatchesFor(size_t limit) const {
   constexpr size_t kUsualVariants = 5;
-  return std::min(std::max(matches_min, kUsualVariants * (passed + limit + 1)),
-                  kDistinctMatchesMax);
+  return std::min({std::max(matches_min, kUsualVariants * (passed + limit + 1)), matches_max,
+                   kRoundMatchesMax});
 }
 
-Status Distinct::Collect(size_t limit, SearchResult* result) {
+Status DistinctPage::Keep(const SearchResult& round) {
   constexpr size_t kMatchSteps = 40;
-  needs_more = false;
-  if (source == kNone || !std::holds_alternative<storage::TermQuery>(result->plan.query))
-    return Status::Ok();
-  storage::Deadline deadline(result->plan.deadline);
-  const storage::Page& matches = result->page;
-  const size_t read = MatchesFor(limit), wanted = passed + limit + 1;
-  std::unordered_map<std::string, size_t> counts;
-  storage::Page page;
-  kept = counted_kept = 0;
-  counted_read = CountedResultsOf(*result);
+  storage::Deadline deadline(round.plan.deadline);
+  const storage::Page& matches = round.page;
+  const storage::MatchCounts* const counts = all_->page.counts();
+  size_t counted = round.plan.set ? matches.size() : 0;
+  if (!round.plan.set && counts != nullptr)
+    counted = storage::EndOfCounted(round.plan, matches, round.pinned(), counts->cost);
   for (size_t i = 0; i < matches.size(); ++i) {
     size_t steps = kMatchSteps;
-    auto value =
-        DistinctValueOf({TextOf(matches.word(i)), matches.state(i).value.bytes()}, *this, &steps);
+    const GroupHash group =
+        distinct_.grouping->Of({TextOf(matches.word(i)), matches.state(i).value.bytes()}, &steps);
     if (!deadline.Spend(steps)) return storage::Deadline::Exceeded();
-    if (value && ++counts[std::move(*value)] > per_value && i >= result->pinned()) continue;
-    counted_kept += i < counted_read ? 1 : 0;
-    if (++kept > passed && kept <= wanted) page.AddFrom(matches, i);
+    if (group != kNoGroup && ++sizes_[group] > distinct_.grouping->per_group && i >= round.pinned())
+      continue;
+    counted_kept_ += i < counted ? 1 : 0;
+    if (++kept_ > distinct_.passed && kept_ <= wanted()) all_->page.AddFrom(matches, i);
   }
-  is_complete = matches.size() < read;
-  has_read_counted = is_complete || counted_read < matches.size();
-  needs_more = !is_complete && kept < wanted && read < kDistinctMatchesMax;
-  if (needs_more) {
-    matches_min = 2 * read * wanted / kept;
-    return Status::Ok();
-  }
-  if (matches.counts() != nullptr)
-    page.set_counts(std::make_shared<storage::MatchCounts>(*matches.counts()));
-  if (result->pinning)
-    result->pinning->places.resize(result->pinned() - std::min(result->pinned(), passed));
-  result->page = std::move(page);
+  read_ += matches.size();
+  has_read_counted_ |= counted < matches.size();
   return Status::Ok();
+}
+
+bool DistinctPage::LacksCounted() const {
+  const storage::MatchCounts* const counts = all_->page.counts();
+  if (has_read_counted_) return false;
+  if (counts == nullptr || !counts->groups) return all_->plan.set.has_value();
+  return !counts->are_results_exact() || counted_kept_ < counts->results();
+}
+
+void DistinctPage::SetGroups(bool gives_up) {
+  if (all_->page.counts() == nullptr) return;
+  const auto counts = std::make_shared<storage::MatchCounts>(*all_->page.counts());
+  const bool is_tallied = counts->groups && !has_read_counted_ && !gives_up;
+  counts->groups = {
+      .unlisted = std::max<uint64_t>(is_tallied ? counts->results() : 0, counted_kept_),
+      .is_exact = is_tallied ? counts->groups->is_exact : has_read_counted_};
+  all_->page.set_counts(counts);
+}
+
+Result<bool> DistinctPage::Collect(SearchResult* result) {
+  assert(distinct_ && std::holds_alternative<storage::TermQuery>(result->plan.query));
+  const storage::Page& matches = result->page;
+  if (!all_) {
+    all_ = {{}, result->plan, result->missing, result->pinning};
+    if (matches.counts() != nullptr)
+      all_->page.set_counts(std::make_shared<storage::MatchCounts>(*matches.counts()));
+  }
+  if (all_->missing.empty()) all_->missing = result->missing;
+  all_->plan.query = result->plan.query;  // it admits the matches of all rounds
+  TRIFECTA_RETURN_IF_ERROR(Keep(*result));
+
+  const bool has_ended = matches.size() < distinct_.MatchesFor(limit_);
+  has_read_counted_ |= has_ended;
+  const bool fills = !all_->plan.set && read_ < kRoundMatchesMax;
+  const bool goes_on = !has_ended && kept_ < wanted() && (fills || LacksCounted());
+  const storage::WorkBudget* const budget = result->plan.deadline.budget.get();
+  const bool gives_up =
+      goes_on && !fills && kept_ > distinct_.passed + offset_ &&
+      (read_ >= kPageMatchesMax || (budget != nullptr && budget->is_half_spent()));
+  if (goes_on && !gives_up) {
+    const ItemView last({}, matches.state(matches.size() - 1).value.bytes());
+    distinct_.after = *FormatCursor(*result, matches.size(), last.numbers());
+    distinct_.matches_min = 2 * read_ * wanted() / kept_ - read_;
+    distinct_.matches_max = fills ? kRoundMatchesMax - read_ : kRoundMatchesMax;
+    return false;
+  }
+  SetGroups(gives_up);
+  if (all_->pinning)
+    all_->pinning->places.resize(all_->pinned() - std::min(all_->pinned(), distinct_.passed));
+  *result = std::move(*all_);
+  return true;
 }
 
 }  // namespace trifecta::daemon

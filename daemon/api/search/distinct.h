@@ -1,40 +1,59 @@
-// Keeps the best items of each text, tag or member among the matches of a search. Pure.
+// Keeps the best items of each group among the matches of a search. Pure.
 //
-// Which values a page has to leave out depends on all better matches. So each page searches from
-// the first match, and its cursor is the number of results before it.
+// Which groups a page has to leave out depends on all better matches. So each page searches from
+// the first match, in as many rounds as it takes, and its cursor is the number of results before
+// it.
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
+#include <optional>
 #include <string>
+#include <unordered_map>
 
 #include "daemon/coordinator/requests.h"
+#include "storage/base/grouping.h"
 
 namespace trifecta::daemon {
 
-inline constexpr size_t kDistinctMatchesMax = 1'000;
-
 struct Distinct {
-  enum Source { kNone, kText, kTag, kMember };
+  std::optional<Grouping> grouping{};
+  size_t passed = 0;  // results on earlier pages
+  // Of the current round.
+  size_t matches_min = 0, matches_max = SIZE_MAX;
+  std::string after{};  // its cursor
 
-  Source source = kNone;
-  std::string name{};  // of the tag, or the path in the item's value
-  size_t per_value = 1;
-  size_t passed = 0;       // results on earlier pages
-  size_t matches_min = 0;  // that the search reads
-
-  // Collect sets these.
-  size_t kept = 0;                            // the results that it has seen
-  bool is_complete = false;                   // there are no others
-  size_t counted_read = 0, counted_kept = 0;  // see CountedResultsOf
-  bool has_read_counted = false;              // all of them
-  bool needs_more = false;  // it has raised `matches_min`, and the search must be repeated
-
-  explicit operator bool() const { return source != kNone; }
-  // The limit of the search for a page of `limit` results.
+  explicit operator bool() const { return grouping.has_value(); }
+  bool is_by(Grouping::Source source) const { return grouping && grouping->source == source; }
+  // The limit of that round, for a page of `limit` results.
   size_t MatchesFor(size_t limit) const;
-  // Leaves that page in `result`, and one result beyond it, unless it sets `needs_more`. kTimeout
-  // if the plan's deadline or budget ends first.
-  Status Collect(size_t limit, SearchResult* result);
+};
+
+// One page, over the rounds of its search.
+class DistinctPage {
+ public:
+  // `distinct` outlives it. The response shows the page from `offset` up to `limit`.
+  DistinctPage(Distinct* distinct, size_t offset, size_t limit)
+      : distinct_(*distinct), offset_(offset), limit_(limit) {}
+
+  // Takes the result of a round. If it returns true, `result` has the page, one result beyond it,
+  // and the counts of groups. Otherwise it has prepared the next round. kTimeout if the plan's
+  // deadline or budget ends first.
+  Result<bool> Collect(SearchResult* result);
+
+ private:
+  size_t wanted() const { return distinct_.passed + limit_ + 1; }
+  Status Keep(const SearchResult& round);
+  // Whether the counts promise results that no round has found yet.
+  bool LacksCounted() const;
+  void SetGroups(bool gives_up);
+
+  Distinct& distinct_;
+  const size_t offset_, limit_;
+  std::optional<SearchResult> all_;  // that of the first round, with the items that are kept
+  std::unordered_map<GroupHash, uint32_t> sizes_;
+  size_t read_ = 0, kept_ = 0, counted_kept_ = 0;
+  bool has_read_counted_ = false;  // all of them
 };
 
 }  // namespace trifecta::daemon

@@ -6,9 +6,17 @@
 #include <string>
 
 #include "storage/base/text.h"
+#include "storage/record/internal_numbers.h"
 #include "storage/record/number_style.h"
 
 namespace trifecta::daemon {
+namespace {
+
+bool HasUndeclaredNumbers(const Scope& scope) {
+  return scope.schema->rules->all_numbers && scope.protocol >= net::kReloadProtocol;
+}
+
+}  // namespace
 
 Result<storage::NumberRange> ParseNumberRange(std::string_view text) {
   const size_t sign = text.rfind('='), dots = text.find("..", sign);
@@ -40,8 +48,8 @@ Result<std::vector<storage::SortName>> ParseSortNames(std::string_view text) {
   for (size_t end = 0; end != std::string_view::npos; text.remove_prefix(end + 1)) {
     end = text.find(',');
     names.push_back(storage::SortName::Of(text.substr(0, end)));
-    if (names.size() > storage::kSortNamesMax || !ValidateNumberName(names.back().name).ok()) {
-      return InvalidArgument(StrCat("expected up to ", storage::kSortNamesMax,
+    if (names.size() > storage::kUsualSortNamesMax || !ValidateNumberName(names.back().name).ok()) {
+      return InvalidArgument(StrCat("expected up to ", storage::kUsualSortNamesMax,
                                     " names of numbers, such as -released,price"));
     }
   }
@@ -49,15 +57,26 @@ Result<std::vector<storage::SortName>> ParseSortNames(std::string_view text) {
 }
 
 Status CheckNumberIsListed(std::string_view name, const Scope& scope) {
-  if (!scope.schema->has_fields() ||
-      std::ranges::count(scope.schema->rules->members[kNumbersMember], name) > 0 ||
-      scope.schema->rules->HasLeafNumber(name))
-    return Status::Ok();
+  if (!scope.schema->has_fields() || scope.schema->rules->Declares(name)) return Status::Ok();
   return InvalidArgument(StrCat(
       Shown(name), " is not a number of this collection; add it to ",
       !scope.schema->is_index()
           ? R"("numbers" in its fields, as 'trifecta collection fields --add numbers=NAME' does)"
           : "numericAttributesForFiltering, or send the settings of the index again"));
+}
+
+Status CheckNumberHasRanges(std::string_view name, const Scope& scope) {
+  return HasUndeclaredNumbers(scope) ? Status::Ok() : CheckNumberIsListed(name, scope);
+}
+
+void UseStoredNames(const Scope& scope, std::vector<storage::Clause>* clauses) {
+  if (!HasUndeclaredNumbers(scope)) return;
+  for (storage::Clause& clause : *clauses) {
+    for (storage::NumberRange& range : clause.ranges) {
+      if (!scope.schema->rules->Declares(range.name)) range.name = UndeclaredNumberName(range.name);
+    }
+    std::erase_if(clause.ranges, [](const storage::NumberRange& one) { return one.name.empty(); });
+  }
 }
 
 }  // namespace trifecta::daemon

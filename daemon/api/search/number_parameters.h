@@ -17,5 +17,10 @@ Result<std::vector<storage::SortName>> ParseSortNames(std::string_view text);
 
 // Fails with kInvalidArgument if the collection has fields, and they do not list the name.
 Status CheckNumberIsListed(std::string_view name, const Scope& scope);
+// The same for a range, which an undeclared number serves too. An unknown name then matches
+// nothing, because an error would tell of other tenants' names.
+Status CheckNumberHasRanges(std::string_view name, const Scope& scope);
+// Gives the ranges of undeclared numbers the names under which items store those.
+void UseStoredNames(const Scope& scope, std::vector<storage::Clause>* clauses);
 
 }  // namespace trifecta::daemon

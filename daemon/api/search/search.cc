@@ -45,6 +45,15 @@ bool IsPlainWord(const ApiContext& context, const CollectionRef& collection,
   return named.ok() && !(named->live() && named->weight == cursor.score);
 }
 
+// Keeps the first few names, in order.
+void NoteIgnored(std::string_view name, std::vector<std::string>* names) {
+  constexpr size_t kNamesMax = 16;
+  const std::string quoted = Shown(name), shown = quoted.substr(1, quoted.size() - 2);
+  const auto place = std::ranges::lower_bound(*names, shown);
+  if (place == names->end() || *place != shown) names->insert(place, shown);
+  if (names->size() > kNamesMax) names->pop_back();
+}
+
 class OwnSearch final : public SearchCall {
  public:
   OwnSearch(const ApiContext& context, CollectionRef collection, const CallOptions& options,
@@ -66,10 +75,15 @@ class OwnSearch final : public SearchCall {
     const size_t reach = Visibility(*scope.schema, request_.viewer).Reach(SIZE_MAX);
     if (format.limit > reach && format.paged)
       return Status(StatusCode::kPermissionDenied,
-                    StrCat("a search key allows a limit of at most ", reach));
+                    StrCat("a search key allows a limit of at most ", reach,
+                           format.offset > 0 ? ", together with offset" : ""));
     format.limit = std::min(format.limit, reach);
     if (format.names_value && scope.schema->has_fields())
       format.value_name = ValueNameOf(*scope.schema->rules);
+    const auto selects_ids = [](const auto& one) { return one.kind == storage::Clause::kAnyId; };
+    if (scope.settings.type == CollectionType::kWords &&
+        std::erase_if(request_.clauses, selects_ids) > 0)
+      NoteIgnored(net::kIdName, &format.ignored);
     return CompileSearch(request_, scope);
   }
 
@@ -97,8 +111,8 @@ void StartSearch(const ApiContext& context, const Request& request, Result<Searc
   search->after_is_word = IsPlainWord(context, *collection, *search, *options);
   search->budget = NewSearchBudget(context, request, 1);
   if (collection->name.empty() || collection->generation) search->may_be_logged = false;
-  const bool is_query =
-      search->after.empty() && (search->count == nullptr || !search->count->value_text);
+  const bool is_query = search->after.empty() && search->format.offset == 0 &&
+                        (search->count == nullptr || !search->count->value_text);
   QueryNote note = is_query ? QueryNote::Of(context, request, *search) : QueryNote();
   auto call = std::make_shared<OwnSearch>(context, std::move(*collection), *options,
                                           std::move(note), std::move(*search));
@@ -107,9 +121,21 @@ void StartSearch(const ApiContext& context, const Request& request, Result<Searc
   };
 }
 
+ApiRoute NamedRoute();
+
 void Search(const ApiContext& context, const Request& request, Response& response) {
-  StartSearch(context, request, ParseSearch(request, request.path.starts_with(kCollectionsPath)),
-              response);
+  StartSearch(context, request, ParseSearch(request, false), response);
+}
+
+void SearchNamed(const ApiContext& context, const Request& request, Response& response) {
+  static const std::vector<std::string_view> kKnown = NamedRoute().parameters;
+  Result<SearchRequest> search = ParseSearch(request, true);
+  for (const auto& [name, value] : request.query) {
+    if (search.ok() && std::ranges::find(kKnown, name) == kKnown.end() &&
+        std::ranges::count(kGatedParameters, name) == 0)
+      NoteIgnored(name, &search->format.ignored);
+  }
+  StartSearch(context, request, std::move(search), response);
 }
 
 void SearchTags(const ApiContext& context, const Request& request, Response& response) {
@@ -134,27 +160,43 @@ void Count(const ApiContext& context, const Request& request, Response& response
   response.body = json.Take();
 }
 
+// Widgets of web pages add parameters of their own: jQuery `_`, Select2 `term` and `_type`.
+ApiRoute RouteForPages() {
+  ApiRoute route{"GET", "/search", Search, {"q"}};
+  for (const SearchParameter& parameter : SearchParameterTable())
+    route.parameters.push_back(parameter.name);
+  route.parameters.insert(route.parameters.end(), {"consistency", "key"});
+  route.any_parameters = true;
+  return route;
+}
+
+ApiRoute NamedRoute() {
+  ApiRoute route = InCollection(RouteForPages(), "/api/v1/collections/*/search");
+  route.handler = SearchNamed;
+  route.parameters.emplace_back("tag");
+  for (const net::ContextParameter& parameter : net::kContextParameters)
+    route.parameters.push_back(parameter.name);
+  return route;
+}
+
 }  // namespace
 
 std::vector<ApiRoute> SearchRoutes() {
-  std::vector<std::string_view> parameters = {"q"};
-  for (const SearchParameter& parameter : SearchParameterTable())
-    parameters.push_back(parameter.name);
-  parameters.insert(parameters.end(), {"consistency", "key"});
-  // Widgets of web pages add parameters of their own: jQuery `_`, Select2 `term` and `_type`.
-  ApiRoute for_pages{"GET", "/search", Search, parameters};
-  for_pages.any_parameters = true;
+  const ApiRoute for_pages = RouteForPages();
+  ApiRoute by_form = NamedRoute();
+  by_form.method = "POST";
+  by_form.takes_form = by_form.needs_no_body = true;
+  by_form.right = net::Permission::kRead;
+  by_form.body_bytes_max = net::kSearchBodyBytesMax;
   const ApiRoute count{"GET", "/api/v1/count", Count, {"q", "consistency"}};
-  ApiRoute named = InCollection(for_pages, "/api/v1/collections/*/search");
-  named.parameters.emplace_back("tag");
-  for (const net::ContextParameter& parameter : net::kContextParameters)
-    named.parameters.push_back(parameter.name);
   ApiRoute named_count = InCollection(count, "/api/v1/collections/*/count");
   named_count.parameters.emplace_back("tag");
   const ApiRoute tags =
       InCollection({"GET", {}, SearchTags, {"name", "q", "tag", "limit", "consistency", "key"}},
                    "/api/v1/collections/*/tags");
-  return {for_pages, {"GET", "/api/v1/search", Search, parameters}, count, named, named_count,
+  return {for_pages, {"GET", "/api/v1/search", Search, for_pages.parameters},
+          count,     NamedRoute(),
+          by_form,   named_count,
           tags};
 }
 

@@ -15,9 +15,18 @@ void SearchCall::Run() {
       [this](const Scope& scope) {
         Result<storage::SearchPlan> plan = Compile(scope);
         assert(!plan.ok() || !is_redirected_);
-        if (plan.ok()) note_.SetScope(request(), scope);
+        if (!plan.ok()) return plan;
+        note_.SetScope(request(), scope);
+        // Rounds of different contents or policies would not join up.
+        if (distinct_ &&
+            (scope.generation != generation_ || !schema_->IsOf(scope.record, scope.protocol)))
+          return Result<storage::SearchPlan>(Redirect(collection_));
+        generation_ = scope.generation;
         schema_ = scope.schema;
-        return plan;
+        const auto* const terms = std::get_if<storage::TermQuery>(&plan->query);
+        if (terms == nullptr) return plan;
+        const Status spoken = context_.coordinator->CheckProtocol(terms->parsed->clauses().need());
+        return spoken.ok() ? std::move(plan) : spoken;
       },
       options_,
       [self = shared_from_this()](const Status& status, SearchResult&& result) {
@@ -25,18 +34,26 @@ void SearchCall::Run() {
       });
 }
 
-Status SearchCall::Redirect(std::string collection) {
-  collection_ = {std::move(collection)};
+Status SearchCall::Redirect(CollectionRef collection) {
+  collection_ = std::move(collection);
   is_redirected_ = true;
   return {StatusCode::kConflict, "another collection serves this search"};
 }
 
 void SearchCall::Finish(Status status, SearchResult&& result) {
-  if (std::exchange(is_redirected_, false)) return Run();
   Distinct& distinct = request().distinct;
-  if (status.ok()) status = distinct.Collect(request().format.limit, &result);
+  if (std::exchange(is_redirected_, false) || (!status.ok() && FallsBack(status))) {
+    distinct_.reset();
+    distinct.after.clear();
+    return Run();
+  }
   if (!status.ok()) return Respond(status);
-  if (distinct.needs_more) return Run();
+  if (distinct && std::holds_alternative<storage::TermQuery>(result.plan.query)) {
+    if (!distinct_) distinct_.emplace(&distinct, request().format.offset, request().format.limit);
+    const Result<bool> is_done = distinct_->Collect(&result);
+    if (!is_done.ok()) return Respond(is_done.status());
+    if (!*is_done) return Run();
+  }
   Visibility::NoteOmissions(&result);
   const Result<Hits> hits = ChooseHits(result);
   if (!hits.ok()) return Respond(hits.status());

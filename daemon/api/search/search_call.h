@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -43,7 +44,7 @@ class SearchCall : public std::enable_shared_from_this<SearchCall> {
 
   const ApiContext& context() const { return context_; }
   // For Compile, which must return the result: starts over in another collection.
-  Status Redirect(std::string collection);
+  Status Redirect(CollectionRef collection);
 
  private:
   virtual SearchRequest& request() = 0;
@@ -51,8 +52,10 @@ class SearchCall : public std::enable_shared_from_this<SearchCall> {
   virtual Result<storage::SearchPlan> Compile(const Scope& scope) = 0;
   // The result is not redacted yet, so nothing of its entries may be kept.
   virtual Result<Hits> ChooseHits(const SearchResult& /*result*/) {
-    return Hits{0, request().format.limit};
+    return Hits{request().format.offset, request().format.limit};
   }
+  // Whether to start over after this failure, because the next plan will ask for less.
+  virtual bool FallsBack(const Status& /*status*/) { return false; }
   virtual void Respond(const Result<VisibleResult>& result) = 0;
 
   void Finish(Status status, SearchResult&& result);
@@ -61,7 +64,10 @@ class SearchCall : public std::enable_shared_from_this<SearchCall> {
   CollectionRef collection_;
   const CallOptions options_;
   QueryNote note_;
-  replication::SchemaPtr schema_;  // that the last plan was compiled with
+  // That the last plan was compiled for.
+  replication::SchemaPtr schema_;
+  Generation generation_ = 0;
+  std::optional<DistinctPage> distinct_;
   bool is_redirected_ = false;
 };
 

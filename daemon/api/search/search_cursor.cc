@@ -61,12 +61,38 @@ std::string SortedCursor(const SearchResult& result, size_t i, std::string_view 
   return StrCat(cursor, ':', TextOf(page.word(i)));
 }
 
+std::string ClassPrefixOf(const storage::SearchPlan& plan) {
+  assert(!plan.set || plan.set->cost);
+  return plan.set ? StrCat('e', *plan.set->cost, ':') : "";
+}
+
+// What keeps the next page to the set, even if its request asks for no counts. The matches of the
+// empty query have only one class.
+std::string NeededClassPrefixOf(const storage::SearchPlan& plan) {
+  const bool has_classes =
+      plan.set && !std::get<storage::TermQuery>(plan.query).parsed->text().empty();
+  return has_classes ? ClassPrefixOf(plan) : "";
+}
+
 }  // namespace
+
+std::string DistinctCursor(const storage::SearchPlan& plan, size_t passed) {
+  return StrCat(ClassPrefixOf(plan), 'd', passed);
+}
+
+std::optional<unsigned> TakeCountedClass(std::string_view* text) {
+  const size_t colon = text->starts_with('e') ? text->find(':') : std::string_view::npos;
+  if (colon == std::string_view::npos || colon + 1 == text->size()) return std::nullopt;
+  const std::optional<unsigned> cost = ParseDecimal<unsigned>(text->substr(1, colon - 1));
+  if (!cost || *cost > storage::kCostMax) return std::nullopt;
+  text->remove_prefix(colon + 1);
+  return cost;
+}
 
 std::optional<std::string> FormatCursor(const SearchResult& result, size_t shown,
                                         std::string_view numbers) {
   if (result.pinning && shown <= result.pinned())
-    return StrCat('p', result.pinning->places[shown - 1] + 1);
+    return StrCat(NeededClassPrefixOf(result.plan), 'p', result.pinning->places[shown - 1] + 1);
   const storage::SearchPlan& plan = result.plan;
   const storage::Page& page = result.page;
   if (plan.count != nullptr && !plan.count->sort.empty())
@@ -92,7 +118,8 @@ std::optional<std::string> FormatCursor(const SearchResult& result, size_t shown
     kind += kStrictnessLetters[static_cast<size_t>(least) +
                                (corrects_less ? kLettersOfLessCorrection : 0)];
   }
-  return StrCat(kind, attempt, ":", key.tier, ":", key.score, ":", key.length, ":", name);
+  return StrCat(NeededClassPrefixOf(plan), kind, attempt, ":", key.tier, ":", key.score, ":",
+                key.length, ":", name);
 }
 
 Status ParseWordCursor(std::string_view text, bool ranked, storage::Cursor* cursor) {
@@ -144,7 +171,7 @@ Status ParseSortedCursor(std::string_view text, storage::TermQuery* query,
   if (!ValidateItemId(rest).ok()) return InvalidItemCursor(text);
   RepeatAttempt(attempt, query);
   place.tie = storage::Cursor::At({0, weight, static_cast<uint32_t>(length), rest});
-  count->cost = static_cast<unsigned>(cost);
+  count->cost = query->ClassOfCost(static_cast<unsigned>(cost));
   count->sort.after = std::move(place);
   return Status::Ok();
 }
@@ -171,7 +198,8 @@ std::optional<size_t> ParsePinCursor(std::string_view text) {
 }
 
 size_t ParseDistinctCursor(std::string_view text) {
-  return text.starts_with('d') ? ParseDecimal<uint16_t>(text.substr(1)).value_or(0) : 0;
+  TakeCountedClass(&text);
+  return text.starts_with('d') ? ParseDecimal<uint32_t>(text.substr(1)).value_or(0) : 0;
 }
 
 }  // namespace trifecta::daemon

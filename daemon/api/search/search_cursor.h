@@ -11,6 +11,7 @@
 //                                   sorted items. ATTEMPT is TYPOS or MOST, and COST that of the
 //                                   counted matches. NUMBERS are SortedNumbers, between commas.
 //   dCOUNT                          distinct items: the number of earlier results
+//   eCLASS:CURSOR                   another of these for items, whose pages end with that class
 #pragma once
 
 #include <optional>
@@ -33,6 +34,11 @@ Status ParseItemCursor(std::string_view text, storage::TermQuery* query, storage
 Status ParseSortedCursor(std::string_view text, storage::TermQuery* query,
                          storage::CountRequest* count);
 
+// The cursor after so many distinct results.
+std::string DistinctCursor(const storage::SearchPlan& plan, size_t passed);
+
+// Removes the class of a counted search's cursor, and returns it.
+std::optional<unsigned> TakeCountedClass(std::string_view* text);
 // The strictness of the page after a cursor by relevance.
 std::optional<storage::Strictness> StrictnessOfCursor(std::string_view text);
 // Removes the mark of storage::PinRequest::is_declined. Returns whether it was there.

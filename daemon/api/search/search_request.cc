@@ -16,8 +16,6 @@
 namespace trifecta::daemon {
 namespace {
 
-constexpr uint64_t kSearchLimitMax = 1000;
-
 Status ParseSearchFlag(const net::Request& from, std::string_view name, bool* flag) {
   const Result<size_t> choice = ChoiceParameter(from, name, {"false", "true"});
   *flag = choice.ok() && *choice == 1;
@@ -130,7 +128,7 @@ Status CompileForWords(const SearchRequest& request, const Scope& scope,
     return {StatusCode::kWrongCollectionType,
             "tag: this collection has words, and words have no tags"};
   }
-  if (!request.clauses.empty() || !request.signed_ranges.empty() ||
+  if (!request.clauses.empty() || !request.signed_clauses.empty() ||
       (request.count != nullptr && !request.count->is_mere_total()))
     return InvalidArgument(
         "near, within, boost, and_tag, not_tag, not_id, facet, range, sort and stats apply to "
@@ -187,61 +185,103 @@ void AddPins(const storage::Pins::Found& pin, size_t passed, bool is_declined,
   plan->pins = std::move(pins);
 }
 
-// A copy, which counts all matches. `given` may be null.
-std::shared_ptr<storage::CountRequest> WithAllMatches(
-    const std::shared_ptr<storage::CountRequest>& given) {
+// A copy, which counts all matches and their groups. Null if the request has none.
+std::shared_ptr<storage::CountRequest> CountOf(const SearchRequest& request, const Scope& scope) {
   using storage::CountRequest;
-  if (given == nullptr || given->value_text) return given;
-  auto count = std::make_shared<CountRequest>(*given);
-  count->matches_max = CountRequest::kAllMatches;
+  if (request.count == nullptr) return nullptr;
+  const Distinct& distinct = request.distinct;
+  const bool is_first_round = distinct.after.empty();
+  if (!is_first_round && !request.is_sorted()) return nullptr;
+  auto count = std::make_shared<CountRequest>(
+      is_first_round ? *request.count : CountRequest{.sort = request.count->sort});
+  if (!count->value_text) count->matches_max = CountRequest::kAllMatches;
+  if (is_first_round && scope.protocol >= net::kReloadProtocol) count->grouping = distinct.grouping;
   return count;
+}
+
+Result<std::shared_ptr<const storage::ItemQuery>> ParseItemQuery(
+    const SearchRequest& request, const Scope& scope, std::vector<storage::Clause> clauses,
+    const std::optional<storage::RelevanceOptions>& relevance) {
+  // By weight, `near` is only the center of a radius.
+  if (!relevance &&
+      std::ranges::count(clauses, storage::Clause::kWithin, &storage::Clause::kind) > 0)
+    std::erase_if(clauses,
+                  [](const auto& clause) { return clause.kind == storage::Clause::kNear; });
+  UseStoredNames(scope, &clauses);
+  // Each attempt, index and highlighter builds tables of its readings.
+  constexpr size_t kQueryByteSteps = 200;
+  if (request.budget != nullptr) request.budget->Charge(kQueryByteSteps * request.text.size());
+  return storage::ItemQuery::Parse(request.text, std::move(clauses), relevance);
+}
+
+storage::TermQuery FirstAttemptOf(const SearchRequest& request,
+                                  std::shared_ptr<const storage::ItemQuery> query) {
+  storage::TermQuery terms{std::move(query),
+                           request.typos.value_or(storage::TypoLimit{.automatic = true})};
+  if (terms.parsed->relevance() != nullptr && terms.typos.automatic) {
+    terms.typos = {storage::Pattern::kErrorsMax};
+    // The best result decides what may follow, but a wide search of one word fills its page anyway.
+    if (terms.parsed->relevance_terms() > (terms.parsed->relevance_options().is_wide() ? 1 : 0))
+      terms.tier_max = storage::TierOf(0);
+  }
+  return terms;
+}
+
+Status CheckForItems(const SearchRequest& request, const Scope& scope) {
+  if (!request.is_ranked()) return InvalidArgument("items are always ranked; omit order");
+  TRIFECTA_RETURN_IF_ERROR(request.VisitNumbers([&scope](std::string_view parameter,
+                                                         std::string_view name, bool) {
+    const auto check = parameter == net::kRangeName ? CheckNumberHasRanges : CheckNumberIsListed;
+    return check(name, scope).WithContext(parameter);
+  }));
+  if (request.distinct && !request.after.empty() && request.distinct.passed == 0)
+    return InvalidArgument(R"(after: expected the "next" value of the previous distinct page)");
+  return Status::Ok();
 }
 
 Status CompileForItems(const SearchRequest& request, const Scope& scope,
                        storage::SearchPlan* plan) {
   auto allowed = Visibility(*scope.schema, request.viewer).ClausesOf(request);
   if (!allowed.ok()) return allowed.status();
-  std::vector<storage::Clause>& clauses = *allowed;
-  if (!request.is_ranked()) return InvalidArgument("items are always ranked; omit order");
-  TRIFECTA_RETURN_IF_ERROR(
-      request.VisitNumbers([&scope](std::string_view parameter, std::string_view name, bool) {
-        return CheckNumberIsListed(name, scope).WithContext(parameter);
-      }));
+  TRIFECTA_RETURN_IF_ERROR(CheckForItems(request, scope));
   const Distinct& distinct = request.distinct;
-  if (distinct && !request.after.empty() && distinct.passed == 0)
-    return InvalidArgument(R"(after: expected the "next" value of the previous distinct page)");
   if (distinct) plan->limit = distinct.MatchesFor(request.format.limit);
-  std::string_view after = distinct ? "" : std::string_view(request.after);
-  const bool is_pin_declined = TakeDeclinedPin(&after);
-  std::optional<storage::RelevanceOptions> relevance = RelevanceOf(request, scope, after);
-  // By weight, `near` is only the center of a radius.
-  if (!relevance &&
-      std::ranges::count(clauses, storage::Clause::kWithin, &storage::Clause::kind) > 0)
-    std::erase_if(clauses,
-                  [](const auto& clause) { return clause.kind == storage::Clause::kNear; });
-  auto query = storage::ItemQuery::Parse(request.text, std::move(clauses), std::move(relevance));
+  std::string_view after = request.after;
+  std::optional<unsigned> cost = TakeCountedClass(&after);
+  if (distinct) after = distinct.after;
+  if (distinct && !after.empty()) cost = TakeCountedClass(&after);
+  const bool is_pin_declined = !request.is_sorted() && TakeDeclinedPin(&after);
+  const std::optional<storage::RelevanceOptions> relevance = RelevanceOf(request, scope, after);
+
+  const bool is_counted = scope.protocol >= net::kReloadProtocol &&
+                          (cost || (request.count != nullptr && !request.is_drop_down));
+  std::vector<storage::Clause>& clauses = allowed->narrowing;
+  const bool needs_scope = is_counted && !cost && !clauses.empty() && !request.text.empty();
+  clauses.insert(clauses.begin(), allowed->scope.begin(), allowed->scope.end());
+  auto query = ParseItemQuery(request, scope, std::move(clauses), relevance);
   if (!query.ok()) return query.status();
-  // Each attempt, index and highlighter builds tables of its readings.
-  constexpr size_t kQueryByteSteps = 200;
-  if (request.budget != nullptr) request.budget->Charge(kQueryByteSteps * request.text.size());
-  storage::TermQuery terms{std::move(*query),
-                           request.typos.value_or(storage::TypoLimit{.automatic = true})};
-  const bool has_relevance = terms.parsed->relevance() != nullptr;
-  if (has_relevance && terms.typos.automatic) {
-    terms.typos = {storage::Pattern::kErrorsMax};
-    // The best result decides what may follow, but a wide search of one word fills its page anyway.
-    if (terms.parsed->relevance_terms() > (terms.parsed->relevance_options().is_wide() ? 1 : 0))
-      terms.tier_max = storage::TierOf(0);
-  }
-  std::shared_ptr<storage::CountRequest> count = WithAllMatches(request.count);
+  storage::TermQuery terms = FirstAttemptOf(request, std::move(*query));
+
+  std::shared_ptr<storage::CountRequest> count = CountOf(request, scope);
+  if (count != nullptr) count->cost = cost;
   if (request.is_sorted()) {
     count->sort.limit = std::exchange(plan->limit, 1);
-    TRIFECTA_RETURN_IF_ERROR(ParseSortedCursor(distinct ? "" : request.after, &terms, count.get()));
+    TRIFECTA_RETURN_IF_ERROR(ParseSortedCursor(after, &terms, count.get()));
+    cost = count->cost;
   } else {
-    const std::optional<size_t> passed = has_relevance ? ParsePinCursor(after) : std::nullopt;
+    const std::optional<size_t> passed = relevance ? ParsePinCursor(after) : std::nullopt;
     if (!passed) TRIFECTA_RETURN_IF_ERROR(ParseItemCursor(after, &terms, &plan->after));
-    if (has_relevance && request.uses_pins && scope.pins() != nullptr)
+    if (relevance && request.uses_pins && scope.pins() != nullptr)
       AddPins(scope.pins()->For(request.text), passed.value_or(0), is_pin_declined, plan);
+    if (count != nullptr && count->grouping) count->lists_groups = plan->pins != nullptr;
+  }
+  if (is_counted) plan->set = {cost};
+  if (needs_scope && !cost) {
+    // Lifts reorder a class, but change none.
+    std::erase_if(allowed->scope, std::mem_fn(&storage::Clause::lifts));
+    auto wider = ParseItemQuery(request, scope, std::move(allowed->scope), relevance);
+    if (!wider.ok()) return wider.status();
+    plan->set->scope = std::move(*wider);
   }
   plan->count = std::move(count);
   plan->query = std::move(terms);
@@ -251,11 +291,17 @@ Status CompileForItems(const SearchRequest& request, const Scope& scope,
 
 }  // namespace
 
+Status CheckFilterValues(size_t values) {
+  if (values <= net::kFilterValuesMax) return Status::Ok();
+  return InvalidArgument(StrCat("the filters have more than ", net::kFilterValuesMax,
+                                " tags, ids and comparisons together; send several requests"));
+}
+
 Status SearchRequest::VisitNumbers(const NumberVisitor& visit) const {
-  for (const auto* const some : {&clauses, &signed_ranges}) {
+  for (const auto* const some : {&clauses, &signed_clauses}) {
     for (const storage::Clause& clause : *some) {
       for (const storage::NumberRange& range : clause.ranges)
-        TRIFECTA_RETURN_IF_ERROR(visit(net::kRangeName, range.name, some == &signed_ranges));
+        TRIFECTA_RETURN_IF_ERROR(visit(net::kRangeName, range.name, some == &signed_clauses));
     }
   }
   if (count == nullptr) return Status::Ok();
@@ -289,10 +335,10 @@ Result<SearchRequest> ParseSearch(const net::Request& request, bool named) {
   for (const auto& [name, value] : request.query) {
     if (name == "tag") search.tags.push_back(value);
   }
-  if (search.tags.size() > kTagParametersMax) {
-    return InvalidArgument(StrCat("the search has ", search.tags.size(), " tags, and the limit is ",
-                                  kTagParametersMax));
-  }
+  size_t values = search.tags.size();
+  for (const storage::Clause& clause : search.clauses)
+    values += clause.lifts() ? 0 : clause.strings.size() + clause.ranges.size();
+  TRIFECTA_RETURN_IF_ERROR(CheckFilterValues(values));
   return search;
 }
 

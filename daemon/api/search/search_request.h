@@ -19,15 +19,16 @@
 
 namespace trifecta::daemon {
 
-inline constexpr size_t kTagParametersMax = 32;
+inline constexpr size_t kSearchLimitMax = 1'000;
 
 // What a response contains.
 struct SearchFormat {
-  size_t limit = 10;
+  size_t limit = 10, offset = 0;  // it shows the results from the second up to the first
   bool weights = false, values = false, explain = false;
   bool paged = false;  // it says where the next page begins
   bool names_value = false;
-  std::string value_name{};  // set once the collection is known
+  std::string value_name{};            // set once the collection is known
+  std::vector<std::string> ignored{};  // names of parameters
 };
 
 // A request, checked as far as that is possible without the type of its collection.
@@ -48,8 +49,9 @@ struct SearchRequest {
   std::vector<std::string> tags;
   std::vector<storage::Clause> clauses;  // beyond those
   // These two are the owner's choice, so they may use a hidden number.
-  std::vector<storage::Clause> signed_ranges{};
+  std::vector<storage::Clause> signed_clauses{};
   bool has_owners_sort = false;
+  bool is_drop_down = false;  // although it has a count: see storage::SearchPlan::set
   std::shared_ptr<storage::CountRequest> count{};  // may be null
   std::shared_ptr<storage::WorkBudget> budget{};   // may be null
   SearchFormat format;
@@ -76,6 +78,9 @@ struct SearchParameter : Parameter {
 };
 // The options of all search routes. The parser, the routes and OpenAPI read this table.
 std::span<const SearchParameter> SearchParameterTable();
+
+// Refuses more than net::kFilterValuesMax.
+Status CheckFilterValues(size_t values);
 
 // `named`: the collection is not the default one, and so may have tags.
 Result<SearchRequest> ParseSearch(const net::Request& request, bool named);

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "daemon/api/current_weight.h"
+#include "daemon/api/search/search_cursor.h"
 #include "storage/base/clock.h"
 #include "storage/base/key.h"
 #include "storage/base/tags.h"
@@ -85,22 +86,22 @@ void AppendMatchedFields(const VisibleResult& result, size_t i, storage::ItemMat
 }
 
 // Appends the texts to the open array "results", and leaves the array "items" open.
-Status AppendFoundItems(const VisibleResult& result, size_t count, bool explain, uint64_t now,
-                        ResponseMeter* meter, std::string* body) {
+Status AppendFoundItems(const VisibleResult& result, size_t begin, size_t end, bool explain,
+                        uint64_t now, ResponseMeter* meter, std::string* body) {
   const auto& terms = std::get<storage::TermQuery>(result.plan().query);
   storage::ItemMatcher matcher(terms.parsed.get(), terms.typos.allowed);
   const storage::Clauses& clauses = terms.parsed->clauses();
   constexpr size_t kShownItemSteps = 100;
   std::string items;
   items.reserve(body->capacity());
-  for (size_t i = 0; i < count; ++i) {
+  for (size_t i = begin; i < end; ++i) {
     const WordState& state = result.page().state(i);
     if (!meter->Spend(matcher.TakeSteps() + kShownItemSteps, body->size() + items.size()))
       return storage::Deadline::Exceeded();
     const ItemView item(TextOf(result.page().word(i)), state.value.bytes());
-    if (i > 0) body->push_back(',');
+    if (i > begin) body->push_back(',');
     AppendJsonString(body, item.text());
-    items.append(i > 0 ? ",{" : "{");
+    items.append(i > begin ? ",{" : "{");
     AppendShownMembers(
         &items, item,
         result.hides_weights() ? std::nullopt : std::optional(CurrentWeight(state, now)));
@@ -125,22 +126,22 @@ Status AppendFoundItems(const VisibleResult& result, size_t count, bool explain,
   return Status::Ok();
 }
 
-void AppendWords(const storage::Page& page, size_t count, std::string* to) {
-  for (size_t i = 0; i < count; ++i) {
-    if (i > 0) to->push_back(',');
+void AppendWords(const storage::Page& page, size_t begin, size_t end, std::string* to) {
+  for (size_t i = begin; i < end; ++i) {
+    if (i > begin) to->push_back(',');
     AppendJsonString(to, TextOf(page.word(i)));
   }
 }
 
 // The first sort criterion of each result. With relevance, each item explains itself instead.
-void AppendTiers(const VisibleResult& result, size_t count, std::string* body) {
+void AppendTiers(const VisibleResult& result, size_t begin, size_t end, std::string* body) {
   const auto* const terms = std::get_if<storage::TermQuery>(&result.plan().query);
   if (!result.plan().is_ranked() || (terms != nullptr && terms->parsed->relevance() != nullptr))
     return;
   storage::Ranker ranker(&result.plan());
   body->append(R"(,"tiers":[)");
-  for (size_t i = 0; i < count; ++i) {
-    StrAppend(body, i > 0 ? "," : "", ranker.KeyOf(result.page(), i).tier);
+  for (size_t i = begin; i < end; ++i) {
+    StrAppend(body, i > begin ? "," : "", ranker.KeyOf(result.page(), i).tier);
   }
   body->push_back(']');
 }
@@ -155,8 +156,8 @@ void AppendCounts(const storage::CountRequest& request, const storage::MatchCoun
   if (!request.prefixes.empty()) body->push_back('}');
   if (!request.stats.empty())
     AppendNumberStats(request, counts, false, &body->append(R"(,"stats":)"));
-  StrAppend(body, R"(,"total":)", counts.total, R"(,"exhaustive":)",
-            counts.is_exhaustive() ? "true" : "false");
+  StrAppend(body, R"(,"total":)", counts.results(), R"(,"exhaustive":)",
+            counts.is_exhaustive() && counts.are_results_exact() ? "true" : "false");
 }
 
 std::string CompletedTagsJson(const storage::MatchCounts& counts) {
@@ -227,43 +228,46 @@ Status WriteSearchResult(const SearchRequest& request, const VisibleResult& resu
     *body = CompletedTagsJson(*page.counts());
     return meter.Finish(body->size());
   }
-  const size_t shown = std::min(format.limit, page.size());
+  const size_t begin = format.offset, shown = std::min(format.limit, page.size());
   size_t bytes = 64;
-  for (size_t i = 0; i < shown; ++i) bytes += page.word(i).size() + page.state(i).value.size() + 4;
+  for (size_t i = begin; i < shown; ++i)
+    bytes += page.word(i).size() + page.state(i).value.size() + 4;
   const bool has_items = result.has_items();
   body->reserve(has_items ? 3 * bytes : bytes);
 
   const uint64_t now = has_items ? clock->WallMilliseconds() : 0;
   body->append(R"({"results":[)");
   if (has_items) {
-    TRIFECTA_RETURN_IF_ERROR(AppendFoundItems(result, shown, format.explain, now, &meter, body));
+    TRIFECTA_RETURN_IF_ERROR(
+        AppendFoundItems(result, begin, shown, format.explain, now, &meter, body));
   } else {
-    AppendWords(page, shown, body);
+    AppendWords(page, begin, shown, body);
   }
   body->push_back(']');
   if (!format.value_name.empty())
     AppendJsonString(&body->append(R"(,"value_name":)"), format.value_name);
-  if (format.explain) AppendTiers(result, shown, body);
+  if (format.explain) AppendTiers(result, begin, shown, body);
   if (format.weights && !result.hides_weights()) {
     body->append(R"(,"weights":[)");
-    for (size_t i = 0; i < shown; ++i) {
+    for (size_t i = begin; i < shown; ++i) {
       const WordState& state = page.state(i);
-      StrAppend(body, i > 0 ? "," : "", has_items ? CurrentWeight(state, now) : state.weight);
+      StrAppend(body, i > begin ? "," : "", has_items ? CurrentWeight(state, now) : state.weight);
     }
     body->push_back(']');
   }
   if (format.values) {
     body->append(R"(,"values":[)");
-    for (size_t i = 0; i < shown; ++i) {
+    for (size_t i = begin; i < shown; ++i) {
       const std::string_view value = JsonValueOf(page.state(i).value);
-      StrAppend(body, i > 0 ? "," : "", value.empty() ? "null" : value);
+      StrAppend(body, i > begin ? "," : "", value.empty() ? "null" : value);
     }
     body->push_back(']');
   }
   std::optional<std::string> next;
   if (shown < page.size()) {
-    next = has_items && request.distinct ? StrCat('d', request.distinct.passed + shown)
-                                         : result.CursorAfter(shown);
+    next = has_items && request.distinct
+               ? DistinctCursor(result.plan(), request.distinct.passed + shown)
+               : result.CursorAfter(shown);
   }
   if (next) {
     AppendJsonString(&body->append(R"(,"next":)"), *next);
@@ -271,6 +275,7 @@ Status WriteSearchResult(const SearchRequest& request, const VisibleResult& resu
     body->append(R"(,"next":null)");
   }
   if (count != nullptr) AppendCounts(*count, *page.counts(), body);
+  if (!format.ignored.empty()) AppendJsonStrings(&body->append(R"(,"ignored":)"), format.ignored);
   if (!result.missing().empty()) {
     body->append(R"(,"complete":false,"missing":)");
     AppendJsonStrings(body, result.missing());

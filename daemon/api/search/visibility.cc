@@ -19,6 +19,12 @@ namespace {
 
 Status Denied(std::string reason) { return {StatusCode::kPermissionDenied, std::move(reason)}; }
 
+// Whether it has ranges, and no equality.
+bool IsMereRange(const storage::Clause& clause) {
+  return clause.kind == storage::Clause::kAnyRange &&
+         std::ranges::none_of(clause.ranges, [](const auto& one) { return one.low == one.high; });
+}
+
 void HideWeight(size_t i, storage::Page* page) {
   page->state(i).weight = 0;
   if (!page->is_graded(i)) return;
@@ -73,7 +79,7 @@ Status Visibility::CheckNumbers(const SearchRequest& request) const {
   });
 }
 
-Result<std::vector<storage::Clause>> Visibility::ClausesOf(const SearchRequest& request) const {
+Result<Visibility::Clauses> Visibility::ClausesOf(const SearchRequest& request) const {
   using storage::Clause;
   TRIFECTA_RETURN_IF_ERROR(CheckIsCertain());
   const bool uses_locations = std::ranges::any_of(request.clauses, &Clause::has_center);
@@ -81,33 +87,38 @@ Result<std::vector<storage::Clause>> Visibility::ClausesOf(const SearchRequest& 
     return Denied("this collection hides its locations from search keys");
   TRIFECTA_RETURN_IF_ERROR(CheckNumbers(request));
   const Distinct& distinct = request.distinct;
-  if (distinct.source == Distinct::kTag && viewer_.has_key_ && veil_.HidesTag(distinct.name))
+  const bool is_by_tag = distinct.is_by(Grouping::kTag);
+  if (is_by_tag && viewer_.has_key_ && veil_.HidesTag(distinct.grouping->name))
     return Denied("this collection hides that tag from search keys");
 
   // The key's filters are separate from the request's, which can therefore only narrow them.
-  std::vector<Clause> clauses = request.clauses;
-  clauses.insert(clauses.end(), request.signed_ranges.begin(), request.signed_ranges.end());
+  Clauses all{request.signed_clauses, {}};
+  std::vector<Clause>& clauses = all.scope;
   storage::AppendTagClauses(viewer_.tags_, &clauses);
-  storage::AppendTagClauses(request.tags, &clauses);
+  for (const Clause& clause : request.clauses)
+    (!clause.lifts() && (viewer_.has_key_ || IsMereRange(clause)) ? all.narrowing : clauses)
+        .push_back(clause);
+  storage::AppendTagClauses(request.tags, viewer_.has_key_ ? &all.narrowing : &clauses);
   const auto uses_tag = [&](const auto& is_former) {
     const auto names_former = [&](const Clause& clause) {
-      return clause.kind != Clause::kNoId && !clause.has_marks() &&
+      return !clause.has_ids() && !clause.has_marks() &&
              std::ranges::any_of(clause.strings, is_former);
     };
     return std::ranges::any_of(clauses, names_former) ||
+           std::ranges::any_of(all.narrowing, names_former) ||
            (request.count != nullptr && std::ranges::any_of(request.count->prefixes, is_former)) ||
-           (distinct.source == Distinct::kTag && is_former(distinct.name));
+           (is_by_tag && is_former(distinct.grouping->name));
   };
   const bool filters = veil_.FiltersByFormerRead(uses_locations, uses_tag);
   const bool matches = veil_.MatchesFormerRead();
   assert(viewer_.has_key_ || !(filters || matches));
   // Nodes of an earlier protocol know no masks, and `distinct` compares the stored texts.
-  const bool can_mask = schema_.mask != nullptr && distinct.source != Distinct::kText;
+  const bool can_mask = schema_.mask != nullptr && !distinct.is_by(Grouping::kText);
   if (filters || veil_.RanksByFormerRead() || (matches && !can_mask))
     std::ranges::move(schema_.ClausesOfCleanItems(), std::back_inserter(clauses));
   if ((filters || matches) && schema_.mask != nullptr)
     clauses.push_back(Clause::Mask(filters ? schema_.rejecting_mask : schema_.mask));
-  return clauses;
+  return all;
 }
 
 void Visibility::NoteOmissions(SearchResult* result) {

@@ -56,10 +56,16 @@ class Visibility {
   // see what only the replica hides.
   Status CheckReplica(const replication::Schema& replica) const;
   Status CheckSearchOfWords() const;
-  // Refuses a search of items that would reveal a hidden path. Otherwise it returns the clauses of
-  // the search: those of the request, of the key, and those that keep the search from depending on
-  // a hidden path in items of earlier fields.
-  Result<std::vector<storage::Clause>> ClausesOf(const SearchRequest& request) const;
+  struct Clauses {
+    // For the items that may decide what the query means. They include those of the key, and those
+    // that keep the search from depending on a hidden path in items of earlier fields.
+    std::vector<storage::Clause> scope;
+    // With a key, all filters of the request. Otherwise only ranges, since any other filter may
+    // name a tenant.
+    std::vector<storage::Clause> narrowing;
+  };
+  // Refuses a search of items that would reveal a hidden path.
+  Result<Clauses> ClausesOf(const SearchRequest& request) const;
 
   // Makes the counts lower bounds if those clauses may have left items out.
   static void NoteOmissions(SearchResult* result);

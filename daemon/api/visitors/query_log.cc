@@ -83,6 +83,7 @@ void QueryNote::SetScope(const SearchRequest& search, const Scope& scope) {
   query.collection = std::hash<std::string>()(scope.name);
   query.text = search.text;
   query.is_filtered = !search.tags.empty() || search.viewer.has_tags() ||
+                      !search.signed_clauses.empty() ||
                       !std::ranges::all_of(search.clauses, &storage::Clause::lifts);
 }
 

@@ -59,7 +59,7 @@ export class ResultsPage {
     this.#collection = collection;
     this.#look = look;
     this.#facetNames = [...new Set(tags.map(tag => tag.slice(0, Math.max(tag.indexOf('='), 0))))].filter(Boolean).slice(0, FILTERS_MAX);
-    this.#numberNames = [...new Set(fields ? namesIn(fields, 'numbers') : sample.flatMap(item => Object.keys(item.numbers ?? {})))].slice(0, FILTERS_MAX);
+    this.#numberNames = [...new Set(fields ? namesIn(fields, 'numbers').filter(one => one !== '*') : sample.flatMap(item => Object.keys(item.numbers ?? {})))].slice(0, FILTERS_MAX);
     const layout = JSON.stringify([name, this.#facetNames, this.#numberNames]);
     if (layout !== this.#layout) {
       this.#layout = layout;

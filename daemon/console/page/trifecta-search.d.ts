@@ -82,7 +82,7 @@ export interface TrifectaSearchElement extends HTMLElement {
 
 /** The attributes, properties and event handlers, as JSX sets them. */
 export type TrifectaSearchProps = Partial<
-  Record<'url' | 'search-key' | 'tags' | 'label' | 'placeholder' | 'name' | 'trigger', string> &
+  Record<'url' | 'search-key' | 'tags' | 'label' | 'labels' | 'placeholder' | 'name' | 'trigger', string> &
   Record<'detail' | 'image' | 'href' | 'range' | 'near' | 'boost' | 'distinct-tag', string> &
   Record<`${'no-results' | 'error' | 'count' | 'missing' | 'pinned' | 'required'}-text`, string> &
   Record<'limit' | 'min-length' | 'within', number | `${number}`> &

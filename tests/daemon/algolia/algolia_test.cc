@@ -344,7 +344,7 @@ TEST_CASE("An Algolia filter that tags cannot express is refused, as is a malfor
                              "NOT a:1 OR NOT a:2",
                              "a:1 OR a:2 AND b:3",
                              "(a:1 AND a:2) OR a:3",
-                             "objectID:1",
+                             "objectID:1 OR a:1",
                              "a:",
                              "a:b c",
                              "a:b AND",
@@ -609,7 +609,7 @@ TEST_CASE("Errors of every layer reach a page in Algolia's shape") {
   CHECK(post("a/query", "full", "{}") == 403);
   CHECK(post("a/batch", key, "{}") == 403);
   CHECK(post("a/query", key, "{}") == 404);
-  CHECK(post("a/query", key, std::string(70'000, ' ')) == 413);
+  CHECK(post("a/query", key, std::string(1'048'577, ' ')) == 413);
   CHECK(post("*/queries", key, R"({"requests":[{"indexName":"a"},{"indexName":"a"}]})") == 400);
   int status = 404;  // until two searches fall into the same second
   for (int i = 0; i < 100 && status == 404; ++i) status = post("a/query", key, "{}");

@@ -130,7 +130,7 @@ TEST_CASE_METHOD(ReplicasApi,
                  "a replica is dropped with its place in the list, or with its primary") {
   Set(R"("replicas":["Team-Cheap"])");
   CHECK_FALSE(Exists("Team-Costly"));
-  CHECK_THAT(Fields(), Catch::Contains(R"("numbers":["price","brand"])"));
+  CHECK_THAT(Fields(), Catch::Contains(R"("numbers":["price","brand","*"])"));
   Must("DELETE", "Team-A");
   CHECK_FALSE(Exists("Team-Cheap"));
 }

@@ -67,7 +67,8 @@ TEST_CASE_METHOD(IndexApi,
   CHECK_FALSE(Exists("New"));
   Must(method, path, body);
   CHECK(Must("GET", "new/settings") == "{}");
-  CHECK(Fields("new") == net::kIndexFields);
+  CHECK(Fields("new") == R"({"id":"objectID","location":"_geoloc","numbers":["*"],"rederive":true,)"
+                         R"("search":"*","tags":["=_tags"],"value":"*"})");
   CHECK(Admin("GET", "new")["ranking"].string() == "relevance");
 }
 
@@ -145,7 +146,7 @@ TEST_CASE_METHOD(IndexApi,
 }
 
 TEST_CASE_METHOD(IndexApi, "deleteByQuery takes only filters of mapped attributes") {
-  Set(R"x("attributesForFaceting":["filterOnly(group)"])x");
+  Set(R"x("attributesForFaceting":["filterOnly(group)"],"numericAttributesForFiltering":["m"])x");
   SaveNumbered(15, "a");
   for (const char* bad : {"{}", R"({"filters":""})", R"({"filters":"NOT unknown:x"})",
                           R"({"filters":"group:1","query":"b"})", R"({"filters":"n=1"})"})
@@ -172,16 +173,17 @@ TEST_CASE_METHOD(IndexApi, "each setting replaces only its own part of the field
       R"x("attributesForFaceting":["afterDistinct(searchable(brand))","_tags"],"typoTolerance":false)x");
   CHECK(
       Fields() ==
-      R"({"exact":["brand"],"id":"objectID","location":"_geoloc","numbers":["s","p","brand"],)"
+      R"({"exact":["brand"],"id":"objectID","location":"_geoloc","numbers":["s","p","brand","*"],)"
       R"("order":["-s","p"],"rederive":true,"search":["title","a","b"],"tags":["=_tags","brand"],"value":"*"})");
   Admin("PATCH", "team-a",
         R"({"fields":{"id":"objectID","search":["x"],"value":"*","tags":["brand","team"],)"
         R"("exact":["brand","team"],"hidden":["cost"],"rederive":true}})");
   Set(R"("attributesForFaceting":["size"],"unretrievableAttributes":["note"],"typoTolerance":null)");
   Set(R"("unretrievableAttributes":null,"searchableAttributes":[])");
-  CHECK(Fields() ==
-        R"({"exact":["team","size"],"hidden":["cost"],"id":"objectID","numbers":["s","p","size"],)"
-        R"("rederive":true,"search":"*","tags":["team","size"],"value":"*"})");
+  CHECK(
+      Fields() ==
+      R"({"exact":["team","size"],"hidden":["cost"],"id":"objectID","numbers":["s","p","size","*"],)"
+      R"("rederive":true,"search":"*","tags":["team","size"],"value":"*"})");
   CHECK(Must("GET", "Team-A/settings") ==
         R"x({"attributesForFaceting":["size"],"customRanking":["desc(s)","asc(p)"],)x"
         R"("searchableAttributes":[]})");
@@ -257,7 +259,7 @@ TEST_CASE_METHOD(IndexApi,
 }
 
 TEST_CASE_METHOD(IndexApi, "numeric equality selects the tags of a mapped attribute") {
-  Set(R"("attributesForFaceting":["t","on"])");
+  Set(R"("attributesForFaceting":["t","on"],"numericAttributesForFiltering":["t"])");
   Save({R"({"objectID":"1","t":5.0,"on":true,"_tags":["sale","0=1"]})",
         R"({"objectID":"2","t":[-1.50,7],"on":0})"});
   CHECK(Ids(R"("facetFilters":["t:5"],"tagFilters":["sale"])") == "1");

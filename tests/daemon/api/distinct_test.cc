@@ -34,7 +34,7 @@ TEST_CASE_METHOD(DistinctApi, "distinct keeps the best item of each text or tag,
   CHECK(Pages(query + "&distinct=false") == "1 4|2 5|6");
   CHECK(Pages(query + "&distinct=true") == "1 2|5");
   CHECK(Pages(query + "&distinct_tag=vendor") == "1 2|5 6");
-  CHECK(Json(Search(query + "&distinct=true&facet=vendor"))["total"].number() == 5);
+  CHECK(Json(Search(query + "&distinct=true&facet=vendor"))["total"].number() == 3);
   for (const char* bad : {"distinct=1", "distinct_tag=a=b", "distinct=true&distinct_tag=a",
                           "distinct=true&after=0:0:1:5:1"})
     CHECK(ProblemOf(Search(bad)) == "400 bad_request");

@@ -310,7 +310,7 @@ TEST_CASE("A search of items returns the texts, and the items with their matches
   CHECK(api.Read("/search?q=york&fold=false&_=123") ==
         R"({"results":["New York City","York"],"items":[{"id":"1","text":"New York City",)"
         R"("weight":8,"tags":["country=US"],"value":[1],"matched":["New ","York"," City"]},)"
-        R"({"id":"2","text":"York","weight":2,"matched":["","York"]}]})");
+        R"({"id":"2","text":"York","weight":2,"matched":["","York"]}],"ignored":["_"]})");
   CHECK(api.Read("/search?q=zzz") == R"({"results":[],"items":[]})");
   const std::string arrays = api.Read("/search?q=york&weights=true&values=true&limit=2");
   for (const char* member : {R"("weights":[8,2])", R"("values":[[1],null])"}) {
@@ -531,9 +531,9 @@ TEST_CASE("A search of items past its limits is refused, and one at them is serv
   CHECK(api.Find(std::string(1024, 'a')).empty());
   for (const std::string& query :
        {std::string("q=a&ranking=relevance&after=0:0:0:0:1"), std::string("q=a&after=r1:0:0:0:1"),
-        RepeatedText("tag=a=b", 33, "&"), std::string("tag="), "tag=" + std::string(257, 't'),
-        std::string("order=asc"), std::string("order=desc"), std::string("typos=3"),
-        std::string("after=nonsense"), std::string("limit=1001")}) {
+        std::string("tag="), "tag=" + std::string(257, 't'), std::string("order=asc"),
+        std::string("order=desc"), std::string("typos=3"), std::string("after=nonsense"),
+        std::string("limit=1001")}) {
     INFO(query);
     CHECK(ProblemOf(api.In("GET", "/search?" + query)) == "400 bad_request");
   }

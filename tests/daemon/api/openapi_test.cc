@@ -91,7 +91,7 @@ TEST_CASE("Every parameter that is described is one of a route") {
   }
   for (const auto& [name, parameter] : document["components"]["parameters"].object()) {
     INFO(name);
-    CHECK(known.contains(name));
+    CHECK(known.contains(parameter["name"].string()));
   }
 }
 
@@ -113,9 +113,8 @@ TEST_CASE("A parameter or body is marked as required if the route fails without 
                             (path.starts_with("/1/") && !operations["put"].is_null());
     CHECK(operations["put"]["requestBody"]["required"].boolean() == needs_body);
     if (operations["post"].is_null() || path.ends_with("/generations")) continue;
-    const bool lists_or_clears = path.ends_with("/browse") || path.ends_with("/clear") ||
-                                 path.ends_with("/rules/search") ||
-                                 path.ends_with("/synonyms/search");
+    const bool lists_or_clears =
+        path.ends_with("/browse") || path.ends_with("/clear") || path.ends_with("/search");
     const bool works_without = lists_or_clears || path.ends_with("/keys") ||
                                path.ends_with("/resume-expiry") || path.ends_with("/preview");
     CHECK(operations["post"]["requestBody"]["required"].boolean() != works_without);

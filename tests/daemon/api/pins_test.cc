@@ -92,7 +92,7 @@ TEST_CASE_METHOD(PinnedShop, "Pages with pins join up on both routes, whatever t
     own += IdsIn(page["items"]);
     after = page["next"].string();
     CHECK(page["total"].number() == 5);
-    CHECK(page["facets"]["vendor"]["acme"].number() == 2);
+    CHECK(page["facets"]["vendor"]["acme"].number() == 1);  // the other is pinned, but no match
     const JsonValue hits = Hits(StrCat("query=drill&hitsPerPage=", limit, "&page=", first / limit));
     CHECK(hits["nbHits"].number() == 5);
     paged += IdsIn(hits["hits"], "objectID");

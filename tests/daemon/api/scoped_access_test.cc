@@ -56,7 +56,7 @@ TEST_CASE("A scoped token may use exactly the routes of its collections") {
     for (const char* other : {"shop2", "sho", "team", "Shop", "shop%2F"})
       CHECK(ProblemOf(call("team", other)) == kOutOfScope);
     CHECK(ProblemOf(call("viewer", "queries")) == kOutOfScope);  // exists, unlike those above
-    if (route.method == "GET") {
+    if (route.method == "GET" || route.pattern.ends_with("/search")) {
       CHECK(is_admitted(call("team", "queries")));
     } else {
       CHECK(ProblemOf(call("team", "queries")) == "403 read_only_token");

@@ -80,15 +80,14 @@ TEST_CASE_METHOD(TotalsApi, "a pinned record that does not match adds to the tot
   CHECK(Counts(R"("query":"table","page":1)") == "26/2/6");
 }
 
-TEST_CASE_METHOD(TotalsApi, "with distinct, the total follows from the share that is kept") {
+TEST_CASE_METHOD(TotalsApi, "with distinct, the total is the number of groups") {
   Set(R"("attributeForDistinct":"group","distinct":1)");
   SaveNumbered(50, "lamp");
   CHECK(Counts(R"("query":"lamp","hitsPerPage":4)") == "10/3/4");
   SaveNumbered(2'000, "lamp");
   const JsonValue result = Query(R"("query":"lamp","hitsPerPage":4)");
-  CHECK_FALSE(result["exhaustiveNbHits"].boolean());
-  CHECK(result["nbHits"].number() >= 400);
-  CHECK(result["nbHits"].number() <= 420);
+  CHECK(result["exhaustiveNbHits"].boolean());
+  CHECK(result["nbHits"].number() == 400);
 }
 
 TEST_CASE_METHOD(TotalsApi, "a key reaches 1,000 results of a new index, or its pagination limit") {
