@@ -187,6 +187,8 @@ class Search {
       out_.Note(StrCat("note: the node is cut off from the cluster, and its results are ",
                        Seconds(static_cast<double>(*page.staleness_ms) / 1000), " old"));
     }
+    if (!page.items && !begun_ && context_.arguments().Has("id"))
+      out_.Note("note: --id applies to items, and this collection holds words");
     Begin();
     of_items_ = page.items.has_value();
     for (size_t i = 0; i < page.words.size(); ++i) {
@@ -314,7 +316,10 @@ int RunSearch(Context& context) {
     for (const std::string_view option : of_items) {
       if (!context.arguments().Has(option)) continue;
       return context.FailUsage(InvalidArgument(StrCat(
-          "--", option, " applies to items, but the default collection holds words; add -C NAME")));
+          "--", option,
+          option == net::kOffsetName ? " applies to named collections"
+                                     : " applies to items, but the default collection holds words",
+          "; add -C NAME")));
     }
   }
   if (context.arguments().Has("near")) {

@@ -53,6 +53,16 @@ bool HasPrivateRecords(Context* context) {
   return found.ok() && *found && (*found)->has_private_records();
 }
 
+void NoteOnUnsearchedDetails(Context* context) {
+  if (context->out().json() || context->out().quiet()) return;
+  const std::string& name = context->settings().collection;
+  const auto found = context->client().FindCollection(name);
+  if (!found.ok() || !*found || (*found)->settings.contains("ranking")) return;
+  context->out().Note(StrCat("note: this collection ranks by weight, which searches no details; ",
+                             "to search them, run 'trifecta collection set ", name,
+                             " ranking relevance'"));
+}
+
 void NoteOnOtherCollections(Context* context) {
   Output& out = context->out();
   if (!context->settings().collection.empty() || out.json() || out.quiet()) return;

@@ -25,6 +25,9 @@ void NoteOnUnknownId(Context* context, std::string_view id);
 // For a note: false if none would be printed, or on a failure. Costs a request.
 bool HasPrivateRecords(Context* context);
 
+// After a write of details, says if the collection's ranking ignores them. Costs a lookup.
+void NoteOnUnsearchedDetails(Context* context);
+
 // In a named collection, says that a block will hide nothing yet. Costs a lookup.
 void NoteOnBlockInAdvance(Context* context, const std::string& word);
 

@@ -377,6 +377,9 @@ int ChangeWords(Context& context, WordChange change) {
   if (change == WordChange::kAdd && tally.unchanged > 0 &&
       (write.parts || context.client().scope().items) && HasPrivateRecords(&context))
     context.out().Note(StrCat("note: ", kWholeItemsNote));
+  if (change == WordChange::kAdd && write.parts &&
+      !write.parts->field(kDetailsMember.number).empty())
+    NoteOnUnsearchedDetails(&context);
   return ExitStatusOf(tally, change);
 }
 

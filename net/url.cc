@@ -47,7 +47,9 @@ Status AddParameter(std::string_view piece, size_t most, QueryParameters* parame
       equals == std::string_view::npos ? std::string_view() : piece.substr(equals + 1), true);
   if (!value.ok()) return value.status();
   if (parameters->size() == most) {
-    return {StatusCode::kInvalidArgument, StrCat("more than ", most, " parameters")};
+    return {StatusCode::kInvalidArgument,
+            StrCat("more than ", most, " parameters",
+                   most == kQueryParametersMax ? "; send a longer search by POST" : "")};
   }
   parameters->emplace_back(std::move(*name), std::move(*value));
   return Status::Ok();

@@ -303,8 +303,8 @@ constexpr CommandSpec kCommands[] = {
      "With -, words are read from standard input, one per line. For large inputs, use load. An "
      "existing word keeps its weight unless a new one is given. Its value is replaced, or removed "
      "if none is given. In a collection of items, each WORD is the text of an item, which replaces "
-     "the item of the same id. --id, --alias and --tag need -C, and create a collection of items "
-     "if it does not exist.",
+     "the item of the same id. Options for parts of an item, such as --id, need -C, and create a "
+     "collection of items if it does not exist.",
      "trifecta add trial triathlon\n"
      "trifecta add --weight 120 trial\n"
      "trifecta -C links add sale --value https://example.org/x --if-absent\n"

@@ -32,7 +32,9 @@ net::Response Unauthorized(const net::HttpHead& head) {
                                 : "invalid token: send a token from this node's token_file as "
                                   "'Authorization: Bearer TOKEN' (trifecta: --token-file)";
   if (head.path.starts_with(kAlgoliaPath)) {
-    detail = "invalid API key: use a token, or a search key if this node has a search_key_file";
+    detail =
+        "invalid API key: use a token, or a search key of at most 4,096 bytes if this "
+        "node has a search_key_file";
   }
   net::Response response = net::ProblemResponse(401, "unauthorized", detail);
   response.headers.emplace_back("WWW-Authenticate", "Bearer realm=\"trifecta\"");

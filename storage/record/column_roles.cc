@@ -56,7 +56,7 @@ void ColumnRoles::Parse() {
   std::erase_if(paths_["exact"],
                 [&fields](const std::string& tag) { return !fields.IsExact(tag); });
   std::erase(paths_["weight"], kNoWeightField);
-  std::erase(paths_["discard"], kEveryPath);
+  for (const char* role : {"discard", "numbers"}) std::erase(paths_[role], kEveryPath);
   for (auto& [role, paths] : paths_) {
     for (std::string& path : paths) path = std::string(ColumnOfEntry(role, path));
   }

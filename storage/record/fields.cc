@@ -76,7 +76,10 @@ std::vector<std::string> Fields::Columns() const {
   names.insert(names.end(), joined.begin(), joined.end());
   names.insert(names.end(), id_parts.begin(), id_parts.end());
   for (const ItemMember& member : kItemMembers) {
-    for (const std::string& field : members[member]) names.emplace_back(FieldPath(member, field));
+    for (const std::string& field : members[member]) {
+      if (member != kNumbersMember || field != kEveryPath)
+        names.emplace_back(FieldPath(member, field));
+    }
   }
   std::erase(names, "");
   return names;

@@ -245,5 +245,24 @@ TEST_CASE("every item member is in the OpenAPI schemas and in shell completion")
   }
 }
 
+TEST_CASE("add says that a collection which ranks by weight searches no details") {
+  LiveNode node;
+  const std::vector<std::string> add = {"-C", "new", "add", "Hobbit", "--detail=author=Tolkien"};
+  CHECK(Mentions(node.Run(add).error, "ranking relevance"));
+  node.Ok({"collection", "set", "new", "ranking", "relevance"});
+  CHECK_FALSE(Mentions(node.Run(add).error, "ranking"));
+}
+
+TEST_CASE("all numbers are neither a column nor the role of one") {
+  LiveNode node;
+  const auto loaded = node.Run({"-C", "c", "load", "--id-field=id", "--field=name",
+                                "--whole-record", "--number-field=*", "-"},
+                               R"({"id":"1","name":"lamp","stock":3})");
+  CHECK(loaded.status == 0);
+  CHECK_FALSE(Mentions(loaded.error, "no member"));
+  CHECK(node.Ok({"-C", "c", "search", "lamp", "--range=stock=2..4"}) == "lamp\n");
+  CHECK_FALSE(Mentions(node.Ok({"collection", "fields", "c"}), "numbers"));
+}
+
 }  // namespace
 }  // namespace trifecta::cmd
