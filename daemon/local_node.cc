@@ -31,6 +31,7 @@ Result<std::unique_ptr<LocalNode>> LocalNode::Open(const Config& config,
   options.folder = config.data_dir;
   options.logger = logger;
   options.memtable_bytes = config.memtable_size;
+  options.page_bytes = config.page_size;
   options.tablet_bytes = config.budget.tablet_bytes;
   options.log_segment_bytes = config.budget.log_segment_bytes;
   options.cache_bytes = config.budget.cache_bytes;

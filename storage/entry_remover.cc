@@ -47,9 +47,13 @@ Status VisitWithOlder(const Memtable* memtable, const View& below, std::string_v
          cursor.Next()) {
       entries.emplace_back(cursor.word(), cursor.state());
     }
-    const Status found = OlderLookup(below).Find(entries, std::span(older).first(entries.size()));
-    if (status.ok()) status = found;
-    for (size_t i = 0; i < entries.size(); ++i) visit(entries[i], older[i]);
+    for (size_t done = 0; done < entries.size();) {
+      std::span<const Entry> some = std::span(entries).subspan(done);
+      const Status found = OlderLookup(below).FindFirst(&some, older);
+      if (status.ok()) status = found;
+      for (size_t i = 0; i < some.size(); ++i) visit(some[i], older[i]);
+      done += some.size();
+    }
   } while (entries.size() == kBatch);
   return status;
 }

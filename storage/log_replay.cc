@@ -64,8 +64,11 @@ Status LogReplay::Finish() {
 }
 
 Status LogReplay::LookUp(Batch* batch) const {
-  batch->older.resize(batch->entries.size());
-  return OlderLookup(view_).Find(batch->entries, batch->older);
+  std::span<const Entry> first = std::span(batch->entries).subspan(batch->applied);
+  batch->older.resize(first.size());
+  const Status status = OlderLookup(view_).FindFirst(&first, batch->older);
+  batch->older.resize(first.size());
+  return status;
 }
 
 // Leaves `filling_` empty.
@@ -88,7 +91,7 @@ Status LogReplay::HandOver() {
   filling_.entries.clear();
   filling_.older.clear();
   filling_.letters.clear();
-  filling_.value_bytes = 0;
+  filling_.value_bytes = filling_.applied = 0;
   filling_.letters.reserve(kBatchLetters);  // the first time
   return status;
 }
@@ -99,8 +102,15 @@ void LogReplay::Apply() {
     while (!full_ && !ending_) changed_.Wait(&mutex_);
     if (!full_) return;
     lock.Unlock();
-    const Status found = applying_.older.empty() ? LookUp(&applying_) : Status::Ok();
-    ApplyEntries(view_.active, applying_.entries, applying_.older, {}, nullptr);
+    Status found;
+    for (Batch& batch = applying_; batch.applied < batch.entries.size(); batch.older.clear()) {
+      if (Status status = batch.older.empty() ? LookUp(&batch) : Status::Ok(); found.ok())
+        found = std::move(status);
+      ApplyEntries(view_.active,
+                   std::span(batch.entries).subspan(batch.applied, batch.older.size()), batch.older,
+                   {}, nullptr);
+      batch.applied += batch.older.size();
+    }
     lock.Lock();
     if (status_.ok()) status_ = found;
     full_ = false;

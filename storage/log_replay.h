@@ -43,6 +43,7 @@ class LogReplay {
     std::vector<Lookup> older;   // empty until they are looked up
     std::string letters;
     size_t value_bytes = 0;
+    size_t applied = 0;  // entries, after which `older` begins
   };
 
   Status HandOver();

@@ -52,6 +52,7 @@ class StoreOnDisk : public Store {
     writes_->indexer().OnSearch(plan, !checkpointer_->is_failing());
     return reads_.Search(plan, page);
   }
+  size_t PageBytes() const override { return options_.page_bytes; }
   Result<uint64_t> CountWithin(const WordRange& range) const override {
     return reads_.CountWithin(range);
   }

@@ -31,6 +31,7 @@
 
 #include "storage/base/entry.h"
 #include "storage/base/file_system.h"
+#include "storage/base/limits.h"
 #include "storage/base/logger.h"
 #include "storage/base/page.h"
 #include "storage/base/status.h"
@@ -83,6 +84,8 @@ struct StoreOptions {
   uint64_t cache_bytes = 40u << 20;
   // For a large index the cached rows may take more, up to this.
   uint64_t row_cache_bytes_max = 256u << 20;
+  // See Store::PageBytes.
+  size_t page_bytes = kPageBytesMax;
   // False: checkpoints run only when Checkpoint() is called (tests).
   bool background = true;
   // Open goes on where base files are damaged or missing: for a node whose other replicas can
@@ -160,6 +163,8 @@ class Store {
   // the log failed; the store takes no more writes (see failed()) and whether these entries survive
   // is unknown. Nothing is stored either after kInvalidArgument (a state that entry.h rules out, or
   // a key or value of invalid length) or kTooLarge (also above 128 MiB of keys and values).
+  // A write that replaces many large values is stored in parts. Its outcomes then lack values, and
+  // a failure after the first part is kInternal.
   virtual Status Write(std::span<const Entry> entries, std::span<WriteOutcome> outcomes) = 0;
 
   // From now on `observer` is told of the writes, in whole groups; null: nobody is. Any thread, but
@@ -175,8 +180,10 @@ class Store {
   // The newest entry of a word.
   virtual Result<Lookup> Get(std::string_view word) const = 0;
 
-  // Replaces `page` with the next entries of the plan. A page shorter than the limit is the end.
+  // Replaces `page` with the next entries of the plan. See SearchPlan::HasMoreAfter.
   virtual Status Search(const SearchPlan& plan, Page* page) const = 0;
+  // The SearchPlan::bytes_max for whoever reads many entries, or for another node.
+  virtual size_t PageBytes() const { return kPageBytesMax; }
 
   // The exact number of live words that begin with `prefix`. Takes a few microseconds, however many
   // there are.

@@ -89,10 +89,24 @@ WritePath::WritePath(const StoreOptions& options, const FolderLock* folder_lock,
 }
 
 Status WritePath::Write(std::span<const Entry> entries, std::span<WriteOutcome> outcomes) {
-  if (entries.empty()) return Status::Ok();
-  const Result<size_t> bytes = MeasureWrite(entries);
+  for (size_t done = 0; done < entries.size();) {
+    std::span<const Entry> part = entries.subspan(done);
+    const Status status = WriteFirst(&part, outcomes.subspan(outcomes.empty() ? 0 : done));
+    if (status.ok() ? part.size() == entries.size() : done == 0) return status;
+    if (!status.ok())
+      return {StatusCode::kInternal,
+              StrCat("only a part of the write was stored: ", status.message())};
+    for (size_t i = done; i < done + part.size() && !outcomes.empty(); ++i)
+      outcomes[i].before.value = outcomes[i].newest.value = {};
+    done += part.size();
+  }
+  return Status::Ok();
+}
+
+Status WritePath::WriteFirst(std::span<const Entry>* entries, std::span<WriteOutcome> outcomes) {
+  const Result<size_t> bytes = MeasureWrite(*entries);
   if (!bytes.ok()) return bytes.status();
-  const bool deletes = OnlyDeletions(entries);
+  const bool deletes = OnlyDeletions(*entries);
   // What room is left is for deletions and for merges. The background threads see each second
   // whether there is more, so no writer has to try.
   if (!deletes && prepare_ != nullptr && (disk_full() || checkpointer_->disk_full())) {
@@ -104,16 +118,17 @@ Status WritePath::Write(std::span<const Entry> entries, std::span<WriteOutcome> 
   // What the entries supersede is looked up in the writers' own threads, before they queue: the
   // reads of many go side by side, and damage is met while the write can still be refused.
   StoreWrite write;
-  write.entries = entries;
   write.bytes = *bytes;
   write.outcomes = outcomes;
-  write.older.resize(entries.size());
+  write.older.resize(entries->size());
   {
     Epoch::Guard guard(layers_->epoch());
     const View& now = layers_->view();
     write.freezes = now.freezes;
-    TRIFECTA_RETURN_IF_ERROR(health_->Note(OlderLookup(now).Find(entries, write.older)));
-    if (entries.size() > 1) write.runs.Choose(now, indexer_.searched(), entries, write.older);
+    TRIFECTA_RETURN_IF_ERROR(health_->Note(OlderLookup(now).FindFirst(entries, write.older)));
+    write.entries = *entries;
+    write.older.resize(entries->size());
+    if (entries->size() > 1) write.runs.Choose(now, indexer_.searched(), *entries, write.older);
   }
   indexer_.Prepare(&write.runs, 2 * options_.tablet_bytes);
   for (;;) {

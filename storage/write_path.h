@@ -67,6 +67,8 @@ class WritePath {
   };
   using Queue = CommitQueue<StoreWrite>;
 
+  // Stores the first of the entries, and leaves only those.
+  Status WriteFirst(std::span<const Entry>* entries, std::span<WriteOutcome> outcomes);
   Status Commit(Queue::Group group);
   void Apply(Queue::Group group);
 

@@ -196,17 +196,10 @@ Result<bool> IndexCall::HasStaleItems(const Scope& scope) const {
 Status IndexCall::VisitStates(
     std::span<const std::string_view> keys,
     const std::function<Status(size_t i, const Lookup& state)>& visit) const {
-  constexpr size_t kKeysPerRead = 250;
-  for (size_t next = 0; next < keys.size();) {
-    Result<std::vector<Lookup>> states = context.coordinator->States(
-        keys.subspan(next, std::min(kKeysPerRead, keys.size() - next)), Part());
-    if (!states.ok()) return states.status();
-    for (Lookup& state : *states) {
-      ExpireIfDue(keys[next], context.clock->ReachedMilliseconds(), &state);
-      TRIFECTA_RETURN_IF_ERROR(visit(next++, state));
-    }
-  }
-  return Status::Ok();
+  return context.coordinator->VisitStates(keys, Part(), [&](size_t i, Lookup& state) {
+    ExpireIfDue(keys[i], context.clock->ReachedMilliseconds(), &state);
+    return visit(i, state);
+  });
 }
 
 }  // namespace trifecta::daemon::algolia

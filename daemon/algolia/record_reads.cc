@@ -212,20 +212,27 @@ Result<std::string> Browse(IndexCall& call) {
           ? cursor->after
           : SkipRecords(call, *scope, filter, query.offset.value_or(query.page * size));
   if (!after.ok()) return after.status();
-  const auto page = ReadEntryPage(call.context.coordinator, *scope, filter, *after, size + 1, true,
-                                  call.Part(std::nullopt));
-  if (!page.ok()) return page.status();
-  TRIFECTA_RETURN_IF_ERROR(call.collections().Confirm(&*scope, call.Part()));
-  std::string json = R"({"hits":[)";
-  for (size_t i = 0; i < std::min(size, page->size()); ++i)
-    TRIFECTA_RETURN_IF_ERROR(
-        AppendRecord(call, page->entry(i), query.retrieved, &json.append(i > 0 ? "," : "")));
-  json += R"(],"processingTimeMS":0,"query":"","params":"")";
-  if (page->size() > size) {
-    const BrowseCursor next{scope->generation, std::string(TextOf(page->word(size - 1))),
-                            cursor->body};
-    StrAppend(&json, R"(,"cursor":")", next.Encode(), '"');
+  // Clients follow the cursor, so a page of large records may be shorter.
+  constexpr size_t kBytesMax = size_t{32} << 20;
+  std::string json = R"({"hits":[)", last;
+  size_t count = 0;
+  bool has_more = false;
+  for (EntryPager pager(call.context.coordinator, *scope, filter, *after);
+       !has_more && !pager.has_ended();) {
+    const Result<storage::Page> page = pager.Next(true, call.Part(std::nullopt), size + 1 - count);
+    if (!page.ok()) return page.status();
+    for (size_t i = 0; i < page->size() && !(has_more = count == size || json.size() > kBytesMax);
+         ++i) {
+      TRIFECTA_RETURN_IF_ERROR(AppendRecord(call, page->entry(i), query.retrieved,
+                                            &json.append(count++ > 0 ? "," : "")));
+      last = TextOf(page->word(i));
+    }
   }
+  TRIFECTA_RETURN_IF_ERROR(call.collections().Confirm(&*scope, call.Part()));
+  json += R"(],"processingTimeMS":0,"query":"","params":"")";
+  if (has_more)
+    StrAppend(&json, R"(,"cursor":")", BrowseCursor{scope->generation, last, cursor->body}.Encode(),
+              '"');
   return std::move(json) + '}';
 }
 

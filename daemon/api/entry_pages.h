@@ -13,10 +13,7 @@
 
 namespace trifecta::daemon {
 
-// The number of entries to read at a time. A shorter page is the last one.
-size_t FirstPageSize(const Scope& scope);
-// After a page that is not empty. It keeps pages of large items to about 16 MiB.
-size_t PageSizeAfter(const storage::Page& page);
+inline constexpr size_t kEntriesPerPage = 4096;  // some 40 KB of words
 
 struct EntryFilter {
   // From the parameters `q` and `tag`.
@@ -29,22 +26,16 @@ struct EntryFilter {
   bool is_only_prefix() const { return tags.empty() && clauses.empty(); }
 };
 
-// With tags or clauses, the page always has values.
-Result<storage::Page> ReadEntryPage(Coordinator* coordinator, const Scope& scope,
-                                    const EntryFilter& filter, std::string_view after, size_t size,
-                                    bool values, const CallOptions& options);
-
-// Reads one page after the other.
+// Reads one page after the other. Large entries make pages shorter, so only has_ended() tells the
+// end.
 class EntryPager {
  public:
-  EntryPager(Coordinator* coordinator, const Scope& scope, EntryFilter filter = {})
-      : coordinator_(coordinator),
-        scope_(scope),
-        filter_(std::move(filter)),
-        size_(FirstPageSize(scope)) {}
+  EntryPager(Coordinator* coordinator, const Scope& scope, EntryFilter filter = {},
+             std::string_view after = "")
+      : coordinator_(coordinator), scope_(scope), filter_(std::move(filter)), after_(after) {}
 
   bool has_ended() const { return has_ended_; }
-  // At most `limit` entries, which is not 0.
+  // At most `limit` entries, which is not 0. With tags or clauses, the page always has values.
   Result<storage::Page> Next(bool values, const CallOptions& options, uint64_t limit = UINT64_MAX);
 
  private:
@@ -52,7 +43,6 @@ class EntryPager {
   const Scope& scope_;
   EntryFilter filter_;
   std::string after_;
-  size_t size_;
   bool has_ended_ = false;
 };
 

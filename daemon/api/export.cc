@@ -79,7 +79,8 @@ class Export {
         records_(records),
         options_(options),
         format_(format),
-        after_(after) {}
+        after_(after),
+        pager_(context.coordinator, scope_, filter_, after) {}
 
   // Makes the export fail at the first page that `cli` would misread, or lose a part of. After a
   // later page the CLI resumes, and then gets the reason.
@@ -94,7 +95,7 @@ class Export {
     for (std::string after;;) {
       Result<storage::Page> blocks =
           BlockList(context_.coordinator, scope_.lead, options_.ForPart(kPageTime))
-              .List("", after, FirstPageSize(scope_));
+              .List("", after, kEntriesPerPage);
       if (!blocks.ok() || blocks->empty()) return blocks.status();
       TRIFECTA_RETURN_IF_ERROR(AdaptToCli(&*blocks));
       after = TextOf(blocks->word(blocks->size() - 1));
@@ -103,8 +104,8 @@ class Export {
 
   Status ReadPage() {
     const CallOptions options = options_.ForPart(kPageTime);
-    page_size_ = page_.empty() ? FirstPageSize(scope_) : PageSizeAfter(page_);
-    Result<storage::Page> page = blocked_ ? ReadBlocks(options) : ReadWords(options);
+    Result<storage::Page> page =
+        blocked_ ? ReadBlocks(options) : pager_.Next(format_ == ExportFormat::kNdjson, options);
     if (!page.ok()) return page.status();
     TRIFECTA_RETURN_IF_ERROR(context_.coordinator->collections().Confirm(&scope_, options));
     TRIFECTA_RETURN_IF_ERROR(AdaptToCli(&*page));
@@ -122,7 +123,7 @@ class Export {
       for (size_t i = 0; i < page_.size(); ++i) AppendLine(page_.entry(i), now, &chunk);
       if (!out.Write(chunk)) return false;
       count_ += page_.size();
-      if (page_.size() < page_size_) break;
+      if (pager_.has_ended()) break;
       if (const Status read = ReadPage(); !read.ok()) {
         context_.logger->Warning(
             StrCat("export aborted after ", Shown(after_), ": ", read.message()));
@@ -145,15 +146,11 @@ class Export {
     return Status::Ok();
   }
 
-  Result<storage::Page> ReadWords(const CallOptions& options) const {
-    return ReadEntryPage(context_.coordinator, scope_, filter_, after_, page_size_,
-                         format_ == ExportFormat::kNdjson, options);
-  }
-
+  // Only an empty page is the last.
   Result<storage::Page> ReadBlocks(const CallOptions& options) const {
     if (!filter_.tags.empty()) return InvalidArgument("blocks have no tags; omit tag or blocked");
     return BlockList(context_.coordinator, scope_.lead, options)
-        .List(filter_.prefix, after_, page_size_);
+        .List(filter_.prefix, after_, kEntriesPerPage);
   }
 
   void AppendMembers(const Entry& entry, uint64_t now, std::string* to) const {
@@ -194,8 +191,8 @@ class Export {
   std::optional<OlderCli> cli_;
   bool may_be_backup_ = false;  // of cli_
   std::string after_;
-  size_t page_size_ = 0;  // that was asked for
-  uint64_t count_ = 0;    // words written
+  EntryPager pager_;    // unless `blocked_`
+  uint64_t count_ = 0;  // words written
   storage::Page page_;
 };
 

@@ -73,7 +73,6 @@ Status FormerWords::GiveAll() {
         replication::ReadRange(**store, rest, replication::kEntryWriteMax, &page, &end);
     if (!read.ok()) return explain(read);
     if (page.empty()) break;
-    if (replication::CutToMessageSize(&page)) end = false;
     added += Give(**store, page, version);
     if (stopping_) return Status::Ok();
   }

@@ -109,7 +109,6 @@ bool Rebuilder::HandOverForeign() {
       return false;
     }
     if (page.empty()) return true;
-    if (replication::CutToMessageSize(&page)) end = false;
     foreign.Clear();
     const replication::ViewPtr view = parts_.gate->view();
     for (size_t i = 0; i < page.size(); ++i) {

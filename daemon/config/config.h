@@ -19,6 +19,7 @@
 #include "daemon/config/resource_budget.h"
 #include "daemon/config/values.h"
 #include "net/node.h"
+#include "storage/base/limits.h"
 #include "storage/base/logger.h"
 #include "storage/base/status.h"
 
@@ -63,6 +64,7 @@ struct Config {
 
   uint64_t memory_limit = 0;            // bytes; 0: detected
   uint64_t memtable_size = 128u << 20;  // bytes
+  uint64_t page_size = kPageBytesMax;
   unsigned max_connections = 20'000;
   unsigned max_streams = 32;  // bulk loads and exports at a time
   unsigned workers = 64;

@@ -32,13 +32,16 @@ struct BlockList::Earlier {
 };
 
 Result<BlockList::Earlier> BlockList::ReadEarlier(std::span<const std::string_view> keys) {
-  std::vector<std::string> index;
-  for (const std::string_view key : keys) index.push_back(IndexKey(key));
-  Result<std::vector<Lookup>> states = coordinator_->States(keys, options_);
+  constexpr size_t kBytesMax = kPageBytesMax / 2;  // what is read is then written in one message
+  Result<std::vector<Lookup>> states = coordinator_->FirstStates(keys, kBytesMax, options_);
   if (!states.ok()) return states.status();
-  Result<std::vector<Lookup>> contents = coordinator_->States(ViewsOf(index), options_);
+  std::vector<std::string> index;
+  for (const std::string_view key : keys.first(states->size())) index.push_back(IndexKey(key));
+  Result<std::vector<Lookup>> contents =
+      coordinator_->FirstStates(ViewsOf(index), kBytesMax, options_);
   if (!contents.ok()) return contents.status();
-  for (size_t i = 0; i < keys.size(); ++i) {
+  states->resize(contents->size());
+  for (size_t i = 0; i < states->size(); ++i) {
     if (!(*states)[i].blocked) (*contents)[i] = (*states)[i];
     if (Lookup own = RememberedBy((*states)[i]); own.known) (*contents)[i] = std::move(own);
   }
@@ -59,15 +62,30 @@ Result<std::vector<Mutation>> BlockList::Prepare(Mutations mutations) {
         places.try_emplace(one.key, keys.size()).second)
       keys.push_back(one.key);
   }
-  Result<Earlier> earlier = ReadEarlier(keys);
-  if (!earlier.ok()) return earlier.status();
-  // A dry run tells what each block will hide, which the index must have first.
-  std::vector<Mutation> completed(mutations.begin(), mutations.end()), index;
-  for (Mutation& one : completed) {
-    const auto place = places.find(one.key);
-    if (place == places.end()) continue;
-    Lookup& state = earlier->states[place->second];
-    const Lookup& indexed = earlier->contents[place->second];
+  std::vector<Mutation> completed(mutations.begin(), mutations.end());
+  for (size_t done = 0; done < keys.size();) {
+    Result<Earlier> earlier = ReadEarlier(std::span(keys).subspan(done));
+    if (!earlier.ok()) return earlier.status();
+    const auto place_of = [&](std::string_view key) {
+      const auto place = places.find(key);
+      return place == places.end() || place->second < done ? SIZE_MAX : place->second - done;
+    };
+    TRIFECTA_RETURN_IF_ERROR(WriteIndex(completed, place_of, &*earlier));
+    done += earlier->states.size();
+  }
+  return completed;
+}
+
+// A dry run tells what each block will hide, which the index must have first.
+Status BlockList::WriteIndex(std::span<Mutation> mutations,
+                             const std::function<size_t(std::string_view key)>& place_of,
+                             Earlier* earlier) {
+  std::vector<Mutation> index;
+  for (Mutation& one : mutations) {
+    const size_t place = place_of(one.key);
+    if (place >= earlier->states.size()) continue;
+    Lookup& state = earlier->states[place];
+    const Lookup& indexed = earlier->contents[place];
     const bool is_only_indexed = state.blocked && state.value.empty() && indexed.live();
     MutationResult unused;
     if (is_only_indexed && one.spares_block) {
@@ -79,12 +97,10 @@ Result<std::vector<Mutation>> BlockList::Prepare(Mutations mutations) {
     }
     if (!ApplyUpdate(one, 0, &state, &unused) || !state.blocked) continue;
     const Lookup hidden = RememberedBy(state);
-    index.push_back(
-        {MutationKind::kPut, earlier->index_keys[place->second], hidden.weight, hidden.value});
+    index.push_back({MutationKind::kPut, earlier->index_keys[place], hidden.weight, hidden.value});
   }
-  if (std::vector<MutationResult> written; !index.empty())
-    TRIFECTA_RETURN_IF_ERROR(coordinator_->WriteAndWait(index, options_, &written));
-  return completed;
+  std::vector<MutationResult> written;
+  return index.empty() ? Status::Ok() : coordinator_->WriteAndWait(index, options_, &written);
 }
 
 Result<size_t> BlockList::KeepBlocks(bool changes_items, MutationBatch* batch) {
@@ -120,11 +136,12 @@ Result<std::unordered_set<std::string_view>> BlockList::Find(Mutations mutations
   CallOptions options = options_;
   options.consistency = std::min(options.consistency, Consistency::kQuorum);
   const Result<SearchResult> index = coordinator_->SearchAndWait(
-      {.prefix = LeadOfBlocks(lead_), .limit = kBlockPageEntries}, options);
+      {.prefix = LeadOfBlocks(lead_), .limit = kBlockPageEntries, .bytes_max = kPageBytesMax},
+      options);
   if (index.ok() && index->page.empty()) return blocked;
 
   // If the index is long or unavailable, the words' own partitions are asked about all of them.
-  const bool is_whole = index.ok() && index->page.size() < kBlockPageEntries;
+  const bool is_whole = index.ok() && !index->plan.HasMoreAfter(index->page);
   std::unordered_set<std::string_view> listed;
   for (size_t i = 0; is_whole && i < index->page.size(); ++i) {
     listed.insert(TextOf(index->page.word(i)));
@@ -133,11 +150,11 @@ Result<std::unordered_set<std::string_view>> BlockList::Find(Mutations mutations
   for (const Mutation& one : mutations) {
     if (!is_whole || listed.contains(TextOf(one.key))) candidates.push_back(one.key);
   }
-  const Result<std::vector<Lookup>> states = coordinator_->States(candidates, options);
-  if (!states.ok()) return states.status();
-  for (size_t i = 0; i < candidates.size(); ++i) {
-    if ((*states)[i].blocked) blocked.insert(candidates[i]);
-  }
+  TRIFECTA_RETURN_IF_ERROR(
+      coordinator_->VisitStates(candidates, options, [&](size_t i, const Lookup& state) {
+        if (state.blocked) blocked.insert(candidates[i]);
+        return Status::Ok();
+      }));
   return blocked;
 }
 
@@ -148,18 +165,21 @@ Status BlockList::VisitIndex(std::string_view prefix, std::string after, const V
         coordinator_->SearchAndWait({.prefix = IndexKey(prefix),
                                      .after = {after.empty() ? "" : IndexKey(after)},
                                      .limit = kBlockPageEntries,
-                                     .values = true},
+                                     .values = true,
+                                     .bytes_max = kPageBytesMax},
                                     options_);
     if (!index.ok()) return index.status();
     const storage::Page& page = index->page;
-    end = page.size() < kBlockPageEntries;
+    end = !index->plan.HasMoreAfter(page);
     std::vector<std::string> keys;
     for (size_t i = 0; i < page.size(); ++i) keys.push_back(StrCat(lead_, TextOf(page.word(i))));
-    const Result<std::vector<Lookup>> states = coordinator_->States(ViewsOf(keys), options_);
-    if (!states.ok()) return states.status();
-    for (size_t i = 0; i < page.size(); ++i) {
-      if (!visit(keys[i], page.state(i), (*states)[i])) return Status::Ok();
-    }
+    bool wants_more = true;
+    TRIFECTA_RETURN_IF_ERROR(
+        coordinator_->VisitStates(ViewsOf(keys), options_, [&](size_t i, const Lookup& state) {
+          wants_more = wants_more && visit(keys[i], page.state(i), state);
+          return Status::Ok();
+        }));
+    if (!wants_more) break;
     if (!end) after = TextOf(keys.back());
   }
   return Status::Ok();
@@ -168,10 +188,13 @@ Status BlockList::VisitIndex(std::string_view prefix, std::string after, const V
 Result<storage::Page> BlockList::List(std::string_view prefix, std::string after, size_t limit) {
   storage::Page blocks;
   if (limit == 0) return blocks;
+  size_t bytes = 0;
   const auto add = [&](std::string_view key, const WordState& indexed, const Lookup& state) {
     const Lookup own = RememberedBy(state);
-    if (state.blocked) blocks.Add({key, own.known ? own : indexed});
-    return blocks.size() < limit;
+    if (!state.blocked) return true;
+    blocks.Add({key, own.known ? own : indexed});
+    blocks.set_cut((bytes += blocks.entry_bytes(blocks.size() - 1)) > kPageBytesMax);
+    return blocks.size() < limit && !blocks.is_cut();
   };
   TRIFECTA_RETURN_IF_ERROR(VisitIndex(prefix, std::move(after), add));
   return blocks;
@@ -211,7 +234,7 @@ Status BlockList::BlockAt(Version version, Mutations blocks, const WriteFlags& w
   std::unordered_set<std::string_view> seen;
   std::vector<Mutation> index;
   std::vector<Entry> flags;
-  for (size_t i = 0; i < blocks.size(); ++i) {
+  for (size_t i = 0; i < earlier->states.size(); ++i) {
     if (!seen.insert(blocks[i].key).second) continue;
     const Lookup& state = earlier->states[i];
     if (state.blocked && state.version >= version) {
@@ -228,7 +251,9 @@ Status BlockList::BlockAt(Version version, Mutations blocks, const WriteFlags& w
   if (std::vector<MutationResult> written; !index.empty()) {
     TRIFECTA_RETURN_IF_ERROR(coordinator_->WriteAndWait(index, options_, &written));
   }
-  return write(flags);
+  TRIFECTA_RETURN_IF_ERROR(write(flags));
+  const Mutations rest = blocks.subspan(earlier->states.size());
+  return rest.empty() ? Status::Ok() : BlockAt(version, rest, write);
 }
 
 Status BlockList::CopyFrom(const std::string& other_lead, Version version, const WriteFlags& write,
@@ -244,11 +269,12 @@ Status BlockList::CopyFrom(const std::string& other_lead, Version version, const
 Result<BlockList::StateCounts> BlockList::CountStatesOf(const std::string& other_lead) {
   StateCounts counts;
   TRIFECTA_RETURN_IF_ERROR(VisitBlocksOf(other_lead, [&](Mutations blocks) {
-    const Result<std::vector<Lookup>> states = coordinator_->States(KeysOf(blocks), options_);
-    if (!states.ok()) return states.status();
-    counts.blocked += std::ranges::count(*states, true, &Lookup::blocked);
-    counts.live += std::ranges::count_if(*states, &Lookup::live);
-    return Status::Ok();
+    return coordinator_->VisitStates(KeysOf(blocks), options_,
+                                     [&](size_t /*i*/, const Lookup& state) {
+                                       counts.blocked += state.blocked ? 1 : 0;
+                                       counts.live += state.live() ? 1 : 0;
+                                       return Status::Ok();
+                                     });
   }));
   return counts;
 }

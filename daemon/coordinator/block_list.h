@@ -70,7 +70,11 @@ class BlockList {
   // false.
   template <typename Visit>
   Status VisitIndex(std::string_view prefix, std::string after, const Visit& visit);
+  // Of the first keys, as far as their values fit a message.
   Result<Earlier> ReadEarlier(std::span<const std::string_view> keys);
+  // For those of the mutations whose keys have a place in `earlier`, which it completes.
+  Status WriteIndex(std::span<Mutation> mutations,
+                    const std::function<size_t(std::string_view key)>& place_of, Earlier* earlier);
   // The keys that are blocked before the batch.
   Result<std::unordered_set<std::string_view>> Find(Mutations mutations);
   std::string IndexKey(std::string_view key) const;

@@ -68,7 +68,7 @@ Status CatalogKeeper::Survey() {
         Observe(name, state, &withheld_, &withheld);
       }
     }
-    if (page.size() < plan.limit) break;
+    if (!plan.HasMoreAfter(page)) break;
   }
   seals_ = std::move(seals);
   withheld_ = std::move(withheld);
@@ -142,8 +142,12 @@ bool CatalogKeeper::CheckWithheld(const std::string& name, Watch* watch) {
   if (!record.ok() || !is_watched(*record)) return false;
   const std::string lead = LeadOfWords(name, record->generation);
   if (!watch->after.starts_with(lead)) watch->after.clear();
-  const Result<SearchResult> found = keys_->SearchAndWait(
-      {.prefix = lead, .after = {watch->after}, .limit = kKeeperPageEntries, .values = true}, {});
+  const Result<SearchResult> found = keys_->SearchAndWait({.prefix = lead,
+                                                           .after = {watch->after},
+                                                           .limit = kKeeperPageEntries,
+                                                           .values = true,
+                                                           .bytes_max = kPageBytesMax},
+                                                          {});
   if (!found.ok()) return false;
   const storage::Page& page = found->page;
   const Veil veil(record->mapping(), true, record->provenance());
@@ -151,7 +155,7 @@ bool CatalogKeeper::CheckWithheld(const std::string& name, Watch* watch) {
     const ItemView item(TextOf(page.word(i)), page.state(i).value.bytes());
     if (veil.MayHoldFormerRead(item, page.state(i).weight)) return false;
   }
-  if (page.size() == kKeeperPageEntries) {
+  if (found->plan.HasMoreAfter(page)) {
     watch->after = page.word(page.size() - 1);
     return true;
   }

@@ -347,7 +347,7 @@ Result<std::vector<replication::NamedRecord>> Collections::List(std::string_view
       if (!record.ok()) return record.status();
       if (record->exists) found.push_back({std::string(TextOf(page.word(i))), *record});
     }
-    if (found.size() == limit || page.size() < request.limit) break;
+    if (found.size() == limit || !request.HasMoreAfter(page)) break;
     // Dropped collections keep their records, and there may be many.
     request.after.key = page.word(page.size() - 1);
     request.limit = kPageEntriesMax;

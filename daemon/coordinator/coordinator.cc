@@ -220,18 +220,23 @@ Status Coordinator::Update(Mutations mutations, const CallOptions& options,
 }
 
 Status Coordinator::Spread(std::span<const std::string_view> keys, const CallOptions& options) {
-  const Result<std::vector<Lookup>> states = States(keys, options);
-  if (!states.ok()) return states.status();
   std::unordered_set<std::string_view> seen;
-  std::vector<Entry> entries;
-  for (size_t i = 0; i < keys.size(); ++i) {
-    if ((*states)[i].known && seen.insert(keys[i]).second)
-      entries.emplace_back(keys[i], (*states)[i]);
+  while (!keys.empty()) {
+    const Result<std::vector<Lookup>> states = FirstStates(keys, kPageBytesMax / 2, options);
+    if (!states.ok()) return states.status();
+    std::vector<Entry> entries;
+    for (size_t i = 0; i < states->size(); ++i) {
+      if ((*states)[i].known && seen.insert(keys[i]).second)
+        entries.emplace_back(keys[i], (*states)[i]);
+    }
+    keys = keys.subspan(states->size());
+    if (entries.empty()) continue;
+    TRIFECTA_RETURN_IF_ERROR(
+        Read(std::make_shared<replication::WriteOperation>(
+                 entries, Consistency::kAll, options.DeadlineMillis(), parts_.stamper),
+             options));
   }
-  if (entries.empty()) return Status::Ok();
-  return Read(std::make_shared<replication::WriteOperation>(
-                  entries, Consistency::kAll, options.DeadlineMillis(), parts_.stamper),
-              options);
+  return Status::Ok();
 }
 
 Status Coordinator::WriteAndWait(Mutations mutations, const CallOptions& options,
@@ -247,20 +252,21 @@ Status Coordinator::WriteAndWait(Mutations mutations, const CallOptions& options
   return future.get();
 }
 
-Result<std::vector<Lookup>> Coordinator::States(std::span<const std::string_view> words,
-                                                const CallOptions& options) {
+Result<std::vector<Lookup>> Coordinator::FirstStates(std::span<const std::string_view> words,
+                                                     size_t bytes_max, const CallOptions& options) {
   std::vector<Lookup> states;
   if (const auto alone = parts_.EnterIfAlone()) {
-    for (const std::string_view word : words) {
-      Result<Lookup> state = parts_.local->Find(word, options);
+    for (size_t i = 0, bytes = 0; i < words.size() && bytes <= bytes_max; ++i) {
+      Result<Lookup> state = parts_.local->Find(words[i], options);
       if (!state.ok()) return state.status();
+      bytes += state->value.size();
       states.push_back(std::move(*state));
     }
     return states;
   }
   TRIFECTA_RETURN_IF_ERROR(replication::ReadStates(
       words, options.consistency, options.DeadlineMillis(),
-      [&](const auto& operation) { return Run(operation, options); }, &states));
+      [&](const auto& operation) { return Run(operation, options); }, &states, nullptr, bytes_max));
   return states;
 }
 
@@ -269,6 +275,8 @@ Result<SearchResult> Coordinator::SearchAndWait(storage::SearchPlan plan,
   // Shared, because set_value may still be running when this thread returns.
   const auto result = std::make_shared<std::promise<Result<SearchResult>>>();
   auto future = result->get_future();
+  if (plan.bytes_max != SIZE_MAX)
+    plan.bytes_max = std::min(plan.bytes_max, parts_.store->PageBytes());
   Search(std::move(plan), options, [result](const Status& status, SearchResult&& found) {
     result->set_value(status.ok() ? Result<SearchResult>(std::move(found)) : status);
   });

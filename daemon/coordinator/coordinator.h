@@ -76,8 +76,8 @@ class Coordinator final : public KeySpace {
   Status WriteAndWait(Mutations mutations, const CallOptions& options,
                       std::vector<MutationResult>* written) override;
   // One state per word. Unlike Find, it repairs nothing, and a due entry is still live.
-  Result<std::vector<Lookup>> States(std::span<const std::string_view> words,
-                                     const CallOptions& options) override;
+  Result<std::vector<Lookup>> FirstStates(std::span<const std::string_view> words, size_t bytes_max,
+                                          const CallOptions& options) override;
   Result<SearchResult> SearchAndWait(storage::SearchPlan plan, const CallOptions& options) override;
   // Deletes an entry that is due. With Consistency::kOne, full disks or suspended expiry, it only
   // hides it.

@@ -150,6 +150,7 @@ Status LocalCoordinator::SearchByShard(const storage::SearchPlan& search,
     if (shard.empty()) continue;
     storage::SearchPlan one = search;
     one.prefix = shard;
+    one.bytes_max = SIZE_MAX;
     if (!ranked) one.limit = search.limit - answer->page.size();
     if (std::chrono::steady_clock::now() >= search.deadline.at)
       return storage::Deadline::Exceeded();

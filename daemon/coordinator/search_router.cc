@@ -95,7 +95,7 @@ struct SearchRouter::Pending {
   // If the timeout is too short for any peer to be late: from when on it is to blame for a failure.
   replication::Millis hurried_at = replication::kNever;
   bool may_be_local = true;
-  bool is_of_scope = false;              // a step of another search
+  bool is_step = false;                  // of another search
   int recounts_left = 6;                 // enough for the rings of a partition's move
   std::vector<net::NodeNumber> lagging;  // replicas that are too stale to count
   replication::Millis pause = 25;        // the next one while all replicas are
@@ -202,7 +202,7 @@ bool SearchRouter::SearchLocally(Pending* search, const replication::CatchUp::St
   }
   replication::DropOtherKeySpaces(plan.prefix, &page);
   return !search->has_more_partitions ||
-         (page.size() == plan.limit &&
+         (plan.HasMoreAfter(page) &&
           std::ranges::count(search->partitions,
                              search->view->PartitionOfWord(page.word(page.size() - 1))) > 0);
 }
@@ -407,8 +407,30 @@ void SearchRouter::SearchScope(const PendingPtr& search) {
     OnSettled(search);
   };
   const PendingPtr scope = NewSearch(search->plan.ForScope(), search->options, conclude);
-  scope->is_of_scope = true;
+  scope->is_step = true;
   Begin(scope);
+}
+
+void SearchRouter::ContinueSort(const PendingPtr& search) {
+  const storage::Page& page = search->result.page;
+  const Entry last = page.entry(page.size() - 1);
+  storage::SearchPlan plan = search->result.plan;
+  const auto count = std::make_shared<storage::CountRequest>(*plan.count);
+  count->cost = page.counts()->cost;
+  count->sort.after = count->sort.PlaceOf(TextOf(last.word), last.weight, last.value.bytes());
+  count->sort.limit -= page.size();
+  plan.count = count;
+  plan.bytes_max -= page.bytes();
+  const auto append = [this, search](const Status& status, SearchResult&& rest) {
+    if (!status.ok()) return search->done(status, {});
+    storage::Page& all = search->result.page;
+    for (size_t i = 0; i < rest.page.size(); ++i) all.AddFrom(rest.page, i);
+    all.set_cut(rest.page.is_cut());
+    Succeed(search);
+  };
+  const PendingPtr next = NewSearch(std::move(plan), search->options, append);
+  next->is_step = true;
+  Begin(next);
 }
 
 // Pins -------------------------------------------------------------------------------------------
@@ -493,6 +515,9 @@ void SearchRouter::Finish(const PendingPtr& search) {
   if (search->plan.count != nullptr && !search->plan.count->sort.empty()) {
     if (const Status sorted = TakeSortedPage(search->result.plan, &page); !sorted.ok())
       return Fail(search, sorted);
+    page.set_cut(page.is_cut() && page.size() < search->plan.count->sort.limit);
+    if (page.is_cut() && page.bytes() <= search->plan.bytes_max)
+      return Resume(search, &SearchRouter::ContinueSort);
   }
   if (const auto& pins = search->plan.pins; pins != nullptr && pins->AppliesTo(page)) {
     if (search->pinned.empty()) return FetchPinned(search);
@@ -501,7 +526,11 @@ void SearchRouter::Finish(const PendingPtr& search) {
       ExpireIfDue(pins->keys[i], now, &search->pinned[i]);
     search->result.pinning = storage::ApplyPins(search->result.plan, search->pinned, &page);
   }
-  if (!search->is_of_scope)
+  Succeed(search);
+}
+
+void SearchRouter::Succeed(const PendingPtr& search) {
+  if (!search->is_step)
     counts_[static_cast<size_t>(search->route)].fetch_add(1, std::memory_order_relaxed);
   search->done(Status::Ok(), std::move(search->result));
 }

@@ -86,6 +86,8 @@ class SearchRouter {
 
   // Empties the result if the scope of its set has a better match.
   void SearchScope(const PendingPtr& search);
+  // Completes a sorted page that a searcher has cut.
+  void ContinueSort(const PendingPtr& search);
 
   // For a store that is fresh enough. A failure leaves them to FetchPinned.
   void ReadPinned(Pending* search) const;
@@ -97,6 +99,7 @@ class SearchRouter {
   // Finishes a search that another node has replied to.
   void OnSettled(const PendingPtr& search);
   void Finish(const PendingPtr& search);
+  void Succeed(const PendingPtr& search);
   void Fail(const PendingPtr& search, const Status& status);
 
   void JoinGroup(const PendingPtr& search, Step step);

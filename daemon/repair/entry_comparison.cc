@@ -81,24 +81,28 @@ std::vector<Entry> EntriesOf(const Page& page) {
 std::span<const Entry> FirstBatchOf(std::span<const Entry> entries) {
   const size_t most = std::min(kRepairBatchEntries, entries.size());
   size_t count = 0;
-  for (size_t bytes = 0; count < most && bytes <= kMessageEntryBytesMax; ++count) {
+  for (size_t bytes = 0; count < most && bytes <= kPageBytesMax; ++count) {
     bytes += entries[count].word.size() + entries[count].value.size();
   }
   return entries.first(count);
 }
 
-Status CompareWithOwn(const storage::Store& store, const WordRange& range, const MissingRule& rule,
-                      const Page& theirs, Page* pull, Page* push) {
+Result<std::string> CompareWithOwn(const storage::Store& store, const WordRange& range,
+                                   const MissingRule& rule, const Page& theirs, Page* pull,
+                                   Page* push) {
   Comparison comparison(rule, theirs, pull, push);
   WordRange rest = range;
   Page own;
-  for (bool end = false; !end;) {
+  const size_t pushed = push == nullptr ? 0 : push->size();
+  for (bool end = false;;) {
     TRIFECTA_RETURN_IF_ERROR(ReadRange(store, rest, kRepairBatchEntries, &own, &end));
     for (size_t i = 0; i < own.size(); ++i) comparison.Own(own, i);
-    if (!end) rest.low = Behind(own.word(own.size() - 1));
+    if (end) break;
+    if (push != nullptr && push->size() > pushed) return std::string(own.word(own.size() - 1));
+    rest.low = Behind(own.word(own.size() - 1));
   }
   comparison.End();
-  return Status::Ok();
+  return std::string();
 }
 
 Status WriteInBatches(storage::Store* store, const Page& page) {

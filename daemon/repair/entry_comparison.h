@@ -36,9 +36,11 @@ struct MissingRule {
 
 // Appends to `pull` the entries of `theirs`, which is all that the peer has of the range, that
 // supersede what `store` holds; and to `push`, unless that is null, those of the store that
-// supersede theirs or that they lack. Errors are the store's.
-Status CompareWithOwn(const storage::Store& store, const WordRange& range, const MissingRule& rule,
-                      const storage::Page& theirs, storage::Page* pull, storage::Page* push);
+// supersede theirs or that they lack. Errors are the store's. It stops after a full page that has
+// added to `push`, and returns the last word of that; otherwise "".
+Result<std::string> CompareWithOwn(const storage::Store& store, const WordRange& range,
+                                   const MissingRule& rule, const storage::Page& theirs,
+                                   storage::Page* pull, storage::Page* push);
 
 // Writes the entries with the versions they have, a batch at a time. Returns once they
 // are durable; errors are the store's.

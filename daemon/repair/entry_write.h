@@ -18,7 +18,7 @@
 
 namespace trifecta::replication {
 
-// Entries of one operation, which must also fit one request (CutToMessageSize).
+// Entries of one operation, which must also fit one request (a page of ReadRange does).
 inline constexpr size_t kEntryWriteMax = 4'096;
 // An owner that needs longer than this for them counts as failed.
 inline constexpr Millis kEntryWritePatience = 10'000;

@@ -86,7 +86,7 @@ void Exchange::Pump(Millis now, Actions* actions) {
 
 bool Exchange::WithinBudget() const {
   return fetched_ + result_.pushed + push_.size() < options_.budget.entries &&
-         scanned_ < options_.budget.scanned;
+         scanned_ < options_.budget.scanned && copied_bytes_ < options_.budget.bytes;
 }
 
 bool Exchange::BeginRepair(Millis now, Actions* actions) {
@@ -249,8 +249,12 @@ void Exchange::OnRepair(Job job, std::string_view bytes, Millis now, Actions* ac
     parts_.dead->RemoveFrom(&pull_);
     parts_.dead->RemoveFrom(&push_);
   }
-  if (const Status written = WritePulled(kRepairBatchEntries); !written.ok()) return End(written);
-  SendPushes(kRepairBatchEntries, now, actions);
+  const auto is_full = [this](const storage::Page& page) {
+    return page.size() >= kRepairBatchEntries || page.bytes() > parts_.store->PageBytes();
+  };
+  if (const Status written = is_full(pull_) ? WritePulled() : Status::Ok(); !written.ok())
+    return End(written);
+  if (is_full(push_) || options_.though_lost) SendPushes(now, actions);
   if (status.ok()) {
     GoOnRepairing(std::move(job.repair), now, actions);
   } else {
@@ -268,17 +272,17 @@ void Exchange::OnPushed(Job job, std::string_view bytes, Millis now, Actions* ac
 
 // Writing -----------------------------------------------------------------------------------------
 
-Status Exchange::WritePulled(size_t at_least) {
-  if (pull_.size() < at_least) return Status::Ok();
+Status Exchange::WritePulled() {
+  copied_bytes_ += pull_.bytes();
   const Status status = WriteInBatches(parts_.store, pull_);
   if (status.ok()) result_.pulled += pull_.size();
   pull_.Clear();
   return status;
 }
 
-void Exchange::SendPushes(size_t at_least, Millis now, Actions* actions) {
+void Exchange::SendPushes(Millis now, Actions* actions) {
   if (options_.though_lost) push_.Clear();
-  if (push_.size() < at_least) return;
+  copied_bytes_ += push_.bytes();
   const std::vector<Entry> entries = EntriesOf(push_);
   for (std::span<const Entry> rest = entries; !rest.empty();) {
     const std::span<const Entry> batch = FirstBatchOf(rest);
@@ -306,8 +310,8 @@ WriteRequest Exchange::WriteOf(std::span<const Entry> entries) const {
 }
 
 void Exchange::End(Millis now, Actions* actions) {
-  if (const Status written = WritePulled(1); !written.ok()) return End(written);
-  SendPushes(1, now, actions);
+  if (const Status written = WritePulled(); !written.ok()) return End(written);
+  SendPushes(now, actions);
   if (!calls_.empty()) return;
   if (put_off_ == 0) divergence_->SetFirst(to_repair_.empty() ? "" : to_repair_.front().range.low);
   put_off_ += to_repair_.size();
@@ -317,7 +321,7 @@ void Exchange::End(Millis now, Actions* actions) {
 }
 
 void Exchange::End(Status status) {
-  if (const Status written = WritePulled(1); status.ok()) status = written;
+  if (const Status written = WritePulled(); status.ok()) status = written;
   // While partitions move, some are not compared.
   divergence_->End(status.ok() && left_out_ == 0 && !view_->ring->change);
   calls_.DropAll();

@@ -39,8 +39,10 @@ struct ExchangeBudget {
   size_t entries = 65'536;
   // Entries read here to be compared, and about as many there: 50 ms.
   size_t scanned = 524'288;
+  // Of the entries that are copied, where those are large.
+  size_t bytes = 16 * kPageBytesMax;
 
-  static ExchangeBudget Unlimited() { return {SIZE_MAX, SIZE_MAX, SIZE_MAX}; }
+  static ExchangeBudget Unlimited() { return {SIZE_MAX, SIZE_MAX, SIZE_MAX, SIZE_MAX}; }
 };
 
 struct ExchangeOptions {
@@ -151,9 +153,9 @@ class Exchange : public Operation {
 
   void ChooseFences();
 
-  Status WritePulled(size_t at_least);
+  Status WritePulled();
   WriteRequest WriteOf(std::span<const Entry> entries) const;
-  void SendPushes(size_t at_least, Millis now, Actions* actions);
+  void SendPushes(Millis now, Actions* actions);
   void End(Millis now, Actions* actions);
   void End(Status status);
 
@@ -175,6 +177,7 @@ class Exchange : public Operation {
   size_t unripe_ = 0;    // partitions that differ and have to show it once more
   size_t left_out_ = 0;  // partitions or entries that one side could not read or store
   uint64_t fetched_ = 0;
+  size_t copied_bytes_ = 0;
   uint64_t scanned_ = 0;
   storage::Page pull_;  // to be written here
   storage::Page push_;  // to be sent

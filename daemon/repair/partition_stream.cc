@@ -271,8 +271,10 @@ Status PartitionStream::OnPage(size_t source, ScanReply reply, Millis now) {
   merge_->Take(&merged, &upto);
   const WordRange part = PartOf(view_->ring->RangeOf(partition_), written_to_, upto);
   Status written =
-      CompareWithOwn(*parts_.store, part, {view_->ring->horizon}, merged, &pulled_, nullptr);
-  if (written.ok() && (merge_->done() || pulled_.size() >= kStreamPageEntries)) {
+      CompareWithOwn(*parts_.store, part, {view_->ring->horizon}, merged, &pulled_, nullptr)
+          .status();
+  if (written.ok() && (merge_->done() || pulled_.size() >= kStreamPageEntries ||
+                       pulled_.bytes() > parts_.store->PageBytes())) {
     written = WriteInBatches(parts_.store, pulled_);
     pulled_.Clear();
   }

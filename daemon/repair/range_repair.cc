@@ -52,7 +52,9 @@ Status RangeRepair::CutIntoRanges() {
   storage::Page page;
   std::string low = low_;
   bool end = false;
-  while (!end && own_.size() < kRangesMax) {
+  for (size_t bytes = 0;
+       !end && own_.size() < kRangesMax && bytes / store_.PageBytes() < kRangesPagesMax;
+       bytes += page.bytes()) {
     TRIFECTA_RETURN_IF_ERROR(
         ReadRange(store_, PartOf(range_, low, ""), kLeafEntriesMax, &page, &end));
     own_.emplace_back();
@@ -125,9 +127,11 @@ Status RangeRepair::OnEntries(const ScanReply& reply, storage::Page* pull, stora
   }
   fetched_ += theirs.size();
   peer_is_busy_ = reply.busy;
-  const std::string upto = beyond ? run.high : std::string(before);
-  TRIFECTA_RETURN_IF_ERROR(
-      CompareWithOwn(store_, PartOf(range_, run.low, upto), rule_, theirs, pull, push));
+  std::string upto = beyond ? run.high : std::string(before);
+  const Result<std::string> stop =
+      CompareWithOwn(store_, PartOf(range_, run.low, upto), rule_, theirs, pull, push);
+  if (!stop.ok()) return stop.status();
+  if (!stop->empty()) upto = *stop;
   if (upto == run.high) {
     runs_.pop_front();
     return Status::Ok();

@@ -125,7 +125,8 @@ struct SearchRequest {
 struct SearchReply {
   storage::Page page{};
   std::vector<storage::SortKey> ranks{};  // if merged: one per entry, without its key
-  storage::Cursor bound{};                // if merged and not empty: the search stopped here
+  storage::Cursor
+      bound{};  // if not empty, the search stopped here; unless merged, only a cut page has one
   uint64_t spent = 0;
 };
 

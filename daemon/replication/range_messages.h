@@ -19,6 +19,8 @@ inline constexpr size_t kRangesMax = 256;
 // Entries that a replica reads for one request: twice what the asker has in the ranges, at most. A
 // peer that has more of them stops there, so that no request holds a worker for longer than 10 ms.
 inline constexpr size_t kRangesEntriesMax = 2 * kRangesMax * 256;
+// The ranges of one request have the bytes of about so many pages. A replica reads twice as many.
+inline constexpr size_t kRangesPagesMax = 8;
 
 struct RangesRequest {
   PartitionFence fence;

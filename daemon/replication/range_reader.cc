@@ -1,7 +1,6 @@
 #include "daemon/replication/range_reader.h"
 
 #include "daemon/replication/digest_table.h"
-#include "storage/base/limits.h"
 
 namespace trifecta::replication {
 
@@ -12,21 +11,11 @@ WordRange PartOf(const WordRange& whole, std::string_view low, std::string_view 
 Status ReadRange(const storage::Store& store, const WordRange& range, size_t limit,
                  storage::Page* page, bool* end) {
   const storage::SearchPlan search{.query = storage::ByteRange{.tombstones = true, .within = range},
-                                   .limit = limit};
+                                   .limit = limit,
+                                   .bytes_max = store.PageBytes()};
   TRIFECTA_RETURN_IF_ERROR(store.Search(search, page));
-  *end = page->size() < limit;
+  *end = !search.HasMoreAfter(*page);
   return Status::Ok();
-}
-
-bool CutToMessageSize(storage::Page* page) {
-  if (page->size() * (kKeyBytesMax + kEntryValueBytesMax) <= kMessageEntryBytesMax) return false;
-  size_t bytes = 0, fitting = 0;
-  for (; fitting < page->size() && bytes <= kMessageEntryBytesMax; ++fitting) {
-    bytes += page->word(fitting).size() + page->state(fitting).value.size();
-  }
-  if (fitting == page->size()) return false;
-  page->Resize(fitting);
-  return true;
 }
 
 void AddEntry(const Entry& entry, uint64_t horizon, Digest* to) {

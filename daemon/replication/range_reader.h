@@ -25,16 +25,10 @@ inline bool IsUpTo(std::string_view word, std::string_view high) {
 }
 
 // Replaces `page` with the first entries of the range, tombstones too, at most `limit` (itself at
-// most kPageEntriesMax); `end`: there are no more. Errors are the store's.
+// most kPageEntriesMax) and the store's PageBytes; `end`: there are no more. Errors are the
+// store's.
 Status ReadRange(const storage::Store& store, const WordRange& range, size_t limit,
                  storage::Page* page, bool* end);
-
-// The keys and values that one message carries, in bytes: half of what it may have, so that a
-// coordinator that merges the pages of many replicas holds some MB for each.
-inline constexpr size_t kMessageEntryBytesMax = size_t{4} << 20;
-
-// Cuts the page after the entry with which it exceeds that. Returns whether it removed any.
-bool CutToMessageSize(storage::Page* page);
 
 // Whether all owners have had the entry, by the horizon of the ring document.
 inline bool IsUpToHorizon(const WordState& state, uint64_t horizon) {

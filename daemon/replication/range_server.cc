@@ -14,7 +14,7 @@ Status DigestRanges(const storage::Store& store, const WordRange& partition, uin
                     const RangesRequest& request, RangesReply* reply) {
   *reply = {};
   storage::Page page;
-  size_t read = 0;
+  size_t read = 0, bytes = 0;
   WordRange rest = PartOf(partition, request.low, request.ends.back());
   bool end = false;
   reply->digests.emplace_back();
@@ -27,7 +27,8 @@ Status DigestRanges(const storage::Store& store, const WordRange& partition, uin
       AddEntry(page.entry(i), horizon, &reply->digests.back());
     }
     read += page.size();
-    if (!end && read >= kRangesEntriesMax) {
+    bytes += page.bytes();
+    if (!end && (read >= kRangesEntriesMax || bytes / store.PageBytes() >= 2 * kRangesPagesMax)) {
       // The last range may go on; what is before it is whole.
       reply->cut = reply->digests.size() == 1;
       if (!reply->cut) reply->digests.pop_back();

@@ -450,11 +450,12 @@ void Batch::Scan(size_t index, const ScanRequest& request) {
   storage::SearchPlan plan = request.plan.ForMerge(fenced);
   PeerBudget budget(request.budget, memory_);
   plan.deadline = budget.Until(deadline_);
+  plan.bytes_max = parts_.store->PageBytes();
   const Status status = budget.Explain(parts_.store->Search(plan, &reply.page));
   reply.spent = budget.spent();
   if (budget.is_exhausted()) return Refuse(index, OverBudget());
   if (!status.ok()) return Refuse(index, Refused(status));
-  reply.end = !CutToMessageSize(&reply.page) && reply.page.size() < plan.limit;
+  reply.end = !plan.HasMoreAfter(reply.page);
   if (!KnowsAll(index, before, Intersection(fenced, RangeOfScan(request, reply)))) return;
   reply.busy = parts_.is_busy && parts_.is_busy();
   replies_[index] = Encode(HeadWithPromise(), reply);
@@ -466,12 +467,14 @@ void Batch::Search(size_t index, const SearchRequest& request) {
   SearchRequest timed = request;
   PeerBudget budget(request.budget, memory_);
   timed.plan.deadline = budget.Until(deadline_);
+  const bool may_cut = ring_->protocol >= net::kReloadProtocol;
+  if (may_cut) timed.plan.bytes_max = parts_.store->PageBytes();
   SearchReply reply;
   const Status status = budget.Explain(SearchPartitions(*ring_, *parts_.store, timed, &reply));
   reply.spent = budget.spent();
   if (budget.is_exhausted()) return Refuse(index, OverBudget());
   if (!status.ok()) return Refuse(index, Refused(status));
-  if (CutToMessageSize(&reply.page)) {
+  if (!may_cut && reply.page.bytes() > kPageBytesMax) {
     return Refuse(index, Refused(Refusal::kFailed, "the page is too large for one message"));
   }
   if (KnowsAll(index, nullptr, {})) replies_[index] = Encode(head(), reply);

@@ -84,8 +84,8 @@ EntryOutcome ReadOutcome(FieldReader* from, OutcomeContext* context) {
   return outcome;
 }
 
-// It is added to the form of counts.
-constexpr uint8_t kWithGroups = 2;
+// These are added to the form of counts.
+constexpr uint8_t kWithGroups = 2, kWithCutSort = 4;
 
 void PutGroupCounts(std::string* to, const storage::GroupCounts& groups) {
   PutFixed(to, static_cast<uint8_t>(groups.is_exact));
@@ -114,7 +114,8 @@ storage::GroupCounts ReadGroupCounts(FieldReader* from, uint64_t total) {
 void PutMatchCounts(std::string* to, const storage::MatchCounts* counts) {
   const bool has_numbers = counts != nullptr && !(counts->stats.empty() && counts->sorted.empty());
   if (counts == nullptr) return PutFixed(to, uint8_t{0});
-  PutFixed(to, static_cast<uint8_t>((has_numbers ? 2 : 1) + (counts->groups ? kWithGroups : 0)));
+  PutFixed(to, static_cast<uint8_t>((has_numbers ? 2 : 1) + (counts->groups ? kWithGroups : 0) +
+                                    (counts->sorted.is_cut() ? kWithCutSort : 0)));
   PutFixed(to, static_cast<uint8_t>(counts->cost));
   PutVarint(to, counts->total);
   PutFixed(to, static_cast<uint8_t>(counts->exact));
@@ -145,8 +146,11 @@ NumberStats ReadNumberStats(FieldReader* from, uint64_t total) {
 
 std::shared_ptr<const storage::MatchCounts> ReadMatchCounts(FieldReader* from) {
   using storage::CountRequest;
-  const uint64_t form = from->Number(2 + kWithGroups, "unknown form of counts");
+  uint64_t form = from->Number(2 + kWithGroups + kWithCutSort, "unknown form of counts");
   if (form == 0) return nullptr;
+  const bool is_cut = form > kWithCutSort;
+  if (is_cut) form -= kWithCutSort;
+  if (is_cut && form % 2 == 1) from->Fail("unknown form of counts");
   auto counts = std::make_shared<storage::MatchCounts>();
   counts->cost = from->Byte();
   counts->total = from->Number(CountRequest::kAllMatches, "a total is too high");
@@ -163,6 +167,8 @@ std::shared_ptr<const storage::MatchCounts> ReadMatchCounts(FieldReader* from) {
   counts->stats.resize(from->Count(CountRequest::kStatsMax, 1, "too many statistics"));
   for (NumberStats& one : counts->stats) one = ReadNumberStats(from, counts->total);
   ReadPage(from, &counts->sorted);
+  if (is_cut && counts->sorted.empty()) from->Fail("the sort makes no progress");
+  counts->sorted.set_cut(is_cut);
   if (counts->stats.empty() && counts->sorted.empty()) from->Fail("the counts have no numbers");
   return counts;
 }

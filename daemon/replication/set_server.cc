@@ -26,7 +26,7 @@ Status SelectForMerge(const net::Ring& ring, const SearchRequest& request,
   for (size_t i = 0; i < page.size() && ranks.size() + ahead < request.plan.limit; ++i) {
     const bool is_wanted = std::ranges::find(request.fences, ring.PartitionOf(page.word(i)),
                                              &PartitionFence::partition) != request.fences.end();
-    const bool fills_page = i + 1 == request.plan.limit;
+    const bool fills_page = i + 1 == page.size() && request.plan.HasMoreAfter(page);
     if (!is_wanted && !fills_page) continue;
     storage::SortKey rank = ranker.KeyOf(page, i);
     if (ranker.timed_out()) return storage::Deadline::Exceeded();
@@ -39,6 +39,7 @@ Status SelectForMerge(const net::Ring& ring, const SearchRequest& request,
     ranks.push_back(rank);
   }
   page.Resize(ranks.size());
+  page.set_cut(false);  // the bound tells that
   return Status::Ok();
 }
 
@@ -71,7 +72,9 @@ Status SearchPartitions(const net::Ring& ring, const storage::Store& store,
   TRIFECTA_RETURN_IF_ERROR(request.merged && request.plan.count != nullptr
                                ? store.Search(CountingShare(ring, request), &reply->page)
                                : store.Search(request.plan, &reply->page));
-  return request.merged ? SelectForMerge(ring, request, rivals, reply) : Status::Ok();
+  if (request.merged) return SelectForMerge(ring, request, rivals, reply);
+  if (reply->page.is_cut()) reply->bound.key = reply->page.word(reply->page.size() - 1);
+  return Status::Ok();
 }
 
 }  // namespace trifecta::replication

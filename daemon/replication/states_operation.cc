@@ -3,17 +3,13 @@
 #include <algorithm>
 
 namespace trifecta::replication {
-namespace {
 
-// Whether the reply has a state for each of `asked` words, or ends early with reason.
 bool IsComplete(const StatesReply& reply, size_t asked) {
   if (reply.states.size() >= asked) return reply.states.size() == asked;
   size_t bytes = 0;
   for (const Lookup& state : reply.states) bytes += state.value.size();
   return bytes > kStatesValueBytesMax;
 }
-
-}  // namespace
 
 StatesOperation::StatesOperation(std::span<const std::string_view> words, Millis deadline,
                                  Consistency consistency, const Ballot& ballot, Millis hedge)
@@ -118,15 +114,16 @@ void StatesOperation::Merge() {
 
 Status ReadStates(std::span<const std::string_view> words, Consistency consistency, Millis deadline,
                   const RunOperation& run, std::vector<Lookup>* states,
-                  std::vector<uint32_t>* divergent) {
+                  std::vector<uint32_t>* divergent, size_t bytes_max) {
   states->clear();
-  while (states->size() < words.size()) {
+  for (size_t bytes = 0; states->size() < words.size() && bytes <= bytes_max;) {
     const auto first = static_cast<uint32_t>(states->size());
     const auto read =
         std::make_shared<StatesOperation>(words.subspan(first), deadline, consistency);
     TRIFECTA_RETURN_IF_ERROR(run(read));
     TRIFECTA_RETURN_IF_ERROR(read->status());
     states->insert(states->end(), read->states().begin(), read->states().end());
+    for (const Lookup& state : read->states()) bytes += state.value.size();
     if (divergent == nullptr) continue;
     for (const uint32_t place : read->divergent()) divergent->push_back(first + place);
   }

@@ -58,10 +58,14 @@ class StatesOperation : public ReadOperation {
   bool met_damage_ = false;
 };
 
+// Whether the reply has a state for each of `asked` words, or ends early with reason.
+bool IsComplete(const StatesReply& reply, size_t asked);
+
 // Replaces `states` with one for each word, by as many operations as the size of their values
-// requires. `divergent`, unless null, gets the places as StatesOperation::divergent.
+// requires. `divergent`, unless null, gets the places as StatesOperation::divergent. Once the
+// values exceed `bytes_max`, it leaves out the remaining words.
 Status ReadStates(std::span<const std::string_view> words, Consistency consistency, Millis deadline,
                   const RunOperation& run, std::vector<Lookup>* states,
-                  std::vector<uint32_t>* divergent = nullptr);
+                  std::vector<uint32_t>* divergent = nullptr, size_t bytes_max = SIZE_MAX);
 
 }  // namespace trifecta::replication

@@ -1,12 +1,13 @@
 #include "daemon/search/ranked_scan.h"
 
 #include "daemon/replication/peer_budget.h"
+#include "daemon/replication/states_operation.h"
 
 namespace trifecta::replication {
 namespace {
 
-// So many states always fit one reply.
-constexpr size_t kQuestionWordsMax = kStatesValueBytesMax / kEntryValueBytesMax;
+// A reply may end earlier, and the remaining words are then asked again.
+constexpr size_t kQuestionWordsMax = 80;
 
 // Whether both name the same words with the same weights, and `values` if those matter.
 bool AreSame(const storage::Page& a, const storage::Page& b, bool values) {
@@ -159,8 +160,8 @@ void RankedScan::TakeAnswers(const Question& question, const Result<std::string_
                              Millis now, Actions* actions) {
   StatesReply states;
   const bool accepted = context_->Accept(reply, &cover_, question.source, now, actions, &states);
-  if (accepted && states.states.size() == question.words.size()) {
-    for (size_t i = 0; i < question.words.size(); ++i) {
+  if (accepted && IsComplete(states, question.words.size())) {
+    for (size_t i = 0; i < states.states.size(); ++i) {
       Candidate* const candidate = CandidateFor(question.words[i]);
       if (candidate == nullptr) continue;
       const Lookup& held = states.states[i];

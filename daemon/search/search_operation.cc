@@ -18,6 +18,7 @@ SearchOperation::SearchOperation(const storage::SearchPlan& plan, bool partial,
 
 void SearchOperation::Begin(Millis now, Actions* actions) {
   page_.Clear();
+  bytes_ = 0;
   missing_.clear();
   stale_.clear();
   scans_ = 0;
@@ -69,8 +70,10 @@ void SearchOperation::Tick(Millis now, Actions* actions) {
 
 bool SearchOperation::Take(const Entry& entry) {
   if (plan_.prefix.empty() && HasLead(entry.word)) return false;  // past the default collection
-  if (!entry.tombstone) page_.Add(entry);
-  return page_.size() < plan_.limit;
+  if (entry.tombstone) return true;
+  page_.Add(entry);
+  page_.set_cut((bytes_ += page_.entry_bytes(page_.size() - 1)) > plan_.bytes_max);
+  return !plan_.HasMoreAfter(page_);
 }
 
 void SearchOperation::Proceed(Millis now, Actions* actions) {
@@ -81,7 +84,7 @@ void SearchOperation::Proceed(Millis now, Actions* actions) {
     missing_.emplace_back(LeadOf(begin) == LeadOf(plan_.prefix) ? TextOf(begin) : "");
   }
   std::copy(scan_->stale().begin(), scan_->stale().end(), std::back_inserter(stale_));
-  if (page_.size() == plan_.limit) return AnswerAndRepair(now, actions);
+  if (plan_.HasMoreAfter(page_)) return AnswerAndRepair(now, actions);
   BeginScan(now, actions);
 }
 

@@ -38,7 +38,7 @@ class SearchOperation : public ReadOperation, private QuorumScanSink {
 
   bool done() const override { return answered() && repairs_.empty(); }
 
-  // Once answered with an ok status. A page shorter than the limit is the end.
+  // Once answered with an ok status.
   const storage::Page& page() const { return page_; }
   // Where the partitions begin that the page lacks, ascending, as words of the collection that
   // is searched. Empty: the page is complete.
@@ -66,6 +66,7 @@ class SearchOperation : public ReadOperation, private QuorumScanSink {
   const storage::SearchPlan plan_;
   const bool partial_;
   storage::Page page_;
+  size_t bytes_ = 0;            // of the page
   std::vector<uint32_t> left_;  // partitions to be scanned still, in the order of the search
   size_t scans_ = 0;            // begun by this ring
   std::unique_ptr<QuorumScan> scan_;

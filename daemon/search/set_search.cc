@@ -150,15 +150,22 @@ bool SetSearch::Take(std::span<const uint32_t> partitions, SearchReply reply) {
   if (reply.page.size() > request_.plan.limit ||
       reply.ranks.size() != (is_whole_ ? 0 : reply.page.size()))
     return false;
+  if (is_whole_ && !std::exchange(reply.bound, {}).empty()) {
+    if (reply.page.empty()) return false;
+    reply.page.set_cut(true);
+  }
   size_t known = 0;
   for (const uint32_t partition : partitions) known += covered_[partition];
   open_ -= partitions.size() - known;
   // Counts cannot be divided, so those of a late searcher and its stand-ins may leave a gap.
   if (const storage::MatchCounts* counts = reply.page.counts(); counts != nullptr && is_whole_) {
     counts_ = *counts;
+    sorted_ends_.clear();
     counted_ = partitions_;
   } else if (counts != nullptr && known == 0) {
     counts_.Add(*counts);
+    if (counts->sorted.is_cut())
+      sorted_ends_.emplace_back(counts->sorted.word(counts->sorted.size() - 1));
     counted_ += partitions.size();
   }
   candidates_.reserve(2 * reply.ranks.size());
@@ -181,7 +188,16 @@ bool SetSearch::Take(std::span<const uint32_t> partitions, SearchReply reply) {
 std::shared_ptr<const storage::MatchCounts> SetSearch::TakeCounts() {
   if (request_.plan.count == nullptr || counted_ < partitions_) return nullptr;
   counts_.Trim(request_.plan.count->values_max);
-  if (!counts_.sorted.empty()) request_.plan.count->sort.Select(&counts_.sorted);
+  storage::Page& sorted = counts_.sorted;
+  const bool is_cut = sorted.is_cut();
+  if (!sorted.empty()) request_.plan.count->sort.Select(&sorted);
+  sorted.set_cut(is_cut);
+  // Nothing is known beyond the place at which the first searcher has stopped.
+  for (size_t i = 0; i < sorted.size(); ++i) {
+    if (std::ranges::count(sorted_ends_, sorted.word(i)) == 0) continue;
+    sorted.Resize(i + 1);
+    sorted.set_cut(true);
+  }
   if (const auto& grouping = request_.plan.count->grouping; grouping && counts_.groups)
     counts_.groups->Unite(*grouping);
   return std::make_shared<storage::MatchCounts>(std::move(counts_));
@@ -191,7 +207,7 @@ bool SetSearch::TakePage(storage::Page* page) {
   if (open_ > 0) return false;
   if (is_whole_) {
     *page = std::move(pages_.back());
-    return true;
+    return !page->is_cut() || page->bytes() > request_.plan.bytes_max;
   }
   const storage::Cursor& bound = request_.bound;
   page->Clear();
@@ -200,8 +216,10 @@ bool SetSearch::TakePage(storage::Page* page) {
     if (page->size() == request_.plan.limit || (!bound.empty() && bound.Precedes(one.rank))) break;
     page->AddFrom(pages_[one.page], one.index);
   }
-  // A searcher's page may have been filled by stale entries of partitions that others searched.
-  return bound.empty() || page->size() == request_.plan.limit;
+  page->CutAfter(request_.plan.bytes_max);
+  // A searcher's page may have been cut, or filled by stale entries of partitions that others
+  // searched.
+  return bound.empty() || request_.plan.HasMoreAfter(*page);
 }
 
 }  // namespace trifecta::replication

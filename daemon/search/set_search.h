@@ -90,7 +90,8 @@ class SetSearch : public Operation {
   std::vector<Candidate> candidates_;  // in order
   bool is_whole_ = false;              // the last page is of all partitions
   storage::MatchCounts counts_;
-  size_t counted_ = 0;  // partitions
+  std::vector<std::string> sorted_ends_;  // the last key of each sorted page that was cut
+  size_t counted_ = 0;                    // partitions
   Status failure_;
   NodeNumber lagging_ = net::kNoNodeNumber;
   bool answered_ = false;

@@ -118,13 +118,15 @@ Status DerivationSweeper::FindStaleBlocks(const std::string& lead, uint64_t revi
     all.push_back(StrCat(lead, TextOf(key)));
     all.push_back(std::move(key));
   }
-  if (all.empty()) return Status::Ok();
+  const std::vector<std::string_view> views(all.begin(), all.end());
   std::vector<Lookup> states;
-  TRIFECTA_RETURN_IF_ERROR(ReadStates(std::vector<std::string_view>(all.begin(), all.end()),
-                                      Consistency::kQuorum, parts_.now() + kDerivationPatience,
-                                      parts_.run, &states));
-  for (size_t i = 0; i < all.size(); ++i) {
-    if (HasStaleItem(states[i], revision)) keys->push_back(std::move(all[i]));
+  for (size_t done = 0; done < all.size(); done += states.size()) {
+    TRIFECTA_RETURN_IF_ERROR(ReadStates(std::span(views).subspan(done), Consistency::kQuorum,
+                                        parts_.now() + kDerivationPatience, parts_.run, &states,
+                                        nullptr, kPageBytesMax));
+    for (size_t i = 0; i < states.size(); ++i) {
+      if (HasStaleItem(states[i], revision)) keys->push_back(all[done + i]);
+    }
   }
   return Status::Ok();
 }
@@ -145,6 +147,7 @@ bool DerivationSweeper::Advance(Pass* pass) {
       PlanOfPass(pass->name, record, pass->of_blocks, true, parts_.batch_items);
   if (!SkipOthers(*view, plan.prefix, pass)) return false;
   plan.after.key = pass->after;
+  plan.bytes_max = parts_.store->PageBytes();
   storage::Page page;
   if (!parts_.store->Search(plan, &page).ok() || page.empty()) return false;
   pass->after = page.word(page.size() - 1);
@@ -159,7 +162,7 @@ bool DerivationSweeper::Advance(Pass* pass) {
   }
   if (pass->of_blocks &&
       !FindStaleBlocks(LeadOfWords(pass->name, record.generation), mapping.revision, &keys).ok())
-    return page.size() == plan.limit;
+    return plan.HasMoreAfter(page);
 
   const Value settings = MergeSettings{record.settings.half_life_seconds, mapping}.Encode();
   std::map<QuorumSet, UpdateRequest> requests;  // apart, so that each set fails alone
@@ -174,7 +177,7 @@ bool DerivationSweeper::Advance(Pass* pass) {
     if (parts_.apply(updates, parts_.now() + kDerivationPatience).ok())
       *parts_.derived += updates.updates.size();
   }
-  return page.size() == plan.limit;
+  return plan.HasMoreAfter(page);
 }
 
 }  // namespace trifecta::replication

@@ -100,19 +100,22 @@ struct Leader::Round {
   }
 
   // A job that stops must be applied in order. So it is applied when its first key has been read,
-  // and only as far as its keys were read together with that one.
+  // and only as far as its keys were read together with that one. So is a job with values, which
+  // also ends before they exceed a reply.
   void ApplyJob(UpdateJob* job, std::span<const size_t> own_places, UpdateStamp stamp,
                 std::span<Lookup> states, std::vector<bool>* must_write) {
     const UpdateRequest& request = *job->request;
     const auto is_read = [&](size_t i) {
       return own_places[i] >= finished && own_places[i] < finished + states.size();
     };
-    if (request.stops && !is_read(0)) return;
+    const bool may_end = request.stops || (request.with_values && protocol >= net::kReloadProtocol);
+    if (may_end && !is_read(0)) return;
     std::vector<MutationResult>& results = job->reply.results;
     results.resize(request.updates.size());
     CarriedRules rules;
-    for (size_t i = 0; i < results.size(); ++i) {
-      if (request.stops && i > 0 && (!is_read(i) || results[i - 1].is_rejected()))
+    for (size_t i = 0, bytes = 0; i < results.size(); ++i) {
+      if (may_end && i > 0 &&
+          (!is_read(i) || bytes > kPageBytesMax || (request.stops && results[i - 1].is_rejected())))
         return results.resize(i);
       if (!is_read(i)) continue;
       const size_t key = own_places[i] - finished;
@@ -125,6 +128,7 @@ struct Leader::Round {
       }
       if ((*must_write)[key]) StampResult(stamp, FloorOf(stamp.ballot()), &results[i].state);
       if (!request.with_values) results[i].state.value = {};
+      bytes += results[i].state.value.size();
     }
   }
 

@@ -20,8 +20,9 @@ constexpr std::array kUpdateCodes = {StatusCode::kOk, StatusCode::kDiskFull,
 // A block adds its mark and a weight to the value that it remembers.
 constexpr size_t kUpdateValueBytesMax = kEntryValueBytesMax - 9;
 
-constexpr size_t kUpdateResultBytesMax = kEntryValueBytesMax + kReplyTextBytesMax + 128;
-static_assert(kUpdatesWithValuesMax * kUpdateResultBytesMax < kReplyBytesMax);
+static_assert(kPageBytesMax + kEntryValueBytesMax +
+                  kUpdatesWithValuesMax * (kReplyTextBytesMax + 128) <
+              kReplyBytesMax);
 
 // These stand in place of the one kind of all updates.
 constexpr uint8_t kMixedKinds = 64, kMixedKindsAndStop = 65;

@@ -23,7 +23,7 @@ inline constexpr uint64_t kForwardLifetimeMax = 20'000;
 // Updates of one QuorumSet, for its leader. They are applied in order, and keys may repeat.
 struct UpdateRequest {
   std::vector<Mutation> updates{};
-  bool with_values = false;  // in the states of the results
+  bool with_values = false;  // in the states of the results; the leader may then stop early too
   // Nothing after a rejected update is applied. The leader may also stop earlier, so the reply has
   // results only for the first updates, and at least one.
   bool stops = false;

@@ -78,7 +78,7 @@ class ForwardOperation : public TimedOperation {
       : TimedOperation(deadline),
         leader_(leader),
         count_(request.updates.size()),
-        count_min_(request.stops ? 1 : count_),
+        count_min_(request.stops || request.with_values ? 1 : count_),
         request_(Encode(request)) {}
 
   // If status() is ok. Otherwise the leader has not replied.

@@ -36,5 +36,8 @@ inline constexpr uint64_t kFileBytesMax = uint64_t{2} << 30;
 
 // Entries of one page of a search or scan: what a reader may hold at once.
 inline constexpr size_t kPageEntriesMax = 10'000;
+// The keys and values after which such a page ends, unless a client has chosen its size. It is half
+// of a message between nodes, so a coordinator that merges pages holds a few MB for each replica.
+inline constexpr size_t kPageBytesMax = size_t{4} << 20;
 
 }  // namespace trifecta

@@ -29,6 +29,7 @@ class MemoryPool {
   };
 
   explicit MemoryPool(size_t bytes) : capacity_(bytes) {}
+  size_t capacity() const { return capacity_; }
   Stats stats() const;
 
  private:

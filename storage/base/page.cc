@@ -10,6 +10,7 @@ Page& Page::operator=(const Page& other) {
   graded_ = other.graded_;
   marks_ = other.marks_;
   counts_ = other.counts_;
+  is_cut_ = other.is_cut_;
   return *this;
 }
 
@@ -23,7 +24,22 @@ Page& Page::operator=(Page&& other) noexcept {
   room_ = std::exchange(other.room_, 0);
   used_ = std::exchange(other.used_, 0);
   size_ = std::exchange(other.size_, 0);
+  is_cut_ = std::exchange(other.is_cut_, false);
   return *this;
+}
+
+size_t Page::bytes() const {
+  size_t sum = 0;
+  for (size_t i = 0; i < size_; ++i) sum += entry_bytes(i);
+  return sum;
+}
+
+void Page::CutAfter(size_t bytes) {
+  for (size_t i = 0, sum = 0; i < size_ && bytes != SIZE_MAX; ++i) {
+    if ((sum += entry_bytes(i)) <= bytes) continue;
+    Resize(i + 1);
+    is_cut_ = true;
+  }
 }
 
 void Page::SetGrading(size_t i, const Grading& grading, std::span<const MatchMark> marks) {

@@ -56,8 +56,18 @@ class Page {
   const MatchCounts* counts() const { return counts_.get(); }
   void set_counts(std::shared_ptr<const MatchCounts> counts) { counts_ = std::move(counts); }
 
+  // Of the keys and values.
+  size_t entry_bytes(size_t i) const { return items_[i].bytes + items_[i].state.value.size(); }
+  size_t bytes() const;
+  // Whether it has ended early because of its bytes. Such a page is not empty, and more may follow.
+  bool is_cut() const { return is_cut_; }
+  void set_cut(bool is_cut) { is_cut_ = is_cut; }
+  // Cuts the page after the entry with which it exceeds so many bytes, if there is one.
+  void CutAfter(size_t bytes);
+
   void Clear() {
     counts_.reset();
+    is_cut_ = false;
     size_ = used_ = 0;
     graded_.clear();
     marks_.clear();
@@ -91,8 +101,10 @@ class Page {
     KeepAt(size_++, bytes, state);
   }
   // For words that come in another order than their entries. Resize gives the page so many entries,
-  // and KeepAt has to fill each that is new. What KeepAt puts at place size() is no entry.
+  // and KeepAt has to fill each that is new. What KeepAt puts at place size() is no entry. A page
+  // that loses entries is no longer cut.
   void Resize(size_t entries) {
+    is_cut_ = is_cut_ && entries >= size_;
     if (entries >= items_.size()) items_.resize(entries + 1);
     if (entries < graded_.size()) graded_.resize(entries);
     size_ = entries;
@@ -137,6 +149,7 @@ class Page {
   std::vector<Graded> graded_;  // by entry, up to the last graded one
   std::vector<MatchMark> marks_;
   std::shared_ptr<const MatchCounts> counts_;
+  bool is_cut_ = false;
 };
 
 }  // namespace trifecta::storage

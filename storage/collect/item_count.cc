@@ -49,7 +49,7 @@ MatchCounts CountPage(const SearchPlan& plan, const Page& page) {
   if (groups) counts.groups = groups->Take();
   if (!counts.sorted.empty()) request.sort.Select(&counts.sorted);
   if (plan.deadline.budget != nullptr) plan.deadline.budget->Charge(work.spent());
-  if (end >= plan.limit) counts.Limit(MatchCounts::kNothing);
+  if (end == page.size() && plan.HasMoreAfter(page)) counts.Limit(MatchCounts::kNothing);
   counts.cost = counts.total == 0 && counts.is_total_exact() ? MatchCounts::kNoMatch : cost;
   return counts;
 }
@@ -60,6 +60,7 @@ ItemCount::ItemCount(ItemLayers* layers, const SearchPlan& plan, unsigned cost, 
       query_(std::get<TermQuery>(plan.query)),
       request_(*plan.count),
       cost_(cost),
+      bytes_max_(plan.bytes_max),
       cache_(cache),
       excluded_ids_(CountExcludedIds(query_.parsed->clauses())),
       budget_(plan.deadline.budget.get()),
@@ -76,7 +77,7 @@ Result<MatchCounts> ItemCount::Run() {
   };
   TRIFECTA_RETURN_IF_ERROR(
       ids == nullptr ? Scan() : VisitSelectedItems(layers_.view(), lead_, *ids, &deadline_, judge));
-  Result<MatchCounts> counts = tally_.Take(layers_.view(), lead_);
+  Result<MatchCounts> counts = tally_.Take(layers_.view(), lead_, bytes_max_);
   if (!deadline_.Spend(0)) return Deadline::Exceeded();
   if (ids == nullptr) TRIFECTA_RETURN_IF_ERROR(layers_.Check());
   if (counts.ok()) counts->cost = cost_;

@@ -74,6 +74,7 @@ class ItemCount {
   const TermQuery& query_;
   const CountRequest& request_;
   const unsigned cost_;
+  const size_t bytes_max_;  // of the sorted page
   RowCache* const cache_;
   const size_t excluded_ids_;
   const WorkBudget* const budget_;  // may be null

@@ -16,6 +16,7 @@ ItemListing::ItemListing(const View& view, const SearchPlan& plan, size_t limit,
     : view_(view),
       lead_(plan.prefix),
       limit_(limit),
+      bytes_max_(plan.bytes_max),
       deadline_(*deadline),
       page_(*page),
       matcher_(std::get<TermQuery>(plan.query).parsed.get(), 0),
@@ -99,7 +100,9 @@ Status ItemListing::TakeCollected() {
 
 void ItemListing::Take(std::string_view key, const WordState& state) {
   after_ = key.substr(lead_.size());
-  if (matcher_.KeyOf(key, 0, state.value.bytes()).matches()) page_.Add({key, state});
+  if (!matcher_.KeyOf(key, 0, state.value.bytes()).matches()) return;
+  page_.Add({key, state});
+  bytes_ += page_.entry_bytes(page_.size() - 1);
 }
 
 }  // namespace trifecta::storage

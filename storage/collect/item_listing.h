@@ -26,7 +26,7 @@ class ItemListing {
   void Measure(const IndexSource& source);
   Status Walk();
 
-  bool done() const { return is_at_end_ || page_.size() == limit_; }
+  bool done() const { return is_at_end_ || page_.size() == limit_ || bytes_ > bytes_max_; }
   Status Collect(const IndexSource& source);
   void Collect(const MemtableRecord* record);
   Status TakeCollected();
@@ -39,11 +39,12 @@ class ItemListing {
 
   const View& view_;
   const std::string_view lead_;
-  const size_t limit_;
+  const size_t limit_, bytes_max_;
   Deadline& deadline_;
   Page& page_;
   ItemMatcher matcher_;
   IndexScan scan_{&matcher_, &deadline_};
+  size_t bytes_ = 0;       // of the page
   size_t candidates_ = 0;  // in all indexes
   std::string after_;      // the last id that was examined
   bool is_at_end_ = false;

@@ -25,6 +25,7 @@ ItemResults::ItemResults(ItemLayers* layers, const SearchPlan& plan, size_t limi
       view_(layers->view()),
       lead_(plan.prefix),
       limit_(limit),
+      bytes_max_(plan.bytes_max),
       query_(std::get<TermQuery>(plan.query)),
       deadline_(*deadline),
       matcher_(query_.parsed.get(), query_.typos.allowed),
@@ -64,6 +65,9 @@ Status ItemResults::Offer(const Candidate& row) {
 }
 
 Status ItemResults::Verify(std::span<const Candidate> candidates) {
+  constexpr size_t kReadAtOnce = 64;  // the items may be large
+  for (; candidates.size() > kReadAtOnce; candidates = candidates.subspan(kReadAtOnce))
+    TRIFECTA_RETURN_IF_ERROR(Verify(candidates.first(kReadAtOnce)));
   unread_.Clear();
   for (const Candidate& row : candidates) {
     if (row.source->segment != nullptr) unread_.Add({KeyOf(row.bound.key), WordState()});
@@ -92,7 +96,10 @@ SortKey ItemResults::Match(std::string_view key, uint64_t weight, std::string_vi
   rank.key.remove_prefix(lead_.size());
   if (!deadline_.Spend(matcher_.TakeSteps() + top_.size() / 4)) return {SortKey::kNoMatch};
   if (!query_.Admits(rank) || !top_.WouldEnter(rank) || !after_.Precedes(rank)) return rank;
-  if (hit.record == nullptr && !deadline_.Hold(top_.size() * body.size())) return rank;
+  // The page may be cut long before this result, so a large item is read again if it is needed.
+  constexpr size_t kHeldBytesMax = 16 << 10;
+  if (body.size() > kHeldBytesMax) hit.state = {};
+  if (!deadline_.Hold(top_.size() * hit.state.value.size())) return rank;
   constexpr size_t kUsualMarks = 128;
   marks_.reserve(kUsualMarks);
   hit.first_mark = marks_.size();
@@ -104,7 +111,7 @@ SortKey ItemResults::Match(std::string_view key, uint64_t weight, std::string_vi
 
 Status ItemResults::Fetch(Page* page) {
   constexpr size_t kFetchedAtOnce = 32;
-  for (size_t i = 0, bytes = 0; i < top_.size();) {
+  for (size_t i = 0, bytes = 0; i < top_.size() && bytes <= bytes_max_;) {
     TRIFECTA_RETURN_IF_ERROR(Fetch(i, std::min(i + kFetchedAtOnce, top_.size()), page));
     for (; i < page->size(); ++i) bytes += page->state(i).value.size();
     if (!deadline_.Hold(bytes) || !deadline_.Spend(0)) break;
@@ -115,7 +122,7 @@ Status ItemResults::Fetch(Page* page) {
 Status ItemResults::Fetch(size_t begin, size_t end, Page* page) {
   unread_.Clear();
   for (size_t i = begin; i < end; ++i) {
-    if (top_.payload(i).segment != nullptr) unread_.Add({KeyOf(top_.key(i).key), WordState()});
+    if (top_.payload(i).is_unread()) unread_.Add({KeyOf(top_.key(i).key), WordState()});
   }
   const Result<std::vector<Lookup>> states = ReadRowStates(view_, unread_);
   if (!states.ok()) return states.status();
@@ -124,9 +131,9 @@ Status ItemResults::Fetch(size_t begin, size_t end, Page* page) {
     const Hit& hit = top_.payload(i);
     const std::string_view key = KeyOf(top_.key(i).key);
     WordState state = hit.record == nullptr ? hit.state : hit.record->state();
-    if (hit.segment != nullptr) {
+    if (hit.is_unread()) {
       state = *next++;
-      if (!IsItemBody(state.value.bytes())) hit.segment->MarkCorrupt();
+      if (!IsItemBody(state.value.bytes()) && hit.segment != nullptr) hit.segment->MarkCorrupt();
       deadline_.SpendOnItem(state.value.bytes());
     }
     page->Add({key, WithNewestVersion(view_, key, std::move(state))});

@@ -47,22 +47,24 @@ class ItemResults {
   void Judge(const MemtableRecord* record) {
     Match(record->word(), record->weight(), record->value(), {.record = record});
   }
-  // Matches the current state of an item.
+  // Matches the current state of an item that no memtable has.
   void Judge(std::string_view key, const WordState& state) {
     Match(key, state.weight, state.value.bytes(), {.state = state});
   }
 
-  // Adds the results with their gradings to an empty page.
+  // Adds the results with their gradings to an empty page, until that exceeds the plan's bytes.
   Status Fetch(Page* page);
 
  private:
-  // A result's state, or where to get it: one of the first three is set.
+  // A result's state, or where to get it: at most one of the first three is set.
   struct Hit {
     const Segment* segment = nullptr;
     const MemtableRecord* record = nullptr;
     WordState state{};
     Grading grading{};
     size_t first_mark = 0, marks = 0;  // in `marks_`
+
+    bool is_unread() const { return record == nullptr && state.value.empty(); }
   };
 
   static Hit HitOf(const Candidate& row);
@@ -75,7 +77,7 @@ class ItemResults {
   ItemLayers& layers_;
   const View& view_;
   const std::string_view lead_;
-  const size_t limit_;
+  const size_t limit_, bytes_max_;
   const TermQuery& query_;
   Deadline& deadline_;
   ItemMatcher matcher_;

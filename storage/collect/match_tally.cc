@@ -90,13 +90,15 @@ void MatchTally::AddStats(const SegmentPart& part) {
   }
 }
 
-Result<MatchCounts> MatchTally::Take(const View& view, std::string_view lead) {
+Result<MatchCounts> MatchTally::Take(const View& view, std::string_view lead,
+                                     size_t sorted_bytes_max) {
   assert(ranks_.empty() && blocks_.empty());
   counts_.Add(tags_.Take());
   if (!request_.prefixes.empty() && total() > 0 && !request_.Tallies(total() - 1))
     counts_.Limit(MatchCounts::kAllButTags);
   if (groups_) counts_.groups = groups_->Take();
-  if (sorted_) TRIFECTA_RETURN_IF_ERROR(sorted_->Fetch(view, lead, &counts_.sorted));
+  if (sorted_)
+    TRIFECTA_RETURN_IF_ERROR(sorted_->Fetch(view, lead, sorted_bytes_max, &counts_.sorted));
   return std::move(counts_);
 }
 

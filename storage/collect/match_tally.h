@@ -43,7 +43,7 @@ class MatchTally {
   Unread EndSource(const IndexSource& source);
 
   // Without a cost. Check the deadline afterwards.
-  Result<MatchCounts> Take(const View& view, std::string_view lead);
+  Result<MatchCounts> Take(const View& view, std::string_view lead, size_t sorted_bytes_max);
 
  private:
   bool reads_columns() const { return request_.has_numbers() || groups_; }

@@ -103,6 +103,7 @@ Pinning ApplyPins(const SearchPlan& plan, std::span<const Lookup> states, Page* 
   if (plan.count != nullptr)
     joined.set_counts(
         std::make_shared<MatchCounts>(CountsWithPinned(plan, pinned, *page->counts())));
+  joined.set_cut(page->is_cut());
   *page = std::move(joined);
   return pinning;
 }

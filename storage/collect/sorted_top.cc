@@ -137,11 +137,11 @@ void SortedTop::Trim() {
   is_full_ = hits_.size() == sort_.limit;
 }
 
-Status SortedTop::Fetch(const View& view, std::string_view lead, Page* page) {
+Status SortedTop::Fetch(const View& view, std::string_view lead, size_t bytes_max, Page* page) {
   constexpr size_t kFetchedAtOnce = 32;
   Trim();
   size_t bytes = 0;
-  for (std::span<const Hit> rest(hits_); !rest.empty();) {
+  for (std::span<const Hit> rest(hits_); !rest.empty() && bytes <= bytes_max;) {
     const std::span<const Hit> some = rest.first(std::min(rest.size(), kFetchedAtOnce));
     rest = rest.subspan(some.size());
     Page unread;
@@ -162,6 +162,7 @@ Status SortedTop::Fetch(const View& view, std::string_view lead, Page* page) {
         return Deadline::Exceeded();
     }
   }
+  page->CutAfter(bytes_max);
   return Status::Ok();
 }
 

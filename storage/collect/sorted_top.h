@@ -26,7 +26,7 @@ class SortedTop {
                const MemtableRecord* record);
   void AddRows(const IndexSource& source, std::span<const RowBlock> blocks);
   // Adds the results to an empty page.
-  Status Fetch(const View& view, std::string_view lead, Page* page);
+  Status Fetch(const View& view, std::string_view lead, size_t bytes_max, Page* page);
 
  private:
   struct Hit {

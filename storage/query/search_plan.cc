@@ -108,7 +108,7 @@ Strictness SearchPlan::StrictnessAfter(const Page& found) const {
 }
 
 std::optional<SearchPlan> SearchPlan::Relaxed(const Page& found) const {
-  if (found.size() < limit && NeedsCostlierMatches(found)) {
+  if (!HasMoreAfter(found) && NeedsCostlierMatches(found)) {
     SearchPlan next = *this;
     auto& terms = std::get<TermQuery>(next.query);
     if (const Strictness strictness = StrictnessAfter(found);

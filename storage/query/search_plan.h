@@ -102,7 +102,11 @@ struct SearchPlan {
   // For the coordinator alone. A plan of items without it is a drop-down, which costlier matches
   // fill.
   std::optional<CountedSet> set{};
+  // The page, and that of a sort, is cut after so many bytes. Each node applies its own.
+  size_t bytes_max = SIZE_MAX;
 
+  // Whether entries may follow the page. Its size alone does not tell.
+  bool HasMoreAfter(const Page& page) const { return page.is_cut() || page.size() >= limit; }
   Order order() const;
   bool is_ranked() const { return !std::holds_alternative<ByteRange>(query); }
   // Whether a match may lack the bytes of the prefix. Ranker::MayMatchBetween says where they lie.
@@ -133,7 +137,7 @@ struct SearchPlan {
   SearchPlan ForMerge(const WordRange& range) const;
 
   // Appends the bytes by which peers and caches know the plan (docs/internals/wire-protocol.md).
-  // They omit the deadline, the count, the pins, the set and what ForMerge sets.
+  // They omit the deadline, the count, the pins, the set, the bytes and what ForMerge sets.
   void Encode(std::string* to) const;
 };
 

@@ -36,17 +36,20 @@ Status ItemSearch::SearchSelected(const TermQuery& query, Page* page) {
     return VisitSelectedItems(layers_.view(), plan_.prefix, ids, &deadline_, take);
   };
   if (!query.parsed->is_listing()) {
-    TRIFECTA_RETURN_IF_ERROR(visit([this](auto key, const auto& state, const auto* /*record*/) {
-      results_.Judge(key, state);
+    TRIFECTA_RETURN_IF_ERROR(visit([this](auto key, const auto& state, const auto* record) {
+      record == nullptr ? results_.Judge(key, state) : results_.Judge(record);
       return true;
     }));
     return results_.Fetch(page);
   }
   ids = {std::ranges::upper_bound(ids, TextOf(plan_.after.key)), ids.end()};
   ItemMatcher matcher(query.parsed.get(), 0);
+  size_t bytes = 0;
   return visit([&](auto key, const auto& state, const auto* /*record*/) {
-    if (matcher.KeyOf(key, 0, state.value.bytes()).matches()) page->Add({key, state});
-    return page->size() < limit_;
+    if (!matcher.KeyOf(key, 0, state.value.bytes()).matches()) return true;
+    page->Add({key, state});
+    bytes += page->entry_bytes(page->size() - 1);
+    return page->size() < limit_ && bytes <= plan_.bytes_max;
   });
 }
 

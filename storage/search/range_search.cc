@@ -28,7 +28,8 @@ Status FillPage(const View& view, std::optional<std::string_view> start, bool co
   if (cursor.valid() && !plan.after.empty() && cursor.word() == plan.after.key) cursor.Next();
   DeletedRow<Direction> deleted(&view, plan.prefix, counts_hold);
   Deadline deadline(plan.deadline);
-  while (cursor.valid() && page->size() < limit) {
+  size_t bytes = 0;
+  while (cursor.valid() && page->size() < limit && bytes <= plan.bytes_max) {
     const std::string_view word = cursor.word();
     // A word that shares the prefix with the one before it, which had it, need not be compared.
     if ((page->empty() || cursor.shared() < plan.prefix.size()) && !word.starts_with(plan.prefix)) {
@@ -42,9 +43,11 @@ Status FillPage(const View& view, std::optional<std::string_view> start, bool co
       continue;
     }
     page->Add({word, cursor.state()});
+    bytes += page->entry_bytes(page->size() - 1);
     deleted.End();
     cursor.Next();
   }
+  page->set_cut(bytes > plan.bytes_max);
   return cursor.status();
 }
 

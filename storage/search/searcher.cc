@@ -45,7 +45,10 @@ Status Searcher::Search(const View& view, bool counts_hold, const SearchPlan& pl
     }
     const bool is_hit = changes && cache.Find(key, *changes, page);
     (is_hit ? hits_ : misses_).fetch_add(1, std::memory_order_relaxed);
-    if (is_hit) return Status::Ok();
+    if (is_hit) {
+      page->CutAfter(plan.bytes_max);
+      return Status::Ok();
+    }
   }
 
   Status status;
@@ -60,12 +63,15 @@ Status Searcher::Search(const View& view, bool counts_hold, const SearchPlan& pl
     if (search.wasted_steps() > 0) upkeep_.suggest_checkpoint(view, search.wasted_steps());
     if (status.code() == StatusCode::kUnavailable) upkeep_.repair_index();
   }
+  page->CutAfter(plan.bytes_max);
   if (status.ok() && plan.count != nullptr)
     status = Count(view, counts_hold, items ? &*items : nullptr, plan, page);
   // A count that one budget has cut short is no result for another request.
   const bool may_be_cut = plan.count != nullptr && plan.deadline.budget != nullptr &&
                           plan.deadline.budget->is_quarter_spent();
-  if (changes && status.ok() && !may_be_cut) cache.Keep(std::move(key), *changes, *page);
+  const bool is_cut =
+      page->is_cut() || (page->counts() != nullptr && page->counts()->sorted.is_cut());
+  if (changes && status.ok() && !may_be_cut && !is_cut) cache.Keep(std::move(key), *changes, *page);
   return status;
 }
 
@@ -79,6 +85,7 @@ Status Searcher::Count(const View& view, bool counts_hold, ItemLayers* items,
         {}, has_items ? plan.limit : std::min(plan.count->matches_max + 1, kPageEntriesMax));
     first.values = has_items;
     first.count = nullptr;
+    if (!has_items) first.bytes_max = SIZE_MAX;
     Page best;
     TRIFECTA_RETURN_IF_ERROR(Search(view, counts_hold, first, &best));
     first.count = plan.count;

@@ -82,9 +82,12 @@ Status IndexUpdate::AddRecords(const Memtable& memtable, const TabletMap& tablet
       keys.emplace_back(record.word(), WordState());
     }
     older.resize(keys.size());
-    TRIFECTA_RETURN_IF_ERROR(OlderLookup(below).Find(keys, older));
-    for (size_t i = 0; i < records.size(); ++i)
-      TRIFECTA_RETURN_IF_ERROR(Replace(*records[i], older[i]));
+    for (size_t done = 0; done < keys.size();) {
+      std::span<const Entry> some = std::span(keys).subspan(done);
+      TRIFECTA_RETURN_IF_ERROR(OlderLookup(below).FindFirst(&some, older));
+      for (size_t i = 0; i < some.size(); ++i)
+        TRIFECTA_RETURN_IF_ERROR(Replace(*records[done++], older[i]));
+    }
   }
   return Flush();
 }
@@ -152,11 +155,14 @@ RecentItems::KnownBodies FindKnownBodies(const View& view, const RecentItems::Re
   if (view.index->segments.empty()) return known;
   std::vector<Entry> keys;
   std::vector<Lookup> older;
-  for (size_t first = 0; first < records.size(); first += kIndexLookups) {
+  for (size_t first = 0; first < records.size(); first += keys.size()) {
     keys.resize(std::min(kIndexLookups, records.size() - first));
     for (size_t i = 0; i < keys.size(); ++i) keys[i].word = records[first + i]->word();
     older.resize(keys.size());
-    if (!OlderLookup(view).Find(keys, older).ok()) continue;
+    std::span<const Entry> some = keys;
+    const Status found = OlderLookup(view).FindFirst(&some, older);
+    keys.resize(some.size());
+    if (!found.ok()) continue;
     for (size_t i = 0; i < keys.size(); ++i) {
       const std::string_view key = keys[i].word, body = records[first + i]->value();
       if (!IsItemBody(body) || !AreIndexedAlike(body, older[i].value.bytes())) continue;

@@ -22,26 +22,32 @@ bool InOrder(std::span<const Entry> entries) {
 
 }  // namespace
 
-Status OlderLookup::Find(std::span<const Entry> entries, std::span<Lookup> older) {
+Status OlderLookup::FindFirst(std::span<const Entry>* entries, std::span<Lookup> older,
+                              size_t bytes_max) {
   std::fill(older.begin(), older.end(), Lookup());
   if (view_.frozen == nullptr && view_.tablets.empty()) return Status::Ok();
-  is_bulk_ = entries.size() > 4 * kRun;
-  for (size_t begin = 0; begin < entries.size(); begin += kRun) {
-    const size_t count = std::min(kRun, entries.size() - begin);
-    const auto run = entries.subspan(begin, count);
-    FindInFrozen(run, older.subspan(begin, count));
-    if (view_.tablets.empty()) continue;
-    if (view_.tablets.delta_files() != 0) FindInDeltas(run, older.subspan(begin, count));
-    if (!sparse_ && count == kRun && InOrder(run)) {
-      FindInOrder(run, older.subspan(begin, count));
-      continue;
-    }
-    for (size_t i = 0; i < count; i += kAtOnce) {
-      const size_t some = std::min(kAtOnce, count - i);
-      FindAtOnce(run.subspan(i, some), older.subspan(begin + i, some));
-    }
+  is_bulk_ = entries->size() > 4 * kRun;
+  size_t end = 0;
+  for (size_t bytes = 0; end < entries->size() && bytes <= bytes_max;) {
+    const size_t count = std::min(kRun, entries->size() - end);
+    FindRun(entries->subspan(end, count), older.subspan(end, count));
+    for (const Lookup& one : older.subspan(end, count)) bytes += one.value.size();
+    end += count;
   }
+  *entries = entries->first(end);
   return status_;
+}
+
+// At most kRun entries.
+void OlderLookup::FindRun(std::span<const Entry> entries, std::span<Lookup> older) {
+  FindInFrozen(entries, older);
+  if (view_.tablets.empty()) return;
+  if (view_.tablets.delta_files() != 0) FindInDeltas(entries, older);
+  if (!sparse_ && entries.size() == kRun && InOrder(entries)) return FindInOrder(entries, older);
+  for (size_t i = 0; i < entries.size(); i += kAtOnce) {
+    const size_t some = std::min(kAtOnce, entries.size() - i);
+    FindAtOnce(entries.subspan(i, some), older.subspan(i, some));
+  }
 }
 
 bool OlderLookup::Good(const Status& status) {

@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "storage/base/entry.h"
+#include "storage/base/limits.h"
 #include "storage/base/status.h"
 #include "storage/tablet/base_cursor.h"
 #include "storage/view/view.h"
@@ -23,9 +24,16 @@ class OlderLookup {
 
   // Fills an `older` for each entry. Gives the first failure (kDataDamaged): its word's older entry
   // is then unknown or outdated, and those of the other words are right all the same.
-  Status Find(std::span<const Entry> entries, std::span<Lookup> older);
+  Status Find(std::span<const Entry> entries, std::span<Lookup> older) {
+    return FindFirst(&entries, older, SIZE_MAX);
+  }
+  // The same for a write, whose few bytes may replace large values. Once it has read `bytes_max` of
+  // those, it removes the remaining entries.
+  Status FindFirst(std::span<const Entry>* entries, std::span<Lookup> older,
+                   size_t bytes_max = 4 * kPageBytesMax);
 
  private:
+  void FindRun(std::span<const Entry> entries, std::span<Lookup> older);
   void FindInOrder(std::span<const Entry> entries, std::span<Lookup> older);
   void FindAtOnce(std::span<const Entry> entries, std::span<Lookup> older);
   void FindInFrozen(std::span<const Entry> entries, std::span<Lookup> older) const;

@@ -28,7 +28,9 @@ class Deployment:
         self.kills = 0
         self.nodes = Cluster(directory, [0] * size).nodes
         for node in self.nodes:
-            node.flags += [*flags, *[f"--replication-factor={copies}"] * (copies < size)]
+            # A reader that takes a short page for the last one then loses entries.
+            node.flags += ["--page-size=2KiB", *flags,
+                           *[f"--replication-factor={copies}"] * (copies < size)]
         self._killer = threading.Lock()
         self._restarts = [threading.Lock() for _ in self.nodes]
         (directory / "cli-token").write_text(SCOPED_TOKEN)

@@ -87,6 +87,7 @@ void SimCluster::AddNode() {
     node.mirror = {options_.mirrors[node.index - replicas]};
   node.max_staleness = options_.max_staleness;
   node.journal_bytes = options_.journal_bytes;
+  node.page_bytes = options_.page_bytes;
   node.detector = options_.detector;
   network_.AddNode(node.address, [this, index = node.index](const SimMessage& message) {
     nodes_[index]->Receive(message);

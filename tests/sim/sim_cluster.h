@@ -27,6 +27,7 @@ struct ClusterOptions {
   std::vector<std::string> mirrors;
   Millis max_staleness = 0;
   size_t journal_bytes = replication::kJournalBytesMax;
+  size_t page_bytes = kPageBytesMax;
   size_t zones = 3;
   unsigned replication_factor = 3;
   unsigned partitions = 16;

@@ -175,6 +175,7 @@ Status SimNode::OpenStore(Process* process) {
   options.memtable_bytes = kMemtableBytes;
   options.tablet_bytes = kTabletBytes;
   options.log_segment_bytes = kSegmentBytes;
+  options.page_bytes = options_.page_bytes;
   options.background = false;
   options.tolerate_damage = true;
   options.observer = process->digests.get();

@@ -64,6 +64,7 @@ class SimNode {
     std::vector<std::string> mirror;  // not empty: it is a search node
     Millis max_staleness = 0;
     size_t journal_bytes = replication::kJournalBytesMax;
+    size_t page_bytes = kPageBytesMax;
   };
   // What a node tells of itself.
   struct Listener {

@@ -40,7 +40,10 @@ Events MustBeGood(uint64_t count, const std::function<Scenario(Random*)>& draw) 
   Millis healed_after = 0;
   for (uint64_t seed = seeds.first; seed < seeds.first + seeds.count; ++seed) {
     Random random(seed);
-    const Verdict verdict = Simulate(seed, draw(&random));
+    Scenario scenario = draw(&random);
+    // A reader that takes a short page for the last one then loses entries.
+    if (seed % 3 == 0) scenario.cluster.page_bytes = 64;
+    const Verdict verdict = Simulate(seed, scenario);
     INFO(Report(seed, verdict));
     REQUIRE(verdict.violations.empty());
     operations += verdict.operations;

@@ -149,6 +149,7 @@ Status FakeStore::Search(const SearchPlan& plan, Page* page) const {
       if (is_shown) page->Add({one.key, words_.find(one.key)->second});
       if (plan.count != nullptr) all.Add({one.key, words_.find(one.key)->second});
     }
+    page->CutAfter(plan.bytes_max);
     if (plan.count == nullptr) return Status::Ok();
     TRIFECTA_RETURN_IF_ERROR(storage::GradePage(plan, all.size(), &all));
     page->set_counts(std::make_shared<storage::MatchCounts>(
@@ -176,6 +177,7 @@ Status FakeStore::Search(const SearchPlan& plan, Page* page) const {
     const bool past = beyond && begin->first >= after;
     while (!past && at != begin && take(*std::prev(at))) --at;
   }
+  page->CutAfter(plan.bytes_max);
   return Status::Ok();
 }
 

@@ -262,8 +262,8 @@ class Bulk {
     if (!fields_->numbers_repeats || call_.operation != WriteCall::kAdd || unlisted_)
       return Status::Ok();
     const Result<storage::Page> first =
-        ReadEntryPage(context_.coordinator, writer_.scope(), {}, "", 1, false,
-                      call_.options.ForPart(context_.request_timeout));
+        EntryPager(context_.coordinator, writer_.scope())
+            .Next(false, call_.options.ForPart(context_.request_timeout), 1);
     if (!first.ok() || first->empty()) return first.status();
     return InvalidArgument(
         StrCat(kNumberedIdsCause,

@@ -138,11 +138,11 @@ class Preview {
     const CallOptions options =
         CallOptionsOf(request_, Consistency::kQuorum).ForPart(context_.request_timeout);
     const uint64_t now = context_.clock->WallMilliseconds();
-    for (size_t bytes = 0; items->size() < kSampledRecords && bytes < kPreviewBytesMax;) {
+    EntryPager pager(context_.coordinator, scope_);
+    for (size_t bytes = 0;
+         !pager.has_ended() && items->size() < kSampledRecords && bytes < kPreviewBytesMax;) {
       constexpr size_t kPageSize = 200;
-      const Result<storage::Page> page =
-          ReadEntryPage(context_.coordinator, scope_, {},
-                        items->empty() ? "" : items->back().item.id, kPageSize, true, options);
+      const Result<storage::Page> page = pager.Next(true, options, kPageSize);
       if (!page.ok()) return page.status();
       for (size_t i = 0; i < page->size(); ++i) {
         const std::string_view body = page->state(i).value.bytes();
@@ -151,7 +151,6 @@ class Preview {
         items->push_back({ItemView(TextOf(page->word(i)), body).ToItem(),
                           Decay(HalfLifeOf(body)).CountOf(page->state(i).weight, now)});
       }
-      if (page->size() < kPageSize) break;
     }
     return Status::Ok();
   }

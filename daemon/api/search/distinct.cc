@@ -77,10 +77,12 @@ Result<bool> DistinctPage::Collect(SearchResult* result) {
   all_->plan.query = result->plan.query;  // it admits the matches of all rounds
   TRIFECTA_RETURN_IF_ERROR(Keep(*result));
 
-  const bool has_ended = matches.size() < distinct_.MatchesFor(limit_);
+  all_->page.CutAfter(result->plan.bytes_max);
+  const bool has_ended = !matches.is_cut() && matches.size() < distinct_.MatchesFor(limit_);
   has_read_counted_ |= has_ended;
   const bool fills = !all_->plan.set && read_ < kRoundMatchesMax;
-  const bool goes_on = !has_ended && kept_ < wanted() && (fills || LacksCounted());
+  const bool goes_on =
+      !has_ended && !all_->page.is_cut() && kept_ < wanted() && (fills || LacksCounted());
   const storage::WorkBudget* const budget = result->plan.deadline.budget.get();
   const bool gives_up =
       goes_on && !fills && kept_ > distinct_.passed + offset_ &&

@@ -1,5 +1,6 @@
 #include "daemon/api/search/search_call.h"
 
+#include <algorithm>
 #include <cassert>
 #include <variant>
 
@@ -8,6 +9,15 @@
 #include "storage/query/item_matcher.h"
 
 namespace trifecta::daemon {
+namespace {
+
+// One request may overdraw the pool, so its page needs a bound of its own.
+size_t ResultBytesMax(const ApiContext& context) {
+  constexpr size_t kLeast = size_t{32} << 20;
+  return std::max(kLeast, context.memory == nullptr ? 0 : context.memory->capacity());
+}
+
+}  // namespace
 
 void SearchCall::Run() {
   context_.coordinator->collections().Search(
@@ -25,6 +35,7 @@ void SearchCall::Run() {
         schema_ = scope.schema;
         const auto* const terms = std::get_if<storage::TermQuery>(&plan->query);
         if (terms == nullptr) return plan;
+        plan->bytes_max = ResultBytesMax(context_);
         const Status spoken = context_.coordinator->CheckProtocol(terms->parsed->clauses().need());
         return spoken.ok() ? std::move(plan) : spoken;
       },
@@ -53,6 +64,11 @@ void SearchCall::Finish(Status status, SearchResult&& result) {
     const Result<bool> is_done = distinct_->Collect(&result);
     if (!is_done.ok()) return Respond(is_done.status());
     if (!*is_done) return Run();
+  }
+  if (result.page.is_cut()) {
+    return Respond(InvalidArgument(StrCat(
+        "the items up to the end of this page have more than ", ResultBytesMax(context_) >> 20,
+        " MiB, which is this node's limit; ask for fewer results")));
   }
   Visibility::NoteOmissions(&result);
   const Result<Hits> hits = ChooseHits(result);

@@ -269,11 +269,12 @@ Status SimCollections::WriteEntries(std::span<const Entry> entries, Millis deadl
   return Status::Ok();
 }
 
-Result<std::vector<Lookup>> SimCollections::States(std::span<const std::string_view> words,
-                                                   const CallOptions& options) {
+Result<std::vector<Lookup>> SimCollections::FirstStates(std::span<const std::string_view> words,
+                                                        size_t bytes_max,
+                                                        const CallOptions& options) {
   std::vector<Lookup> states;
-  TRIFECTA_RETURN_IF_ERROR(
-      replication::ReadStates(words, options.consistency, options.DeadlineMillis(), run_, &states));
+  TRIFECTA_RETURN_IF_ERROR(replication::ReadStates(
+      words, options.consistency, options.DeadlineMillis(), run_, &states, nullptr, bytes_max));
   return states;
 }
 

@@ -75,8 +75,8 @@ class SimCollections final : daemon::CatalogRuntime, daemon::KeySpace {
   void Search(storage::SearchPlan plan, const CallOptions& options, daemon::OnFound done) override;
   Status WriteAndWait(daemon::Mutations mutations, const CallOptions& options,
                       std::vector<daemon::MutationResult>* written) override;
-  Result<std::vector<Lookup>> States(std::span<const std::string_view> words,
-                                     const CallOptions& options) override;
+  Result<std::vector<Lookup>> FirstStates(std::span<const std::string_view> words, size_t bytes_max,
+                                          const CallOptions& options) override;
   Result<daemon::SearchResult> SearchAndWait(storage::SearchPlan plan,
                                              const CallOptions& options) override;
   Result<uint64_t> Count(std::string_view prefix, const CallOptions& options) override;
