@@ -1,9 +1,9 @@
 #include "storage/collect/group_tally.h"
 
 #include <algorithm>
+#include <array>
 #include <bit>
 #include <cassert>
-#include <iterator>
 #include <utility>
 
 #include "storage/index/number_column.h"
@@ -15,39 +15,48 @@ GroupTally::GroupTally(const CountRequest* request, Deadline* deadline)
   Reserve(1);
 }
 
-GroupCounts::Group& GroupTally::SlotOf(GroupHash hash) {
+inline size_t GroupTally::SlotOf(GroupHash hash) const {
   assert(hash != kNoGroup && groups_ < slots_.size());
-  for (size_t i = hash;; ++i) {
-    GroupCounts::Group& slot = slots_[i & (slots_.size() - 1)];
-    if (slot.hash == hash || slot.hash == kNoGroup) return slot;
-  }
+  const size_t mask = slots_.size() - 1;
+  size_t i = hash & mask;
+  while (slots_[i] != hash && slots_[i] != kNoGroup) i = (i + 1) & mask;
+  return i;
 }
 
 void GroupTally::Reserve(size_t groups) {
-  constexpr size_t kSlotsMin = 256, kGrowth = 4, kSlotsPerStep = 4;
-  if (2 * groups <= slots_.size()) return;
-  std::vector<GroupCounts::Group> old(std::max(kSlotsMin, kGrowth * slots_.size()));
-  deadline_.Hold(old.size() * sizeof(old[0]));
-  deadline_.Spend(old.size() / kSlotsPerStep);
-  old.swap(slots_);
-  for (const GroupCounts::Group& one : old) {
-    if (one.hash != kNoGroup) SlotOf(one.hash) = one;
+  constexpr size_t kSlotsMin = 256, kSlotsPerStep = 8;
+  groups = std::min(groups, GroupCounts::kGroupsMax);
+  // Callers mostly count rows, of which several share a group.
+  const size_t size = std::max(kSlotsMin, std::bit_ceil(groups + groups / 4 + 1));
+  if (size <= slots_.size()) return;
+  const auto slots = std::exchange(slots_, std::vector<GroupHash>(size));
+  const auto kept = std::exchange(kept_, std::vector<uint32_t>(grouping_.per_group > 1 ? size : 0));
+  deadline_.Hold(size * sizeof(slots[0]) + kept_.size() * sizeof(kept[0]));
+  deadline_.Spend(size / kSlotsPerStep + groups_);
+  for (size_t i = 0; groups_ > 0 && i < slots.size(); ++i) {
+    if (slots[i] == kNoGroup) continue;
+    const size_t slot = SlotOf(slots[i]);
+    slots_[slot] = slots[i];
+    if (!kept.empty()) kept_[slot] = kept[i];
   }
 }
 
-void GroupTally::Add(GroupHash hash) {
+// There is room for another group.
+inline void GroupTally::Add(GroupHash hash) {
   if (hash == kNoGroup) return void(++counts_.unlisted);
-  GroupCounts::Group& slot = SlotOf(hash);
-  if (slot.kept == grouping_.per_group) return;
-  const bool is_new = slot.hash == kNoGroup;
-  if (is_new && groups_ == GroupCounts::kGroupsMax) return void(is_full_ = true);
-  slot = {hash, slot.kept + 1};
-  ++grouped_;
-  if (is_new) Reserve(++groups_);
+  const size_t slot = SlotOf(hash);
+  const bool is_new = slots_[slot] == kNoGroup;
+  if (groups_ == GroupCounts::kGroupsMax && is_new) return void(is_full_ = true);
+  slots_[slot] = hash;
+  groups_ += is_new ? 1 : 0;
+  const bool is_kept = kept_.empty() ? is_new : kept_[slot] < grouping_.per_group;
+  if (!kept_.empty() && is_kept) ++kept_[slot];
+  grouped_ += is_kept ? 1 : 0;
 }
 
 void GroupTally::AddItem(const ItemView& item) {
   size_t steps = Deadline::kEntrySteps;
+  Reserve(groups_ + 1);
   Add(grouping_.Of(item, &steps));
   deadline_.Spend(steps);
 }
@@ -58,20 +67,31 @@ std::vector<uint32_t> GroupTally::AddRows(const SegmentPart& part,
     return !grouping_.column.empty() && deadline_.Spend(steps);
   });
   std::vector<uint32_t> unread;
-  for (const RowBlock& block : blocks) {
-    if (is_full_ || (column.empty() && !counts_.is_exact) ||
-        !deadline_.Spend(std::popcount(uint64_t{block.bits})))
-      break;
-    for (uint64_t rest = block.bits; rest != 0; rest &= rest - 1) {
-      const uint32_t rank = 64 * block.index + std::countr_zero(rest);
+  size_t rows = 0;
+  for (const RowBlock& block : blocks) rows += std::popcount(uint64_t{block.bits});
+  if (!column.empty()) Reserve(groups_ + rows);
+  // The column and the table are read apart, so that the cache misses of each overlap.
+  constexpr size_t kRowsAtOnce = 128;
+  std::array<uint32_t, kRowsAtOnce + 64> ranks;
+  std::array<GroupHash, kRowsAtOnce + 64> hashes;
+  for (auto block = blocks.begin(); block != blocks.end();) {
+    size_t count = 0, hashed = 0;
+    for (; block != blocks.end() && count < kRowsAtOnce; ++block) {
+      for (uint64_t rest = block->bits; rest != 0; rest &= rest - 1)
+        column.Prefetch(ranks[count++] = 64 * block->index + std::countr_zero(rest));
+    }
+    if (is_full_ || (column.empty() && !counts_.is_exact) || !deadline_.Spend(count)) break;
+    for (const uint32_t rank : std::span(ranks).first(count)) {
       if (const NumberSpan stored = column.At(rank); !stored.empty()) {
-        Add(std::bit_cast<GroupHash>(stored.least));
+        hashes[hashed] = std::bit_cast<GroupHash>(stored.least);
+        __builtin_prefetch(&slots_[hashes[hashed++] & (slots_.size() - 1)]);
       } else if (unread.size() < reads_left_) {
         unread.push_back(rank);
       } else {
         NoteOmission();
       }
     }
+    for (const GroupHash hash : std::span(hashes).first(hashed)) Add(hash);
   }
   reads_left_ -= unread.size();
   return unread;
@@ -81,8 +101,10 @@ GroupCounts GroupTally::Take() {
   counts_.is_exact &= !is_full_;
   if (lists_groups_) {
     counts_.listed.reserve(groups_);
-    std::ranges::copy_if(slots_, std::back_inserter(counts_.listed),
-                         [](const GroupCounts::Group& one) { return one.hash != kNoGroup; });
+    for (size_t i = 0; i < slots_.size(); ++i) {
+      if (slots_[i] != kNoGroup)
+        counts_.listed.push_back({slots_[i], kept_.empty() ? 1 : kept_[i]});
+    }
   } else {
     counts_.unlisted += grouped_;
   }

@@ -30,14 +30,15 @@ class GroupTally {
 
  private:
   void Add(GroupHash hash);
-  GroupCounts::Group& SlotOf(GroupHash hash);
+  size_t SlotOf(GroupHash hash) const;
   // Makes room for so many groups.
   void Reserve(size_t groups);
 
   const Grouping& grouping_;
   const bool lists_groups_;
   Deadline& deadline_;
-  std::vector<GroupCounts::Group> slots_;  // a table with linear probing; kNoGroup marks a free one
+  std::vector<GroupHash> slots_;  // a table with linear probing; kNoGroup marks a free one
+  std::vector<uint32_t> kept_;    // by slot; empty if each group keeps one item
   size_t groups_ = 0;
   uint64_t grouped_ = 0;  // the kept items of all slots
   size_t reads_left_ = CountRequest::kUsualMatches;

@@ -74,6 +74,7 @@ class NumberColumn {
                greatest = LoadFixed<double>(at + width_ - sizeof least);
     return least <= greatest ? NumberSpan{least, greatest} : NumberSpan();
   }
+  void Prefetch(uint32_t rank) const { __builtin_prefetch(values_ + size_t{rank} * width_); }
   // The result may lack its name.
   NamedNumber ValuesAt(uint32_t rank) const {
     return width_ == sizeof(double) ? NamedNumber{{}, At(rank)} : ListAt(rank);
