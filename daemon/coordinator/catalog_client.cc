@@ -53,7 +53,7 @@ void CatalogClient::Get(const std::string& name, std::optional<replication::Coll
   if (leased && now < leased->until) {
     if (renews) Enqueue(&reading_, {name, {}, Now() + kRenewalTimeout, {}});
     lock.Unlock();
-    return done(*leased);
+    return done(std::move(*leased));
   }
   const uint64_t writes = writes_;
   lock.Unlock();
