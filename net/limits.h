@@ -67,10 +67,9 @@ inline constexpr size_t kLingerBytesMax = size_t{64} * 1024 * 1024;
 
 // Bulk requests (POST /api/v1/bulk): the daemon and `trifecta load` go by the same numbers.
 
-// The longest line, its end not counted. A word takes at most six times its 1,024 bytes as JSON
-// (each byte escaped as \u00XX); the rest is room for blanks, and as much as the body of a single
-// word may have.
-inline constexpr size_t kBulkLineBytesMax = size_t{64} * 1024;
+// The longest line, its end not counted. It has room for the largest item as JSON, with escapes
+// and blanks. The body of a single item or record has the same limit.
+inline constexpr size_t kBulkLineBytesMax = size_t{1} << 20;
 // Rejected lines that an answer lists; beyond them it only counts. `trifecta load --rejects` finds
 // the others by sending parts of this many lines.
 inline constexpr size_t kBulkErrorsMax = 100;

@@ -82,8 +82,13 @@ std::optional<RecordRules> LoadFields::InForce() const {
   const std::string& setting = chosen_.empty() ? stored_ : chosen_;
   if (setting.empty()) return std::nullopt;
   const LoadTarget& target = options_.target;
-  return *Mapping{setting, target.splits_tags,          false,
-                  0,       target.search_gives_aliases, target.gives_leaves}
+  return *Mapping{setting,
+                  target.splits_tags,
+                  false,
+                  0,
+                  target.search_gives_aliases,
+                  target.gives_leaves,
+                  target.has_early_limits}
               .Parse();
 }
 

@@ -71,6 +71,7 @@ LoadTarget FindLoadTarget(net::Client& client, const std::string& name,
   target.gives_leaves =
       spoken < net::kReloadProtocol ||
       (target.collection && target.collection->settings.contains(net::kIndexSetting.name));
+  target.has_early_limits = spoken < net::kReloadProtocol;
   if (!has_tags) target.splits_tags = false;
   history.has_styles = spoken >= net::kReloadProtocol;
   history.creates = !target.collection;

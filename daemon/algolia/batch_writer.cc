@@ -121,6 +121,8 @@ Status BatchWriter::DryRun(const Target& target, std::span<const size_t> places,
           MergeRecord({write.record.patch->text}, target.fields, &stored, write.LossSink());
       if (!merged.ok()) return InvalidWrite(i, absent.id, merged);
       item = std::move(stored.item);
+      if (IsLarge(item))
+        TRIFECTA_RETURN_IF_ERROR(call_.context.coordinator->CheckProtocol(kNeedOfLargeItems));
     }
   }
   return Status::Ok();

@@ -14,7 +14,8 @@
 
 namespace trifecta::daemon::algolia {
 
-inline constexpr size_t kListBytesMax = size_t{1} << 20;  // of a body with many ids or synonyms
+inline constexpr size_t kListBytesMax =
+    size_t{1} << 20;  // of a body with a record, or with many ids or synonyms
 
 // Every task is done when it is acknowledged, but for the derivation that follows new settings.
 enum TaskId : uint64_t { kFinishedTask = 1, kSettingsTask = 2 };

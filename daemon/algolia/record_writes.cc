@@ -24,7 +24,7 @@ Result<std::string> WriteOne(IndexCall& call, std::string_view action) {
   const Result<WriteTarget> target = batch.Open(call.index.name);
   if (!target.ok()) return target.status();
   const bool deletes = call.request.method == "DELETE", has_id = call.request.segments.size() > 1;
-  const Result<std::string_view> body = deletes ? std::string_view("{}") : call.Body();
+  const Result<std::string_view> body = deletes ? std::string_view("{}") : call.Body(kListBytesMax);
   if (!body.ok()) return body.status();
   Result<RecordWrite> write =
       ParseWrite(action, *body, *target->fields, has_id ? call.request.segments[1] : std::string());

@@ -152,7 +152,7 @@ Result<std::vector<RecordWrite>> ParseWrites(std::string_view body,
       return InvalidArgument(
           StrCat("a batch has at most ", kBatchWritesMax, " operations; send smaller ones"));
     const Status valid =
-        element.overlong()
+        element.text.size() > net::kBulkLineBytesMax
             ? InvalidArgument(StrCat("it has more than ", net::kBulkLineBytesMax,
                                      " bytes, and the limit of a record is ", kItemValueBytesMax))
             : CheckJson(element.text);
@@ -176,7 +176,7 @@ Result<std::vector<RecordWrite>> ParseWrites(std::string_view body,
     const auto [name, value] = SplitJsonMember(member.text);
     if (WithoutJsonSpace(name) == R"("requests")") {
       ++lists;
-      return VisitJsonParts(value, JsonReader::kArray, net::kBulkLineBytesMax, add);
+      return VisitJsonParts(value, JsonReader::kArray, value.size(), add);
     }
     other_bytes += member.text.size();  // some clients add their options
     return other_bytes > net::kBulkLineBytesMax ? NotABatchOfWrites()

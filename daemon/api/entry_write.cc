@@ -50,8 +50,7 @@ net::Response RespondTo(const ApiContext& context, const SingleWrite& write, con
     return EntryNotFound(CollectionType::kItems, write.record.item.id, done.state.blocked);
   }
   if (done.problem.bytes() == replication::kAwaitsUpgrade) {
-    const Status behind =
-        context.coordinator->CheckProtocol({net::kProtocolVersion, "items of this size"});
+    const Status behind = context.coordinator->CheckProtocol(kNeedOfLargeItems);
     return net::ResponseFor(
         {StatusCode::kUnavailable, (behind.ok() ? done.Rejection() : behind).message()});
   }

@@ -83,7 +83,8 @@ void AddItem(const ApiContext& context, const Request& request, ItemCall&& call,
   const Result<size_t> records = ChoiceParameter(request, "records", {"false", "true"});
   if (Refuses(&response, records.status())) return;
   std::string room;
-  const std::optional<std::string_view> body = SmallBodyOf(request, &room, &response);
+  const std::optional<std::string_view> body =
+      SmallBodyOf(request, &room, &response, net::kBulkLineBytesMax);
   if (!body) return;
   if (*records == 1) {
     if (Refuses(&response, CheckJson(*body).WithContext("request body"), CheckTakesWords(context)))
@@ -105,7 +106,8 @@ void AddItem(const ApiContext& context, const Request& request, ItemCall&& call,
 void PatchItem(const ApiContext& context, const Request& request, ItemCall&& call,
                Response& response) {
   std::string room;
-  const std::optional<std::string_view> body = SmallBodyOf(request, &room, &response);
+  const std::optional<std::string_view> body =
+      SmallBodyOf(request, &room, &response, net::kBulkLineBytesMax);
   if (!body) return;
   Result<ItemObject> patch = ParseItemPatch(*body, call.id);
   if (Refuses(&response, patch.status().WithContext("request body")) ||
@@ -166,6 +168,7 @@ std::vector<ApiRoute> ItemRoutes() {
       {"DELETE", kItem, ForItem<DeleteItem>, {"consistency", "generation"}}};
   for (ApiRoute& write : routes) {
     write.is_quick = IsShortWrite;
+    if (write.method != "DELETE") write.body_bytes_max = net::kBulkLineBytesMax;
     write.has_bulk_route = !write.pattern.ends_with('*');
     write.inserts = write.method == "POST" || write.method == "PUT";
   }

@@ -381,7 +381,7 @@ void WriteSchemas(JsonWriter* json) {
   json->Key("Object").Raw(R"({"type":"object","additionalProperties":true})");
   json->Key("Live").Raw(kString);
   json->Key("Value").Raw(
-      R"({"description":"Any JSON: up to 4 KiB for a word, 16 KiB for an item. Null means none."})");
+      R"({"description":"Any JSON: up to 4 KiB for a word, 100 KiB for an item. Null means none."})");
   json->Key("BulkElement").BeginObject().Key("anyOf").BeginArray();
   for (const char* name : {"ItemWrite", "ItemPatch", "Word", "Object"}) WriteSchemaType(json, name);
   json->EndArray().EndObject();

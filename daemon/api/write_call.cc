@@ -52,6 +52,9 @@ MutationKind KindOfWrite(const ItemObject& record, const WriteCall& call, bool i
 ProtocolNeed NeedOfWrite(const ItemObject& record, MutationKind kind, bool is_item) {
   if (kind == MutationKind::kDelete) return {};
   if (record.patch && record.patch->names_sources) return kNeedOfSources;
+  const size_t early_bytes = IsMerge(kind) ? kEarlyItemLimits.record_bytes : kEarlyPatchBytesMax;
+  if ((record.patch && record.patch->text.size() > early_bytes) || IsLarge(record.item))
+    return kNeedOfLargeItems;
   if (kind != MutationKind::kPut) return {net::kProtocolFloor, "updates"};
   ProtocolNeed need;
   if (!record.item.value.empty()) need = {net::kCollectionsProtocol, "values"};

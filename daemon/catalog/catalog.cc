@@ -38,7 +38,7 @@ static_assert(std::ranges::none_of(kOptionSettings, [](const net::Setting& setti
 }));
 constexpr size_t kOwnOptionBytesMax = 3 * kSettingBytesMax;
 constexpr size_t kOptionHeadBytes = 2 * kGenerationBytes + 2;  // what precedes the text
-static_assert(kOptionHeadBytes + kOwnOptionBytesMax <= kEntryValueBytesMax);
+static_assert(kOptionHeadBytes + kOwnOptionBytesMax <= kEarlyEntryValueBytesMax);
 static_assert(std::ranges::all_of(kOptionSettings, &net::Setting::can_change));
 
 constexpr unsigned kGenerationRandomBits = 18;
@@ -175,7 +175,8 @@ Mapping CatalogRecord::mapping(net::ProtocolVersion protocol) const {
   Mapping mapping{
       .fields = Get(net::kFieldsSetting),
       .splits_tags = Get(net::kTagStringsSetting) == "split",
-      .gives_leaves = protocol < net::kReloadProtocol || !Get(net::kIndexSetting).empty()};
+      .gives_leaves = protocol < net::kReloadProtocol || !Get(net::kIndexSetting).empty(),
+      .has_early_limits = protocol < net::kReloadProtocol};
   if (mapping.fields.empty()) return mapping;
   mapping.search_gives_aliases =
       protocol >= net::kReloadProtocol && Get(kRankingSetting) == "weight";
@@ -462,7 +463,7 @@ Value EncodeChange(const CatalogRecord& before, const CatalogRecord& after) {
     assert(after.options[i].text.bytes().find('\n') == std::string_view::npos);
     StrAppend(&bytes, '\n', LetterOfOption(i), EncodeOption(after.options[i]).value.bytes());
   }
-  assert(bytes.size() < kEntryValueBytesMax - kOptionHeadBytes);
+  assert(bytes.size() < kEarlyEntryValueBytesMax - kOptionHeadBytes);
   return Value(bytes);
 }
 

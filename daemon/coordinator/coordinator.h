@@ -106,6 +106,7 @@ class Coordinator final : public KeySpace {
                                           std::vector<MutationResult>* written);
   Status Update(Mutations mutations, const CallOptions& options,
                 std::vector<MutationResult>* written);
+  Status CheckSizes(Mutations mutations) const;
   // Before a plain write, which would renew them: deletes those of its entries that are due in this
   // node's store.
   Status DeleteDue(Mutations mutations, const CallOptions& options);

@@ -73,6 +73,10 @@ Result<bool> MirrorKeeper::ComparePage() {
   // A repair takes dead generations too, since a search may still hold a lease on one.
   if (!job_.target) parts_.dead->RemoveFrom(&pulled);
   parts_.dead->RemoveFrom(&surplus_);
+  for (size_t i = 0; i < surplus_.size(); ++i) {
+    // Their versions alone tell whether they are lost.
+    if (surplus_.state(i).value.size() > kEarlyEntryValueBytesMax) surplus_.state(i).value = {};
+  }
   TRIFECTA_RETURN_IF_ERROR(WriteInBatches(parts_.store, pulled));
   return surplus_.size() < kSurplusMax;
 }
@@ -82,12 +86,16 @@ Status MirrorKeeper::DropSurplus() {
   std::vector<std::string_view> keys(std::min(surplus_.size(), kSurplusMax));
   for (size_t i = 0; i < keys.size(); ++i) keys[i] = surplus_.word(i);
   std::vector<Lookup> states;
-  TRIFECTA_RETURN_IF_ERROR(ReadStates(
-      keys, Consistency::kAll, parts_.catch_up->Now() + kMirrorCallPatience, parts_.run, &states));
   std::vector<WordRange> lost;
-  for (size_t i = 0; i < keys.size(); ++i) {
-    if (!states[i].known || Adds(surplus_.state(i), states[i]))
-      AddRange(&lost, {std::string(keys[i]), Behind(keys[i])});
+  for (size_t i = 0; i < keys.size();) {
+    TRIFECTA_RETURN_IF_ERROR(ReadStates(std::span(keys).subspan(i), Consistency::kAll,
+                                        parts_.catch_up->Now() + kMirrorCallPatience, parts_.run,
+                                        &states, nullptr, kPageBytesMax));
+    for (const Lookup& state : states) {
+      if (!state.known || Adds(surplus_.state(i), state))
+        AddRange(&lost, {std::string(keys[i]), Behind(keys[i])});
+      ++i;
+    }
   }
   return Drop(lost.size() == kSurplusMax ? std::vector{repair_->range()} : lost);
 }

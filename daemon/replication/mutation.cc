@@ -54,6 +54,9 @@ MergeSettings MergeSettings::Decode(const Value& value) {
 }
 
 Status MutationResult::Rejection() const {
+  if (problem.bytes() == kAwaitsUpgrade)
+    return {StatusCode::kUnavailable, StrCat("the patched item is not stored: ", kAwaitsUpgrade,
+                                             "; retry once all nodes are upgraded")};
   return {StatusCode::kInvalidItem, StrCat("the patched item is invalid: ", problem.bytes())};
 }
 

@@ -94,7 +94,7 @@ struct MergeSettings {
   static MergeSettings Decode(const Value& value);
 };
 
-// The problem of a patch whose result the nodes of an older release could not read.
+// The problem of a patch or merge whose result the nodes of an older release could not read.
 inline constexpr std::string_view kAwaitsUpgrade =
     "it exceeds the limits of an older release, whose protocol the cluster still uses";
 

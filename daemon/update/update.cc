@@ -154,8 +154,8 @@ bool MergeIntoEntry(const Mutation& update, CarriedRules* rules, Lookup* state,
   StoredItem stored = StoredItemOf(update, *state);
   const Status merged =
       MergeRecord({update.patch->text, settings.is_row}, rules->Of(update), &stored);
-  if (!merged.ok()) {
-    result->problem = Value(merged.message());
+  if (!merged.ok() || (rules->has_early_limits && IsLarge(stored.item))) {
+    result->problem = merged.ok() ? Value(kAwaitsUpgrade) : Value(merged.message());
     return false;
   }
   MakeLive(std::move(stored), &rules->Of(update), update.weight, settings.half_life, state);
@@ -238,19 +238,23 @@ bool ChangeEntry(const Mutation& update, uint64_t now, net::ProtocolVersion prot
 }  // namespace
 
 const RecordRules& CarriedRules::Of(const Mutation& update) {
-  if (rules_ == nullptr || update.value != settings_)
-    rules_ = MergeSettings::Decode(settings_ = update.value).mapping.Parse();
+  if (rules_ == nullptr || update.value != settings_) {
+    Mapping mapping = MergeSettings::Decode(settings_ = update.value).mapping;
+    mapping.has_early_limits = has_early_limits;
+    rules_ = mapping.Parse();
+  }
   return *rules_;
 }
 
 bool ApplyUpdate(const Mutation& update, uint64_t now, Lookup* state, MutationResult* result,
                  net::ProtocolVersion protocol, CarriedRules* rules) {
   CarriedRules own;
+  if (rules == nullptr) rules = &own;
+  rules->has_early_limits = protocol < kNeedOfLargeItems.protocol;
   *result = {.existed = state->live()};
   [[maybe_unused]] const bool was_blocked = state->blocked;
   [[maybe_unused]] const Version version = state->version;
-  const bool changed =
-      ChangeEntry(update, now, protocol, rules == nullptr ? &own : rules, state, result);
+  const bool changed = ChangeEntry(update, now, protocol, rules, state, result);
   assert(state->version == version);  // only the stamp orders a result
   assert(!(changed && result->is_rejected()));
   assert(!state->blocked || state->tombstone);

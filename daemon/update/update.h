@@ -15,6 +15,8 @@ class CarriedRules {
   // Valid until the next call.
   const RecordRules& Of(const Mutation& update);
 
+  bool has_early_limits = false;  // the same for all calls
+
  private:
   Value settings_;
   std::shared_ptr<const RecordRules> rules_;

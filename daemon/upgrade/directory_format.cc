@@ -33,9 +33,9 @@ std::optional<FileFormat> FormatOf(std::string_view name) {
   if (!file) return std::nullopt;
   if (file->kind == FileKind::kManifest)
     return {{ManifestVersion, storage::kMarkedManifestFormat, false}};
-  if (file->kind == FileKind::kBase) return {{BaseFileVersion, storage::kExpiryBaseFormat, true}};
+  if (file->kind == FileKind::kBase) return {{BaseFileVersion, storage::kLargeBaseFormat, true}};
   if (file->kind != FileKind::kLog) return std::nullopt;
-  return {{LogVersion, storage::kExpiryLogFormatVersion, true}};
+  return {{LogVersion, storage::kLargeLogFormatVersion, true}};
 }
 
 // Empty if the file cannot be read; its real reader says why.

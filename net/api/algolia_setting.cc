@@ -248,9 +248,9 @@ Result<std::vector<std::string>> IndexSetting::SortedPaths(
   Paths paths;
   for (const std::string& replica : Replicas()) {
     const Result<std::string> collection = CollectionOfIndex(replica);
-    const Result<IndexSetting> own = collection.ok() ? read(*collection) : collection.status();
-    if (!own.ok()) return own.status();
-    for (std::string& path : own->Criteria()) {
+    const Result<IndexSetting> setting = collection.ok() ? read(*collection) : collection.status();
+    if (!setting.ok()) return setting.status();
+    for (std::string& path : setting->Criteria()) {
       path.erase(0, path.starts_with('-') ? 1 : 0);
       if (std::ranges::count(paths, path) == 0) paths.push_back(std::move(path));
     }

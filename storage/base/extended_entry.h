@@ -1,6 +1,6 @@
 // Which entries need a later format: release bcc00388 cannot read extended ones, nor release 0.3.0
-// wide ones. A file keeps its earlier version until it holds one, so that a node can be rolled back
-// during a rolling upgrade.
+// wide ones, nor release 0.6.0 large ones. A file keeps its earlier version until it holds one, so
+// that a node can be rolled back during a rolling upgrade.
 #pragma once
 
 #include <string_view>
@@ -38,6 +38,15 @@ inline std::string_view InnerValue(std::string_view value) {
 
 // Such an entry is wide, and needs a later format still.
 inline bool HoldsExpiry(std::string_view value) { return ExpiryOf(InnerValue(value)) != 0; }
+
+// Likewise. It is longer than the early formats allow, or has more tags.
+inline bool IsLargeValue(std::string_view value) {
+  constexpr size_t kTagsMax = kEarlyItemLimits.tags;
+  const std::string_view inner = InnerValue(value);
+  return value.size() > kEarlyEntryValueBytesMax ||
+         (inner.size() > 2 * kTagsMax && inner.starts_with(kTaggedBodyMark) &&
+          ItemView({}, inner).tags().size() > kTagsMax);
+}
 
 // Whether the value is not narrow, or has a form of protocol 4, or is a block's memory of one.
 inline bool IsWide(std::string_view key, std::string_view value) {

@@ -18,7 +18,7 @@ namespace {
 // An item fits if it has all members at their limits, and details as early protocols allow. It has
 // the mark, the half-life, two counts, a length of at most two bytes per string, five bytes before
 // the details, the expiry and the location.
-static_assert(8 + 2 * (1 + kItemAliasesMax) + kItemTextBytesMax + 2 * kItemTagsMax +
+static_assert(9 + 2 * (1 + kItemAliasesMax) + kItemTextBytesMax + 2 * kItemTagsMax +
                   kItemTagBytesMax + 5 + kEarlyDetailsBytesMax + 8 + 2 + Location::kBytes +
                   kItemValueBytesMax <=
               kItemBodyBytesMax);
@@ -51,18 +51,16 @@ Status ValidateItemField(std::string_view name, std::string_view text, size_t by
 // JSON, times, locations and each number are validated where they are parsed.
 Status ValidateMember(const Item& item, const ItemMember& member) {
   if (member.type == ItemMember::kNumbers) {
-    size_t count = 0;
     std::string_view overlong;
     VisitNumbers(item.field(member.number), [&](const NamedNumber& one) {
-      ++count;
       if (one.inner.size() > kNumberListBytesMax) overlong = one.name;
     });
     if (!overlong.empty())
       return InvalidItem(StrCat("the values of the number '", overlong, "' take more than ",
                                 kNumberListBytesMax, " bytes; use a shorter list"));
-    if (count > member.count_max)
-      return InvalidItem(
-          StrCat("the item has ", count, " numbers, and the limit is ", member.count_max));
+    if (const size_t bytes = item.field(member.number).size(); bytes > kItemNumberBytesMax)
+      return InvalidItem(StrCat("the numbers take ", bytes, " bytes together, and the limit is ",
+                                kItemNumberBytesMax));
   }
   if (member.type != ItemMember::kString && member.type != ItemMember::kStrings)
     return Status::Ok();
@@ -131,11 +129,18 @@ std::string NumbersField(std::span<const std::string> strings) {
 }
 
 // Returns how many strings were read.
-size_t ReadItemStrings(Decoder* from, std::span<std::string_view> strings) {
-  const size_t count = from->Fixed<uint8_t>();
+inline size_t ReadItemStrings(Decoder* from, size_t count, std::span<std::string_view> strings) {
   if (count > strings.size()) (void)from->Bytes(UINT64_MAX);  // fails the decoder
   for (size_t i = 0; i < count && from->ok(); ++i) strings[i] = from->LengthPrefixed();
   return from->ok() ? count : 0;
+}
+
+// It is kept apart, and takes the decoder by value, so that the usual decoder stays in registers.
+[[gnu::noinline]] Decoder ReadManyTags(Decoder from, size_t count,
+                                       std::vector<std::string_view>* tags) {
+  tags->resize(std::min(count, kItemTagsMax));
+  tags->resize(ReadItemStrings(&from, count, *tags));
+  return from;
 }
 
 // `from` is at the half-life.
@@ -204,11 +209,18 @@ void Item::set_field(size_t number, std::string_view bytes) {
 
 size_t BodyBytesOf(const Item& item) {
   constexpr size_t kFramingBytes = 13;  // the mark, the half-life, two counts and two lengths
-  size_t bytes = kFramingBytes + item.text.size() + item.fields.size() + item.value.size();
+  size_t bytes = kFramingBytes + (item.tags.size() > INT8_MAX ? 1 : 0) + item.text.size() +
+                 item.fields.size() + item.value.size();
   for (const std::vector<std::string>* strings : {&item.aliases, &item.tags}) {
     for (const std::string& string : *strings) bytes += 2 + string.size();
   }
   return bytes;
+}
+
+Status WithItemId(const Status& status, std::string_view id) {
+  if (status.ok() || !ValidateItemId(id).ok()) return status;
+  constexpr size_t kShownBytes = 64;
+  return {status.code(), StrCat(status.message(), " (id '", FirstBytesOf(id, kShownBytes), "')")};
 }
 
 Status ValidateItemId(std::string_view id) { return ValidateItemField("id", id, kWordBytesMax); }
@@ -225,7 +237,8 @@ Status ValidateItemParts(const Item& item) {
   }
   TRIFECTA_RETURN_IF_ERROR(ValidateItemId(item.id));
   for (const ItemMember& member : kItemMembers) {
-    TRIFECTA_RETURN_IF_ERROR(ValidateMember(item, member));
+    if (const Status valid = ValidateMember(item, member); !valid.ok())
+      return member == kTagsMember || member == kNumbersMember ? WithItemId(valid, item.id) : valid;
   }
   return ValidateDetailNames(item);
 }
@@ -236,11 +249,34 @@ Status ValidateItem(const Item& item) {
   const size_t bytes =
       BodyBytesOf(item) <= kItemBodyBytesMax ? 0 : EncodeItem(item, UINT32_MAX).size();
   if (bytes <= kItemBodyBytesMax) return Status::Ok();
-  return InvalidItem(
-      StrCat("the item has ", bytes, " bytes in all, and the limit is ", kItemBodyBytesMax));
+  return WithItemId(InvalidItem(StrCat("the item has ", bytes, " bytes in all, and the limit is ",
+                                       kItemBodyBytesMax)),
+                    item.id);
+}
+
+bool IsLarge(const Item& item) {
+  constexpr const ItemLimits& kEarly = kEarlyItemLimits;
+  size_t tag_bytes = 0, numbers = 0;
+  for (const std::string& tag : item.tags) {
+    if (tag.size() > kEarly.tag_bytes) return true;
+    tag_bytes += tag.size();
+  }
+  if (item.tags.size() > kEarly.tags || tag_bytes > kEarly.all_tag_bytes ||
+      item.value.size() > kEarly.record_bytes)
+    return true;
+  if (item.fields.size() > 10 * kEarly.numbers)
+    VisitNumbers(item.field(kNumbersMember.number), [&numbers](const NamedNumber&) { ++numbers; });
+  if (numbers > kEarly.numbers) return true;
+  if (item.fields.size() > kEarlyEditBytesMax &&
+      (item.field(kRecordField).size() > kEarly.record_bytes ||
+       StrJoin(Origin::Of(item).edited, "").size() > kEarlyEditBytesMax))
+    return true;
+  return BodyBytesOf(item) > kEarly.body_bytes &&
+         EncodeItem(item, UINT32_MAX).size() > kEarly.body_bytes;
 }
 
 ProtocolNeed ProtocolNeedOf(const Item& item) {
+  if (IsLarge(item)) return kNeedOfLargeItems;
   const Origin origin = Origin::Of(item);
   if (origin.sources) return kNeedOfSources;
   if (!item.field(kNumbersMember.number).empty()) return kNumbersMember.needs;
@@ -274,7 +310,7 @@ Value EncodeItem(const Item& item, uint32_t half_life_seconds) {
   PutVarint(&body, half_life_seconds);
   PutBytes(&body, item.text == item.id ? std::string_view() : item.text);
   for (const std::vector<std::string>* strings : {&item.aliases, &item.tags}) {
-    PutFixed(&body, static_cast<uint8_t>(strings->size()));
+    PutVarint(&body, strings->size());
     for (const std::string& string : *strings) PutBytes(&body, string);
   }
   if (is_tagged) PutBytes(&body, item.fields);
@@ -319,8 +355,14 @@ ItemView::ItemView(std::string_view id, std::string_view body) : id_(id) {
   }
   Decoder from(body.substr(1));
   texts_[0] = ReadItemText(&from, id);
-  text_count_ += ReadItemStrings(&from, std::span(texts_).subspan(1));
-  tag_count_ = ReadItemStrings(&from, tags_);
+  text_count_ += ReadItemStrings(&from, from.Fixed<uint8_t>(), std::span(texts_).subspan(1));
+  const uint64_t tags = from.Varint();
+  if (tags > tags_.size()) [[unlikely]] {
+    from = ReadManyTags(from, tags, &many_tags_);
+    tag_count_ = many_tags_.size();
+  } else {
+    tag_count_ = ReadItemStrings(&from, tags, tags_);
+  }
   if (body[0] == kTaggedBodyMark) [[unlikely]]
     fields_ = from.LengthPrefixed();
   value_ = from.rest();

@@ -89,11 +89,12 @@ struct Item {
   bool operator==(const Item&) const = default;
 };
 
-// A block that remembers a body adds 9 bytes.
-inline constexpr size_t kItemBodyBytesMax = kEntryValueBytesMax - 9;
+inline constexpr size_t kItemBodyBytesMax = kItemLimits.body_bytes;
 // The size of the item's body, at most.
 size_t BodyBytesOf(const Item& item);
 
+// Adds the id, if it is valid, to the message of a failure.
+Status WithItemId(const Status& status, std::string_view id);
 // These fail with kInvalidItem.
 Status ValidateItemId(std::string_view id);
 Status ValidateTag(std::string_view tag);
@@ -101,6 +102,9 @@ Status ValidateItem(const Item& item);
 // For the parts that a patch sets, which need not include a text.
 Status ValidateItemParts(const Item& item);
 
+// Whether the item exceeds kEarlyItemLimits.
+bool IsLarge(const Item& item);
+inline constexpr ProtocolNeed kNeedOfLargeItems{7, "items of this size"};
 // What the members of the item and their sizes need, beyond what every item does.
 ProtocolNeed ProtocolNeedOf(const Item& item);
 
@@ -147,7 +151,9 @@ class ItemView {
   // The text, then the aliases.
   std::span<const std::string_view> texts() const { return {texts_.data(), text_count_}; }
   std::span<const std::string_view> aliases() const { return texts().subspan(1); }
-  std::span<const std::string_view> tags() const { return {tags_.data(), tag_count_}; }
+  std::span<const std::string_view> tags() const {
+    return {many_tags_.empty() ? tags_.data() : many_tags_.data(), tag_count_};
+  }
   std::string_view value() const { return value_; }
   uint64_t expiry() const { return ExpiryInFields(fields_); }
   std::optional<Location> location() const {
@@ -179,12 +185,15 @@ class ItemView {
  private:
   std::string_view id_, value_, fields_;
   size_t text_count_ = 1, tag_count_ = 0;
-  std::array<std::string_view, 1 + kItemAliasesMax> texts_;
-  // The union leaves them uninitialized, which saves clearing 1 KiB for every candidate of a
+  // The unions leave them uninitialized, which saves clearing 1 KiB for every candidate of a
   // search.
   union {
-    std::array<std::string_view, kItemTagsMax> tags_;
+    std::array<std::string_view, 1 + kItemAliasesMax> texts_;
   };
+  union {
+    std::array<std::string_view, kEarlyItemLimits.tags> tags_;
+  };
+  std::vector<std::string_view> many_tags_;  // if those have no room
 };
 
 // The JSON value of a word. If creations of both types raced, a words collection may hold items.

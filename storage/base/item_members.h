@@ -23,9 +23,21 @@ namespace trifecta {
 
 inline constexpr size_t kItemAliasesMax = 16;
 inline constexpr size_t kItemTextBytesMax = 2048;  // of the text and the aliases together
-inline constexpr size_t kItemTagsMax = 64;
-inline constexpr size_t kTagBytesMax = 256;
-inline constexpr size_t kItemTagBytesMax = 4096;  // of the tags together
+inline constexpr size_t kItemTagsMax = 1000;
+inline constexpr size_t kTagBytesMax = 1024;
+inline constexpr size_t kItemTagBytesMax = 32 << 10;  // of the tags together
+
+// The limits to which a record is fitted. While the cluster has protocol 6 they are the early ones,
+// so that a load which skipped some parts before an upgrade still works during it.
+struct ItemLimits {
+  size_t record_bytes, tags, tag_bytes, all_tag_bytes, numbers;
+  size_t body_bytes;  // a block that remembers a body adds 9 bytes
+};
+inline constexpr ItemLimits kItemLimits{kItemValueBytesMax, kItemTagsMax,
+                                        kTagBytesMax,       kItemTagBytesMax,
+                                        kItemNumbersMax,    kEntryValueBytesMax - 9};
+inline constexpr ItemLimits kEarlyItemLimits{16 << 10, 64, 256,
+                                             4096,     32, kEarlyEntryValueBytesMax - 9};
 
 // The first protocol (net/protocol_version.h) under which something may be written.
 struct ProtocolNeed {

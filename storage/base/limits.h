@@ -15,12 +15,14 @@ inline constexpr size_t kKeyBytesMax = 1088;
 
 // The JSON value of a word. Enough for a URL or a small object.
 inline constexpr size_t kValueBytesMax = 4096;
-// The JSON value of an item. Enough for the whole record of a product.
-inline constexpr size_t kItemValueBytesMax = 16 << 10;
+// The JSON value of an item. Enough for the whole record of an article.
+inline constexpr size_t kItemValueBytesMax = 100 << 10;
 
-// The value of an entry: a JSON value, or the body of an item (storage/base/item.h). A thousand of
-// them exceed a message between nodes, so messages are bounded by bytes as well as by entries.
-inline constexpr size_t kEntryValueBytesMax = 25'600;
+// The value of an entry: a JSON value, or the body of an item (storage/base/item.h). Fifty of
+// them exceed a message between nodes, so pages are bounded by bytes as well as by entries.
+inline constexpr size_t kEntryValueBytesMax = 192 << 10;
+// The same in the formats before protocol 7.
+inline constexpr size_t kEarlyEntryValueBytesMax = 25'600;
 
 // Words of one Store::Write call: one log frame. Keeps a frame below kLogFrameBytesMax and the time
 // that other writers wait for it below some 20 ms.

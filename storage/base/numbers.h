@@ -17,7 +17,9 @@
 
 namespace trifecta {
 
-inline constexpr size_t kItemNumbersMax = 32, kNumberNameBytesMax = 128;
+inline constexpr size_t kNumberNameBytesMax = 128;
+// Of the encoded numbers of an item, including the internal ones. Each takes at least ten bytes.
+inline constexpr size_t kItemNumberBytesMax = 32 << 10, kItemNumbersMax = kItemNumberBytesMax / 10;
 // Of NamedNumber::inner.
 inline constexpr size_t kNumberListBytesMax = 8192;
 // From here on, neighboring integers become the same double.

@@ -18,7 +18,8 @@ namespace trifecta {
 inline constexpr size_t kRecordField = 64, kOriginField = 65;
 inline constexpr size_t kRecordBytesMax = kItemValueBytesMax;
 // Of Origin::edited: enough to have added every tag of an item.
-inline constexpr size_t kEditBytesMax = kItemTagBytesMax + 512;
+inline constexpr size_t kEditBytesMax = kItemTagBytesMax + 512,
+                        kEarlyEditBytesMax = kEarlyItemLimits.all_tag_bytes + 512;
 // The roles and the size of Origin::sources.
 inline constexpr std::string_view kSourceRoles[] = {
     "text", "aliases", "details", "tags", "value", "location", "weight", "order", "numbers"};
@@ -82,7 +83,7 @@ void SetOrigin(Origin origin, std::string_view record, Item* item);
 
 // Drops the record if it is too large, or leaves the body no room for a longer origin. Returns
 // whether it has.
-bool DropOversizedRecord(Item* item);
+bool DropOversizedRecord(Item* item, const ItemLimits& limits = kItemLimits);
 
 // Notes in the origin of `to`, which keeps a record, how it differs from `from`, apart from the
 // weight and the expiry. If the value is the record, a change of it changes the record, and makes

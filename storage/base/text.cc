@@ -19,4 +19,10 @@ std::string ToHex(uint64_t number, size_t digits) {
   return text;
 }
 
+std::string_view FirstBytesOf(std::string_view text, size_t bytes) {
+  while (bytes > 0 && bytes < text.size() && (static_cast<uint8_t>(text[bytes]) & 0xc0U) == 0x80)
+    --bytes;
+  return text.substr(0, bytes);
+}
+
 }  // namespace trifecta

@@ -70,4 +70,7 @@ std::optional<T> ParseDecimal(std::string_view text) {
 // it.
 inline constexpr std::string_view kByteOrderMark = "\xef\xbb\xbf";
 
+// Up to so many bytes of UTF-8, without a part of a character.
+std::string_view FirstBytesOf(std::string_view text, size_t bytes);
+
 }  // namespace trifecta

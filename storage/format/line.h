@@ -8,7 +8,7 @@
 namespace trifecta {
 
 // The usual limit of a line, which is also that of a bulk request.
-inline constexpr size_t kLineBytesMax = size_t{64} << 10;
+inline constexpr size_t kLineBytesMax = size_t{1} << 20;
 
 struct Line {
   std::string_view text;      // without its end; of an overlong line only the beginning

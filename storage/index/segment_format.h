@@ -11,7 +11,7 @@ namespace trifecta::storage {
 // Raise it with any change to the bytes of segments or their list, or to the tokens of an item
 // that a release can have stored. A node rebuilds an index that it cannot read from its entries.
 inline constexpr uint32_t kIndexVersion = 9;
-// Version 8 only lacks the lists of numbers.
+// Version 8 only lacks the lists of numbers, and tokens of more than 320 bytes.
 constexpr bool IsReadableIndex(uint32_t version) {
   return version == 8 || version == kIndexVersion;
 }
@@ -30,7 +30,7 @@ inline constexpr char kGapTokenMark = 7, kZerosTokenMark = 8;
 inline constexpr char kRepeatTokenMark = 9, kCellTokenMark = 10, kLastTokenMark = kCellTokenMark;
 // Whether the lists of tokens with this first byte are looked up by prefix.
 constexpr bool HasUnions(char first) { return static_cast<uint8_t>(first) >= kRepeatTokenMark; }
-inline constexpr size_t kTokenBytesMax = 320;
+inline constexpr size_t kTokenBytesMax = 1088;  // a tag and its mark, with room
 // A prefix whose terms would take more lists than this has one of its own, their union.
 inline constexpr uint32_t kListsPerPrefixMax = 16;
 // A list of up to this size is stored in its trie node.

@@ -148,7 +148,9 @@ Status FrameEncoder::Encode(std::span<const std::span<const Entry>> groups) {
       if (IsExtended(entry)) {
         const bool is_wide = IsWide(entry.word, entry.value.bytes());
         version_ = std::max(version_, is_wide ? kWideLogFormatVersion : kExtendedLogFormatVersion);
-        if (is_wide && HoldsExpiry(entry.value.bytes())) version_ = kExpiryLogFormatVersion;
+        if (is_wide && HoldsExpiry(entry.value.bytes()))
+          version_ = std::max(version_, kExpiryLogFormatVersion);
+        if (is_wide && IsLargeValue(entry.value.bytes())) version_ = kLargeLogFormatVersion;
         bound += kValueLengthBytesMax + entry.value.size();
       }
     }

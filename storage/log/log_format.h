@@ -31,10 +31,12 @@ inline constexpr uint32_t kStampedLogFormatVersion = 4;
 inline constexpr uint32_t kWideLogFormatVersion = 5;
 // Of a segment that may also hold expiries.
 inline constexpr uint32_t kExpiryLogFormatVersion = 6;
+// Of a segment that may also hold large entries.
+inline constexpr uint32_t kLargeLogFormatVersion = 7;
 
 inline bool IsKnownLogVersion(uint32_t version) {
   return version == kLogFormatVersion ||
-         (version >= kExtendedLogFormatVersion && version <= kExpiryLogFormatVersion);
+         (version >= kExtendedLogFormatVersion && version <= kLargeLogFormatVersion);
 }
 
 // magic 8 | version 4 | crc 4 | salt 8 | segment number 8

@@ -35,7 +35,7 @@ class LogReader {
       return UnknownFormat(segment.path, 8,
                            StrCat("log format version ", header->version,
                                   "; this program reads versions ", kLogFormatVersion, " and ",
-                                  kExtendedLogFormatVersion, " to ", kExpiryLogFormatVersion));
+                                  kExtendedLogFormatVersion, " to ", kLargeLogFormatVersion));
     }
     if (header->number != segment.number) {
       return Damaged(segment.path, 24, "the segment number does not match the file name");

@@ -196,9 +196,9 @@ bool Memtable::IsAppend(std::string_view word) const {
 
 const char* Memtable::StoreValue(std::string_view value, const MemtableRecord* replaced) {
   if (replaced != nullptr && replaced->value() == value) return replaced->StoredValue();
-  auto* const stored = static_cast<char*>(arena_->Allocate(sizeof(uint16_t) + value.size()));
-  StoreFixed(stored, static_cast<uint16_t>(value.size()));
-  value.copy(stored + sizeof(uint16_t), value.size());
+  auto* const stored = static_cast<char*>(arena_->Allocate(sizeof(uint32_t) + value.size()));
+  StoreFixed(stored, static_cast<uint32_t>(value.size()));
+  value.copy(stored + sizeof(uint32_t), value.size());
   return stored;
 }
 

@@ -42,7 +42,7 @@ namespace trifecta::storage {
 
 // An entry in memory. Immutable once published. What its flags say of a weight lies in front of it,
 // so that an entry without one is no larger: the weight, then its version's node and time, then its
-// stamp. With kHasValue, a pointer follows the word. It leads to a 2-byte length and the value,
+// stamp. With kHasValue, a pointer follows the word. It leads to a 4-byte length and the value,
 // which the records of one word share, so that an increment does not copy it. With `has_slot`, a
 // pointer to the slot (storage/memtable/item_slot.h) lies in front of all that.
 struct MemtableRecord {
@@ -60,7 +60,7 @@ struct MemtableRecord {
   std::string_view value() const {
     if ((flags & kHasValue) == 0) return {};
     const char* const stored = StoredValue();
-    return {stored + sizeof(uint16_t), LoadFixed<uint16_t>(stored)};
+    return {stored + sizeof(uint32_t), LoadFixed<uint32_t>(stored)};
   }
   WordState state() const {
     WordState state = StateWithoutValue();

@@ -161,6 +161,13 @@ ProtocolNeed Clauses::need() const {
   constexpr size_t kEarlyStringsMax = 512, kEarlyRangesMax = 64;
   if (selected_ids() != nullptr) return {7, "filters by id"};
   if (strings_ > kEarlyStringsMax || ranges_ > kEarlyRangesMax) return {7, "so many filters"};
+  const auto is_long = [](const std::string& tag) {
+    return tag.size() > kEarlyItemLimits.tag_bytes;
+  };
+  for (const Clause& clause : list_) {
+    if (!clause.has_ids() && std::ranges::any_of(clause.strings, is_long))
+      return {7, "tags of this length"};
+  }
   return {};
 }
 

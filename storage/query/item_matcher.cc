@@ -4,6 +4,7 @@
 #include <string>
 
 #include "storage/base/key.h"
+#include "storage/base/text.h"
 #include "storage/base/word.h"
 #include "storage/match/graphemes.h"
 #include "storage/relevance/relevance_matcher.h"
@@ -235,6 +236,30 @@ void ItemMatcher::MarkLike(const ItemView& hit, const Grading* grading) {
 }
 
 std::span<const std::string_view> ItemMatcher::Mark(std::string_view text) {
+  constexpr size_t kPartBytesMax = 16 << 10;  // marks have offsets of 16 bits
+  if (text.size() <= kPartBytesMax) {
+    MarkPart(text);
+    return Cut(text);
+  }
+  decltype(extents_) all;
+  bool has_all_terms = false;
+  for (size_t begin = 0; begin < text.size();) {
+    std::string_view part = FirstBytesOf(text.substr(begin), kPartBytesMax);
+    if (const size_t space = part.rfind(' ');
+        begin + part.size() < text.size() && space < part.size() && space > kPartBytesMax / 2)
+      part = part.substr(0, space);
+    if (part.empty()) break;  // the rest is not UTF-8
+    MarkPart(part);
+    for (const auto& [first, end] : extents_) all.emplace_back(begin + first, begin + end);
+    has_all_terms |= marked_all_terms_;
+    begin += part.size();
+  }
+  extents_.swap(all);
+  marked_all_terms_ = has_all_terms;
+  return Cut(text);
+}
+
+void ItemMatcher::MarkPart(std::string_view text) {
   if (!screen_) screen_.emplace(*query_);
   steps_ += screen_->StepsFor(text);
   if (!marked_.partial && !screen_->Passes(text, marked_.typos)) {
@@ -254,7 +279,6 @@ std::span<const std::string_view> ItemMatcher::Mark(std::string_view text) {
   } else {
     FindMatches(text, marked_.typos, &extents_);
   }
-  return Cut(text);
 }
 
 std::span<const std::string_view> ItemMatcher::Cut(std::string_view text) {

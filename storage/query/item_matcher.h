@@ -67,10 +67,10 @@ class ItemMatcher {
   // The terms that an item lacks, as they were typed. Valid until the next call.
   std::span<const std::string_view> Missing(std::span<const MatchMark> marks);
 
-  // Highlights any text of up to kItemValueBytesMax by itself, whichever terms it has. A text
+  // Highlights any text by itself, whichever terms it has. A text
   // without a match is one piece.
   std::span<const std::string_view> Mark(std::string_view text);
-  // Whether the text of the last Mark has every term.
+  // Whether the text of the last Mark has every term; of a long text, within 16 KiB.
   bool marked_all_terms() const { return marked_all_terms_; }
   // From now on Mark allows only the corrections that this result needs: a hit that has "cat" gets
   // no mark on "car". It treats any text but the hit's names as a detail. Call it for each hit,
@@ -79,6 +79,8 @@ class ItemMatcher {
   void MarkLike(const ItemView& hit, const Grading* grading);
 
  private:
+  // Sets the extents for Mark.
+  void MarkPart(std::string_view text);
   static constexpr unsigned kNoMatch = kQueryErrorsMax + 1;
   using Extent = std::pair<size_t, size_t>;
 

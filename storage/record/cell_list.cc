@@ -165,10 +165,4 @@ std::vector<std::string> SplitCell(std::string_view cell, std::string_view separ
   return texts;
 }
 
-std::string_view FirstBytesOf(std::string_view text, size_t bytes) {
-  while (bytes > 0 && bytes < text.size() && (static_cast<uint8_t>(text[bytes]) & 0xc0U) == 0x80)
-    --bytes;
-  return text.substr(0, bytes);
-}
-
 }  // namespace trifecta

@@ -13,9 +13,6 @@
 namespace trifecta {
 
 inline bool IsControl(char byte) { return static_cast<uint8_t>(byte) < 0x20 || byte == 0x7f; }
-// Up to so many bytes of UTF-8, without a part of a character.
-std::string_view FirstBytesOf(std::string_view text, size_t bytes);
-
 // Stand-ins for a missing cell.
 inline constexpr std::string_view kPlaceholders[] = {"-1",   "-99", "-999", "-9999", "-",    "?",
                                                      "N/A",  "n/a", "#N/A", "NA",    "NULL", "null",

@@ -159,8 +159,8 @@ Result<WordObject> ParseWordObject(std::string_view text) {
 
 Result<ItemObject> ParseItemObject(std::string_view text, std::string_view known_id, bool derives) {
   ItemObject object;
-  TRIFECTA_RETURN_IF_ERROR(ReadEntry(text, true, &object));
   Item& item = object.item;
+  TRIFECTA_RETURN_IF_ERROR(NameItemOfValue(ReadEntry(text, true, &object), known_id, item));
   TRIFECTA_RETURN_IF_ERROR(TakeKnownId(known_id, &item));
   if (item.id.empty()) item.id = item.text;
   if (item.text.empty()) {

@@ -152,6 +152,25 @@ Status EntryMember::ReadStrings(std::vector<std::string>* strings) const {
   return Status::Ok();
 }
 
+namespace {
+
+std::string WithFewestEscapes(std::string_view json) {
+  std::string shorter;
+  for (size_t begin = 0; (begin = json.find('"')) != std::string_view::npos;) {
+    size_t end = begin + 1;
+    while (end < json.size() && json[end] != '"') end += json[end] == '\\' ? 2 : 1;
+    const std::string_view quoted = json.substr(begin, end + 1 - begin);
+    shorter.append(json.substr(0, begin));
+    const Result<JsonValue> text =
+        quoted.find("\\u") == std::string_view::npos ? InvalidArgument("") : ParseJson(quoted);
+    text.ok() ? AppendJsonString(&shorter, text->string()) : void(shorter.append(quoted));
+    json.remove_prefix(begin + quoted.size());
+  }
+  return shorter.append(json);
+}
+
+}  // namespace
+
 std::string CompactJson(std::string_view source) {
   std::string json(source.size() + simdjson::SIMDJSON_PADDING, '\0');
   size_t bytes = 0;
@@ -159,7 +178,10 @@ std::string CompactJson(std::string_view source) {
   TRIFECTA_CHECK(error == simdjson::SUCCESS);  // it fails only for an unclosed string
   json.resize(bytes);
   if (json == "null") json.clear();
-  return json;
+  constexpr size_t kEscapeBytes = 6;
+  const bool may_fit =
+      json.size() > kItemValueBytesMax && json.size() <= kEscapeBytes * kItemValueBytesMax;
+  return may_fit ? WithFewestEscapes(json) : json;
 }
 
 Status CheckJsonSize(const ItemMember& member, std::string_view json) {
@@ -167,6 +189,11 @@ Status CheckJsonSize(const ItemMember& member, std::string_view json) {
   return {StatusCode::kInvalidValue,
           StrCat(member.one, " has ", json.size(), " bytes as JSON, and the limit is ",
                  member.bytes_max, "; store it elsewhere and keep a reference to it")};
+}
+
+Status NameItemOfValue(const Status& read, std::string_view known_id, const Item& item) {
+  if (read.code() != StatusCode::kInvalidValue) return read;
+  return WithItemId(read, item.id.empty() ? known_id : item.id);
 }
 
 Status TakeKnownId(std::string_view known_id, Item* item) {

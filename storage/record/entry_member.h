@@ -45,10 +45,13 @@ struct EntryMember {
   Status ReadStrings(std::vector<std::string>* strings) const;
 };
 
-// Valid JSON without its insignificant white space; empty for null.
+// Valid JSON without its insignificant white space; empty for null. Many programs escape
+// all that is not ASCII, so JSON that exceeds an item's value also loses its needless escapes.
 std::string CompactJson(std::string_view source);
 // Fails with kInvalidValue.
 Status CheckJsonSize(const ItemMember& member, std::string_view json);
+// Adds the id, as far as it is known, to the failure of reading an item's value.
+Status NameItemOfValue(const Status& read, std::string_view known_id, const Item& item);
 // Gives the item the id that the request names, if any. Fails if the item has another.
 Status TakeKnownId(std::string_view known_id, Item* item);
 

@@ -101,7 +101,10 @@ void SetInternalNumbers(const RecordRules& fields, Item* item) {
   }
   const std::string all = EncodeNumbers(std::move(numbers));
   const size_t used = BodyBytesOf(*item) + kOriginSlackBytes,
-               room = kItemBodyBytesMax - std::min(used, kItemBodyBytesMax);
+               room = std::min(
+                   kItemBodyBytesMax - std::min(used, kItemBodyBytesMax),
+                   kItemNumberBytesMax -
+                       std::min(item->field(kNumbersMember.number).size(), kItemNumberBytesMax));
   const std::string kept =
       all.size() <= std::min(room, kNumberListBytesMax) ? all : NumbersThatFit(all, room, fields);
   const bool is_cut = undeclared.is_cut() || kept.size() < all.size();

@@ -147,7 +147,7 @@ Result<ItemObject> ParseItemPatch(std::string_view text, std::string_view known_
     SetOrigin({}, "", &item);
     return root["text"].is_null() ? MissingItemText() : ValidateItemParts(item);
   };
-  TRIFECTA_RETURN_IF_ERROR(WithDocument(text, std::cref(read)));
+  TRIFECTA_RETURN_IF_ERROR(NameItemOfValue(WithDocument(text, std::cref(read)), known_id, item));
   if (!patch->add_tags.empty()) {
     Item certain = item;  // the parts that every patched item has
     ChangeTags(*patch, &certain.tags);
@@ -195,6 +195,12 @@ Result<Item> ApplyItemPatch(const ItemView& item, const ItemPatch& patch) {
   }
   ChangeTags(patch, &patched.tags);
   if (!RecordOf(item).empty()) NoteEdits(item.ToItem(), &patched);
+  if (!item.field(kRecordField).empty() && RecordOf(patched).empty()) {
+    return Status(
+        StatusCode::kInvalidItem,
+        StrCat("the item and its kept record would have more than ", kItemBodyBytesMax,
+               " bytes together; write a smaller part, or list large members in \"discard\""));
+  }
   TRIFECTA_RETURN_IF_ERROR(ValidateItem(patched));
   return patched;
 }

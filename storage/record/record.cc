@@ -305,7 +305,7 @@ class RecordConverter {
             {std::string(IsValidUtf8(field.name) ? field.name : ""), std::move(text)});
       }
     }
-    const size_t room = RoomForDetails(item_, details);
+    const size_t room = RoomForDetails(item_, details, fields_.limits());
     if (!DetailsFit(details, room)) unfitted_details_ = details;
     const bool is_cut = FitDetails(room, &details);
     SetDetails(std::move(details), &item_);
@@ -354,7 +354,7 @@ class RecordConverter {
                     ? MergeTags(std::move(all), fields_, record_.present_tags, on_surplus)
                     : std::move(all[0].tags);
     if (tags.ok()) item_.Set(kTagsMember, std::move(*tags));
-    return tags.status();
+    return WithItemId(tags.status(), item_.id);
   }
 
   Result<std::vector<std::string>> ReadExactTags(const RecordField& field) const {
@@ -383,7 +383,7 @@ class RecordConverter {
     for (std::string& tag : *tags) {
       if (is_named) tag = StrCat(*field.tag_name, "=", tag);
       if (fields_.items) tag = InNfc(std::move(tag));
-      if (record_.leniency != Leniency::kNone && tag.size() <= kTagBytesMax &&
+      if (record_.leniency != Leniency::kNone && tag.size() <= fields_.limits().tag_bytes &&
           !ValidateTag(tag).ok()) {
         faults_.push_back({kTagsMember.name, Invalid(field, ValidateTag(tag).message()), false,
                            std::string(field.tag_name.value_or(""))});
@@ -457,7 +457,7 @@ class RecordConverter {
     const ItemMember& limited = record_.is_item ? member : kWordValueMember;
     if (!is_compact || value->size() > limited.bytes_max) value = ParseValue(*value, limited);
     if (value.ok()) item_.Set(member, {*value});
-    return value.status();
+    return WithItemId(value.status(), record_.is_item ? item_.id : "");
   }
 
   const Record& record_;

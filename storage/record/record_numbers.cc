@@ -33,6 +33,7 @@ class RecordNumbers {
     for (size_t i = 0; i < objects_.size(); ++i) ReadLeaves(objects_[i]);
     std::string encoded = EncodeNumbers(std::move(values_));
     if (encoded.size() > kNumberListBytesMax) encoded = WithoutOverlongLists(encoded);
+    if (encoded.size() > kItemNumberBytesMax) encoded = NumbersThatFit(encoded);
     entry_.item.set_field(kNumbersMember.number, encoded);
   }
 
@@ -99,12 +100,12 @@ class RecordNumbers {
   }
 
   void Add(double value) {
-    if (std::ranges::count(names_, name_) == 0) {
+    if (std::find(names_.rbegin(), names_.rend(), name_) == names_.rend()) {
       if (const Status valid = ValidateNumberName(name_); !valid.ok())
         return NoteLoss(valid.message() + "; other numbers are skipped");
-      if (names_.size() == kItemNumbersMax) {
+      if (names_.size() == fields_.limits().numbers) {
         return NoteLoss(
-            StrCat("an item has at most ", kItemNumbersMax, " numbers; further ones are skipped"));
+            StrCat("an item has at most ", names_.size(), " numbers; further ones are skipped"));
       }
       names_.push_back(name_);
     }
@@ -121,6 +122,26 @@ class RecordNumbers {
       return true;
     });
     return EncodeNumbers(std::move(numbers));
+  }
+
+  // Drops whole names. The earlier ones get room first.
+  std::string NumbersThatFit(std::string_view encoded) {
+    const std::vector<NamedNumber> all = NumbersIn(encoded);
+    std::vector<NamedNumber> kept;
+    size_t room = kItemNumberBytesMax;
+    for (const std::string_view name : names_) {
+      const auto one = std::ranges::lower_bound(all, name, {}, &NamedNumber::name);
+      if (one == all.end() || one->name != name) continue;
+      if (const size_t bytes = EncodeNumbers({*one}).size(); bytes <= room) {
+        room -= bytes;
+        kept.push_back(*one);
+        continue;
+      }
+      name_ = name;
+      NoteLoss(StrCat("the numbers of an item take at most ", kItemNumberBytesMax,
+                      " bytes; further ones are skipped"));
+    }
+    return EncodeNumbers(std::move(kept));
   }
 
   // Nobody has asked for the number of an index's facet, so its loss must not fail a write.

@@ -47,7 +47,9 @@ struct RecordRules : Fields {
   // An object in an exact tag gives a tag for each member, as Algolia's facets do. From
   // kReloadProtocol on, only in an index.
   bool gives_leaves = true;
+  bool has_early_limits = false;
 
+  const ItemLimits& limits() const { return has_early_limits ? kEarlyItemLimits : kItemLimits; }
   // Whether a new item keeps its record.
   bool has_records() const { return keeps_records && (whole_record || !discards_all()); }
   // Whether the path lies below a facet, and so is a number where a record has one there.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 #include <cmath>
+#include <iterator>
 #include <map>
 #include <set>
 #include <utility>
@@ -90,27 +91,39 @@ Status AppendExactTags(const std::string& name, std::string_view json, unsigned 
   return Status::Ok();
 }
 
-Result<std::vector<std::string>> MergeTags(std::vector<TagsOfField> parts, const Fields& fields,
+const ItemLimits& LimitsOfTags(std::span<const std::string> tags, const RecordRules& fields) {
+  if (!fields.has_early_limits) return kItemLimits;
+  Item exact;
+  std::ranges::copy_if(tags, std::back_inserter(exact.tags),
+                       [&](const std::string& tag) { return fields.IsExact(tag); });
+  return IsLarge(exact) ? kItemLimits : kEarlyItemLimits;
+}
+
+Result<std::vector<std::string>> MergeTags(std::vector<TagsOfField> parts,
+                                           const RecordRules& fields,
                                            std::span<const std::string> present,
                                            const NoteSink& note) {
   std::vector<std::pair<size_t, std::string*>> turns;  // an exact tag has the turn 0
   std::map<std::string_view, size_t> counts;
   std::set<std::string_view> seen;
   size_t bytes = 0;
+  std::vector<std::string> copies;
   for (TagsOfField& part : parts) {
     for (std::string& tag : part.tags) {
       if (!seen.insert(tag).second) continue;
       turns.emplace_back(fields.IsExact(tag) ? 0 : ++counts[part.name], &tag);
       bytes += tag.size();
+      if (fields.has_early_limits) copies.push_back(tag);
     }
   }
-  if (turns.size() > kItemTagsMax || bytes > kItemTagBytesMax) {
+  const ItemLimits& limits = LimitsOfTags(copies, fields);
+  if (turns.size() > limits.tags || bytes > limits.all_tag_bytes) {
     for (auto& [turn, tag] : turns) {
       if (turn > 0 && std::ranges::count(present, *tag) == 0) turn += turns.size();
     }
   }
   // A sync may need the room of the last tags for its own.
-  if (turns.size() >= kItemTagsMax || bytes + kTagBytesMax > kItemTagBytesMax) {
+  if (turns.size() >= limits.tags || bytes + limits.tag_bytes > limits.all_tag_bytes) {
     std::stable_sort(turns.begin(), turns.end(),
                      [](const auto& a, const auto& b) { return a.first < b.first; });
   }
@@ -121,26 +134,30 @@ Result<std::vector<std::string>> MergeTags(std::vector<TagsOfField> parts, const
     return std::ranges::count_if(tags, [&](const auto& tag) { return fields.IsExact(tag); });
   };
   const auto exact = count_exact();
-  SkipSurplusTags(kItemTagsMax, kItemTagBytesMax, note, &tags);
+  const size_t all = tags.size();
+  SkipSurplusTags(limits, note, &tags);
   if (count_exact() == exact) return tags;
-  return Status(StatusCode::kInvalidItem,
-                StrCat("the exact tags (", StrJoin(fields.exact, ", "),
-                       ") do not fit: an item has ", "at most ", kItemTagsMax, " tags, of ",
-                       kTagBytesMax, " bytes each and ", kItemTagBytesMax, " together"));
+  return Status(
+      StatusCode::kInvalidItem,
+      StrCat("the exact tags (", StrJoin(fields.exact, ", "), ") do not fit: the record gives ",
+             all, " tags of ", bytes, " bytes, and an item has at most ", kItemTagsMax,
+             " tags, of ", kTagBytesMax, " bytes each and ", kItemTagBytesMax, " together"));
 }
 
-void SkipSurplusTags(size_t count_max, size_t bytes_max, const NoteSink& note,
+void SkipSurplusTags(const ItemLimits& limits, const NoteSink& note,
                      std::vector<std::string>* tags) {
   size_t count = 0, bytes = 0;
   for (std::string& tag : *tags) {
-    if (count == count_max || tag.size() > std::min(kTagBytesMax, bytes_max - bytes)) continue;
+    if (count == limits.tags ||
+        tag.size() > std::min(limits.tag_bytes, limits.all_tag_bytes - bytes))
+      continue;
     bytes += tag.size();
     tag.swap((*tags)[count++]);
   }
   if (count == tags->size()) return;
   tags->resize(count);
-  note({StrCat("an item has at most ", count_max, " tags, of ", kTagBytesMax, " bytes each and ",
-               bytes_max, " together; further tags are skipped"),
+  note({StrCat("an item has at most ", limits.tags, " tags, of ", limits.tag_bytes,
+               " bytes each and ", limits.all_tag_bytes, " together; further tags are skipped"),
         Finding::kLoss, kTagsMember.name});
 }
 

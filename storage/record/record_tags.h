@@ -11,6 +11,7 @@
 #include "storage/base/status.h"
 #include "storage/json/json_source.h"
 #include "storage/record/record.h"
+#include "storage/record/record_rules.h"
 
 namespace trifecta {
 
@@ -33,15 +34,20 @@ struct TagsOfField {
 // The tags that fit an item, without repeats. Near the limits, the exact ones come first, then
 // those that are `present`, and each field gets a tag before any gets a second. Fails if an exact
 // one does not fit.
-Result<std::vector<std::string>> MergeTags(std::vector<TagsOfField> parts, const Fields& fields,
+Result<std::vector<std::string>> MergeTags(std::vector<TagsOfField> parts,
+                                           const RecordRules& fields,
                                            std::span<const std::string> present,
                                            const NoteSink& note);
 
 // Keeps the first tags that fit these limits.
-void SkipSurplusTags(size_t count_max, size_t bytes_max, const NoteSink& note,
+void SkipSurplusTags(const ItemLimits& limits, const NoteSink& note,
                      std::vector<std::string>* tags);
 
 // The one spelling of a number in an exact tag, such as 5 for 5.0. Nothing for other text.
 std::optional<std::string> TagOfNumber(std::string_view text);
+
+// Those of the fields, unless the exact tags exceed them. Such tags are never skipped, so their
+// item waits for the present limits.
+const ItemLimits& LimitsOfTags(std::span<const std::string> tags, const RecordRules& fields);
 
 }  // namespace trifecta

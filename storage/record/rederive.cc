@@ -12,6 +12,7 @@
 #include "storage/base/tags.h"
 #include "storage/base/text.h"
 #include "storage/record/edit_sources.h"
+#include "storage/record/entry_member.h"
 #include "storage/record/json_fields.h"
 #include "storage/record/member_merge.h"
 #include "storage/record/named_details.h"
@@ -183,6 +184,7 @@ class Rederivation {
         is_row && !changes.is_row ? WithoutColumnsOf(changes.json, record_) : record_, changes);
     if (!fields_.discarded_paths().empty())
       changed = WithoutPaths(changed, fields_.discarded_paths());
+    if (changed.size() > kRecordBytesMax) changed = CompactJson(changed);
     if (changed.size() > kRecordBytesMax && !fields_.whole_record) {
       return {StatusCode::kInvalidValue, StrCat("the record has ", changed.size(),
                                                 " bytes, and the limit is ", kRecordBytesMax)};
@@ -240,7 +242,7 @@ class Rederivation {
       const uint8_t former_flags = origin_.flags;
       Item wanted = Wanted(*derived);
       Finish(keeps, &wanted);
-      if (ValidateItem(wanted).ok()) {
+      if (CheckFits(wanted).ok()) {
         item_ = std::move(wanted);
         return std::move(faults_);
       }
@@ -253,6 +255,13 @@ class Rederivation {
 
  private:
   RecordText record() const { return {record_, origin_.Has(Origin::kRow)}; }
+
+  // Nobody could retry a derivation after the upgrade, so it keeps to the limits in force.
+  Status CheckFits(const Item& item) const {
+    if (!fields_.has_early_limits || !IsLarge(item)) return ValidateItem(item);
+    return {StatusCode::kInvalidItem,
+            "it exceeds the limits of protocol 6, which the cluster still uses"};
+  }
 
   // Clicks cannot be told from the weight that an edit has given, so they go with it.
   void ForgetPrivateEdits() {
@@ -343,8 +352,9 @@ class Rederivation {
       if (edit.starts_with('+')) add(TagOfEdit(edit));
       if (edit.starts_with('-')) std::erase(tags, TagOfEdit(edit));
     }
+    const ItemLimits& limits = LimitsOfTags(tags, fields_);
     std::vector<std::string> fitting = tags;
-    SkipSurplusTags(kItemTagsMax, kItemTagBytesMax, IgnoreNote, &fitting);
+    SkipSurplusTags(limits, IgnoreNote, &fitting);
     if (fitting.size() == tags.size()) return tags;
     std::ranges::stable_sort(tags, {}, [this](const std::string& tag) {
       return fields_.IsExact(tag)                      ? 0
@@ -355,7 +365,7 @@ class Rederivation {
     const NoteSink fail = [this](const Finding& cause) {
       faults_.push_back({kTagsMember.name, {StatusCode::kInvalidItem, cause.sentence}, true});
     };
-    SkipSurplusTags(kItemTagsMax, kItemTagBytesMax, fail, &tags);
+    SkipSurplusTags(limits, fail, &tags);
     return tags;
   }
 
@@ -367,8 +377,8 @@ class Rederivation {
       Item trial = item_;
       change(&trial);
       Finish(keeps_record, &trial);
-      Status valid = ValidateItem(trial);
-      if (valid.ok() && BodyBytesOf(trial) + kOriginSlackBytes / 2 > kItemBodyBytesMax)
+      Status valid = CheckFits(trial);
+      if (valid.ok() && BodyBytesOf(trial) + kOriginSlackBytes / 2 > fields_.limits().body_bytes)
         valid = {StatusCode::kInvalidItem, "the item has no room for it beside its record"};
       if (valid.ok()) return void(item_ = std::move(trial));
       faults_.push_back({part, std::move(valid)});

@@ -80,7 +80,8 @@ bool BaseCursor::OpenBucket(uint32_t offset) {
 // Steps over the value block, of which the first 8 bytes can be read, and makes as many readable
 // after it as at the start of a bucket.
 bool BaseCursor::OpenValues(uint64_t width) {
-  if (width > sizeof(uint16_t)) return Fail("the width of value lengths exceeds 2");
+  if (width > 2 && (width > 3 || file_->header_.format < kLargeBaseFormat))
+    return Fail("the width of value lengths exceeds that of the format");
   bucket_.value_width = static_cast<unsigned>(width);
   bucket_.value_offset = LoadFixed<uint32_t>(at_);
   at_ += sizeof(uint32_t);
@@ -94,6 +95,15 @@ bool BaseCursor::OpenValues(uint64_t width) {
   return true;
 }
 
+namespace {
+
+// A number of `width` bytes, 1 to 8.
+uint64_t LoadWidth(const uint8_t* at, unsigned width) {
+  return LoadFixed<uint64_t>(at) & (width == 8 ? ~0ull : (1ull << (8 * width)) - 1);
+}
+
+}  // namespace
+
 bool BaseCursor::LocateValue() {
   value_ = {};
   decompressed_ = {};
@@ -101,8 +111,7 @@ bool BaseCursor::LocateValue() {
   const unsigned i = bucket_.index - 1;
   if ((bucket_.value_mask >> i & 1) == 0) return true;
   const auto length_of = [this](size_t n) -> uint64_t {
-    const uint8_t* const lengths = bucket_.value_lengths;
-    return bucket_.value_width == 1 ? lengths[n] : LoadFixed<uint16_t>(lengths + 2 * n);
+    return LoadWidth(bucket_.value_lengths + n * bucket_.value_width, bucket_.value_width);
   };
   const auto before = static_cast<size_t>(std::popcount(bucket_.value_mask & ((1u << i) - 1)));
   uint64_t offset = bucket_.value_offset;
@@ -367,15 +376,6 @@ Version BaseCursor::CodedVersion(uint64_t code) const {
   const uint8_t* at = file_->Section(kVersions) + code * kVersionBytes;
   return {LoadFixed<uint64_t>(at), LoadFixed<uint16_t>(at + 8)};
 }
-
-namespace {
-
-// A number of `width` bytes, 1 to 8.
-uint64_t LoadWidth(const uint8_t* at, unsigned width) {
-  return LoadFixed<uint64_t>(at) & (width == 8 ? ~0ull : (1ull << (8 * width)) - 1);
-}
-
-}  // namespace
 
 Version BaseCursor::version() const {
   if (bucket_.mode == VersionMode::kFirst) return CodedVersion(0);

@@ -62,7 +62,7 @@ Status BaseFile::ReadHeader() {
   if (header_.magic != kBaseMagic) return Damaged(0, "not a Trifecta base file");
   if (!IsKnownBaseFormat(header_.format)) {
     return Damaged(8, StrCat("format version ", header_.format, ", this program reads up to ",
-                             kExpiryBaseFormat));
+                             kLargeBaseFormat));
   }
   std::string page(reinterpret_cast<const char*>(data_), kBasePageBytes);
   StoreFixed<uint32_t>(page.data() + offsetof(BaseHeader, header_crc), 0);

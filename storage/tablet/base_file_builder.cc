@@ -121,6 +121,7 @@ void AppendSections(const EntryBuffer& entries, const TrieBuilder& trie,
 }
 
 uint32_t FormatOf(const EntryBuffer& entries, Encoding encoding, bool is_layered) {
+  if (entries.large()) return kLargeBaseFormat;
   if (entries.holds_expiry()) return kExpiryBaseFormat;
   if (entries.wide()) return kWideBaseFormat;
   if (is_layered) return kLayeredBaseFormat;

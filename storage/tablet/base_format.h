@@ -28,14 +28,16 @@ inline constexpr uint32_t kLayeredBaseFormat = 7;
 inline constexpr uint32_t kWideBaseFormat = 8;
 // Of a file that holds expiries: format 8 with an expiry list.
 inline constexpr uint32_t kExpiryBaseFormat = 9;
+// Of a file that holds large entries. A superset of format 9.
+inline constexpr uint32_t kLargeBaseFormat = 10;
 constexpr bool IsKnownBaseFormat(uint32_t format) {
-  return format >= kBaseFormat && format <= kExpiryBaseFormat;
+  return format >= kBaseFormat && format <= kLargeBaseFormat;
 }
 
 // How the words of a file are coded.
 enum class Encoding : uint8_t {
   kCompatible,  // formats 1 to 3: at most 255 symbols of up to 8 bytes, and fixed entry heads
-  kCompact,     // formats 4 to 9: thousands of symbols of up to 16 bytes, and trained entry heads
+  kCompact,     // formats 4 to 10: thousands of symbols of up to 16 bytes, and trained entry heads
 };
 constexpr Encoding EncodingOf(uint32_t format) {
   return format >= kCompactBaseFormat ? Encoding::kCompact : Encoding::kCompatible;
@@ -130,8 +132,8 @@ constexpr size_t BucketEntriesOf(Encoding encoding) {
   return encoding == Encoding::kCompact ? kBucketEntriesMax : 24;
 }
 
-// The bits of a bucket's depth field from this one on give the width of its values' lengths: 1 or
-// 2, or 0 if it has no value block. So buckets without values pay neither a byte nor a branch.
+// The bits of a bucket's depth field from this one on give the width of its values' lengths: 1 to
+// 3, or 0 if it has no value block. So buckets without values pay neither a byte nor a branch.
 inline constexpr unsigned kValueWidthShift = 11;
 
 enum class VersionMode : uint8_t {

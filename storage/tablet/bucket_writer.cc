@@ -9,7 +9,7 @@
 namespace trifecta::storage {
 namespace {
 
-static_assert(kKeyBytesMax < 1U << kValueWidthShift && kEntryValueBytesMax <= UINT16_MAX);
+static_assert(kKeyBytesMax < 1U << kValueWidthShift && kEntryValueBytesMax < 1U << 24);
 
 // The bytes that a number needs, at least 1.
 unsigned WidthOf(uint64_t number) {

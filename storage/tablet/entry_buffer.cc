@@ -50,6 +50,7 @@ void EntryBuffer::AddStored(std::string_view word, const WordState& state, Store
   extended_ |= IsExtended(word, !value.bytes.empty(), state.blocked);
   if (!value.bytes.empty() && !value.compressed && IsWide(word, value.bytes)) {
     wide_ = true;
+    large_ = large_ || IsLargeValue(value.bytes);
     NoteExpiry(value.bytes);
   }
   AddWeightAndValue(state, value.bytes);
@@ -135,7 +136,7 @@ void EntryBuffer::Clear() {
   values_.clear();
   expiries_.clear();
   suffix_bytes_ = expiry_bytes_ = weight_max_ = last_length_ = 0;
-  extended_ = wide_ = holds_expiry_ = stamped_ = has_items_ = false;
+  extended_ = wide_ = large_ = holds_expiry_ = stamped_ = has_items_ = false;
   live_ = replacing_ = 0;
   dictionary_ = {};
 }

@@ -58,14 +58,16 @@ void TabletWriter::Add(std::string_view key, const WordState& state, StoredValue
   if (++output_.new_run > kFamiliarRun) ++output_.unfamiliar;
 }
 
-// The buffer must see one item uncompressed to know that it has any; likewise a wide entry.
+// The buffer must see one item uncompressed to know that it has any; likewise a wide entry, and a
+// large one.
 inline StoredValue TabletWriter::ValueOf(const BaseCursor& entry) const {
   const StoredValue stored = entry.stored_value();
   if (!stored.compressed) return stored;
   const bool can_copy = donor_ != nullptr &&
                         donor_->header().dictionary_id == entry.file().header().dictionary_id &&
                         (buffer_.has_items() || !entry.file().has_items()) &&
-                        (buffer_.wide() || entry.file().header().format < kWideBaseFormat);
+                        (buffer_.wide() || entry.file().header().format < kWideBaseFormat) &&
+                        (buffer_.large() || entry.file().header().format < kLargeBaseFormat);
   return can_copy ? stored : StoredValue{entry.value()};
 }
 
@@ -82,7 +84,8 @@ void TabletWriter::Copy(const TabletCursor& cursor, const WordState* newer) {
     ++output_.from_source;
     output_.new_run = 0;
   }
-  if (value.compressed && entry.file().header().format >= kExpiryBaseFormat)
+  const BaseHeader& header = entry.file().header();
+  if (value.compressed && (header.format == kExpiryBaseFormat || header.expiry_list.bytes != 0))
     buffer_.NoteExpiry(entry.value());
 }
 

@@ -7,7 +7,6 @@
 #include <unordered_map>
 
 #include "storage/base/crc32c.h"
-#include "storage/base/limits.h"
 #include "storage/base/mutex.h"
 
 namespace trifecta::storage {
@@ -48,7 +47,8 @@ struct ThreadDecoder {
   uint64_t id = 0;  // of the dictionary that was used last
   PreparedDictionary dictionary;
   std::string frame;
-  std::string value = std::string(kEntryValueBytesMax, '\0');
+  // Uninitialized, so it takes only the memory that values have needed.
+  std::unique_ptr<char[]> value = std::make_unique_for_overwrite<char[]>(kCompressibleBytesMax);
 };
 
 }  // namespace
@@ -71,9 +71,9 @@ Value DecompressValue(std::string_view stored, uint64_t dictionary_id,
   }
   own.frame.assign(kFrameHeader).append(BlockHeaderOf(stored.size())).append(stored);
   const size_t size =
-      ZSTD_decompress_usingDDict(own.context.get(), own.value.data(), own.value.size(),
+      ZSTD_decompress_usingDDict(own.context.get(), own.value.get(), kCompressibleBytesMax,
                                  own.frame.data(), own.frame.size(), own.dictionary.get());
-  return ZSTD_isError(size) != 0 ? Value() : Value({own.value.data(), size});
+  return ZSTD_isError(size) != 0 ? Value() : Value({own.value.get(), size});
 }
 
 }  // namespace trifecta::storage

@@ -15,6 +15,8 @@
 namespace trifecta::storage {
 
 inline constexpr size_t kDictionaryBytesMax = 32 << 10;
+// What one block of zstd holds. Longer values are stored as they are.
+inline constexpr size_t kCompressibleBytesMax = 128 << 10;
 
 // 0 for the empty dictionary.
 uint64_t DictionaryIdOf(std::string_view dictionary);

@@ -8,7 +8,6 @@
 #include <new>
 #include <vector>
 
-#include "storage/base/limits.h"
 #include "storage/base/text.h"
 #include "storage/tablet/value_decoder.h"
 
@@ -47,13 +46,15 @@ std::string TrainDictionary(std::span<const std::string> sample, size_t bytes) {
 ValueEncoder::ValueEncoder(std::string_view dictionary)
     : context_(ZSTD_createCCtx(), ZSTD_freeCCtx),
       dictionary_(ZSTD_createCDict(dictionary.data(), dictionary.size(), kValueLevel),
-                  ZSTD_freeCDict),
-      frame_(ZSTD_compressBound(kEntryValueBytesMax), '\0') {
+                  ZSTD_freeCDict) {
   if (context_ == nullptr) throw std::bad_alloc();
 }
 
 std::string_view ValueEncoder::Compress(std::string_view value) {
-  if (value.size() < kCompressibleBytesMin || dictionary_ == nullptr) return {};
+  if (value.size() < kCompressibleBytesMin || value.size() > kCompressibleBytesMax ||
+      dictionary_ == nullptr)
+    return {};
+  frame_.resize(std::max(frame_.size(), ZSTD_compressBound(value.size())));
   const size_t size = ZSTD_compress_usingCDict(context_.get(), frame_.data(), frame_.size(),
                                                value.data(), value.size(), dictionary_.get());
   if (ZSTD_isError(size) != 0) return {};

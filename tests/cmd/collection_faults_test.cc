@@ -60,14 +60,15 @@ TEST_CASE("invalid collections, values and combinations of options send nothing"
                                             {"dump", "--ndjson", "--json"}}) {
     CHECK(RunAt(node, line).status == 2);
   }
-  for (const Line& line : std::vector<Line>{{"collection", "drop", "a/words", "--yes"},
-                                            {"collection", "create", std::string(49, 'a')},
-                                            {"add", "a", "--value-json", "{"},
-                                            {"add", "a", "--value-json", ""},
-                                            {"-C", "a", "add", "a", "--alias", "\xff"},
-                                            {"-C", "a", "add", "a", "--tag", std::string(257, 't')},
-                                            {"add", "a", "--value", "\xff"},
-                                            {"add", "a", "--value", std::string(4095, 'x')}}) {
+  for (const Line& line :
+       std::vector<Line>{{"collection", "drop", "a/words", "--yes"},
+                         {"collection", "create", std::string(49, 'a')},
+                         {"add", "a", "--value-json", "{"},
+                         {"add", "a", "--value-json", ""},
+                         {"-C", "a", "add", "a", "--alias", "\xff"},
+                         {"-C", "a", "add", "a", "--tag", std::string(1025, 't')},
+                         {"add", "a", "--value", "\xff"},
+                         {"add", "a", "--value", std::string(4095, 'x')}}) {
     CHECK(RunAt(node, line).status == 4);
   }
   CHECK(node.requests().empty());

@@ -257,7 +257,7 @@ TEST_CASE("all numbers are neither a column nor the role of one") {
   LiveNode node;
   const auto loaded = node.Run({"-C", "c", "load", "--id-field=id", "--field=name",
                                 "--whole-record", "--number-field=*", "-"},
-                               R"({"id":"1","name":"lamp","stock":3})");
+                               {.input = R"({"id":"1","name":"lamp","stock":3})"});
   CHECK(loaded.status == 0);
   CHECK_FALSE(Mentions(loaded.error, "no member"));
   CHECK(node.Ok({"-C", "c", "search", "lamp", "--range=stock=2..4"}) == "lamp\n");

@@ -98,7 +98,7 @@ TEST_CASE("key prints no key if the file or the lifetime is unusable") {
         {RunKeyWith("first\ntwo words\n"), "without spaces"},
         {RunKeyWith("first", {"-C", "Shop"}), "invalid collection name"},
         {RunKeyWith("first", {"--tag", "\xff"}), "--tag"},
-        {RunKeyWith("first", {"--tag", std::string(257, 'x')}), "--tag"},
+        {RunKeyWith("first", {"--tag", std::string(1025, 'x')}), "--tag"},
         {RunKeyWith("first", {"--expires", "0s"}), "expected a duration"},
         {RunKeyWith("first", {"--expires", "3600"}), "expected a duration"}}) {
     INFO(result.error);

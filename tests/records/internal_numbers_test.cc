@@ -64,10 +64,13 @@ TEST_CASE("An undeclared number that finds no room is dropped whole, and marks i
 }
 
 TEST_CASE("Hidden numbers take no room from others") {
-  const std::string record = StrCat(R"({"a":)", FractionList(600), R"(,"b":)", FractionList(650),
-                                    R"(,"c":)", FractionList(700), '}');
-  CHECK(InternalNamesOf(BodyWithInternalNumbers(R"("numbers":"*")", record)) == "a b");
-  CHECK(InternalNamesOf(BodyWithInternalNumbers(R"("numbers":"*","hidden":"a")", record)) == "b c");
+  std::string record = R"({"name":"a")";
+  for (const char name : {'a', 'b', 'c', 'd', 'e'})
+    StrAppend(&record, ",\"", name, "\":", FractionList(800 + name - 'a'));
+  record += '}';
+  CHECK(InternalNamesOf(BodyWithInternalNumbers(R"("numbers":"*")", record)) == "a b c d");
+  CHECK(InternalNamesOf(BodyWithInternalNumbers(R"("numbers":"*","hidden":"a")", record)) ==
+        "b c d e");
 }
 
 TEST_CASE("The stored hash of a group equals that of the item's member") {

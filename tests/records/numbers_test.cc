@@ -115,7 +115,7 @@ TEST_CASE("An item with a bad number, or with too many, is refused") {
   CHECK_THAT(ParsedNumbers(R"({"":1})"), Contains("name of a number"));
   std::string many = R"({"n":0)";
   for (size_t i = 0; i < kItemNumbersMax; ++i) StrAppend(&many, R"(,"n)", i, R"(":1)");
-  CHECK_THAT(ParsedNumbers(many + '}'), Contains("33 numbers"));
+  CHECK_THAT(ParsedNumbers(many + '}'), Contains("the limit is 32768"));
 }
 
 TEST_CASE("A patch replaces only the numbers that it names") {
@@ -161,8 +161,8 @@ TEST_CASE("The numbers of a record beyond the limit are skipped with a note") {
     StrAppend(&record, R"(,"n)", i, R"(":1)");
   }
   CHECK_THAT(DerivedNumbers(paths + ']', {record + '}'}, &notes),
-             Catch::Contains("n31") && !Catch::Contains("n32"));
-  CHECK_THAT(notes, Catch::Contains("at most 32 numbers"));
+             Catch::Contains(R"("n2400")") && !Catch::Contains(R"("n2500")"));
+  CHECK_THAT(notes, Catch::Contains("at most 32768 bytes"));
 }
 
 }  // namespace

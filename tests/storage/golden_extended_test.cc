@@ -1,8 +1,10 @@
 // The data directories tests/golden/format-2, with values, blocks and keys with leads; format-6,
-// which adds update stamps; format-8, which adds wide entries; and format-9, which adds expiries.
-// They must be read, and the same writes must produce the same bytes.
+// which adds update stamps; format-8, which adds wide entries; format-9, which adds expiries; and
+// format-10, which adds large entries. They must be read, and the same writes must produce the same
+// bytes.
 //
-// `TRIFECTA_WRITE_GOLDEN=1 storage_tests "[write-golden-9]"` writes the last, until it is released.
+// `TRIFECTA_WRITE_GOLDEN=1 storage_tests "[write-golden-10]"` writes the last, until it is
+// released.
 #include <cstdlib>
 #include <string>
 
@@ -75,6 +77,15 @@ test::EntryMap InFormat(int format, test::EntryMap entries) {
     item.set_expiry(kUtcSecondsMax);
     entries[LeadOfWords("shop", 5) + item.id] = WordState::Added(kMergedAt, 1, EncodeItem(item));
   }
+  if (format == 10) {
+    Item item{StrCat("large ", entries.size()),
+              "Post",
+              {},
+              {std::string(1'024, 't')},
+              std::string(65'536, '5')};
+    while (item.tags.size() < 130) item.tags.push_back(StrCat("topic=", item.tags.size()));
+    entries[LeadOfWords("shop", 5) + item.id] = WordState::Added(kMergedAt, 1, EncodeItem(item));
+  }
   uint32_t count = 0;
   for (auto& [word, state] : entries) {
     if (format == 9 && !state.tombstone && count % 2 == 1)
@@ -89,8 +100,11 @@ test::EntryMap InFormat(int format, test::EntryMap entries) {
 
 test::FolderImage WriteExtended(int format) {
   const test::TempDir dir;
-  const LogOptions options{
-      .folder = dir.path(), .segment_bytes = format == 8 ? 40U << 10 : 1024U, .salt = 1};
+  const LogOptions options{.folder = dir.path(),
+                           .segment_bytes = format == 10  ? 160U << 10
+                                            : format == 8 ? 40U << 10
+                                                          : 1024U,
+                           .salt = 1};
   const auto log =
       Log::Open(options, 0, [](uint64_t, std::span<const Entry>) { return Status::Ok(); });
   REQUIRE(log.ok());
@@ -116,15 +130,15 @@ test::FolderImage WriteExtended(int format) {
   return image;
 }
 
-TEST_CASE("The files of formats 2, 6, 8 and 9 are written byte for byte") {
-  const int format = GENERATE(2, 6, 8, 9);
+TEST_CASE("The files of formats 2, 6, 8, 9 and 10 are written byte for byte") {
+  const int format = GENERATE(2, 6, 8, 9, 10);
   const test::FolderImage golden = test::ReadFolder(DirectoryOfFormat(format));
   CHECK(golden.size() == 4);
   CHECK((WriteExtended(format) == golden));
 }
 
-TEST_CASE("A directory of format 2, 6, 8 or 9 passes the check and holds what was written") {
-  const int format = GENERATE(2, 6, 8, 9);
+TEST_CASE("A directory of format 2, 6, 8, 9 or 10 passes the check and holds what was written") {
+  const int format = GENERATE(2, 6, 8, 9, 10);
   test::EntryMap expected = InFormat(format, ExtendedTablet());
   expected.merge(PlainTablet());
   for (const auto& [word, state] : InFormat(format, LoggedEntries()))
@@ -141,10 +155,10 @@ TEST_CASE("A directory of format 2, 6, 8 or 9 passes the check and holds what wa
   CHECK(test::Difference(*test::HeldBy(*store), expected) == "");
 }
 
-TEST_CASE("Writes the golden files of format 9", "[.][write-golden-9]") {
+TEST_CASE("Writes the golden files of format 10", "[.][write-golden-10]") {
   if (std::getenv("TRIFECTA_WRITE_GOLDEN") == nullptr) return;
-  REQUIRE(PosixFileSystem()->CreateFolder(DirectoryOfFormat(9)).ok());
-  test::WriteFolder(DirectoryOfFormat(9), WriteExtended(9));
+  REQUIRE(PosixFileSystem()->CreateFolder(DirectoryOfFormat(10)).ok());
+  test::WriteFolder(DirectoryOfFormat(10), WriteExtended(10));
 }
 
 }  // namespace

@@ -344,7 +344,7 @@ test::FolderImage WriteIndex9() {
   located.Set(kDetailsMember, {"Harbour AU-2000"});
   located.Set(kLocationMember, {"-33.87,151.21"});
   std::vector<std::string> numbers = {"n0=-1.5", "n0=-0.25", "n9=1", "n9=3"};
-  for (size_t i = 0; i < kItemNumbersMax; ++i) numbers.push_back(StrCat('n', i, '=', i));
+  for (size_t i = 0; i < kNumberColumnsMax; ++i) numbers.push_back(StrCat('n', i, '=', i));
   located.Set(kNumbersMember, numbers);
   entries[ItemLead(1) + "y"] = ItemState(1, 0, located);
   Item book{"z", "The Hobbit"};

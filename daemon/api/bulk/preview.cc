@@ -209,6 +209,7 @@ class Preview {
   RecordRules Given() const {
     RecordRules given = *Mapping{given_, WouldSplitTags(scope_)}.Parse();
     given.gives_leaves = stored_.gives_leaves;
+    given.has_early_limits = stored_.has_early_limits;
     given.keeps_records = !scope_.exists || stored_.keeps_records || stored_.fields.empty();
     return given;
   }
@@ -244,6 +245,7 @@ class Preview {
             "value", path});
     Mapping mapping{setting_, WouldSplitTags(scope_), true, stored_.revision + 1};
     mapping.gives_leaves = stored_.gives_leaves;
+    mapping.has_early_limits = stored_.has_early_limits;
     fields_ = mapping.Parse();
     veil_ = Veil(mapping, true);
     return true;

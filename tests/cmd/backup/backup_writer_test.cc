@@ -287,6 +287,16 @@ TEST_CASE("a backup with the ends of a list is the golden file, and needs format
   CheckGoldenBackup("backup-10-ends", text + EndLine({1, "", 0, 1}, Crc32c(text), 10));
 }
 
+TEST_CASE("a backup with a large item is the golden file, and needs format 10") {
+  Item item{"1", "Post"};
+  while (item.tags.size() < 65) item.tags.push_back(StrCat('t', item.tags.size()));
+  BackupHead head = kSomeHead;
+  head.format = FormatOfItem(item, net::kReloadProtocol);
+  const std::string text = HeadLine(head) + CollectionLine({"shop", {{"type", "items"}}}) +
+                           "1\t0\t" + ItemField(item) + "\n";
+  CheckGoldenBackup("backup-10-large", text + EndLine({1, "", 0, 1}, Crc32c(text), 10));
+}
+
 TEST_CASE("two values in an export need format 10 only if the cluster keeps whole lists") {
   const Item item = *ParseItemField("1", R"({"text":"Boot","numbers":{"size":[38,44]}})");
   CHECK(FormatOfItem(item, net::kProtocolFloor) == 9);

@@ -129,8 +129,9 @@ TEST_CASE("the exports of shops load with their SKUs, and without drafts or ship
 
 TEST_CASE("an optional part does not cost the item") {
   CheckItemLoadsAndSyncs({
-      {R"({"id":1,"name":"A",)" + NumberedTags(70) + '}', DumpedItem("1", "A", NumberedTags(64))},
-      {"id,name,tags\n1,A," + std::string(300, 't') + '\n', DumpedItem("1", "A")},
+      {R"({"id":1,"name":"A",)" + NumberedTags(1'010) + '}',
+       DumpedItem("1", "A", NumberedTags(1'000))},
+      {"id,name,tags\n1,A," + std::string(1'100, 't') + '\n', DumpedItem("1", "A")},
       {R"({"id":1,"name":"A","tags":[{"id":3,"name":"t0"}]})",
        DumpedItem("1", "A", NumberedTags(1))},
       {"id,name,tags\n1,A,\"[0:1]={t0,t1}\"\n", DumpedItem("1", "A", NumberedTags(2))},

@@ -243,10 +243,10 @@ TEST_CASE_METHOD(IndexApi,
   Admin("PUT", "own",
         R"({"type":"items","fields":{"id":"objectID","text":"name","value":"*","tags":["t"]}})");
   std::vector<std::string> values;
-  values.reserve(70);
-  for (int i = 0; i < 70; ++i) values.push_back(StrCat("\"u", i, '"'));
+  values.reserve(1'010);
+  for (int i = 0; i < 1'010; ++i) values.push_back(StrCat("\"u", i, '"'));
   for (const std::string& tags :
-       {StrCat('[', StrJoin(values, ","), ']'), StrCat('"', std::string(300, 'x'), '"')}) {
+       {StrCat('[', StrJoin(values, ","), ']'), StrCat('"', std::string(1'100, 'x'), '"')}) {
     for (const char* member : {"t", "_tags"}) {
       const std::string record = StrCat(R"({"name":"a",")", member, "\":", tags, '}');
       CHECK_THAT(Refusal("PUT", "Team-A/1", record), Says("400", "tag"));

@@ -94,7 +94,7 @@ std::string DistinctStrings(size_t count, size_t bytes) {
   std::vector<std::string> strings;
   for (size_t i = 0; i < count; ++i) {
     strings.emplace_back(bytes, static_cast<char>('a' + i % 26));
-    if (i >= 26) strings.back()[0] = static_cast<char>('0' + i / 26);
+    if (i >= 26) strings.back().replace(0, 2, StrCat(10 + i / 26));
   }
   return StrCat("[\"", StrJoin(strings, "\",\""), "\"]");
 }
@@ -176,14 +176,15 @@ TEST_CASE("An invalid item is rejected with its code, and creates no collection"
         with(StrCat(R"("id":")", std::string(1025, 'i'), "\"")), with(R"("aliases":"b")"),
         with(R"("aliases":[1])"), with(R"("aliases":["\n"])"), with(R"("tags":[""])"),
         with(R"("tags":{"a":"b"})"), with("\"aliases\":" + DistinctStrings(17, 1)),
-        with("\"aliases\":" + DistinctStrings(16, 128)), with("\"tags\":" + DistinctStrings(65, 2)),
-        with("\"tags\":" + DistinctStrings(1, 257)),
-        with("\"tags\":" + DistinctStrings(17, 241))}) {
+        with("\"aliases\":" + DistinctStrings(16, 128)),
+        with("\"tags\":" + DistinctStrings(1'001, 3)),
+        with("\"tags\":" + DistinctStrings(1, 1'025)),
+        with("\"tags\":" + DistinctStrings(33, 993))}) {
     INFO(item);
     CHECK(ProblemOf(api.Post(item)) == "422 invalid_item");
   }
   CHECK(ProblemOf(api.Post(with(R"("weight":-1)"))) == "422 invalid_weight");
-  CHECK(ProblemOf(api.Post(with("\"value\":" + DistinctStrings(1, 16'381)))) ==
+  CHECK(ProblemOf(api.Post(with("\"value\":" + DistinctStrings(1, 102'397)))) ==
         "422 invalid_value");
   for (const char* body : {R"({"text":"a","word":"a"})", "[]", R"({"text":"a")"}) {
     CHECK(ProblemOf(api.Post(body)) == "400 bad_request");
@@ -196,11 +197,11 @@ TEST_CASE("An item at all limits at once is stored, found and exported") {
   const std::string id(1024, 'i');
   const std::string item = StrCat(
       R"({"id":")", id, R"(","text":")", std::string(16, 'z'), R"(","weight":9007199254740991,)",
-      "\"aliases\":", DistinctStrings(16, 127), ",\"tags\":", DistinctStrings(64, 64),
-      ",\"value\":", DistinctStrings(1, 16'380), R"(,"details":")", std::string(2048, 'd'), "\"}");
+      "\"aliases\":", DistinctStrings(16, 127), ",\"tags\":", DistinctStrings(1'000, 32),
+      ",\"value\":", DistinctStrings(1, 102'396), R"(,"details":")", std::string(2048, 'd'), "\"}");
   api.Add({item});
   CHECK(api.Read("/items/" + id) == item);
-  CHECK(api.Find("ppp zz", "&tag=" + std::string(64, 'p')) == id);
+  CHECK(api.Find("ppp zz", "&tag=" + std::string(32, 'p')) == id);
   CHECK(api.Export().starts_with(item + "\n"));
 }
 
@@ -531,7 +532,7 @@ TEST_CASE("A search of items past its limits is refused, and one at them is serv
   CHECK(api.Find(std::string(1024, 'a')).empty());
   for (const std::string& query :
        {std::string("q=a&ranking=relevance&after=0:0:0:0:1"), std::string("q=a&after=r1:0:0:0:1"),
-        std::string("tag="), "tag=" + std::string(257, 't'), std::string("order=asc"),
+        std::string("tag="), "tag=" + std::string(1'025, 't'), std::string("order=asc"),
         std::string("order=desc"), std::string("typos=3"), std::string("after=nonsense"),
         std::string("limit=1001")}) {
     INFO(query);

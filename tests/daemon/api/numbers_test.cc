@@ -257,8 +257,9 @@ TEST_CASE_METHOD(ListsApi, "the leaves of a facet are numbers, and a name ends a
 }
 
 TEST_CASE_METHOD(IndexApi, "more boolean facets than an item has numbers fail no write") {
+  UseProtocol(GENERATE(net::kProtocolFloor, net::kProtocolVersion));
   std::string facets = R"("f")", record = R"({"objectID":"a","f":true)";
-  for (size_t i = 10; i < 10 + kItemNumbersMax; ++i) {
+  for (size_t i = 10; i < 10 + kEarlyItemLimits.numbers; ++i) {
     StrAppend(&facets, R"(,"f)", i, '"');
     StrAppend(&record, R"(,"f)", i, R"(":true)");
   }

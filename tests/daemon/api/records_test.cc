@@ -218,7 +218,7 @@ TEST_CASE_METHOD(RecordsApi, "a batch with one bad operation writes nothing, and
        {Op("updateObject", R"({"name":"a"})"), Add(R"({"objectID":"","name":"a"})"),
         Add(R"({"objectID":3})"), Add("[]"), Add("{a}"),
         Add(R"({"objectID":3,"name":"a","sales":"x"})"), Add(padded(kItemValueBytesMax)),
-        Add(padded(100'000)), Op("clear", "{}"),
+        Add(padded(2'000'000)), Op("clear", "{}"),
         Merge(R"({"objectID":1,"stock":{"_operation":"Increment","value":1}})"),
         Merge(R"({"objectID":1,"name":null})"), Merge(R"({"objectID":3,"brand":"a"})"),
         Merge(padded(kItemValueBytesMax - 40))}) {

@@ -109,9 +109,10 @@ TEST_CASE_METHOD(LampShop, "bulk lines that add, block and unblock take effect i
 TEST_CASE_METHOD(LampShop, "bulk patches that stop at an error share one sync") {
   const net::ProtocolVersion protocol = GENERATE(net::kProtocolFloor, net::kProtocolVersion);
   UseProtocol(protocol);
+  const ItemLimits& limits = protocol < net::kReloadProtocol ? kEarlyItemLimits : kItemLimits;
   std::string lines;
   for (int line = 1; line <= 30; ++line) {
-    const std::string note(line == 21 ? kItemValueBytesMax - 16 : 1, 'x');
+    const std::string note(line == 21 ? limits.record_bytes - 16 : 1, 'x');
     StrAppend(&lines, R"({"id":"a","weight":)", line, R"(,"value":{"note":")", note, "\"}}\n");
   }
   const JsonValue summary = *ParseJson(Load("op=update&on_error=stop", lines));

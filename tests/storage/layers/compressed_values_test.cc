@@ -62,6 +62,33 @@ TEST_CASE("unlike values get a new dictionary, and the longest and incompressibl
   CHECK(layered.Check() == 0);
 }
 
+TEST_CASE("files have a format that 0.6.0 refuses for as long as they hold a large entry") {
+  const std::string key = LeadOfWords("shop", 1) + "1";
+  Item item{"1", "Post"};
+  // Too many tags; a value that compresses to little; and one that is too long to be compressed.
+  const size_t bytes = GENERATE(0, 100'000, 190'000);
+  item.tags.assign(bytes == 0 ? 65 : 17, "a tag that compresses");
+  item.value.assign(bytes, '1');
+  const WordState state = WordState::Added({1, 1}, 1, EncodeItem(item));
+  const Entry entry(key, state);
+  const std::span<const Entry> group(&entry, 1);
+  FrameEncoder encoder;
+  REQUIRE(encoder.Encode({&group, 1}).ok());
+  CHECK(encoder.version() == kLargeLogFormatVersion);
+
+  LayeredStore layered(1 << 20);
+  const auto format = [&] { return FirstBaseFile(layered.directory.path())->header().format; };
+  layered.Flush(Links(0, 2'500));
+  layered.Flush({{key, state}});
+  layered.Flush(Links(0, 1, 1, 2));
+  layered.Restart();
+  CHECK(format() == kLargeBaseFormat);
+  CHECK(*layered.store->Get(key) == state);
+  layered.Flush({{key, WordState::Blocked({9, 1})}});
+  CHECK(format() == kLayeredBaseFormat);
+  CHECK(layered.Check() == 0);
+}
+
 TEST_CASE("files have a format that 0.3.0 refuses for as long as they hold a wide entry") {
   const std::string key = LeadOfWords("shop", 1) + "1";
   const Item item{"1", "Shirt", {}, std::vector<std::string>(17, "a tag that compresses")};
