@@ -17,17 +17,17 @@ GroupTally::GroupTally(const CountRequest* request, Deadline* deadline)
 
 inline size_t GroupTally::SlotOf(GroupHash hash) const {
   assert(hash != kNoGroup && groups_ < slots_.size());
-  const size_t mask = slots_.size() - 1;
-  size_t i = hash & mask;
-  while (slots_[i] != hash && slots_[i] != kNoGroup) i = (i + 1) & mask;
+  size_t i = FirstSlotOf(hash);
+  while (slots_[i] != hash && slots_[i] != kNoGroup) i = i + 1 == slots_.size() ? 0 : i + 1;
   return i;
 }
 
 void GroupTally::Reserve(size_t groups) {
   constexpr size_t kSlotsMin = 256, kSlotsPerStep = 8;
-  groups = std::min(groups, GroupCounts::kGroupsMax);
+  // That is less than the blocks that the heap returns to the system after each search.
+  constexpr size_t kSlotsMax = GroupCounts::kGroupsMax / 4 * 5;
   // Callers mostly count rows, of which several share a group.
-  const size_t size = std::max(kSlotsMin, std::bit_ceil(groups + groups / 4 + 1));
+  const size_t size = std::clamp(std::bit_ceil(groups + groups / 4 + 1), kSlotsMin, kSlotsMax);
   if (size <= slots_.size()) return;
   const auto slots = std::exchange(slots_, std::vector<GroupHash>(size));
   const auto kept = std::exchange(kept_, std::vector<uint32_t>(grouping_.per_group > 1 ? size : 0));
@@ -84,7 +84,7 @@ std::vector<uint32_t> GroupTally::AddRows(const SegmentPart& part,
     for (const uint32_t rank : std::span(ranks).first(count)) {
       if (const NumberSpan stored = column.At(rank); !stored.empty()) {
         hashes[hashed] = std::bit_cast<GroupHash>(stored.least);
-        __builtin_prefetch(&slots_[hashes[hashed++] & (slots_.size() - 1)]);
+        __builtin_prefetch(&slots_[FirstSlotOf(hashes[hashed++])]);
       } else if (unread.size() < reads_left_) {
         unread.push_back(rank);
       } else {

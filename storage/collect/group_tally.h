@@ -30,6 +30,7 @@ class GroupTally {
 
  private:
   void Add(GroupHash hash);
+  size_t FirstSlotOf(GroupHash hash) const { return (hash & UINT32_MAX) * slots_.size() >> 32; }
   size_t SlotOf(GroupHash hash) const;
   // Makes room for so many groups.
   void Reserve(size_t groups);
