@@ -120,7 +120,8 @@ def compare_indexes(options: argparse.Namespace) -> None:
         nodes = [stack.enter_context(Node(programs, "--search-key-budget=100ms"))
                  for programs in (options.programs, options.beside)]
         servers = [loaded_index(node, options.items)[0] for node in nodes]
-        for name, more in ("", {}), (" and facets", {"facets": TAGS}):
+        kinds: dict[str, Json] = {"": {}, " and facets": {"facets": TAGS}}
+        for name, more in kinds.items():
             new, old = (Row(server, query(lambda: {"distinct": 1, **more})) for server in servers)
             print(f"Algolia's distinct{name}: {ratio(new, old, typed, options.searches):.2f}",
                   flush=True)

@@ -36,9 +36,10 @@ def write_records(path: Path, count: int, size: int) -> dict[str, Json]:
     words = [word for word in words if word.isascii() and word.isalpha()]
     with path.open("w") as file:
         for i in range(count):
+            topics = rng.sample(range(5_000), 1_000 * size // FULL_BYTES)
             record = {"id": str(i), "title": " ".join(rng.choices(words, k=4)),
                       "price": rng.randrange(1_000), "body": "",
-                      "topics": [f"t{n}" for n in rng.sample(range(5_000), 1_000 * size // FULL_BYTES)]}
+                      "topics": [f"t{n}" for n in topics]}
             room = size - len(json.dumps(record, separators=(",", ":")))
             record["body"] = " ".join(rng.choices(words, k=room // 3))[:room - 1] + "."
             records[str(i)] = record
@@ -90,8 +91,8 @@ class SmallCluster(contextlib.ExitStack):
 
     def add_node(self) -> None:
         seeds = [f"--seeds=127.0.0.1:{node.port}" for node in self.nodes[:1]]
-        self.nodes.append(self.enter_context(
-            Node(self.programs, f"--memory-limit={LIMIT_MIB}MiB", "--max-shard-words=1000", *seeds)))
+        flags = [f"--memory-limit={LIMIT_MIB}MiB", "--max-shard-words=1000", *seeds]
+        self.nodes.append(self.enter_context(Node(self.programs, *flags)))
         self.await_health()
 
     def await_health(self) -> None:

@@ -46,7 +46,8 @@ class Filter:
 
 
 def tag_filter(name: str, value: str) -> Filter:
-    return Filter([("tag", f"{name}={value}")], f"{name}:{value}", lambda one: one[name] == value)
+    return Filter([("tag", f"{name}={value}")], f"{name}:{value}",
+                  lambda one: bool(one[name] == value))
 
 
 def range_filter(name: str, ranges: list[tuple[int, int]]) -> Filter:
@@ -133,9 +134,9 @@ class Laws:
 
     def _configure(self, name: str, settings: Json) -> None:
         task = self._call("PUT", f"/1/indexes/{name}/settings", settings)["taskID"]
-        expect(poll(lambda: self._call(
-            "GET", f"/1/indexes/{name}/task/{task}")["status"] == "published", DEADLINE_SECONDS),
-            "the settings take no effect")
+        target = f"/1/indexes/{name}/task/{task}"
+        expect(poll(lambda: str(self._call("GET", target)["status"]) == "published",
+                    DEADLINE_SECONDS), "the settings take no effect")
 
     def _load(self) -> None:
         random = self.random
@@ -153,8 +154,8 @@ class Laws:
         self._configure(f"{self.name}-price", {"ranking": ["asc(price)", "typo", "exact"],
                                                "customRanking": ["desc(date)", "asc(likes)"]})
         self.records = {one["objectID"]: one for one in records}
-        changes = [{"objectID": one, "stock": random.randrange(60), "family": "f1"}
-                   for one in random.sample(list(self.records), count // 8)]
+        changes: list[Record] = [{"objectID": one, "stock": random.randrange(60), "family": "f1"}
+                                 for one in random.sample(list(self.records), count // 8)]
         self._write(self.name, "partialUpdateObject", changes)
         for change in changes:
             self.records[change["objectID"]] |= change
@@ -181,7 +182,7 @@ class Laws:
         filters = [
             tag_filter("brand", brand), tag_filter("tenant", TENANTS[0]),
             Filter([("not_tag", f"brand={brand}")], f"NOT brand:{brand}",
-                   lambda one: one["brand"] != brand),
+                   lambda one: str(one["brand"]) != brand),
             range_filter("price", [(lows[0], lows[0] + random.randint(1, 30))]),
             range_filter("stock", random.choice([[(lows[1], lows[1] + 20)],
                                                  [(low, low + 3) for low in lows],
@@ -257,9 +258,9 @@ class Laws:
         records = [self.records[one] for one in members]
         self._same(f"{what}: facet", brands, Counter(one["brand"] for one in records))
         lists = [values for one in records if (values := values_of(one, "price"))]
+        least = [min(one) for one in lists]
         self._same(f"{what}: statistics", prices and [prices[one] for one in ("min", "max", "sum")],
-                   [min(map(min, lists)), max(map(max, lists)), sum(map(min, lists))]
-                   if lists else None)
+                   [min(least), max(max(one) for one in lists), sum(least)] if lists else None)
 
     def _own_hits(self, search: Search, members: list[str], extra: Parameters) -> list[str]:
         """Law 2. Later pages ask for no counts at times, as the CLI does."""
@@ -267,7 +268,8 @@ class Laws:
                   *(pair for one in search.filters for pair in one.own)]
         counts = [("facet", "brand"), ("stats", "price")]
         by_offset = search.has_key or (len(members) < REACH // 2 and self.random.random() < 0.3)
-        what, hits, totals = f"own {search} {extra}", [], set()
+        what, totals = f"own {search} {extra}", set()
+        hits: list[str] = []
         start: Parameters = []
         while True:
             is_counted = by_offset or not hits or self.random.random() < 0.5
@@ -317,7 +319,9 @@ class Laws:
         # Law 6.
         option, member = self.random.choice([(("distinct", "true"), "name"),
                                              (("distinct_tag", "brand"), "brand")])
-        for extra, ids, first in (([], listed, pinned), ([("sort", "-price")], by_price, [])):
+        cases: list[tuple[Parameters, list[str], list[str]]] = [
+            ([], listed, pinned), ([("sort", "-price")], by_price, [])]
+        for extra, ids, first in cases:
             self._same(f"own {search} {option} {extra}",
                        self._own_hits(search, members, [option, *extra]),
                        keep_distinct(ids, lambda one: self.records[one][member], 1, first))
@@ -326,7 +330,8 @@ class Laws:
 
     def _check_algolia(self, search: Search, members: list[str], listed: list[str],
                        pinned: list[str]) -> None:
-        for index, criteria in ((self.name, [] if search.text else ["-featured", "-date", "-likes"]),
+        custom = [] if search.text else ["-featured", "-date", "-likes"]
+        for index, criteria in ((self.name, custom),
                                 (f"{self.name}-price", ["price", "-date", "likes"])):
             hits, total = self._algolia_hits(search, members, index, 0)
             self._same(f"{index} {search}: nbHits", total, len(members if criteria else listed))
@@ -356,7 +361,8 @@ class Laws:
     def _check_pins(self) -> None:
         search = replace(self._draw_search(), text=self._draw_word(), options=[])
         members = self._set_of(search)
-        search.pinned = list(dict.fromkeys(self.random.sample(list(self.records), 2) + members[-1:]))
+        pinned = self.random.sample(list(self.records), 2) + members[-1:]
+        search.pinned = list(dict.fromkeys(pinned))
         self._call("PUT", f"/api/v1/collections/{self.name}/pins",
                    {"pins": [{"query": search.text, "ids": search.pinned}]})
         self._check(search, members)

@@ -160,13 +160,13 @@ def run_shared_seeds(arguments: argparse.Namespace, directory: Path) -> bool:
     flag, flags = ("twins", []) if arguments.twins else ("laws", laws.FLAGS)
     # Without a node that has every partition, counts are merged.
     copies = size if arguments.twins else 1
-    with (contextlib.closing(Deployment(Path(os.environ["TRIFECTA_BIN"]).resolve(),
-                                        directory / flag, size, *flags, copies=copies)) as deployment,
-          ThreadPoolExecutor(THREADS[size]) as pool):
+    deployment = Deployment(Path(os.environ["TRIFECTA_BIN"]).resolve(), directory / flag, size,
+                            *flags, copies=copies)
+    with contextlib.closing(deployment), ThreadPoolExecutor(THREADS[size]) as pool:
         deployment.start()
-        runs = [independence.Twins(seed, deployment) if arguments.twins
-                else laws.Laws(seed, deployment)
-                for seed in range(arguments.first, arguments.first + arguments.seeds)]
+        runs: list[independence.Twins | laws.Laws] = [
+            independence.Twins(seed, deployment) if arguments.twins else laws.Laws(seed, deployment)
+            for seed in range(arguments.first, arguments.first + arguments.seeds)]
         for one, run in [(one, pool.submit(one.run)) for one in runs]:
             if error := run.exception():
                 failures += 1
