@@ -130,7 +130,7 @@ Status Clauses::Add(Clause* own) {
   }
   std::ranges::sort(own->strings);
   if (clause.kind == Clause::kAnyId) {
-    own->strings.erase(std::ranges::unique(own->strings).begin(), own->strings.end());
+    own->strings.erase(std::unique(own->strings.begin(), own->strings.end()), own->strings.end());
     if (selected_ids() == nullptr || clause.strings.size() < selected_ids()->size())
       selecting_ = own - list_.data();
   }
@@ -174,11 +174,11 @@ ProtocolNeed Clauses::need() const {
 bool Clauses::HasCaselessTag(const ItemView& item) const {
   return std::ranges::any_of(item.tags(), [this](std::string_view tag) {
     const std::string_view name = NameOfTag(tag);
-    const auto namesakes = std::ranges::equal_range(
+    const auto first = std::ranges::lower_bound(
         caseless_, name, {}, [](const auto& one) -> std::string_view { return one.first; });
-    return !namesakes.empty() && std::ranges::binary_search(
-                                     namesakes, WithoutCase(tag.substr(name.size())), {},
-                                     [](const auto& one) -> const auto& { return one.second; });
+    return first != caseless_.end() && first->first == name &&
+           std::binary_search(first, caseless_.end(),
+                              std::pair(first->first, WithoutCase(tag.substr(name.size()))));
   });
 }
 

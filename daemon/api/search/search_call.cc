@@ -51,7 +51,7 @@ Status SearchCall::Redirect(CollectionRef collection) {
   return {StatusCode::kConflict, "another collection serves this search"};
 }
 
-void SearchCall::Finish(Status status, SearchResult&& result) {
+void SearchCall::Finish(const Status& status, SearchResult&& result) {
   Distinct& distinct = request().distinct;
   if (std::exchange(is_redirected_, false) || (!status.ok() && FallsBack(status))) {
     distinct_.reset();

@@ -58,7 +58,7 @@ class SearchCall : public std::enable_shared_from_this<SearchCall> {
   virtual bool FallsBack(const Status& /*status*/) { return false; }
   virtual void Respond(const Result<VisibleResult>& result) = 0;
 
-  void Finish(Status status, SearchResult&& result);
+  void Finish(const Status& status, SearchResult&& result);
 
   const ApiContext& context_;
   CollectionRef collection_;
