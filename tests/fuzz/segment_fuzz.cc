@@ -73,11 +73,12 @@ void UseNumbers(const SegmentPart& part) {
   RowCache cache(1 << 20);
   RowArena arena(&deadline, &cache);
   PartRows rows(&part, false, &cache, &arena);
-  rows.OfRange({"n", 2, 895}, NamedNumber::Unknown::kMayMatch).Visit([&](uint32_t rank) {
+  const NumberRange ranges[] = {{"n", 2, 895}, {"n", 900, 901}};
+  rows.OfRanges(ranges, NamedNumber::Unknown::kMayMatch).Visit([&](uint32_t rank) {
     TRIFECTA_CHECK(rank < part.rows);
   });
   rows.All().VisitBlocks([&tally](RowBlock block) { tally.AddRows(block); });
-  TRIFECTA_CHECK(tally.EndSource(source).empty());
+  TRIFECTA_CHECK(tally.EndSource(source).for_tags.empty());
 }
 
 void UseSegment(std::string_view bytes, const SegmentPtr& sample) {
