@@ -4,6 +4,7 @@ import json
 import os
 import random
 import re
+import shutil
 import socket
 import subprocess
 import sys
@@ -43,9 +44,18 @@ def anonymous_mib(node: "Node") -> int:
     return int(status.split("RssAnon:")[1].split()[0]) // 1024
 
 
+def share_or_copy(source: str, target: str) -> None:
+    """A node never changes a base file or a segment of its index, so nodes can share them."""
+    (os.link if Path(source).name.startswith(("base-", "index-")) else shutil.copy)(source, target)
+
+
 class Node:
-    def __init__(self, programs: Path, *flags: str) -> None:
-        self.directory = tempfile.TemporaryDirectory()
+    def __init__(self, programs: Path, *flags: str, parent: Path | None = None,
+                 data: Path | None = None) -> None:
+        """The node's directory is made in `parent`. The node starts on a copy of `data`."""
+        self.directory = tempfile.TemporaryDirectory(dir=parent)
+        if data:
+            shutil.copytree(data, Path(self.directory.name, "data"), copy_function=share_or_copy)
         self.programs, self.flags, self.port = programs, flags, 0
         self.start()
 
