@@ -6,6 +6,8 @@
 #   ```sh       every command must succeed
 #   ```console  each "$ " line must succeed and print exactly the lines below it to standard output
 #
+# A link whose text begins with "Start a node" stands for the examples of the section that it names.
+#
 # CHECK is a program that runs after the page's examples, in its directory and with its nodes.
 # The variable PAGE has the page's path.
 # In a man page, the EXAMPLES section is read like a console block. TRIFECTA_BIN is the directory of
@@ -36,7 +38,7 @@ if [[ ${1-} != --inside ]]; then
     docs/getting-started.md docs/data/{collections,expiry,items,records,tables,upkeep,words}.md docs/search/*.md \
     docs/web/{algolia,from-algolia,search-keys}.md docs/operate/{backups,search-nodes}.md \
     docs/recipes/{documentation-search,shop-results}.md \
-    docs/recipes/another-region.md=tests/recipes/test_another_region.py \
+    tests/recipes/another-region.md=tests/recipes/test_another_region.py \
     docs/recipes/city-picker.md=tests/recipes/test_city_picker.py \
     docs/recipes/product-search.md=tests/recipes/test_product_search.py \
     docs/recipes/trending-queries.md=tests/recipes/test_trending_queries.py \
@@ -71,9 +73,19 @@ ln -s "$root/tests" tests
 # A page that has the reader build the programs must also put them on the PATH.
 grep -q '^\./dev build' "$root/$page" || PATH=$bin:$PATH
 
+# Prints the section of file $1 that has the anchor $2.
+section_of() {
+  awk -v anchor="$2" '/^#+ / { name = tolower($0); sub(/^#+ /, "", name); gsub(/ /, "-", name)
+    inside = name == anchor } inside' "$1"
+}
+
 as_markdown() {
+  local line set_up='\[Start a node[^]]*\]\(([^)#]+)#([^)]+)\)'
   if [[ $page == *.md ]]; then
-    cat "$root/$page"
+    while IFS= read -r line; do
+      printf '%s\n' "$line"
+      [[ ! $line =~ $set_up ]] || section_of "$root/$(dirname "$page")/${BASH_REMATCH[1]}" "${BASH_REMATCH[2]}"
+    done <"$root/$page"
   else
     # shellcheck disable=SC2016 # Markdown fences, not commands
     sed -n '/^\.Sh EXAMPLES/,$ { s/^\.Bd.*/```console/; s/^\.Ed/```/; s/\\-/-/g; p; }' "$root/$page"
@@ -115,4 +127,5 @@ for line in "${lines[@]}"; do
   esac
 done </dev/null
 ((blocks > 0)) || fail "no examples found"
+[[ $page != *.md ]] || grep -qxE '`{3}(sh|console)' "$root/$page" || fail "no examples but the set-up"
 [[ -z $check ]] || PAGE=$page "$root/$check"
