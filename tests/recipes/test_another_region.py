@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Checks docs/recipes/another-region.md. manual_test.sh runs this after the page's examples."""
+"""Checks tests/recipes/another-region.md. manual_test.sh runs this after the page's examples."""
 
 import contextlib
 import http.client

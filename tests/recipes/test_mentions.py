@@ -13,7 +13,7 @@ sys.path.insert(0, os.getcwd())
 users = importlib.import_module("users")
 backend = importlib.import_module("backend")
 TENANTS = list(users.TENANTS)
-NODES = [http.client.HTTPConnection("127.0.0.1", port, timeout=60) for port in (8101, 8102, 8103)]
+NODES = [http.client.HTTPConnection("127.0.0.1", port, timeout=60) for port in (8000, 8001, 8002)]
 
 
 def request(node, path, tenant, method="GET", **query):
