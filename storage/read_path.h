@@ -26,7 +26,7 @@ class ReadPath {
       : layers_(layers),
         health_(health),
         searcher_(layers->cache(), options.cache_bytes, options.row_cache_bytes_max,
-                  std::move(upkeep)) {}
+                  options.lazy_policy, std::move(upkeep)) {}
 
   Result<Lookup> Get(std::string_view word) const;
   Status Search(const SearchPlan& plan, Page* page) const;

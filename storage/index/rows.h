@@ -129,9 +129,13 @@ class Rows {
   uint32_t rows_ = 0;             // of the part, if it is dense
 };
 
+// Most blocks of a sparse set have one row, and std::popcount is a library call on x86-64.
 inline size_t Rows::count() const {
   size_t count = 0;
-  VisitBlocks([&count](RowBlock block) { count += std::popcount(uint64_t{block.bits}); });
+  VisitBlocks([&count](RowBlock block) {
+    const uint64_t bits = block.bits;
+    count += (bits & (bits - 1)) == 0 ? size_t{bits != 0} : std::popcount(bits);
+  });
   return count;
 }
 

@@ -50,6 +50,7 @@ struct SegmentPart {
   Position PositionOf(uint32_t rank) const;
   // Starts to load a row into the CPU's cache, so that several rows wait for memory together.
   void Prefetch(uint32_t rank) const;
+  void PrefetchOffset(uint32_t rank) const;  // of the row, which Prefetch reads
   void PrefetchPosition(uint32_t rank) const;
   // Calls `visit(posting)` for those of some words. A malformed one may have any rank.
   void VisitPostings(WordSpan words, const auto& visit) const;
@@ -135,6 +136,10 @@ void SegmentPart::VisitPostings(WordSpan words, const auto& visit) const {
   const uint32_t mask = UINT32_MAX >> (32 - 8 * width);
   for (size_t at = 0; at < bytes.size(); at += width)
     visit(LoadFixed<uint32_t>(bytes.data() + at) & mask);
+}
+
+inline void SegmentPart::PrefetchOffset(uint32_t rank) const {
+  segment->Prefetch(row_offsets + rank * kRowOffsetBytes);
 }
 
 inline void SegmentPart::PrefetchPosition(uint32_t rank) const {

@@ -68,6 +68,13 @@ struct SegmentSet {
     for (const LiveSegment& segment : segments) rows += segment->rows();
     return rows;
   }
+  // Returns a lower bound on the rows whose ranks in their parts are at least `rank`.
+  uint64_t RowsBeyond(uint64_t rank) const {
+    uint64_t rows = 0;
+    for (const LiveSegment& segment : segments)
+      rows += segment->rows() - std::min<uint64_t>(segment->rows(), rank * segment->parts());
+    return rows;
+  }
 
   std::vector<LiveSegment> segments;  // the most live rows first
   std::vector<WordRange> unindexed;

@@ -1,5 +1,6 @@
 #include "storage/scan/row_cache.h"
 
+#include <cassert>
 #include <iterator>
 #include <utility>
 
@@ -13,9 +14,12 @@ size_t CachedRows::bytes() const {
          near.branches.capacity();
 }
 
-void RowCache::Fit(uint64_t index_rows) {
-  constexpr uint64_t kBytesPerRow = 256;
-  const size_t bytes = std::clamp<uint64_t>(kBytesPerRow * index_rows, bytes_min_, bytes_max_);
+void RowCache::Fit(uint64_t index_rows, uint64_t lazy_rows) {
+  constexpr uint64_t kBytesPerRow = 256, kBytesPerLazyRow = 64;
+  assert(lazy_rows <= index_rows);
+  const size_t bytes =
+      std::clamp<uint64_t>(kBytesPerRow * (index_rows - lazy_rows) + kBytesPerLazyRow * lazy_rows,
+                           bytes_min_, bytes_max_);
   // Every search calls this, and a store would take the cache line from the other cores.
   if (shard_bytes_ != bytes / kShards) shard_bytes_ = bytes / kShards;
 }
@@ -66,15 +70,32 @@ RowChunk RowCache::TakeChunk(size_t blocks) {
   return chunk;
 }
 
-void RowCache::KeepChunks(std::vector<RowChunk> chunks) {
+RowScratch RowCache::TakeScratch() {
+  MutexLock lock(&chunks_mutex_);
+  if (scratches_.empty()) {
+    lock.Unlock();
+    return {};
+  }
+  RowScratch scratch = std::move(scratches_.back());
+  scratches_.pop_back();
+  chunk_bytes_ -= scratch.bytes();
+  return scratch;
+}
+
+// The arguments free the excess, without the lock.
+void RowCache::KeepMemory(RowScratch scratch, std::vector<RowChunk> chunks) {
+  const size_t bytes_max = shard_bytes_ * kShards / 8;
   const MutexLock lock(&chunks_mutex_);
   for (; !chunks.empty(); chunks.pop_back()) {
     chunk_bytes_ += chunks.back().size * sizeof(RowBlock);
     chunks_.push_front(std::move(chunks.back()));
   }
-  // The argument frees the excess, without the lock.
-  for (; chunk_bytes_ > shard_bytes_ * kShards / 8; chunks_.pop_back())
+  const size_t own_bytes = scratch.bytes() <= bytes_max ? scratch.bytes() : 0;
+  for (; chunk_bytes_ + own_bytes > bytes_max && !chunks_.empty(); chunks_.pop_back())
     chunk_bytes_ -= chunks.emplace_back(std::move(chunks_.back())).size * sizeof(RowBlock);
+  if (chunk_bytes_ + scratch.bytes() > bytes_max) return;
+  chunk_bytes_ += own_bytes;
+  scratches_.push_back(std::move(scratch));
 }
 
 }  // namespace trifecta::storage

@@ -26,11 +26,12 @@ class Searcher {
   };
 
   // `results` is told of all writes, and outlives the searcher.
-  Searcher(ResultCache* results, size_t cache_bytes, size_t row_cache_bytes_max, Upkeep upkeep)
+  Searcher(ResultCache* results, size_t cache_bytes, size_t row_cache_bytes_max,
+           const LazyPolicy& lazy_policy, Upkeep upkeep)
       : results_(results),
         pages_(cache_bytes),
         faceted_pages_(cache_bytes / 2, kFacetedPageBytesMax),
-        rows_(cache_bytes, row_cache_bytes_max),
+        rows_(cache_bytes, row_cache_bytes_max, lazy_policy),
         upkeep_(std::move(upkeep)) {}
 
   // As Store::Search, inside a guard of the epoch. `counts_hold`: see LiveCounts.

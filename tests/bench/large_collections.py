@@ -76,8 +76,8 @@ class Searched:
         self.server = Server(node.port, node.process.pid)
         self.server.await_idle()
         self.rounds: list[float] = []
-        self.singles: list[float] = []
-        self.pages: list[bytes] = []
+        self.singles: list[tuple[float, str]] = []
+        self.pages: dict[str, bytes] = {}
         self.refused = 0
 
     def search(self, texts: list[str], connections: int) -> Iterator[bytes]:
@@ -105,15 +105,15 @@ class Searched:
 
     def search_singly(self, texts: list[str]) -> None:
         before = self.server.cpu_seconds()
-        for page in self.search(texts, 1):
+        for page, text in zip(self.search(texts, 1), texts):
             time.sleep(0.0001)  # the clock counts a thread's time once the thread waits
             now = self.server.cpu_seconds()
-            self.singles.append(1e6 * (now - before))
-            self.pages.append(page)
+            self.singles.append((1e6 * (now - before), text))
+            self.pages[text] = page
             before = now
 
     def figures(self) -> list[float]:
-        costliest = sorted(self.singles)[-(len(self.singles) // 100):]
+        costliest = [cost for cost, _ in sorted(self.singles)[-(len(self.singles) // 100):]]
         return [statistics.mean(self.rounds), statistics.mean(costliest), anonymous_mib(self.node)]
 
 
@@ -127,14 +127,16 @@ def compare(name: str, options: argparse.Namespace) -> None:
         nodes = [stack.enter_context(Node(programs, *options.flag, parent=stored.parent,
                                           data=stored)) for programs in builds]
         everyone = [Searched(node, parameters) for node in nodes]
-        first, singly = list(itertools.islice(typed, options.warm_up)), []
+        first = list(itertools.islice(typed, options.warm_up))
         filling = [one.mean_of(first) for one in everyone]
+        size = options.searches // ROUNDS
+        rounds = [list(itertools.islice(typed, size + size // 2)) for _ in range(ROUNDS)]
         for turn in range(ROUNDS):
-            texts = list(itertools.islice(typed, options.searches // ROUNDS))
-            singly += (singles := list(itertools.islice(typed, len(texts) // 2)))
-            for one in everyone[::-1] if turn % 2 else everyone:
-                one.rounds.append(one.mean_of(texts))
-                one.search_singly(singles)
+            # Another round for each node, or the CPU's cache would serve all but the first node.
+            for i, one in enumerate(everyone):
+                texts = rounds[(turn + 3 * i) % ROUNDS]
+                one.rounds.append(one.mean_of(texts[:size]))
+                one.search_singly(texts[size:])
         ours = everyone[0]
         for programs, one, at_first in zip(builds, everyone, filling):
             mean, costliest, heap = one.figures()
@@ -142,10 +144,10 @@ def compare(name: str, options: argparse.Namespace) -> None:
                   f"{heap} MiB, first searches {at_first:.0f} µs, {one.refused} refused")
             if one is not ours:
                 ratios = [f"{a / b:.2f}" for a, b in zip(one.figures(), ours.figures())]
-                differ = [text for text, a, b in zip(singly, ours.pages, one.pages) if a != b]
-                print(f"  ratios {', '.join(ratios)}; {len(differ)} of {len(singly)} pages differ",
-                      *map(repr, differ[:3]))
-        worst = sorted(zip(ours.singles, singly), reverse=True)[:options.worst]
+                differ = [text for text, page in ours.pages.items() if page != one.pages[text]]
+                print(f"  ratios {', '.join(ratios)}; {len(differ)} of {len(ours.pages)} pages "
+                      "differ", *map(repr, differ[:3]))
+        worst = sorted(ours.singles, reverse=True)[:options.worst]
         print("  costliest:", ", ".join(f"{text!r} {cost / 1e3:.1f} ms" for cost, text in worst),
               flush=True)
 

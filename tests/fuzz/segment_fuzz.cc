@@ -47,11 +47,11 @@ void ScanByRelevance(const SegmentPart& part, const ItemQuery& by_weight) {
                                           RelevanceOptions{.strength_min = Strength::kClose}),
                         {2}};
   const IndexSource source{part};
-  RowCache cache(1 << 20);
+  RowCache eager(1 << 20), lazy(1 << 20, 0, {0, 0, 2});
   Deadline deadline;
-  // The second round reads what the first has cached.
-  for (int round = 0; round < 2; ++round) {
-    BestFirst search(query, {&source, 1}, &cache, &deadline);
+  // A second search reads what the first has cached.
+  for (RowCache* const cache : {&eager, &eager, &lazy}) {
+    BestFirst search(query, {&source, 1}, cache, &deadline);
     for (const Candidate& row : search.Next({SortKey::kNoMatch}, 100))
       TRIFECTA_CHECK(row.rank < part.rows);
   }

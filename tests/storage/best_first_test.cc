@@ -55,6 +55,12 @@ struct ScannedTexts {
     return bounds;
   }
 
+  // The calling test runs once more, with the methods of large parts.
+  void MaybeBeLazy(test::Twister* random) {
+    if (GENERATE(false, true))
+      cache = std::make_unique<RowCache>(8 << 20, 0, RandomLazyPolicy(test::Below(random, 100)));
+  }
+
   // The deadline passes its steps on only now and then.
   uint64_t Steps() {
     constexpr size_t kFlushedSteps = 1'000'000;
@@ -118,6 +124,7 @@ TEST_CASE("In every script and spelling, no item has a better grade than its bou
   if (is_pasted) titles.resize(titles.size() / 3);
   for (std::string& title : titles) title = RandomItemText(&random, is_pasted ? 8 : 3);
   ScannedTexts texts(titles);
+  texts.MaybeBeLazy(&random);
   size_t compared = 0;
   for (const std::string& title : titles) {
     std::string typed = is_pasted ? RandomItemText(&random, 4) + " " : "";
@@ -159,6 +166,7 @@ TEST_CASE("With words beside digits, no item has a better grade than its bound")
     if (test::Below(&random, 3) == 0) row += '|' + text();
   }
   ScannedTexts texts(rows);
+  texts.MaybeBeLazy(&random);
   size_t compared = 0;
   for (size_t i = 0; i < rows.size(); ++i) {
     const std::string typed =
@@ -179,6 +187,7 @@ TEST_CASE("With short details and prose, no item has a better grade than its bou
       StrAppend(&row, '|', RandomItemText(&random, test::Below(&random, 3) == 0 ? 30 : 3));
   }
   ScannedTexts texts(rows);
+  texts.MaybeBeLazy(&random);
   size_t compared = 0;
   for (const std::string& row : rows) {
     const Item item = ItemOfColumns("id", row);
@@ -262,6 +271,95 @@ TEST_CASE("The stored unions of common words give the same rows as their posting
     }
   }
   CHECK(stored == 3 + 3 + 5 + 3);
+}
+
+TEST_CASE("Each method finds the same rows among given ones as the union of the postings has") {
+  test::Twister random(Catch::rngSeed());
+  std::vector<std::string> texts(test::kSanitized ? 600 : 9'000);
+  for (std::string& text : texts) {
+    text = "street " + RandomItemText(&random, test::Below(&random, 50) == 0 ? 90 : 3);
+    if (test::Below(&random, 3) == 0)
+      StrAppend(&text, '|', RandomItemText(&random, test::Below(&random, 3) == 0 ? 30 : 3));
+  }
+  const ScannedTexts scanned(texts);
+  const SegmentPart part = scanned.segment->Part(0);
+  size_t found = 0;
+  for (size_t round = 0; round < 400; ++round) {
+    RowCache cache(1 << 20, 0, RandomLazyPolicy(round));
+    Deadline deadline;
+    RowArena arena(&deadline, &cache);
+    PartRows rows(&part, false, &cache, &arena);
+    std::vector<WordSpan> words;
+    for (size_t left = 1 + test::Below(&random, 3); left > 0; --left) {
+      TokenTrie::Spot spot =
+          rows.trie().Start(test::Below(&random, 3) == 0 ? kDetailsTokenMark : kTermMark);
+      for (size_t depth = 1 + test::Below(&random, 3); depth > 0 && !spot.next_bytes().empty();
+           --depth)
+        REQUIRE(rows.trie().Follow(
+            spot.next_bytes().substr(test::Below(&random, spot.next_bytes().size()), 1), &spot));
+      words.push_back(spot.words());
+    }
+    NormalizeSpans(&words);
+    const auto flag = static_cast<WordFlag>(round % 2 == 0 ? 0 : 1 << test::Below(&random, 4));
+    std::set<uint32_t> having;
+    for (const WordSpan span : words) {
+      part.VisitPostings(span, [&](uint32_t posting) {
+        if ((posting & flag) == flag) having.insert(posting >> kWordFlagBits);
+      });
+    }
+    // Repeated questions end with the union.
+    for (size_t repeat = 0; repeat < 7; ++repeat) {
+      const size_t share = size_t{2} << test::Below(&random, 11);
+      const Rows some =
+          arena.Filter(rows.All(), [&](uint32_t) { return test::Below(&random, share) == 0; });
+      std::vector<uint32_t> expected, actual;
+      some.Visit([&](uint32_t rank) {
+        if (having.contains(rank)) expected.push_back(rank);
+      });
+      rows.Among(some, words, flag).Visit([&](uint32_t rank) { actual.push_back(rank); });
+      REQUIRE(actual == expected);
+      found += actual.size();
+    }
+  }
+  CHECK(found > 100);
+}
+
+TEST_CASE("In a large part, a common term beside a rare one costs no union, in either order") {
+  std::vector<std::string> titles(30'000);
+  for (size_t i = 0; i < titles.size(); ++i)
+    titles[i] = i % 14 == 0 ? StrCat("street ", i % 14'000 == 0 ? "zurich" : "bern") : "x";
+  ScannedTexts texts(titles);
+  const SegmentPart part = texts.segment->Part(0);
+  const auto has_union_after = [&](const char* typed, uint32_t part_rows_min) {
+    texts.cache = std::make_unique<RowCache>(8 << 20, 0, LazyPolicy{part_rows_min});
+    const TermQuery query{*ItemQuery::Parse(typed, {}, RelevanceOptions()), {0}, TierOf(0)};
+    const IndexSource source{part};
+    CHECK(BestFirst(query, {&source, 1}, texts.cache.get(), &texts.deadline)
+              .Next({SortKey::kNoMatch}, SIZE_MAX)
+              .size() == 3);
+    RowArena arena(&texts.deadline, texts.cache.get());
+    PartRows rows(&part, false, texts.cache.get(), &arena);
+    TokenTrie::Spot spot = rows.trie().Start(kTermMark);
+    REQUIRE(rows.trie().Follow("street", &spot));
+    const WordSpan words = spot.words();
+    return rows.Recall(PartRows::Kind::kWords,
+                       StrCat(char{kAnyWord}, PartRows::BytesOf({&words, 1}))) != nullptr;
+  };
+  CHECK(has_union_after("street zurich", LazyPolicy().part_rows_min));
+  CHECK_FALSE(has_union_after("street zurich", 1'000));
+  CHECK_FALSE(has_union_after("zurich street", 1'000));
+}
+
+TEST_CASE("The bitmap in which sets are combined counts against the memory of the search") {
+  Deadline deadline;
+  RowCache cache(1 << 24);
+  RowArena arena(&deadline, &cache);
+  constexpr uint32_t kBlocks = (16 << 20) / sizeof(uint64_t);
+  arena.BeginUnion(kBlocks).Take(0);
+  arena.BeginUnion(kBlocks).Take(0);
+  CHECK_FALSE(arena.is_crowded());
+  arena.BeginUnion(kBlocks + 1).Take(0);
+  CHECK(arena.is_crowded());
 }
 
 TEST_CASE("Sets of rows combine like sets of numbers, whatever their forms and windows") {
@@ -367,6 +465,7 @@ TEST_CASE("Rows that are grouped by their least cost keep valid bounds") {
                "and the dgo and the fxo and a car");
   const RelevanceOptions options{.strength_min = static_cast<Strength>(test::Below(&random, 3))};
   ScannedTexts texts(titles);
+  texts.MaybeBeLazy(&random);
   const size_t matches = CheckBounds(&texts, titles, typed, options);
   CHECK((matches > 0 || typed.ends_with("zq")));
 }
@@ -508,11 +607,22 @@ TEST_CASE("Chunks of scratch memory are used again, up to an eighth of the cache
   RowCache cache(8 * 2'500 * sizeof(RowBlock));
   std::vector<RowChunk> chunks;
   for (size_t size : {1'000, 1'001, 1'002}) chunks.push_back(cache.TakeChunk(size));
-  cache.KeepChunks(std::move(chunks));
+  cache.KeepMemory({}, std::move(chunks));
   CHECK(cache.TakeChunk(100).size == 100);  // those are too large
   CHECK(cache.TakeChunk(900).size == 1'000);
   CHECK(cache.TakeChunk(900).size == 1'001);
   CHECK(cache.TakeChunk(900).size == 900);
+}
+
+TEST_CASE("The scratch space of searches is used again, up to an eighth of the cache") {
+  RowScratch first, second, third;
+  RowCache cache(8 * (2 * first.bytes() + 1'000));
+  const RowBlock *const first_chunk = first.chunk.get(), *const second_chunk = second.chunk.get();
+  third.bits.resize(1);
+  for (RowScratch* scratch : {&first, &second, &third}) cache.KeepMemory(std::move(*scratch), {});
+  CHECK(cache.TakeScratch().chunk.get() == second_chunk);
+  CHECK(cache.TakeScratch().chunk.get() == first_chunk);
+  CHECK(cache.TakeScratch().bits.empty());
 }
 
 TEST_CASE("Partial matches are found alike in all rows of a large part, and in a few") {
@@ -525,6 +635,7 @@ TEST_CASE("Partial matches are found alike in all rows of a large part, and in a
     if (test::Below(&random, 200) == 0) title += " rare";
   }
   ScannedTexts texts(titles);
+  texts.MaybeBeLazy(&random);
   const RelevanceOptions options{.corrects_less = GENERATE(false, true),
                                  .has_narrow_rules = GENERATE(false, true)};
   CHECK(CheckBounds(&texts, titles, "rare schuhe", options) > 0);
@@ -541,6 +652,13 @@ TEST_CASE("The cache of rows grows with the index up to its limit, and shrinks w
     CAPTURE(rows, held);
     CHECK((held > bytes / 2 && held <= bytes));
   }
+}
+
+TEST_CASE("The rows of large parts get a quarter of the room in the cache of rows") {
+  RowCache cache(100'000, 800'000);
+  cache.Fit(2'000, 1'000);
+  const size_t held = Overfill(&cache);
+  CHECK((held > 160'000 && held <= 320'000));
 }
 
 }  // namespace

@@ -150,6 +150,12 @@ inline std::string IndexedStoreFaults(const std::string& directory) {
   return faults;
 }
 
+// Makes all parts lazy, and lets small sets reach the word records or the sieve.
+inline LazyPolicy RandomLazyPolicy(uint64_t seed) {
+  constexpr uint32_t kPostingsPerRecord[] = {1, 1'000'000, 8};
+  return {0, seed % 4 == 3 ? 8U : 0U, kPostingsPerRecord[seed % 3]};
+}
+
 // A store, and what it should hold.
 class ItemModel {
  public:
@@ -162,6 +168,7 @@ class ItemModel {
         options_(test::SmallStore(files, dir_.path())) {
     options_.tablet_bytes = tablet_bytes;
     if (seed % 4 == 3) options_.cache_bytes = options_.row_cache_bytes_max = 100'000;
+    if (seed % 2 == 1) options_.lazy_policy = RandomLazyPolicy(seed / 2);
     options_.log_segment_bytes = ids < 100 ? 8 << 10 : 1 << 20;
     Restart();
   }
