@@ -36,8 +36,8 @@
 #include "storage/base/page.h"
 #include "storage/base/status.h"
 #include "storage/base/word_range.h"
+#include "storage/query/lazy_policy.h"
 #include "storage/query/search_plan.h"
-#include "storage/scan/lazy_policy.h"
 
 namespace trifecta::storage {
 

@@ -19,7 +19,7 @@
 #include "storage/base/mutex.h"
 #include "storage/index/rows.h"
 #include "storage/index/token_trie.h"
-#include "storage/scan/lazy_policy.h"
+#include "storage/query/lazy_policy.h"
 
 namespace trifecta::storage {
 
