@@ -43,10 +43,11 @@ int PrintKey(Output& out, const std::string& key, std::optional<uint64_t> expire
 int RequestKey(Context& local, const net::SearchScope& scope, uint64_t ttl,
                std::optional<uint64_t> expires) {
   if (scope.collections.size() != 1 || !scope.id.empty()) {
-    return local.FailUsage(
-        InvalidArgument(StrCat("--key-file is required ",
-                               scope.id.empty() ? "unless -C names one collection" : "with --id",
-                               ": give a copy of the nodes' search_key_file")));
+    return local.FailUsage(InvalidArgument(
+        StrCat("--key-file is required ",
+               scope.id.empty() ? "unless -C names one collection" : "with --id",
+               ": give a copy of the nodes' search_key_file; with --create-secrets, that is the "
+               "file search-secret in a node's data directory")));
   }
   // The command starts without settings, so that signing works even when they are wrong.
   const Process& process = local.process();

@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "daemon/cluster/former_folder.h"
+#include "daemon/config/new_secrets.h"
 #include "storage/base/file_names.h"
 #include "storage/base/small_file.h"
 #include "storage/base/text.h"
@@ -79,7 +80,7 @@ bool IsStoreFile(std::string_view name) {
 }
 
 bool IsHarmless(std::string_view name) {
-  return name == "." || name == ".." ||
+  return name == "." || name == ".." || IsSecretFileName(name) ||
          std::find(kHarmless.begin(), kHarmless.end(), name) != kHarmless.end();
 }
 

@@ -17,9 +17,11 @@
 
 #include "daemon/config/cgroup.h"
 #include "daemon/config/fit.h"
+#include "daemon/config/new_secrets.h"
 #include "daemon/config/options.h"
 #include "daemon/credentials.h"
 #include "daemon/daemon.h"
+#include "daemon/data_folder.h"
 #include "daemon/heap.h"
 #include "daemon/log.h"
 #include "daemon/notify.h"
@@ -123,8 +125,26 @@ void FitToDescriptorLimit(size_t wished, Logger* log, DaemonParts* parts) {
   parts->peer_connections_max = std::min<size_t>(parts->peer_connections_max, own - files);
 }
 
-ExitStatus RunDaemon(const Effective& effective, const std::function<Effective()>& reload,
-                     net::ProtocolVersion protocol, Notifier* notifier) {
+// Returns false, after a line in the log, if a secret is still absent.
+bool ProvideSecrets(const Config& config, Logger* log) {
+  const Status fit = CheckDataFolder(config.data_dir, config.in_pod);
+  const Result<std::vector<std::string>> created = fit.ok() ? CreateSecrets(config) : fit;
+  if (!created.ok()) {
+    log->Error(created.status().message());
+    return false;
+  }
+  if (!created->empty()) {
+    log->Info(StrCat("created ", StrJoin(*created, " and "),
+                     "; every node of the cluster needs the same secrets"));
+  }
+  log->Info(StrCat("the access token is in ", config.token_file,
+                   "; give that file to trifecta with --token-file or TRIFECTA_TOKEN_FILE"));
+  return true;
+}
+
+ExitStatus RunDaemon(const Effective& effective, bool creates_secrets,
+                     const std::function<Effective()>& reload, net::ProtocolVersion protocol,
+                     Notifier* notifier) {
   const Config& config = effective.config;
   LimitHeapArenas(config.budget.heap_arenas);
   LogWriter log(STDERR_FILENO, config.log_level, config.log_format);
@@ -137,6 +157,7 @@ ExitStatus RunDaemon(const Effective& effective, const std::function<Effective()
   log.Info(StrCat("trifectad ", TRIFECTA_VERSION, " starting, data directory ", config.data_dir));
   if (const std::string fit = DescribeFit(config); !fit.empty()) log.Info(fit);
   for (const std::string& warning : effective.warnings) log.Warning(warning);
+  if (creates_secrets && !ProvideSecrets(config, &log)) return kExitCannotCreate;
   DaemonParts parts;
   parts.log = &log;
   parts.notifier = notifier;
@@ -189,7 +210,7 @@ int RunProgram(int argc, char** argv, net::ProtocolVersion protocol) {
     Print(PrintConfig(effective));
     return Flushed();
   }
-  return RunDaemon(effective, load, protocol, &notifier);
+  return RunDaemon(effective, command_line->creates_secrets, load, protocol, &notifier);
 }
 
 }  // namespace trifecta::daemon

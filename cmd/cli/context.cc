@@ -82,7 +82,9 @@ std::string AnswerHint(const net::Problem& problem) {
   switch (problem.http_status) {
     case 401:
     case 403:
-      return "Supply an access token for that node with --token-file or TRIFECTA_TOKEN_FILE.";
+      return "Supply an access token for that node with --token-file or TRIFECTA_TOKEN_FILE. The "
+             "node has one in its token_file; with --create-secrets, that is the file token in its "
+             "data directory.";
     case 429:
     case 503:
       if (problem.retry_after > std::chrono::seconds(1)) {

@@ -1,3 +1,4 @@
+#include <chrono>
 #include <exception>
 
 #include "cmd/cli/command.h"
@@ -39,11 +40,22 @@ int FinishOutput(Output* out, int exit_status) {
   return out->Fail({kExitPartial, "output", out->status().message(), ""});
 }
 
+// A node that is starting may have yet to create the token's file, so --wait waits for that too.
+Result<Settings> AwaitSettings(const Process& process, const Arguments& arguments) {
+  constexpr std::chrono::milliseconds kPollTime{20};
+  const Result<std::chrono::milliseconds> wait = ParseDuration(arguments.Value("wait"));
+  for (std::chrono::milliseconds waited{0};; waited += kPollTime) {
+    Result<Settings> settings =
+        ResolveSettings(arguments, process.environment, process.system_settings);
+    if (settings.status().code() != StatusCode::kNotFound || !wait.ok() || waited >= *wait ||
+        net::WaitForInterrupt(process.cancel_fd, kPollTime))
+      return settings;
+  }
+}
+
 int RunCommand(const Process& process, const Arguments& arguments, Output* out) {
   Result<Settings> settings =
-      arguments.command->local
-          ? Result<Settings>(Settings{})
-          : ResolveSettings(arguments, process.environment, process.system_settings);
+      arguments.command->local ? Result<Settings>(Settings{}) : AwaitSettings(process, arguments);
   if (!settings.ok()) {
     return out->Fail({kExitUsage, "configuration", Escaped(settings.status().message()), ""});
   }

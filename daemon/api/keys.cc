@@ -63,10 +63,11 @@ Result<std::string> SignRequestedKey(const ApiContext& context, const net::Searc
 void CreateKey(const ApiContext& context, const net::Request& request, net::Response& response) {
   const auto keys = context.token == nullptr ? nullptr : context.token->search_keys();
   if (keys == nullptr) {
-    response = net::ProblemResponse(409, "no_search_secret",
-                                    "cannot sign a key: this node has no search secret; create one "
-                                    "with 'openssl rand -hex 32', "
-                                    "and set search_key_file and token_file on every node");
+    response = net::ProblemResponse(
+        409, "no_search_secret",
+        "cannot sign a key: this node has no search secret; start it with --create-secrets, which "
+        "writes the files token and search-secret to its data directory, or set search_key_file "
+        "and token_file; every node needs the same files");
     return;
   }
   std::string room;

@@ -8,6 +8,7 @@
 #include <map>
 
 #include "daemon/config/config_file.h"
+#include "daemon/config/new_secrets.h"
 #include "daemon/config/sandbox.h"
 #include "daemon/config/scoped_tokens.h"
 #include "daemon/config/tls_files.h"
@@ -21,6 +22,7 @@ namespace {
 constexpr std::string_view kEnvironmentPrefix = "TRIFECTAD_";
 constexpr std::string_view kConfigVariable = "TRIFECTAD_CONFIG";
 constexpr std::string_view kCgroupRootVariable = "TRIFECTAD_CGROUP_ROOT";
+constexpr const char* kCreateSecretsFlag = "--create-secrets";
 
 // The options that are not keys, beside --config.
 struct ModeFlag {
@@ -44,7 +46,7 @@ Status Usage(std::string_view message) {
 // The sentence for what is neither an option nor the value of one.
 Status Unexpected(const std::string& argument) {
   if (!argument.starts_with('-')) return Usage(StrCat("unexpected argument '", argument, "'"));
-  std::vector<std::string> flags = {"--config"};
+  std::vector<std::string> flags = {"--config", kCreateSecretsFlag};
   for (const ModeFlag& flag : kModes) flags.emplace_back(flag.name);
   for (const Key& key : Keys()) flags.push_back(FlagName(key.name));
   const std::vector<std::string_view> views(flags.begin(), flags.end());
@@ -66,6 +68,7 @@ Result<CommandLine> Collect(const CLI::App& app, const std::map<std::string, std
   if (!rest.empty()) return Unexpected(rest.front());
   CommandLine line;
   line.mode = ModeOf(app);
+  line.creates_secrets = app.get_option(kCreateSecretsFlag)->as<bool>();
   if (app.count("--config") > 0) line.config_file = values.at("--config");
   Effective scratch;
   for (const Key& key : Keys()) {
@@ -114,6 +117,7 @@ void AddOptions(CLI::App* app, std::map<std::string, std::string>* values) {
   app->set_help_flag();
   app->allow_extras();
   for (const ModeFlag& flag : kModes) app->add_flag(flag.flags);
+  app->add_flag(kCreateSecretsFlag);
   app->add_option("--config", (*values)["--config"])->take_last();
   for (const Key& key : Keys()) {
     const std::string flag = FlagName(key.name);
@@ -188,7 +192,7 @@ void SortByLine(std::string_view file, std::vector<std::string>* errors) {
                    [&](const auto& a, const auto& b) { return LineOf(a, file) < LineOf(b, file); });
 }
 
-void CheckTokenFiles(Effective* effective) {
+void CheckTokenFiles(bool creates_secrets, Effective* effective) {
   const Config& config = effective->config;
   for (const auto& [key, path] :
        {std::pair<std::string_view, std::string>{"token_file", config.token_file},
@@ -196,6 +200,9 @@ void CheckTokenFiles(Effective* effective) {
         {"peer_token_file", config.peer_token_file},
         {"search_key_file", config.search_key_file}}) {
     if (effective->faulty.contains(key)) continue;
+    if (creates_secrets && (key == "token_file" || key == "search_key_file") &&
+        access(path.c_str(), F_OK) != 0)
+      continue;
     const Result<TokenFile> file = ReadTokenFile(path);
     if (!file.ok()) {
       AddError(key, file.status().message(), effective);
@@ -311,9 +318,12 @@ Effective LoadConfig(const CommandLine& command_line, const Environment& environ
   settings.insert(settings.end(), command_line.settings.begin(), command_line.settings.end());
   Apply(settings, &effective);
   effective.config.in_pod = IsInPod(environment);
+  if (command_line.creates_secrets) NameDefaultSecrets(&effective);
+  if (std::string warning = WarningAboutUnusedToken(effective.config); !warning.empty())
+    effective.warnings.push_back(std::move(warning));
   CheckTogether(&effective);
   if (depth == CheckDepth::kWithFiles) {
-    CheckTokenFiles(&effective);
+    CheckTokenFiles(command_line.creates_secrets, &effective);
     CheckTlsFiles(&effective);
     CheckServiceAccess(&effective);
   }
@@ -332,6 +342,7 @@ std::string HelpText() {
       "  trifectad --data-dir DIR    run a single-node cluster on 127.0.0.1:8000\n\n"
       "Options\n";
   AppendHelpLine(&text, "--config FILE", StrCat("configuration file (", kDefaultConfigFile, ")"));
+  AppendHelpLine(&text, kCreateSecretsFlag, "create the token and the search secret if absent");
   for (const ModeFlag& flag : kModes) AppendHelpLine(&text, flag.flags, flag.help);
   text +=
       "\n"

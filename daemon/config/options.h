@@ -16,6 +16,7 @@ enum class Mode { kRun, kCheckConfig, kPrintConfig, kHelp, kVersion };
 
 struct CommandLine {
   Mode mode = Mode::kRun;
+  bool creates_secrets = false;
   std::optional<std::string> config_file;  // --config
   std::vector<Setting> settings;           // the flags that are keys; origin "--listen"
 };
