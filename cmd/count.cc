@@ -25,6 +25,7 @@ int RunCount(Context& context) {
   } else {
     out.Data(StrCat(*count, "\n"));
     if (*count == 0) NoteOnPattern(&context, "count", prefix);
+    if (*count == 0 && !prefix.empty()) NoteOnIds(&context, "count");
   }
   return kExitDone;
 }

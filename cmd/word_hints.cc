@@ -47,6 +47,21 @@ void NoteOnUnknownId(Context* context, std::string_view id) {
       StrCat("no item has the id ", Quoted(id), "; 'trifecta search --ids' shows ids"));
 }
 
+void NoteOnIds(Context* context, std::string_view command) {
+  if (context->out().json() || context->out().quiet()) return;
+  if (const Result<bool> items = context->HoldsItems(); !items.ok() || !*items) return;
+  context->out().Note(StrCat("note: '", command,
+                             "' takes the ids of items, not their texts; "
+                             "'trifecta search --ids' shows the ids of the matches"));
+}
+
+bool IsNewCollection(Context* context) {
+  const std::string& name = context->settings().collection;
+  if (name.empty() || context->out().json() || context->out().quiet()) return false;
+  const auto found = context->client().FindCollection(name);
+  return found.ok() && !*found;
+}
+
 bool HasPrivateRecords(Context* context) {
   if (context->out().json() || context->out().quiet()) return false;
   const auto found = context->client().FindCollection(context->settings().collection);

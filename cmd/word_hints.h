@@ -22,6 +22,12 @@ void NoteOnOtherCollections(Context* context);
 // Says that no item has this id, which may have been meant as a text.
 void NoteOnUnknownId(Context* context, std::string_view id);
 
+// After `count` or `del` has found nothing, says so if the collection has items. Costs a lookup.
+void NoteOnIds(Context* context, std::string_view command);
+
+// For a note: whether the named collection does not exist yet. Costs a lookup.
+bool IsNewCollection(Context* context);
+
 // For a note: false if none would be printed, or on a failure. Costs a request.
 bool HasPrivateRecords(Context* context);
 

@@ -361,6 +361,8 @@ int ChangeWords(Context& context, WordChange change) {
   Tally tally;
   const std::vector<std::string> valid = ValidWords(write, words, &tally);
   if (change == WordChange::kBlock && !valid.empty()) NoteOnBlockInAdvance(&context, valid[0]);
+  const bool adds = change == WordChange::kAdd || change == WordChange::kAddIfAbsent;
+  const bool creates = adds && !valid.empty() && IsNewCollection(&context);
   Status sent;
   if (valid.size() <= kSingleWordsMax || !write.IsPlain()) {
     sent = SendSingly(&context.client(), write, valid, &tally);
@@ -368,12 +370,18 @@ int ChangeWords(Context& context, WordChange change) {
     sent = SendTogether(&context.client(), write, valid, &tally);
   }
   if (!sent.ok()) return FailToSend(context, change, tally);
+  if (creates && tally.changed > 0) {
+    context.out().Note(StrCat("created collection '", context.settings().collection, "' of ",
+                              write.parts ? "items" : "words"));
+  }
   if (context.out().json()) {
     PrintJson(&context.out(), tally, NamesOf(change));
   } else {
     PrintText(&context.out(), tally, NamesOf(change),
               change == WordChange::kAdd ? write.weight : kNoWeight);
   }
+  if (change == WordChange::kDelete && tally.changed == 0 && tally.unchanged > 0)
+    NoteOnIds(&context, "del");
   if (change == WordChange::kAdd && tally.unchanged > 0 &&
       (write.parts || context.client().scope().items) && HasPrivateRecords(&context))
     context.out().Note(StrCat("note: ", kWholeItemsNote));

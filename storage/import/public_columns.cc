@@ -410,10 +410,15 @@ std::string UnsearchedColumn(const RecordSample& sample, const Fields& fields) {
                       one->is_short(), std::min(one->CountDistinct(), size_t{kVariedCells}));
   };
   for (const SampledColumn& column : sample.columns()) {
-    const auto has_word = [](std::string_view cell) {
-      return std::ranges::count_if(cell, [](uint8_t c) { return c >= 'A'; }) > 2;
+    // Unlike "10 mins", "PT1H" or a pair of coordinates.
+    const auto is_name_or_prose = [](std::string_view cell) {
+      const auto digits = std::ranges::count_if(cell, IsDecimalDigit);
+      return std::ranges::count_if(cell, [](uint8_t c) { return c >= 'A'; }) > 2 + 2 * digits &&
+             !IsDecimalDigit(cell[0]);
     };
-    if (column.name.empty() || std::ranges::none_of(column.examples, has_word) ||
+    if (column.name.empty() || column.has_locations ||
+        2 * std::ranges::count_if(column.examples, is_name_or_prose) <=
+            std::ssize(column.examples) ||
         HasListedWord(column.name, kConfidentialWords) ||
         HasListedWord(column.name, kPersonalWords) || column.Mostly(column.links + column.emails) ||
         !column.Mostly(column.texts + column.lists + column.objects) ||

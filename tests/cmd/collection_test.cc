@@ -298,5 +298,48 @@ TEST_CASE("a large collection of a truncated, piped backup does not appear") {
   CHECK(node.Contents() == lines);
 }
 
+TEST_CASE("add names a collection that it creates, and only then") {
+  LiveNode node;
+  CHECK(node.Run({"-C", "shpo", "add", "lamp"}).error ==
+        "created collection 'shpo' of words\n1 added\n");
+  CHECK(node.Run({"-C", "shpo", "add", "desk"}).error == "1 added\n");
+  CHECK(Mentions(node.Run({"-C", "shop", "add", "Lamp", "--id", "1"}).error, "'shop' of items"));
+}
+
+TEST_CASE("count and del say that they take the ids of items, if they find nothing") {
+  LiveNode node;
+  node.Ok({"-C", "shop", "add", "Desk Lamp", "--id", "1"});
+  node.Ok({"-C", "words", "add", "desk"});
+  for (const char* command : {"count", "del"}) {
+    CHECK(Mentions(node.Run({"-C", "shop", command, "Desk Lamp"}).error, "takes the ids of items"));
+    CHECK_FALSE(Mentions(node.Run({"-C", "words", command, "lamp"}).error, "note"));
+    CHECK_FALSE(Mentions(node.Run({"-C", "shop", command, "1"}).error, "note"));
+  }
+}
+
+TEST_CASE("-C gives the commands of collections their name") {
+  LiveNode node;
+  node.Ok({"-C", "shop", "add", "Desk Lamp", "--id", "1"});
+  node.Ok({"-C", "shop", "collection", "set", "ranking", "relevance"});
+  CHECK(node.Ok({"-C", "shop", "collection", "show"}) == node.Ok({"collection", "show", "shop"}));
+  CHECK(Mentions(node.Ok({"-C", "shop", "collection", "show"}), "relevance"));
+  CHECK(node.Run({"collection", "show"}).status == 2);
+}
+
+TEST_CASE("a first load proposes to search a column of names or prose, or nothing") {
+  LiveNode node;
+  const auto notes_of = [&](const char* name, const std::string& more) {
+    std::string records;
+    for (const char* id : {"1", "2", "3"}) {
+      StrAppend(&records, R"({"id":)", id, R"(,"name":"Soup )", id, R"(","prep_time":")", id,
+                R"(0 mins","Runtime":"PT)", id, R"(H","_geoloc":{"lat":40.)", id,
+                R"(,"lng":-74.1})", more, "}\n");
+    }
+    return node.Run({"-C", name, "load", "--items", "-"}, {.input = records}).error;
+  };
+  CHECK_FALSE(Mentions(notes_of("a", ""), "--add search="));
+  CHECK(Mentions(notes_of("b", R"(,"chef":"Maria Rossi")"), "--add search=chef"));
+}
+
 }  // namespace
 }  // namespace trifecta::cmd
