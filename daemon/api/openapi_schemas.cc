@@ -187,7 +187,7 @@ std::vector<ObjectSchema> Schemas() {
                  {"rejected", "integer"}, {"errors", "LineError[]"}, {"notes", "string[]"},
                  {"doubt", "string?"}, {"findings", "Finding[]", false},
                  {"value_name", "string", false}, {"sheet", "string", false},
-                 {"sheets", "string[]", false}}},
+                 {"sheets", "string[]", false}, {"price_column", "string", false}}},
     {"Finding", {{"kind", "string"}, {"detail", "string"}, {"refuses", "boolean", false},
                  {"role", "string", false}, {"column", "string", false},
                  {"value", "string", false}}},

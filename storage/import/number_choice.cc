@@ -102,7 +102,8 @@ void AddNumberStyles(const RecordSample& sample, Fields* fields, std::vector<Fin
   }
 }
 
-std::vector<std::string> OfferedNumbers(const RecordSample& sample, const Fields& fields) {
+std::vector<std::string> OfferedNumbers(const RecordSample& sample, const Fields& fields,
+                                        bool with_date) {
   const auto is_free = [&](const SampledColumn& one) {
     return !one.is_concealed && !IsPrivate(one, fields) && one.field != fields.id &&
            one.field != fields.word && one.CountDistinct() > (sample.size() > 1 ? 1 : 0);
@@ -126,6 +127,7 @@ std::vector<std::string> OfferedNumbers(const RecordSample& sample, const Fields
     }
     if (best != nullptr && FindName(fields.members[kNumbersMember], best->field).empty())
       offered.push_back(best->field);
+    if (!with_date) break;
   }
   return offered;
 }

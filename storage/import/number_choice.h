@@ -18,6 +18,7 @@ void CheckMergedNumbers(const RecordSample& sample, const Fields& stored, FieldC
 void AddNumberStyles(const RecordSample& sample, Fields* fields, std::vector<Finding>* notes);
 
 // The private columns with the price and with the date that visitors would sort by, if any.
-std::vector<std::string> OfferedNumbers(const RecordSample& sample, const Fields& fields);
+std::vector<std::string> OfferedNumbers(const RecordSample& sample, const Fields& fields,
+                                        bool with_date = true);
 
 }  // namespace trifecta

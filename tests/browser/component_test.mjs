@@ -2,7 +2,7 @@
 // `./dev browser` runs it, with the variables of search_box_test.mjs.
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import http from 'node:http';
 import { tmpdir } from 'node:os';
 import { after, before, test } from 'node:test';
@@ -270,6 +270,73 @@ test('after Back, the box shows the item that the form would submit', async () =
   await browser.call('POST', '/back', {});
   await becomes(`[document.querySelector('input').value, [...new FormData(document.forms[0])]]`,
     ['Springfield', [['city', 'spi']]]);
+});
+
+const formState = () => evaluate(`[document.querySelector('input').value, new FormData(document.forms[0]).get('city'), document.forms[0].checkValidity()]`);
+const hasState = (...expected) => until(String(expected), async () => JSON.stringify(await formState()) === JSON.stringify(expected));
+const GIVEN = { inside: '<input aria-label="City" value="Big Apple">' };
+
+test('the attribute value prefills an edit form, with the given or the stored text, and a reset restores both', async () => {
+  for (const [id, options, text] of [['nyc', GIVEN, 'Big Apple'], ['nyc', {}, 'New York City'], ['gone', {}, 'gone']]) {
+    await open({ name: 'city', value: id, required: '' }, options);
+    await hasState(text, id, true);
+    await press(ESCAPE + ESCAPE);
+    await hasState('', null, false);
+    await find('munich');
+    await press(DOWN + ENTER);
+    await hasState('Munich', 'muc', true);
+    await evaluate('input.form.reset()');
+    await hasState(text, id, true);
+  }
+});
+
+test('a script sets the id and the text together, by the property item or by the attribute', async () => {
+  await open({ name: 'city', value: 'nyc' }, GIVEN);
+  await evaluate("box.item = { id: 'x', text: 'Two\\nlines' }");
+  assert.deepEqual(await formState(), ['Twolines', 'x', true]);
+  await evaluate("box.setAttribute('value', 'muc')");
+  await hasState('Munich', 'muc', true);
+  await evaluate('box.item = null');
+  assert.deepEqual(await formState(), ['', null, true]);
+  await assert.rejects(evaluate("box.item = 'muc'"), /id and text/);
+  assert.deepEqual(await evaluate('events.select'), []);
+});
+
+test('any other change of the text by a script clears the id', async () => {
+  for (const change of ["input.value = 'York'", "input.defaultValue = 'York'", "input.setRangeText('York', 0, 99)",
+    "Reflect.set(HTMLInputElement.prototype, 'value', 'York', input)"]) {
+    await open({ name: 'city', value: 'nyc', required: '' }, GIVEN);
+    await evaluate(change);
+    assert.deepEqual(await formState(), ['York', null, false], change);
+  }
+});
+
+test('after Back, an edit form has the choice or the typed text that it was left with', async () => {
+  for (const [keys, expected] of [['', ['Big Apple', 'nyc']], ['x', ['Big Applex', null]], [ESCAPE + ESCAPE + 'munich', ['Munich', 'muc']]]) {
+    await open({ name: 'city', value: 'nyc' }, { ...GIVEN, head: '<script>addEventListener("unload", () => {})</script>', headers: { 'Cache-Control': 'no-store' } });
+    if (keys) await find(keys);
+    if (expected[1] === 'muc') await press(DOWN + ENTER);
+    await browser.visit(origin + '/submitted');
+    await browser.call('POST', '/back', {});
+    await hasState(...expected, true);
+  }
+});
+
+test('neither a dialog nor a scrolling container clips the popup, which follows the input', async () => {
+  const isOnTop = `[...box.querySelectorAll('[role=option]')].map(one => (({ x, y, height }) => one.contains(document.elementFromPoint(x + 9, y + height / 2)))(one.getBoundingClientRect()))`;
+  const gap = `Math.round(box.querySelector('.trifecta-popup').getBoundingClientRect().top - input.getBoundingClientRect().bottom)`;
+  for (const around of ['<dialog>BOX</dialog>', '<div style="height:5em;overflow:auto;transform:scale(1)">BOX<p style="height:9em"></div>',
+    '<div style="position:fixed;bottom:0;overflow:hidden">BOX</div>']) {
+    await open({ name: 'city' }, { around });
+    await evaluate("document.querySelector('dialog')?.showModal()");
+    await find('york');
+    await becomes(isOnTop, [true, true, true]);
+    await evaluate('box.parentElement.scrollTop = 10');
+    if (!around.includes('bottom')) await becomes(gap, 4);
+    assert.deepEqual(await browser.accessibilityFaults(), []);
+    await browser.click('[role=option]:last-child');
+    assert.deepEqual([(await formState())[1], await isOpen()], ['a/b?c#d', false]);
+  }
 });
 
 test("the page's own input is used, and Enter without a highlighted result submits its text", async () => {
@@ -609,8 +676,13 @@ test('punctuation ends a mention, and a completion before it adds no space', asy
 async function reactProject(main) {
   const project = mkdtempSync(directory + '/react-');
   const manual = readFileSync(new URL('../../docs/web/search-box.md', import.meta.url), 'utf8');
-  symlinkSync(packages, project + '/node_modules');
-  writeFileSync(project + '/trifecta-search.d.ts', await (await fetch(node + '/trifecta-search.d.ts')).text());
+  // The package's files, as its tarball has them.
+  const own = project + '/node_modules/trifecta-search/', source = new URL('../../daemon/console/elements/', import.meta.url);
+  mkdirSync(own, { recursive: true });
+  for (const name of ['@types', 'react', 'react-dom']) symlinkSync(packages + name, `${project}/node_modules/${name}`);
+  for (const name of ['trifecta-search.js', 'trifecta-search.d.ts']) writeFileSync(own + name, await (await fetch(`${node}/${name}`)).text());
+  copyFileSync(new URL('react.d.ts', source), own + 'react.d.ts');
+  copyFileSync(new URL('package.json.in', source), own + 'package.json');
   writeFileSync(project + '/field.tsx', manual.match(/```tsx\n(.*?)```/s)[1]);
   writeFileSync(project + '/main.tsx', main);
   return project;
@@ -641,6 +713,24 @@ test('a controlled React input gets the choice, and clearing its state drops the
   }
 });
 
+test("a React form starts with a saved item, submits no id beside another text of its state, and is reset", async () => {
+  const cwd = await reactProject(`import { createRoot } from 'react-dom/client';
+    import { CityField } from './field';
+    createRoot(document.forms[0]).render(<CityField url="${node}/api/v1/collections/cities" search-key="${key}" name="city" saved={{ id: 'nyc', text: 'Big Apple' }} />);`);
+  await open();
+  await browser.run(execFileSync(packages + '.bin/esbuild', ['main.tsx', '--bundle', '--minify', '--jsx=automatic'], { cwd, encoding: 'utf8' }));
+  await hasState('Big Apple', 'nyc', true);
+  await press('s');
+  await hasState('Big Apples', null, true);
+  await press(ESCAPE + ESCAPE + 'muni');
+  await lists('Munich');
+  await press(DOWN + ENTER);
+  await hasState('Munich', 'muc', true);
+  await evaluate('document.forms[0].reset()');
+  await hasState('Big Apple', 'nyc', true);
+  await browser.shows('output', ['Big Apple nyc']);
+});
+
 test('pinned results are marked, with a label only if the page gives one, and no-log sends log=false', async () => {
   await call('PUT', 'collections/pinned', { type: 'items', ranking: 'relevance' });
   await load('collections/pinned/bulk', tools);
@@ -665,13 +755,14 @@ test('an expanded box shows its results without the focus, and again after Escap
 });
 
 test('the served declarations make tsc accept correct uses and reject mistakes', async () => {
-  const cwd = await reactProject(`const box = document.querySelector('trifecta-search')!;
+  const cwd = await reactProject(`export const box = document.querySelector('trifecta-search')!;
     box.source = async query => ({ items: [{ id: query, text: query }] });
     box.addEventListener('trifecta-select', event => event.detail.missing?.join());
     document.addEventListener('trifecta-error', event => event.detail.status?.toFixed());
     <trifecta-search url="/" limit={5} near="auto" within={9} boost="a:2" miles clicks no-log pinned-text="Ad" className="wide" ref={one => one?.close()} />;
+    box.item = { id: 'a', text: 'A' };
     // @ts-expect-error
-    box.item = null;
+    box.item = 'a';
     // @ts-expect-error
     box.addEventListener('trifecta-results', event => event.detail.id);
     // @ts-expect-error

@@ -128,7 +128,7 @@ for (const count of [1, 3]) {
     await browser.shows('#import .privacy', ['See it', 'See it', 'See it', 'Private', 'See it']);
     await click('#import-confirm');
     await says('#notice', /Loaded into lamps-2026: 3 items added\./);
-    await browser.shows('#hits .link', ['Torch', 'Desk Lamp', 'Floor Lamp']);
+    await browser.shows('#result-page .trifecta-text', ['Torch', 'Desk Lamp', 'Floor Lamp']);
     await click('#to-install');
     await click('#site-copy');
     await says('#site-status', /Copied/);
@@ -138,10 +138,66 @@ for (const count of [1, 3]) {
   });
 }
 
+const SHOP = 'sku,name,brand,price,cost,image,url,supplier_url\n' + [['Desk Lamp', '$19.99'], ['Floor Lamp', '$5.00'], ['Torch', '$7.50']].map(([name, price], n) =>
+  `L${n},${name},${n < 2 ? 'Acme' : 'Lux'},${price},1.${n},http://127.0.0.1:1/${n}.jpg,http://localhost:1/p/${n},http://127.0.0.1:1/secret${n}\n`).join('');
+
+test('one button shows the picture, the price and the link, and Install offers a box and a page with them', async () => {
+  await open('', ADMIN);
+  await offer(saved('store.csv', SHOP));
+  await browser.shows('#import .proposal p', ['Visitors could see the picture in \u201cimage\u201d, the price in \u201cprice\u201d, and the link in \u201curl\u201d.']);
+  await browser.shows('#import .privacy', ['See it', 'See it', 'See it', 'Private', 'Private', 'Private', 'Private', 'Private']);
+  await click('#import .proposal button');
+  await browser.shows('#import .privacy', ['See it', 'See it', 'See it', 'See it', 'Private', 'See it', 'See it', 'Private']);
+  await browser.shows('#import .proposal', []);
+  await click('#import-confirm');
+  await says('#notice', /Loaded into store/);
+  await click('#to-install');
+  assert.match(await htmlForSite(), /image="\{value.image\}"\s+href="\{value.url\}"\s+detail="\{value.price\}"/);
+  await click('#site-results-copy');
+  await says('#site-status', /Copied/);
+  await browser.type('#site-page', '/results');
+  const [box, page] = await browser.run("return ['site-html', 'site-results-html'].map(id => document.getElementById(id).value)");
+  sitePage = box;
+  await searchOnSite('lmap', 'Desk Lamp', 'Floor Lamp');
+  sitePage = page;
+  await press(ENTER);
+  await browser.shows('.trifecta-card', ['Desk Lamp | $19.99 | Acme', 'Floor Lamp | $5.00 | Acme']);
+  assert.deepEqual(await browser.run("return [location.pathname, document.querySelector('.trifecta-card a').href, document.images[0] !== undefined]"),
+    ['/results', 'http://localhost:1/p/0', true]);
+  await browser.type('select', 'Price, l');
+  await browser.shows('.trifecta-text', ['Floor Lamp', 'Desk Lamp']);
+});
+
+test('equal ticks give equal HTML, in either order', async () => {
+  const pages = [];
+  for (const ticks of [['numbers: cost'], ['value: cost', 'numbers: cost']]) {
+    const name = await create('shop-ticks' + ticks.length);
+    await saveColumns(name, ...ticks);
+    await open(name, ADMIN, node, 'install');
+    pages.push((sitePage = await htmlForSite()).replace(/(url|key)=".*"/g, ''));
+    await searchOnSite('torch', 'Torch');
+    await browser.shows('.trifecta-detail', ['16.18']);
+  }
+  assert.equal(pages[0], pages[1]);
+});
+
+test('the popup of the search box covers no part of the page of results', async () => {
+  await createNumbered('shop-apart');
+  for (const width of [360, 1200]) {
+    await browser.pretend({ width, scheme: 'light' });
+    await open('shop-apart', TEAM, node, 'search');
+    await isShown('.trifecta-card');
+    await browser.type('#search', 'lamp');
+    await isShown('#search-results');
+    const [popup, page] = await browser.run("return ['#search-box .trifecta-popup', '#result-page'].map(one => document.querySelector(one).getBoundingClientRect())");
+    assert.ok(popup.right <= page.left || popup.bottom <= page.top, String(width));
+  }
+});
+
 test('another column is searched after two clicks, and private ones stay private', async () => {
   await create('shop-later');
   assert.deepEqual(await textsOf('shop-later', 'moreau'), []);
-  await saveColumns('shop-later', 'Search: designer');
+  await saveColumns('shop-later', 'details: designer');
   assert.deepEqual(await textsOf('shop-later', 'moreau'), ['Torch']);
   assert.doesNotMatch(JSON.stringify(await call('GET', 'shop-later/search?q=')), /31\.41/);
 });
@@ -155,13 +211,13 @@ test('copied HTML keeps working while other columns are shown and hidden, and so
   };
   assert.match(html, /detail="\{value\.cost\}"/);
   await torchShows(html, '16.18');
-  await saveColumns('shop-copied', 'Show: designer');
+  await saveColumns('shop-copied', 'value: designer');
   await torchShows(html, '16.18');
   await torchShows(html.replace('{value.cost}', '{value}'), '16.18');
   await open('shop-copied', ADMIN, node, 'install');
   const both = await htmlForSite();
   await torchShows(both, '16.18 \u00b7 Moreau');
-  await saveColumns('shop-copied', 'Show: cost');
+  await saveColumns('shop-copied', 'value: cost');
   await torchShows(html);
   await torchShows(both, 'Moreau');
 });
@@ -187,8 +243,8 @@ test('the button that loads a file is disabled until the preview is there', asyn
   release();
   await results('Desk Lamp', 'Floor Lamp', 'Torch');
   // A click during a change of roles waits for that change.
-  await click(role('Filter: brand'));
-  await click(role('Show: cost'));
+  await click(role('tags: brand'));
+  await click(role('value: cost'));
   await click('#import-confirm');
   onPreview = null;
   release();
@@ -208,7 +264,7 @@ test('a finding has a control that settles it, and a choice that the node has ma
   await click('#import .notes button');
   await browser.shows('#import .notes li', []);
   await click('#import-confirm');
-  await browser.shows('#facets bdi', ['Comedy', 'Crime', 'Drama']);
+  await browser.shows('#result-page fieldset bdi', ['Comedy', 'Crime', 'Drama']);
 
   await open('', ADMIN);
   await offer(saved('lampy.csv', Buffer.from('sku,name\n1,\xcd\xe0\xf1\xf2\xee\xeb\xfc\xed\xe0\xff \xeb\xe0\xec\xef\xe0\n2,\xd2\xee\xf0\xf8\xe5\xf0\n', 'latin1')));
@@ -246,25 +302,25 @@ const from = (first, count) => Array.from({ length: count }, (_, n) => first + n
 
 test('the page of results has pictures, the total, facets, ranges, a sort, pages and explanations', async () => {
   await open(await createNumbered('shop-results'), TEAM, node, 'search');
-  await says('#total', /^30 results$/);
-  await browser.becomes("[...document.querySelectorAll('#hits img')].filter(one => one.naturalWidth).length", 12);
-  await click('#result-pages .next');
-  await browser.shows('#hits .link', lamps(...from(112, 12)));
-  await click('[data-key="brand=Lux"]');
-  await says('#total', /^10 results$/);
-  await browser.shows('#facets label', ['Acme | 10', 'Lux | 10', 'Volt | 10']);
-  await browser.type('[aria-label="price to"]', '9' + ENTER);
-  await browser.type('#sort', 'price, h');
-  await browser.shows('#hits .link', lamps(107, 104, 101));
+  await says('.trifecta-total', /^30 results$/);
+  await browser.becomes("[...document.querySelectorAll('#result-page img')].filter(one => one.naturalWidth).length", 12);
+  await click('.trifecta-next');
+  await browser.shows('#result-page .trifecta-text', lamps(...from(112, 12)));
+  await click('[value="brand=Lux"]');
+  await says('.trifecta-total', /^10 results$/);
+  await browser.shows('#result-page fieldset label', ['Acme | 10', 'Lux | 10', 'Volt | 10']);
+  await browser.type('[aria-label="Price to"]', '9' + ENTER);
+  await browser.type('.trifecta-sort select', 'Price, h');
+  await browser.shows('#result-page .trifecta-text', lamps(107, 104, 101));
   await browser.type('#search', '104' + TAB);
-  await browser.shows('#hits mark', ['104']);
-  await browser.type('[aria-label="price from"]', 'x' + ENTER);
-  await says('#total', /Cannot show the results: range/);
+  await browser.shows('#result-page mark', ['104']);
+  await browser.type('[aria-label="Price from"]', 'x' + ENTER);
+  await says('.trifecta-total', /Search failed: range/);
   await open('shop-results', TEAM, node, 'search');
   await browser.type('#search', 'lmap 104');
   await browser.shows('#search-results .trifecta-detail', ['5']);
   await click('#explain');
-  await says('#hits .reasons', /lmap.*typo/);
+  await says('#result-page .reasons', /lmap.*typo/);
 });
 
 test('the items are listed in pages, one shows its record, and the collection is dropped once its name is typed', async () => {
@@ -309,10 +365,10 @@ test('by keyboard and with a team\'s token, a changed role shows in the preview 
   await browser.run("document.getElementById('import-name').select()");
   await press('shop-key');
   await results('Desk Lamp', 'Floor Lamp', 'Torch');
-  await tabTo(role('Title: brand'));
+  await tabTo(role('text: brand'));
   await press(' ');
   await results('Desk Lamp Lux', 'Floor Lamp Acme', 'Torch Acme');
-  await tabTo(role('Show: cost'));
+  await tabTo(role('value: cost'));
   await press(' ');
   await says('#import .results', /31\.41/);
   await browser.type('#import-name', 's');
@@ -329,14 +385,14 @@ test('a dropped file is previewed, and a role that cannot change says why', asyn
     dataTransfer.items.add(new File(['[{"id": 1, "title": "Kettle"}]'], 'kitchen.json'));
     document.body.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }))`);
   await results('Kettle');
-  await click(role('Show: title'));
-  await browser.shows('.obstacle', ['Show of title cannot change: visitors always see titles, ids and aliases.']);
+  await click(role('value: title'));
+  await browser.shows('.obstacle', ['The role value of title cannot change: visitors always see titles, ids and aliases.']);
 });
 
 test('hiding a searched column leaves the other searched ones visible', async () => {
   await open('', ADMIN);
   await offer(saved('hide.csv', CATALOG));
-  await click(role('Show: designer'));
+  await click(role('value: designer'));
   await browser.shows('#import .privacy',
     ['See it', 'See it', 'See it', 'Private', 'Can guess it']);
 });
@@ -419,7 +475,7 @@ test('a replacement that is cancelled, or whose connection breaks, leaves the it
   await open('shop-cancel', TEAM, addressOf(proxy));
   await offer(saved('large.csv', 'sku,name,brand,notes\n' + rows.join('')), 'replace');
   await says('#import .results', /Novelty 0/);
-  await click(role('Filter: brand'));
+  await click(role('tags: brand'));
   await isShown('#import .results[aria-busy=false]');
   onBulk = (from, onward) => from.on('data', bytes => onward.write(bytes) && from.socket.bytesRead < 3e6 || from.pause());
   await click('#import-confirm');
@@ -457,7 +513,7 @@ test('settings are saved, but not over the columns that someone else has changed
   await click('#to-data');
   await results('Desk Lamp', 'Floor Lamp', 'Torch');
   await call('PATCH', 'shop-settings', { fields: { ...FIELDS, hidden: ['cost'] } });
-  await click(role('Filter: brand', 'settings'));
+  await click(role('tags: brand', 'settings'));
   await click('#settings-save');
   await says('#settings-status', /someone else has changed/);
   assert.deepEqual((await call('GET', 'shop-settings')).fields.hidden, ['cost']);
@@ -469,7 +525,7 @@ test('unsaved roles stay while another collection is open, and apply only to the
   await create('shop-other', { id: 'sku', text: 'designer' });
   await open(await create('shop-draft'), TEAM);
   await results('Desk Lamp', 'Floor Lamp', 'Torch');
-  await click(role('Filter: brand', 'settings'));
+  await click(role('tags: brand', 'settings'));
   await says('#settings-status', /Not saved yet/);
   const goTo = name => browser.run('location.hash = location.hash.replace(/shop-\\w+/, arguments[0])', name);
   await goTo('shop-other');
@@ -490,10 +546,10 @@ test('cells, headers and file names stay text, also in the HTML for a site', asy
   await offer(saved('<img src=x onerror=alert(1)>.csv', `sku,name,zone,${cell}\nL1,${cell},1,${cell.replace('1', '2')}\nL2,Torch,2,Red\n`));
   await results(markup, 'Torch');
   await click('#import .rows > tr:last-child [value=value]');
-  await click(role('Show: zone'));
+  await click(role('value: zone'));
   await says('#import .results[aria-busy=false]', /Red/);
   await click('#import-confirm');
-  await browser.shows('#hits .link', ['Torch', markup]);
+  await browser.shows('#result-page .trifecta-text', ['Torch', markup]);
   await click('#to-data');
   await results(markup, 'Torch');
   await click('#to-install');
@@ -512,7 +568,7 @@ test('a node without a secret says how to get one', async () => {
   await says('#notice', /Loaded/);
   await click('#to-install');
   await isShown('#no-secret');
-  await says('#no-secret', /openssl rand[^]*search_key_file = /);
+  await says('#no-secret', /--create-secrets[^]*search-secret/);
 });
 
 test('another site can neither upload nor sign keys', async () => {
@@ -539,7 +595,7 @@ test('each view is accessible and fits the window, in both color schemes and on 
     };
     await browser.pretend({ width, scheme });
     await open('shop-look', ADMIN);
-    for (const [view, part] of [['search', '#hits img'], ['tuning', '#options'], ['install', '#site-html'], ['cluster', '#rows svg'],
+    for (const [view, part] of [['search', '#result-page img'], ['tuning', '#options'], ['install', '#site-html'], ['cluster', '#rows svg'],
       ['data', '#settings .results [role=option]']]) {
       await click('#to-' + view);
       await isShown(part);

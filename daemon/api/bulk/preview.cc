@@ -122,6 +122,10 @@ class Preview {
     json.EndArray().Key("items").Raw(StrCat('[', StrJoin(items_, ","), ']'));
     if (const std::string name = fields_ == nullptr ? "" : ValueNameOf(*fields_); !name.empty())
       json.Key("value_name").String(name);
+    if (sample_ && fields_ != nullptr) {
+      for (const std::string& price : OfferedNumbers(*sample_, *fields_, false))
+        json.Key("price_column").String(price);
+    }
     const std::string of_file = StrCat('{', file_members_, '}');
     for (const MemberText& member : MembersOf(of_file)) json.Key(member.name).Raw(member.value);
     WriteRejectedLines(rejected_, errors_, &json);

@@ -112,7 +112,7 @@ export async function change(method, path, body, headers) {
  * @param {string} collection
  * @param {Record<string, string>} parameters Empty ones are left out.
  * @param {number} limit
- * @returns {Promise<import('./trifecta-search.d.ts').Item[]>} A word is its own id and text.
+ * @returns {Promise<import('../elements/trifecta-search.d.ts').Item[]>} A word is its own id and text.
  */
 export async function readExport(collection, parameters, limit) {
   const { body } = await send(`${pathOf(collection)}/export?${queryOf(parameters)}`, { headers: { Accept: 'application/x-ndjson' } });

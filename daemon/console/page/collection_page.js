@@ -10,12 +10,12 @@ import { OptionsPanel } from './options_panel.js';
 import { PinsPanel } from './pins.js';
 import { QueriesPanel } from './queries.js';
 import { RecordPanel } from './record.js';
-import { ResultsPage } from './results_page.js';
+import { ResultsView } from './results_view.js';
 import { SitePanel } from './site_panel.js';
 import { SynonymsPanel } from './synonyms.js';
 import { addressOf, go, place } from './views.js';
 /** @import { Collection } from './api.js' */
-/** @import { Item } from './trifecta-search.d.ts' */
+/** @import { Item } from '../elements/trifecta-search.d.ts' */
 
 // Synonyms, pins and blocks change less often than the queries, and cost more to read.
 const LISTS_MS = 30_000;
@@ -29,7 +29,7 @@ export class CollectionPage {
   #entries = 0;   // only the last one opens them
   #record = new RecordPanel();
   #blocks = new BlocksPanel(() => this.#refreshLists());
-  #results = new ResultsPage(item => this.choose(item, field('search').value, true));
+  #results = new ResultsView(item => this.choose(item, field('search').value, true));
   #columns = new ColumnsPanel();
   #options = new OptionsPanel();
   #site = new SitePanel();
@@ -114,7 +114,7 @@ export class CollectionPage {
     if (view !== 'search' && view !== 'install') return;
     const sample = collection.type === 'items' ? await sampleOf(collection.name) : [], look = lookOf(sample);
     if (entry !== this.#entries) return;
-    if (view === 'install' && !$('site').hidden) this.#site.open(collection, look);
+    if (view === 'install' && !$('site').hidden) this.#site.open(collection, sample, look);
     if (view === 'search') dress($('search-box'), look);
     if (view === 'search' && collection.type === 'items') this.#results.open(collection, sample, look);
   }

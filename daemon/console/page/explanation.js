@@ -1,7 +1,7 @@
 // Why a result ranks where it does: the node's explanation, in the order in which it sorts.
 import { make, number, quoted, several } from './dom.js';
 /** @import { Collection } from './api.js' */
-/** @import { Item } from './trifecta-search.d.ts' */
+/** @import { Item } from '../elements/trifecta-search.d.ts' */
 
 // By tier: Closeness in storage/match/query.h.
 const WORD_MATCHES = ['equals the query', 'equals the query, ignoring case, accents and marks',

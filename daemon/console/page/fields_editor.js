@@ -1,11 +1,11 @@
 // The columns of a file or of stored records as a table of roles, above the search box that visitors would get.
 // A click only records a wish. The node applies it, and its next preview says what each column has.
 import { make, several, write } from './dom.js';
-import { rowOfFinding } from './findings.js';
+import { rowOfFinding, rowOfProposal } from './findings.js';
 import { dress, itemsIn, lookOf } from './look.js';
 /** @import { Fields } from './fields.js' */
 /** @import { Finding } from './findings.js' */
-/** @import { Item, TrifectaSearchElement } from './trifecta-search.d.ts' */
+/** @import { Item, TrifectaSearchElement } from '../elements/trifecta-search.d.ts' */
 
 /**
  * @typedef {Record<'line', number> & Record<'detail', string>} RejectedLine
@@ -22,6 +22,7 @@ import { dress, itemsIn, lookOf } from './look.js';
  * @property {Column[]} columns
  * @property {Item[]} items
  * @property {string} [value_name]
+ * @property {string} [price_column]
  * @property {string} [sheet]
  * @property {string[]} [sheets]
  * @property {number} rejected
@@ -30,8 +31,7 @@ import { dress, itemsIn, lookOf } from './look.js';
  * @property {string | null} doubt
  */
 
-const ROLE_LABELS = new Map([['text', 'Title'], ['id', 'Id'], ['details', 'Search'], ['tags', 'Filter'], ['numbers', 'Number'],
-  ['weight', 'Rank'], ['value', 'Show']]);
+const ROLES = ['text', 'id', 'details', 'tags', 'numbers', 'weight', 'value'];
 // Roles without a checkbox that are worth a mention.
 const FURTHER_ROLES = ['aliases', 'location', 'expires'];
 const EXPOSURES = { shown: 'See it', partly_shown: 'See part of it', searched: 'Can guess it', filtered: 'Can guess it',
@@ -58,15 +58,14 @@ export class FieldsEditor {
     this.#element = element;
     this.#onChange = onChange;
     element.append(document.importNode(/** @type {HTMLTemplateElement} */ (document.getElementById('fields-editor')).content, true));
-    this.#part('exposure-header').before(...[...ROLE_LABELS].map(([role, label]) =>
-      make('th', { role: 'columnheader', scope: 'col', class: 'role' }, label, make('code', {}, role))));
+    this.#part('exposure-header').before(...ROLES.map(role => make('th', { role: 'columnheader', scope: 'col', class: 'role' }, role)));
     this.#part('json').addEventListener('change', () => this.#takeJson());
     this.close();
   }
 
   get isForFile() { return this.#freedom !== 'stored'; }
   /** @param {string} role */
-  labelOf(role) { return ROLE_LABELS.get(role); }
+  hasRole(role) { return ROLES.includes(role); }
   /** @param {string} name */
   hasColumn(name) { return this.#columns.has(name); }
 
@@ -130,7 +129,8 @@ export class FieldsEditor {
     const faults = errors.slice(0, REJECTIONS_PREVIEWED).map(({ line, detail }) => this.isForFile ? `line ${line}: ${detail}` : detail);
     const all = [...findings.filter(({ kind }) => kind !== 'other_sheets'),  // the list of sheets is its control
       ...rejected ? [{ kind: 'loss', role: this.isForFile ? '' : 'text', detail: `${several(rejected, 'row')} among the first cannot be used: ${faults.join('; ')}` }] : []];
-    this.#part('notes').replaceChildren(...all.map(finding => rowOfFinding(finding, this.#freedom === 'fixed' ? null : this)));
+    this.#part('notes').replaceChildren(...all.map(finding => rowOfFinding(finding, this.#freedom === 'fixed' ? null : this)),
+      ...preview instanceof Error || this.#freedom === 'fixed' ? [] : rowOfProposal(preview, this));
   }
 
   /**
@@ -138,8 +138,11 @@ export class FieldsEditor {
    * @param {string} column
    * @param {boolean} granted
    */
-  change(role, column, granted) {
-    this.changes = [...this.changes, { role, column, granted }];
+  change(role, column, granted) { this.changeAll([{ role, column, granted }]); }
+
+  /** @param {RoleChange[]} changes */
+  changeAll(changes) {
+    this.changes = [...this.changes, ...changes];
     this.#askAgain();
   }
 
@@ -169,13 +172,13 @@ export class FieldsEditor {
 
   /** @param {Column} column */
   #rowOf({ name, examples }) {
-    const cells = [...ROLE_LABELS].map(([role, label]) => {
-      const box = /** @type {HTMLInputElement} */ (make('input', { type: 'checkbox', value: role, 'aria-label': `${label}: ${name}` }));
+    const cells = ROLES.map(role => {
+      const box = /** @type {HTMLInputElement} */ (make('input', { type: 'checkbox', value: role, 'aria-label': `${role}: ${name}` }));
       box.addEventListener('click', event => {
         const obstacle = this.#obstacleTo(name, role);
         if (!obstacle) return this.change(role, name, box.checked);
         event.preventDefault();
-        write(this.#part('obstacle'), `${label} of ${name} cannot change: ${obstacle}.`);
+        write(this.#part('obstacle'), `The role ${role} of ${name} cannot change: ${obstacle}.`);
       });
       return make('td', { role: 'cell', class: 'role' }, make('label', {}, box));
     });

@@ -3,7 +3,7 @@ import { failure, pathOf, readExport, send } from './api.js';
 import { $, field, make, number, onSubmit, report, rowButton, showList, write } from './dom.js';
 import { Pager } from './pager.js';
 /** @import { Collection } from './api.js' */
-/** @import { Item } from './trifecta-search.d.ts' */
+/** @import { Item } from '../elements/trifecta-search.d.ts' */
 
 const ITEMS_PER_PAGE = 10;
 
@@ -40,7 +40,7 @@ export class ItemsPanel {
     const hasItems = collection.type === 'items';
     $('items').classList.toggle('words', !hasItems);
     write($('items-title'), hasItems ? 'Items' : 'Words');
-    write($('text-header'), hasItems ? 'Title' : 'Word');
+    write($('text-header'), hasItems ? 'Text' : 'Word');
     field('item-filter').ariaLabel = field('item-filter').placeholder = `Find ${hasItems ? 'an id' : 'a word'} by its beginning`;
     write($('drop-label'), `Type ${collection.name} to confirm`);
     report($('drop-status'), '');

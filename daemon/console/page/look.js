@@ -1,6 +1,9 @@
-// Chooses which shown columns a result presents as its picture, its link, and the texts beside its title.
+// Chooses which shown columns a result presents as its picture, its link, and the texts beside its title,
+// and which columns a page of results filters and sorts by.
 import { ask, pathOf } from './api.js';
-/** @import { Item } from './trifecta-search.d.ts' */
+import { namesIn } from './fields.js';
+/** @import { Collection } from './api.js' */
+/** @import { Item } from '../elements/trifecta-search.d.ts' */
 
 /**
  * @typedef {object} Look Names of members of the value. "" is a whole value that has no name.
@@ -9,9 +12,18 @@ import { ask, pathOf } from './api.js';
  * @property {string[]} details
  */
 
-const DETAILS_SHOWN = 3, DETAIL_CHARACTERS = 60, SAMPLED_ITEMS = 20;
+const DETAILS_SHOWN = 3, DETAIL_CHARACTERS = 60, SAMPLED_ITEMS = 20, FILTERS_MAX = 8;
+// Seconds since 1970, from 1973 on.
+const TIME_MIN = 1e8;
 const WEB_ADDRESS = /^https?:\/\//i, PICTURE = /^data:image\/|^https?:\/\/.*\.(jpe?g|png|webp|gif|avif|svg)\b/i;
 const PICTURE_COLUMN = /image|img|photo|picture|poster|thumb|cover|logo|avatar|icon/i;
+
+/** @type {(text: string, name: string) => boolean} */
+export const isPicture = (text, name) => PICTURE.test(text) || (WEB_ADDRESS.test(text) && PICTURE_COLUMN.test(name));
+/** @type {(text: string, name: string) => boolean} */
+export const isLink = (text, name) => WEB_ADDRESS.test(text) && !isPicture(text, name);
+/** @type {(item: Item, name: string) => boolean} */
+const hasTime = (item, name) => [item.numbers?.[name] ?? 0].flat()[0] >= TIME_MIN;
 
 /** @type {(response: { items?: Item[], value_name?: string }) => Item[]} */
 export const itemsIn = ({ items = [], value_name }) => items.map(item => ({ ...item, value_name }));
@@ -24,12 +36,13 @@ export const sampleOf = name =>
   ask(`${pathOf(name)}/search?q=&limit=${SAMPLED_ITEMS}&log=false&value_name=true`).then(itemsIn, () => []);
 
 /**
- * The members of an item's value that can be shown as a text.
+ * The numbers of an item, and the members of its value that can be shown as a text.
  * @param {Item} item
  */
-export function shownTextsOf({ value, value_name }) {
-  const isRecord = !value_name && value?.constructor === Object;
-  return new Map(Object.entries(isRecord ? Object(value) : { [value_name ?? '']: value }).flatMap(([name, part]) => {
+function shownTextsOf(item) {
+  const { value, value_name, numbers = {} } = item, isRecord = !value_name && value?.constructor === Object;
+  const amounts = Object.entries(numbers).filter(([name]) => !hasTime(item, name));
+  return new Map([...amounts, ...Object.entries(isRecord ? Object(value) : { [value_name ?? '']: value })].flatMap(([name, part]) => {
     const parts = [part].flat();
     return parts.every(one => ['string', 'number'].includes(typeof one)) && parts.join('') ? [[name, parts.join(', ')]] : [];
   }));
@@ -44,11 +57,9 @@ export function lookOf(items) {
   /** @param {(text: string, name: string, item: Item) => boolean} fits */
   const mostly = fits => names.filter(name => rows.reduce((votes, row, i) =>
     votes + (row.has(name) ? fits(row.get(name) ?? '', name, items[i]) ? 1 : -1 : 0), 0) > 0);
-  /** @type {(text: string, name: string) => boolean} */
-  const isPicture = (text, name) => PICTURE.test(text) || (WEB_ADDRESS.test(text) && PICTURE_COLUMN.test(name));
   return {
     image: mostly(isPicture)[0],
-    href: mostly((text, name) => WEB_ADDRESS.test(text) && !isPicture(text, name))[0],
+    href: mostly(isLink)[0],
     details: mostly((text, name, { id, text: title }) => text.length <= DETAIL_CHARACTERS && !WEB_ADDRESS.test(text) && !isPicture(text, name)
       && text !== id && text !== title).slice(0, DETAILS_SHOWN),
   };
@@ -79,10 +90,22 @@ export function dress(box, look) {
 }
 
 /**
- * @param {Item} item
- * @param {Look} look
+ * The attributes of <trifecta-results> for its facets, ranges and sorts. A time gets no range, whose ends would be seconds.
+ * @param {Collection} collection
+ * @param {Item[]} sample
+ * @returns {Record<string, string>}
  */
-export function pictureOf(item, { image }) {
-  const address = image === undefined ? '' : shownTextsOf(item).get(image) ?? '';
-  return WEB_ADDRESS.test(address) || PICTURE.test(address) ? address : '';
+export function controlsOf({ fields }, sample) {
+  const tags = [...namesIn(fields ?? {}, 'tags').map(entry => entry + '='), ...sample.flatMap(item => item.tags ?? [])];
+  const numbers = fields ? namesIn(fields, 'numbers').filter(one => one !== '*') : sample.flatMap(item => Object.keys(item.numbers ?? {}));
+  /** @type {(name: string) => boolean} */
+  const isShown = name => !namesIn(fields ?? {}, 'hidden').some(path => (name + '.').toLowerCase().startsWith(path.toLowerCase() + '.'));
+  return Object.fromEntries(Object.entries({
+    facets: tags.map(tag => tag.slice(0, Math.max(tag.indexOf('='), 0))),
+    ranges: numbers.filter(name => !sample.some(item => hasTime(item, name))),
+    sorts: numbers.filter(name => !/^[-+]|,/.test(name)),  // the parameter cannot express those
+  }).flatMap(([attribute, all]) => {
+    const names = [...new Set(all)].filter(name => name && isShown(name)).slice(0, FILTERS_MAX);
+    return names.length ? [[attribute, names.some(name => /\s|^\[/.test(name)) ? JSON.stringify(names) : names.join(' ')]] : [];
+  }));
 }

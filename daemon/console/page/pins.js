@@ -4,7 +4,7 @@ import { $, field, make, number, quoted, rowButton, showList, write } from './do
 import { mergeLists } from './draft.js';
 import { DraftControls } from './draft_controls.js';
 /** @import { Draft, ListFormat } from './draft.js' */
-/** @import { Item } from './trifecta-search.d.ts' */
+/** @import { Item } from '../elements/trifecta-search.d.ts' */
 
 /**
  * @typedef {object} Pin

@@ -2,7 +2,7 @@
 import { ask, change, codeOf, failure, pathOf } from './api.js';
 import { $, field, make, number, onSubmit, quoted, report, rowButton, showList, write } from './dom.js';
 /** @import { Collection } from './api.js' */
-/** @import { Item } from './trifecta-search.d.ts' */
+/** @import { Item } from '../elements/trifecta-search.d.ts' */
 
 const QUERIES_SHOWN = 10, QUERIES_UNFOLDED = 100;
 const MISS_KINDS = new Map([['result=none', 'no results'], ['result=partial', 'partial match'], ['result=corrected', 'corrected']]);

@@ -1,7 +1,7 @@
 // The chosen item or word, with the record that it was derived from.
 import { pathOf, send } from './api.js';
 import { $, make, number } from './dom.js';
-/** @import { Item } from './trifecta-search.d.ts' */
+/** @import { Item } from '../elements/trifecta-search.d.ts' */
 
 /**
  * A reviver that keeps the digits of integers which JavaScript would round, if the browser can.

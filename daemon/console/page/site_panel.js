@@ -1,44 +1,59 @@
-// Makes a search key, and shows a search box for another site beside its HTML.
+// Makes a search key, and shows a search box for another site beside its HTML and that of a page of results.
 import { ask, change, codeOf, credentials, failure, pathOf, root } from './api.js';
 import { $, field, make, onSubmit, report, write } from './dom.js';
 import { namesIn } from './fields.js';
-import { dress, templatesOf } from './look.js';
+import { controlsOf, dress, templatesOf } from './look.js';
 /** @import { Collection } from './api.js' */
 /** @import { Look } from './look.js' */
-/** @import { TrifectaSearchElement } from './trifecta-search.d.ts' */
+/** @import { Item, TrifectaSearchElement } from '../elements/trifecta-search.d.ts' */
 
 /** @param {string} text */
 const attributeText = text => text.replace(/[&"<>\u00b7]/g, character => `&#${character.charCodeAt(0)};`);
+
+/**
+ * @param {string} tag
+ * @param {Record<string, string | undefined>} attributes
+ */
+const startTag = (tag, attributes) => `<${tag}${Object.entries(attributes).map(([name, value]) =>
+  value === undefined ? '' : value ? `\n  ${name}="${attributeText(value)}"` : `\n  ${name}`).join('')}>`;
 
 export class SitePanel {
   /** @type {Collection} */
   #collection = { name: '', type: 'items' };
   /** @type {Look} */
   #look = { details: [] };
+  /** @type {Record<string, string>} */
+  #controls = {};
   #key = '';
 
   constructor() {
     field('site-address').value = location.origin + root.slice(0, -1);
     if (location.protocol === 'http:' && location.port) write($('site-port'), location.port);
-    $('site-address').addEventListener('input', () => this.#showHtml());
+    for (const id of ['site-address', 'site-href', 'site-page']) $(id).addEventListener('input', () => this.#showHtml());
     $('site-tag').addEventListener('input', () => this.#forgetKey());
     onSubmit('site-form', () => this.#makeKey());
-    $('site-copy').addEventListener('click', () => this.#copy());
+    $('site-copy').addEventListener('click', () => this.#copy('site-html'));
+    $('site-results-copy').addEventListener('click', () => this.#copy('site-results-html'));
   }
 
   /**
    * @param {Collection} collection
+   * @param {Item[]} sample Its first items.
    * @param {Look} look
    */
-  open(collection, look) {
+  open(collection, sample, look) {
+    // An address that the owner has typed stays.
+    if (collection.name !== this.#collection.name || field('site-href').value === (templatesOf(this.#look).href ?? ''))
+      field('site-href').value = templatesOf(look).href ?? '';
     if (collection.name !== this.#collection.name) {
-      field('site-tag').value = '';
+      field('site-tag').value = field('site-page').value = '';
       this.#key = '';
     }
     this.#collection = collection;
     this.#look = look;
+    this.#controls = controlsOf(collection, sample);
     const exact = namesIn(collection.fields ?? {}, 'exact');
-    $('site-tag-option').hidden = collection.type !== 'items';
+    $('site-tag-option').hidden = $('site-page-option').hidden = $('site-results').hidden = collection.type !== 'items';
     $('site-tenants').hidden = !exact.length;
     write($('site-exact'), exact.join(', '));
     if (this.#key) this.#show();
@@ -65,7 +80,7 @@ export class SitePanel {
       const wasAsked = $('site-form').contains(document.activeElement);
       this.#key = key;
       this.#show();
-      if (tag && !items.length) report($('site-status'), new Error('no item has this tag; write it as column=value, with a column that has the role Filter'));
+      if (tag && !items.length) report($('site-status'), new Error('no item has this tag; write it as column=value, with a column that has the role tags'));
       if (wasAsked) $('site-copy').focus();
     } catch (error) {
       if (!isCurrent()) return;
@@ -90,21 +105,26 @@ export class SitePanel {
     $('no-https').hidden = address?.protocol !== 'http:';
     $('only-local').hidden = !/^(localhost|127\.[\d.]+|\[::1\])$/.test(address?.hostname ?? '');
     $('site-result').hidden = !address || !this.#key;
+    const href = field('site-href').value.trim(), page = field('site-page').value.trim();
+    $('site-nowhere').hidden = Boolean(href || page);
     if (!address || !this.#key) return;
     const node = address.origin + address.pathname.replace(/\/?$/, '/');
-    const attributes = Object.entries({ url: node + pathOf(this.#collection.name), key: this.#key, label: 'Search',
-      ...templatesOf(this.#look), clicks: this.#collection.clicks ? '' : undefined })
-      .flatMap(([name, value]) => value === undefined ? [] : [value ? `${name}="${attributeText(value)}"` : name]);
+    const attributes = { url: node + pathOf(this.#collection.name), key: this.#key, label: 'Search',
+      ...templatesOf(this.#look), href: href || undefined, clicks: this.#collection.clicks ? '' : undefined };
     // This module stands in a script element, which a literal end tag would close.
     // eslint-disable-next-line no-useless-escape
-    field('site-html').value = `<script src="${attributeText(node)}trifecta-search.js"><\/script>\n` +
-      `<trifecta-search\n  ${attributes.join('\n  ')}></trifecta-search>\n`;
+    const script = `<script src="${attributeText(node)}trifecta-search.js"><\/script>\n`;
+    field('site-html').value = script + (page
+      ? `<form action="${attributeText(page)}" role="search">\n${startTag('trifecta-search', { ...attributes, label: undefined, submit: '' })}\n` +
+        '  <input name="q" aria-label="Search" placeholder="Search">\n</trifecta-search>\n</form>\n'
+      : startTag('trifecta-search', attributes) + '</trifecta-search>\n');
+    field('site-results-html').value = script + startTag('trifecta-results', { ...attributes, ...this.#controls }) + '</trifecta-results>\n';
   }
 
-  // A page without HTTPS has no navigator.clipboard.
-  async #copy() {
-    field('site-html').select();
-    const isCopied = await navigator.clipboard?.writeText(field('site-html').value).then(() => true, () => false) || document.execCommand('copy');
+  /** @param {string} id Of the HTML. A page without HTTPS has no navigator.clipboard. */
+  async #copy(id) {
+    field(id).select();
+    const isCopied = await navigator.clipboard?.writeText(field(id).value).then(() => true, () => false) || document.execCommand('copy');
     report($('site-status'), isCopied ? 'Copied. Paste it into your page.' : 'The HTML is selected. Copy it with your keyboard.');
   }
 }

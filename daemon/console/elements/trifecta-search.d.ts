@@ -1,4 +1,4 @@
-// TypeScript declarations of <trifecta-search>. See docs/web/search-box.md in Trifecta's source.
+// TypeScript declarations of <trifecta-search> and <trifecta-results>. See docs/web/search-box.md in Trifecta's source.
 
 /** A search result. A word is an item whose id and text are the word. */
 export interface Item {
@@ -59,15 +59,24 @@ export interface TrifectaSearchEventMap {
   'trifecta-error': CustomEvent<SearchError>;
 }
 
-export interface TrifectaSearchElement extends HTMLElement {
-  /** The chosen item, or null if the text has been edited since. */
-  readonly item: Item | null;
+/** What both elements have. */
+export interface TrifectaElement extends HTMLElement {
   /** Request headers, such as Authorization. */
   headers: Record<string, string>;
-  /** Where results come from. By default, a request to `url`. */
-  source: (query: string, signal: AbortSignal) => Promise<Results>;
   /** What is shown beside a result. A string is never interpreted as HTML. */
   describe: (item: Item, items: Item[]) => string | Node;
+}
+
+export interface TrifectaResultsElement extends TrifectaElement {
+  /** Searches again, for the input's text and the chosen filters. */
+  search(): Promise<void>;
+}
+
+export interface TrifectaSearchElement extends TrifectaElement {
+  /** The chosen item, or null if the text has changed since. Setting it also sets the text, and fires no event. */
+  item: Item | null;
+  /** Where results come from. By default, a request to `url`. */
+  source: (query: string, signal: AbortSignal) => Promise<Results>;
   disabled: boolean;
   required: boolean;
   readonly validity: ValidityState;
@@ -80,20 +89,35 @@ export interface TrifectaSearchElement extends HTMLElement {
   close(): void;
 }
 
+type Texts<Name extends string> = Record<`${Name}-text`, string>;
+
+type CommonProps =
+  Record<'url' | 'search-key' | 'tags' | 'label' | 'labels' | 'placeholder', string> &
+  Record<'detail' | 'image' | 'href' | 'range' | 'near' | 'boost' | 'distinct-tag', string> &
+  Texts<'no-results' | 'error' | 'count' | 'missing' | 'pinned'> &
+  Record<'limit' | 'within', number | `${number}`> &
+  Record<'clicks' | 'miles' | 'no-log' | 'distinct', boolean> &
+  Pick<TrifectaElement, 'headers' | 'describe'> &
+  { [Name in keyof TrifectaSearchEventMap as `on${Name}`]: (event: TrifectaSearchEventMap[Name]) => void };
+
 /** The attributes, properties and event handlers, as JSX sets them. */
 export type TrifectaSearchProps = Partial<
-  Record<'url' | 'search-key' | 'tags' | 'label' | 'labels' | 'placeholder' | 'name' | 'trigger', string> &
-  Record<'detail' | 'image' | 'href' | 'range' | 'near' | 'boost' | 'distinct-tag', string> &
-  Record<`${'no-results' | 'error' | 'count' | 'missing' | 'pinned' | 'required'}-text`, string> &
-  Record<'limit' | 'min-length' | 'within', number | `${number}`> &
-  Record<'clicks' | 'submit' | 'required' | 'disabled' | 'miles' | 'no-log' | 'distinct' | 'expanded', boolean> &
-  Pick<TrifectaSearchElement, 'headers' | 'source' | 'describe'> &
-  { [Name in keyof TrifectaSearchEventMap as `on${Name}`]: (event: TrifectaSearchEventMap[Name]) => void }
+  CommonProps & Record<'name' | 'value' | 'trigger', string> & Texts<'required'> &
+  Record<'min-length', number | `${number}`> &
+  Record<'submit' | 'required' | 'disabled' | 'expanded', boolean> &
+  Pick<TrifectaSearchElement, 'item' | 'source'>
+>;
+
+export type TrifectaResultsProps = Partial<
+  CommonProps & Record<'facets' | 'ranges' | 'sorts' | 'for', string> & Record<'no-url' | 'buttons', boolean> &
+  Texts<'filters' | 'clear' | 'more' | 'fewer' | 'from' | 'to' | 'sort' | 'best' | 'lowest' | 'highest'> &
+  Texts<'previous' | 'next' | 'page' | 'narrow'>
 >;
 
 declare global {
   interface HTMLElementTagNameMap {
     'trifecta-search': TrifectaSearchElement;
+    'trifecta-results': TrifectaResultsElement;
   }
   interface GlobalEventHandlersEventMap extends TrifectaSearchEventMap {}
 }

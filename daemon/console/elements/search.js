@@ -1,0 +1,499 @@
+// <trifecta-search>: a search box, and a form control whose value is the id of the chosen item.
+//
+// It is the "combobox with list autocomplete" of the ARIA Authoring Practices: the focus stays in the
+// input, and the arrow keys move aria-activedescendant.
+//
+// Invariant: a form gets an id only while the input shows the text that was set with that id.
+import { Collection, SEARCH_ATTRIBUTES, emit, withTimeout } from './collection.js';
+import { detailOf, element, highlighted, linkTo, notesOf, thumbnail, whenParsed, wording } from './item_parts.js';
+import { togglePopup } from './popup.js';
+import { adoptStyle } from './style.js';
+/** @import { Item, SearchError, TrifectaSearchElement } from './trifecta-search.d.ts' */
+
+// A mention that ends like this is finished, and a choice would erase the ending.
+const SENTENCE_GOES_ON = /([.,;:!?)\]"]|['\u2019]s?)$/;
+
+let instances = 0;
+
+/**
+ * A listener that keeps no removed box alive.
+ * @param {TrifectaSearch} box
+ * @param {(box: TrifectaSearch, event: Event) => unknown} listener
+ * @returns {(event: Event) => void}
+ */
+function weakly(box, listener) {
+  const reference = new WeakRef(box);
+  return event => {
+    const alive = reference.deref();
+    if (alive) listener(alive, event);
+  };
+}
+
+/**
+ * The text of a label, without that of a search box inside it.
+ * @param {Node} node
+ * @returns {string}
+ */
+function labelText(node) {
+  if (node instanceof Text) return node.data;
+  if (!(node instanceof Element) || node.matches('trifecta-search, [hidden], [aria-hidden=true]')) return '';
+  return node.ariaLabel ?? node.getAttribute('alt') ?? [...node.childNodes].map(labelText).join('');
+}
+
+/** @implements {TrifectaSearchElement} */
+export class TrifectaSearch extends HTMLElement {
+  static formAssociated = true;
+  static observedAttributes = [...SEARCH_ATTRIBUTES, 'id', 'required', 'required-text', 'value'];
+
+  /** @type {TrifectaSearchElement['headers']} */
+  headers = {};
+  /** @type {TrifectaSearchElement['source']} */
+  source = async (query, signal) => ({ items: (await this.#collection.read(this.#collection.urlFor(query), signal)).items });
+  /** @type {TrifectaSearchElement['describe']} */
+  describe = (item, items) => detailOf(this, item, items);
+
+  #collection = new Collection(this);
+  #internals = this.attachInternals();
+  #id = `trifecta-search-${++instances}`;
+  /** @type {HTMLInputElement | HTMLTextAreaElement} */
+  #input = element('input', { id: this.#id, class: 'trifecta-input', type: 'text' });
+  #label = element('label', { for: this.#id, class: 'trifecta-label' });
+  #list = element('div', { role: 'listbox', tabindex: '-1' });
+  // Screen readers get the message from the status, which stays in the page while the popup is hidden.
+  #message = element('div', { class: 'trifecta-message', 'aria-hidden': 'true' });
+  #popup = element('div', { class: 'trifecta-popup' }, this.#list, this.#message);
+  #status = element('div', { class: 'trifecta-status', role: 'status' });
+
+  #built = false;
+  #composing = false;
+  #replacing = false;  // while the input fires the events of our own edit
+  /** @type {Set<string>} The input's attributes that mirror this element's state. */
+  #mirrored = new Set();
+  #wanted = false;  // from a search until the popup is dismissed
+  #active = -1;
+  /** @type {Item[]} */
+  #items = [];
+  #itemsQuery = '';  // which they are the results of
+  /** @type {Item | null} */
+  #chosen = null;
+  #chosenText = '';  // as the input shows it, which drops line breaks
+  /** @type {Item | null} That of the attribute `value`. */
+  #initial = null;
+  /** @type {AbortController | null} The only request whose response may be shown. */
+  #request = null;
+
+  get item() {
+    this.#checkText();
+    return this.#chosen;
+  }
+  // Like the value of an input, it fires no event.
+  set item(item) {
+    if (item && (typeof item.id !== 'string' || typeof item.text !== 'string'))
+      throw new TypeError('trifecta-search: item must be null, or have the strings id and text');
+    // React sets null again after an edit has dropped the choice, and the typed text must stay.
+    if (!item && !this.item) return;
+    this.close();
+    this.#setItem(item ?? null);
+  }
+  get disabled() { return this.hasAttribute('disabled'); }
+  set disabled(value) { this.toggleAttribute('disabled', Boolean(value)); }
+  get required() { return this.hasAttribute('required'); }
+  set required(value) { this.toggleAttribute('required', Boolean(value)); }
+  get validity() { return this.#internals.validity; }
+  get validationMessage() { return this.#internals.validationMessage; }
+  checkValidity() { return this.#internals.checkValidity(); }
+  reportValidity() { return this.#internals.reportValidity(); }
+
+  /** @param {FocusOptions} [options] */
+  focus(options) { this.#input.focus(options); }
+
+  connectedCallback() {
+    adoptStyle(this);
+    whenParsed(this, () => {
+      this.#build();
+      this.#update();
+      if (this.hasAttribute('expanded')) this.search();
+    });
+  }
+
+  disconnectedCallback() { this.close(); }
+
+  /** @param {string} name */
+  attributeChangedCallback(name) {
+    if (name === 'value') return this.#followValue();
+    this.#update();
+    if (this.#wanted) this.search();
+  }
+
+  /** @param {boolean} disabled By its attribute, or by a fieldset. */
+  formDisabledCallback(disabled) {
+    if (disabled) this.close();
+    this.#update();
+  }
+
+  formResetCallback() {
+    this.close();
+    // React keeps the input's default text equal to its state, so only an event resets that.
+    if (this.#initial && this.#initial.text !== this.#input.value) this.#replaceText(this.#initial);
+    else this.#setChosen(this.#initial);
+  }
+
+  /**
+   * After Back, the browser restores the form's value, so the input must show it again.
+   * @param {unknown} state
+   * @param {string} reason
+   */
+  formStateRestoreCallback(state, reason) {
+    if (reason !== 'restore' || typeof state !== 'string') return;
+    const saved = JSON.parse(state), restore = () => this.#setItem('id' in saved ? saved : null, saved.text);
+    if (this.#built) restore();
+    else document.addEventListener('DOMContentLoaded', restore);
+  }
+
+  async search() {
+    const query = this.#query();
+    if (query === null || this.#input.disabled || this.#input.readOnly) return this.close();
+    this.#request?.abort();
+    const request = this.#request = new AbortController();
+    this.#wanted = true;
+    this.#collection.locate(() => { if (this.#wanted) this.search(); });
+    try {
+      const { items, message } = [...query].length < Number(this.getAttribute('min-length') ?? 1)
+        ? { items: [], message: '' } : await withTimeout(request, signal => this.source(query, signal));
+      if (this.#request !== request) return;
+      // Text that is still being composed, such as Pinyin, is not expected to match.
+      if (this.#composing && !items.length) return;
+      this.#itemsQuery = query;
+      this.#show(items, message ?? (items.length ? '' : wording(this, 'no-results', 'No results')));
+      emit(this, 'results', { query, items });
+    } catch (thrown) {
+      if (this.#request !== request) return;
+      const error = /** @type {SearchError} */ (thrown);
+      this.#show([], '');
+      if (emit(this, 'error', error)) {
+        this.#show([], wording(this, 'error', `Search failed: ${error.message}`));
+      }
+    }
+  }
+
+  close() {
+    this.#request?.abort();
+    this.#request = null;
+    this.#hide();
+  }
+
+  /** The whole text or, with a trigger, what lies between it and the caret; null if there is no such word. */
+  #query() {
+    const { value, selectionEnd } = this.#input, trigger = this.getAttribute('trigger');
+    if (!trigger) return value;
+    const word = value.slice(0, selectionEnd ?? undefined).split(/[\s([]/).at(-1);
+    const query = word?.startsWith(trigger) ? word.slice(trigger.length) : null;
+    return query === null || SENTENCE_GOES_ON.test(query) ? null : query;
+  }
+
+  #build() {
+    if (this.#built) return;
+    this.#built = true;
+    // A clone, or a page restored from its HTML, has the parts of another instance.
+    this.querySelectorAll('.trifecta-label, .trifecta-input, .trifecta-popup, .trifecta-status')
+      .forEach(part => part.remove());
+    this.#input = this.querySelector('input') ?? this.querySelector('textarea') ?? this.appendChild(this.#input);
+    const input = /** @type {HTMLElement} */ (this.#input);
+    this.#list.id = `${input.id || this.#id}-results`;
+    for (const [name, value] of Object.entries({
+      'aria-autocomplete': 'list', 'aria-controls': this.#list.id, autocomplete: 'off',
+      ...input instanceof HTMLInputElement && { role: 'combobox' },  // ARIA has no multi-line combobox
+      ...!this.hasAttribute('trigger') && { autocapitalize: 'none', spellcheck: 'false' },
+    })) input.setAttribute(name, value);
+    this.append(this.#popup, this.#status);
+    this.#hide();
+
+    input.addEventListener('input', () => this.#edited());
+    input.addEventListener('compositionstart', () => { this.#composing = true; });
+    input.addEventListener('compositionend', () => {
+      this.#composing = false;
+      this.#edited();
+    });
+    input.addEventListener('keydown', event => this.#pressed(event));
+    input.addEventListener('focus', () => {
+      this.#update();  // the page may have changed its label
+      if (!this.#chosen) this.search();
+    });
+    input.addEventListener('click', () => { if (!this.#wanted || this.hasAttribute('trigger')) this.search(); });
+    input.addEventListener('blur', () => this.#hide());
+    this.#popup.addEventListener('mousedown', event => event.preventDefault());  // keeps the focus
+    this.#popup.addEventListener('click', event => event.preventDefault());  // is no click on a label around it
+    this.addEventListener('click', event => { if (event.target === this) this.focus(); });  // as from a label
+    this.#watchText();
+    if (this.#chosen) this.#setItem(this.#chosen);  // a script has set it before the input was there
+    this.#followValue(Boolean(this.#chosen));
+  }
+
+  /** A script changes the text without an event. */
+  #watchText() {
+    const input = this.#input, check = () => this.#checkText();
+    // React may have wrapped the property already.
+    const { get, set } = Object.getOwnPropertyDescriptor(input, 'value') ?? Object(Object.getOwnPropertyDescriptor(Object.getPrototypeOf(input), 'value'));
+    Object.defineProperty(input, 'value', { configurable: true, get, set(text) {
+      set.call(this, text);
+      check();
+    } });
+    new MutationObserver(check).observe(input, { attributeFilter: ['value'] });
+    // Any other way, such as setRangeText, is noticed before the form is sent.
+    for (const name of ['click', 'keydown']) this.getRootNode().addEventListener(name, weakly(this, box => box.item), true);
+    this.getRootNode().addEventListener('formdata', weakly(this, (box, event) => box.#withdraw(/** @type {FormDataEvent} */ (event))), true);
+  }
+
+  /** @param {FormDataEvent} event */
+  #withdraw({ target, formData }) {
+    const id = this.#chosen?.id, name = this.getAttribute('name');
+    if (target !== this.#internals.form || id === undefined || !name || this.item) return;
+    const values = formData.getAll(name), own = values.indexOf(id);
+    formData.delete(name);
+    values.forEach((value, i) => { if (i !== own) formData.append(name, value); });
+  }
+
+  #checkText() {
+    if (this.#built && this.#chosen && this.#input.value !== this.#chosenText) this.#setChosen(null);
+  }
+
+  /**
+   * Takes the id of the attribute `value`. Its text is the one that the page has given the input, or else the stored one.
+   * @param {boolean} keepsChoice
+   */
+  async #followValue(keepsChoice = false) {
+    if (!this.#built) return;
+    const id = this.getAttribute('value'), { value, defaultValue } = this.#input, chosen = this.item;
+    if (!id || id === chosen?.id) {
+      if (!id && chosen && chosen === this.#initial) this.#setItem(null);
+      this.#initial = id ? chosen : null;
+      return;
+    }
+    const isGiven = !chosen && value !== '' && value === defaultValue;
+    const initial = this.#initial = { id, text: isGiven ? value : '' };
+    if (!keepsChoice) this.#setItem(initial);
+    if (isGiven) return;
+    initial.text = (await this.#collection.itemWithId(id).catch(() => null))?.text ?? id;
+    if (this.item === initial) this.#setItem(initial);
+  }
+
+  /** Passes the label and the form state on to the input. */
+  #update() {
+    if (!this.#built) return;
+    const input = this.#input, isOurs = input.id === this.#id;
+    if (isOurs) {
+      input.placeholder = this.getAttribute('placeholder') ?? '';
+      const label = this.getAttribute('label') ?? '';
+      if (this.#label.textContent !== label) this.#label.textContent = label;
+      if (!label) this.#label.remove();
+      else if (!this.#label.parentNode) input.before(this.#label);
+    }
+    const name = [...this.#internals.labels].map(labelText).join(' ').trim();
+    this.#mirror('aria-label', !input.labels?.length && (name || isOurs && (input.placeholder || 'Search')));
+    this.#mirror('aria-required', this.required && 'true');
+    this.#mirror('disabled', this.matches(':disabled') && 'disabled');
+    this.#internals.setValidity({ valueMissing: this.required && !this.#chosen },
+      this.getAttribute('required-text') || 'Choose a result from the list.', this.contains(input) ? input : undefined);
+  }
+
+  /**
+   * Sets or removes an attribute of the input, unless the page has set it.
+   * @param {string} name
+   * @param {string | false} value
+   */
+  #mirror(name, value) {
+    if (!value) {
+      if (this.#mirrored.delete(name)) this.#input.removeAttribute(name);
+    } else if (this.#mirrored.has(name) || !this.#input.hasAttribute(name)) {
+      this.#mirrored.add(name);
+      this.#input.setAttribute(name, value);
+    }
+  }
+
+  #edited() {
+    // Choosing an item ends a composition, whose last events are not an edit.
+    if (this.#replacing || this.item) return;
+    this.#setChosen(null);
+    this.#activate(this.#preselected());
+    this.search();
+  }
+
+  /** Within a message, Enter completes the first result. In a search box, it submits the typed text. */
+  #preselected() { return this.hasAttribute('trigger') && this.#items.length ? 0 : -1; }
+
+  /** @param {KeyboardEvent} event */
+  #pressed(event) {
+    // These keys belong to the input method. Safari marks the Enter that ends it only by the code 229.
+    if (event.isComposing || event.keyCode === 229) return;
+    const count = this.#items.length, step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
+    const inline = this.hasAttribute('trigger');
+    if (step && count) {
+      this.#move(step);
+    } else if (step && !inline) {
+      this.#searchThen(() => { if (!event.altKey) this.#move(step); });
+    } else if ((event.key === 'Enter' || inline && event.key === 'Tab' && !event.shiftKey) && this.#active >= 0) {
+      const choose = () => { if (this.#active >= 0) this.#choose(this.#items[this.#active]); };
+      // A fast typist means the first result of the whole text, which may not have arrived.
+      if (this.#active === this.#preselected() && this.#itemsQuery !== this.#query()) this.#searchThen(choose);
+      else choose();
+    } else if (event.key === 'Escape' && !this.#popup.hidden && !this.hasAttribute('expanded')) {
+      this.close();
+    } else if (event.key === 'Escape' && this.#input.value && !this.#input.readOnly && !inline) {
+      this.#replaceText(null);
+    } else {
+      const movesCaret = /^(Arrow|Page|Home|End)/.test(event.key);
+      if (event.key === 'Enter' || event.key === 'Escape' || movesCaret && inline) this.close();
+      if (movesCaret) this.#activate(-1);
+      return;
+    }
+    event.preventDefault();
+  }
+
+  /** @param {() => void} act Called once the results are shown, unless the text has changed. */
+  #searchThen(act) {
+    const shown = this.search(), request = this.#request;
+    shown.then(() => { if (this.#request === request) act(); });
+  }
+
+  /** @param {number} step 1 or -1. */
+  #move(step) {
+    const count = this.#items.length;
+    if (count) this.#activate(this.#active < 0 && step < 0 ? count - 1 : (this.#active + step + count) % count);
+  }
+
+  /**
+   * @param {Item[]} items
+   * @param {string} message
+   */
+  #show(items, message) {
+    const hasFocus = /** @type {Document | ShadowRoot} */ (this.getRootNode()).activeElement === this.#input;
+    if (!hasFocus && !this.hasAttribute('expanded')) return this.#hide();
+    const activeId = this.#active > this.#preselected() ? this.#items[this.#active].id : null;
+    this.#render(items, message);
+    this.#activate(Math.max(items.findIndex(item => item.id === activeId), this.#preselected()));
+  }
+
+  #hide() {
+    this.#wanted = this.hasAttribute('expanded');
+    if (!this.#wanted || !this.#items.length) this.#render([], '');
+    this.#activate(-1);
+  }
+
+  /**
+   * @param {Item[]} items
+   * @param {string} message
+   */
+  #render(items, message) {
+    this.#items = items;
+    this.#list.replaceChildren(...items.map((item, i) => this.#option(item, i)));
+    this.#list.ariaLabel = this.#input.labels?.[0]?.textContent || this.#input.ariaLabel || 'Results';
+    this.#list.hidden = !items.length;
+    this.#list.scrollTop = 0;
+    this.#message.textContent = message;
+    this.#message.hidden = !message;
+    togglePopup(this.#popup, this, Boolean(items.length || message));
+    if (this.#input instanceof HTMLInputElement) this.#input.ariaExpanded = String(items.length > 0);
+
+    const count = wording(this, 'count', items.length === 1 ? '1 result' : '{count} results');
+    const status = [items.length ? count.replace('{count}', String(items.length)) : '', message]
+      .filter(Boolean).join('; ');
+    if (this.#status.textContent !== status) this.#status.textContent = status;
+  }
+
+  /**
+   * @param {Item} item
+   * @param {number} index
+   */
+  #option(item, index) {
+    const option = element('div', { id: `${this.#list.id}-${index}`, role: 'option' },
+      element('span', { class: 'trifecta-text', dir: 'auto' }, ...highlighted(item)), ...notesOf(this, item, this.describe(item, this.#items)));
+    const image = this.getAttribute('image');
+    if (image) option.prepend(thumbnail(image, item));
+    option.toggleAttribute('data-pinned', Boolean(item.pinned));
+    option.addEventListener('click', event => this.#choose(item, event.ctrlKey || event.metaKey));
+    return option;
+  }
+
+  /** @param {number} index Of the option that Enter would choose, or -1. */
+  #activate(index) {
+    this.#active = index;
+    const options = [...this.#list.children];
+    options.forEach((option, i) => { option.ariaSelected = String(i === index); });
+    if (index < 0) return this.#input.removeAttribute('aria-activedescendant');
+    this.#input.setAttribute('aria-activedescendant', options[index].id);
+    options[index].scrollIntoView({ block: 'nearest' });
+  }
+
+  /**
+   * @param {Item} item
+   * @param {boolean} inNewTab
+   */
+  #choose(item, inNewTab = false) {
+    this.#collection.reportClick(item);
+    const query = this.#query();
+    if (!this.hasAttribute('trigger')) this.#replaceText(item);
+    else if (query !== null) this.#complete(query, item);
+    if (!emit(this, 'select', item)) return;
+    const link = linkTo(this.getAttribute('href') ?? '', item);
+    if (link && inNewTab) window.open(link, '_blank', 'noopener');
+    else if (link) location.assign(link);
+    else if (this.hasAttribute('submit')) this.#input.form?.requestSubmit();
+  }
+
+  /** @param {Item | null} item Null clears the input. */
+  #replaceText(item) {
+    this.#edit(input => {
+      // React wraps the input's own setter, and ignores the events of a value that went through it.
+      Reflect.set(Object.getPrototypeOf(input), 'value', item?.text ?? '', input);
+      this.#setChosen(item);
+      input.dispatchEvent(new Event('input', { bubbles: true }));
+    });
+  }
+
+  /**
+   * Replaces the query, which ends at the caret, with the item's id and, unless punctuation follows, a space.
+   * @param {string} query
+   * @param {Item} item
+   */
+  #complete(query, { id }) {
+    this.#edit(input => {
+      const caret = input.selectionEnd ?? input.value.length, next = input.value.charAt(caret);
+      input.setSelectionRange(caret - query.length, next === ' ' ? caret + 1 : caret);
+      // The only way to edit that keeps the undo history. It fires the input event.
+      document.execCommand('insertText', false, SENTENCE_GOES_ON.test(next) ? id : id + ' ');
+    });
+  }
+
+  /**
+   * Closes the popup, and changes the text as if the user had.
+   * @param {(input: HTMLInputElement | HTMLTextAreaElement) => void} change Also fires the input event.
+   */
+  #edit(change) {
+    this.#composing = false;
+    this.close();
+    this.#replacing = true;
+    change(this.#input);
+    this.#input.dispatchEvent(new Event('change', { bubbles: true }));
+    this.#replacing = false;
+    if (this.hasAttribute('expanded')) this.search();
+  }
+
+  /**
+   * @param {Item | null} item
+   * @param {string} text
+   */
+  #setItem(item, text = item?.text ?? '') {
+    if (this.#built && this.#input.value !== text) this.#input.value = text;
+    this.#setChosen(item);
+  }
+
+  /** @param {Item | null} item The input shows its text. */
+  #setChosen(item) {
+    this.#chosen = item;
+    this.#chosenText = this.#input.value;
+    // Without a state, Back would bring up the attribute's item again. One that awaits its text needs none.
+    const state = item ? item.text && item : this.#initial && { text: this.#chosenText };
+    this.#internals.setFormValue(item?.id ?? null, state ? JSON.stringify(state) : null);
+    this.#update();
+  }
+}
