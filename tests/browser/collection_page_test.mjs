@@ -126,7 +126,7 @@ test('by keyboard alone: a miss is logged, gets a synonym and finds headsets, an
   await press(ENTER + 'headset' + TAB + ENTER);
   await shows('#synonyms .outcome', 'Saved');
   await press(TAB + ENTER);
-  await shows('.trifecta-text', 'Wireless Headset', 'Gaming Headset', 'Studio Headset');
+  await shows('#search-results .trifecta-text', 'Wireless Headset', 'Gaming Headset', 'Studio Headset');
 
   await press(DOWN + DOWN + DOWN + ENTER);
   await tabTo('#pin-query');
@@ -135,7 +135,7 @@ test('by keyboard alone: a miss is logged, gets a synonym and finds headsets, an
   await press(ENTER);
   await shows('#pins .outcome', 'Saved');
   await press(TAB + ENTER);
-  await shows('.trifecta-text', 'Studio Headset', 'Wireless Headset', 'Gaming Headset');
+  await shows('#search-results .trifecta-text', 'Studio Headset', 'Wireless Headset', 'Gaming Headset');
   await shows('[role=option]:has(.trifecta-pinned) .trifecta-text', 'Studio Headset');
   await view('tuning');
   await says('#missed-queries', /^None yet/);
@@ -371,7 +371,7 @@ test('a full page passes the WCAG checks and fits a phone, light and dark', asyn
     await open(name, token, 'search');
     await browser.type('#search', 'earphones');
     await browser.click('#explain');
-    await shows('[data-pinned] .reasons', ...Array(2).fill('A pin puts it here, whatever its score'));
+    await shows('#search-results [data-pinned] .reasons', ...Array(2).fill('A pin puts it here, whatever its score'));
     await press(DOWN);
     await check('explained');
     await press(ENTER);

@@ -296,15 +296,27 @@ test('a script sets the id and the text together, by the property item or by the
   assert.deepEqual(await formState(), ['Twolines', 'x', true]);
   await evaluate("box.setAttribute('value', 'muc')");
   await hasState('Munich', 'muc', true);
+  await evaluate("box.value = 'york'");
+  await hasState('York', 'york', true);
   await evaluate('box.item = null');
   assert.deepEqual(await formState(), ['', null, true]);
   await assert.rejects(evaluate("box.item = 'muc'"), /id and text/);
   assert.deepEqual(await evaluate('events.select'), []);
 });
 
+test('a form is invalid while the text of its id is being looked up', async () => {
+  held.query = '';
+  await open({ name: 'city', value: 'muc', url: '/api/v1/collections/cities' });
+  await until('the lookup', () => held.responses.length);
+  assert.deepEqual(await formState(), ['', 'muc', false]);
+  held.query = null;
+  held.responses.pop().send();
+  await hasState('Munich', 'muc', true);
+});
+
 test('any other change of the text by a script clears the id', async () => {
   for (const change of ["input.value = 'York'", "input.defaultValue = 'York'", "input.setRangeText('York', 0, 99)",
-    "Reflect.set(HTMLInputElement.prototype, 'value', 'York', input)"]) {
+    "Reflect.set(HTMLInputElement.prototype, 'value', 'York', input)", "input.replaceWith(Object.assign(document.createElement('input'), { value: 'York' }))"]) {
     await open({ name: 'city', value: 'nyc', required: '' }, GIVEN);
     await evaluate(change);
     assert.deepEqual(await formState(), ['York', null, false], change);
@@ -713,10 +725,12 @@ test('a controlled React input gets the choice, and clearing its state drops the
   }
 });
 
-test("a React form starts with a saved item, submits no id beside another text of its state, and is reset", async () => {
+test("a React form starts with a saved item, submits no id beside another text, is reset, and follows another saved item", async () => {
   const cwd = await reactProject(`import { createRoot } from 'react-dom/client';
     import { CityField } from './field';
-    createRoot(document.forms[0]).render(<CityField url="${node}/api/v1/collections/cities" search-key="${key}" name="city" saved={{ id: 'nyc', text: 'Big Apple' }} />);`);
+    const root = createRoot(document.forms[0]);
+    window.render = saved => root.render(<CityField url="${node}/api/v1/collections/cities" search-key="${key}" name="city" saved={saved} />);
+    render({ id: 'nyc', text: 'Big Apple' });`);
   await open();
   await browser.run(execFileSync(packages + '.bin/esbuild', ['main.tsx', '--bundle', '--minify', '--jsx=automatic'], { cwd, encoding: 'utf8' }));
   await hasState('Big Apple', 'nyc', true);
@@ -729,6 +743,11 @@ test("a React form starts with a saved item, submits no id beside another text o
   await evaluate('document.forms[0].reset()');
   await hasState('Big Apple', 'nyc', true);
   await browser.shows('output', ['Big Apple nyc']);
+  for (const [id, text] of [['york', 'York'], ['muc', 'Munich'], ['muc', 'Munich']]) {
+    await browser.run('render(arguments[0])', { id, text });
+    await browser.shows('output', [`${text} ${id}`]);
+    assert.deepEqual(await formState(), [text, id, true]);
+  }
 });
 
 test('pinned results are marked, with a label only if the page gives one, and no-log sends log=false', async () => {

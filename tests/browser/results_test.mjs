@@ -149,6 +149,24 @@ test('a range that the node refuses is reported, and can be taken back', async (
   await total('121 results');
 });
 
+test('a range takes separators of thousands, and its ends in either order', async () => {
+  for (const [low, high, range] of [['1,000', '2', '2..1000'], ['', '1.299,50', '..1299.50'], ['1.125', '1,299.5', '1.125..1299.5']]) {
+    await open();
+    await browser.type('[aria-label="Price from"]', low + TAB + high + ENTER);
+    await parameters('?range=price=' + range);
+  }
+});
+
+test('a search that has failed can be tried again', async () => {
+  await open();
+  await browser.run("window.realFetch = fetch; window.fetch = () => Promise.reject(new TypeError())");
+  await browser.click('[value="brand=Lux"]');
+  await browser.shows('.trifecta-retry', ['Try again']);
+  await browser.run('window.fetch = realFetch');
+  await browser.click('.trifecta-retry');
+  await total('40 results');
+});
+
 test('stored text stays text, and a stored script is neither a link nor a picture', async () => {
   await open({}, '?q=zebra');
   await browser.shows('.trifecta-text, fieldset bdi', [MARKUP, '__proto__', MARKUP + ' zebra']);

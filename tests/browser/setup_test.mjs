@@ -161,7 +161,7 @@ test('one button shows the picture, the price and the link, and Install offers a
   await searchOnSite('lmap', 'Desk Lamp', 'Floor Lamp');
   sitePage = page;
   await press(ENTER);
-  await browser.shows('.trifecta-card', ['Desk Lamp | $19.99 | Acme', 'Floor Lamp | $5.00 | Acme']);
+  await browser.shows('.trifecta-card', ['Desk Lamp | $19.99', 'Floor Lamp | $5.00']);
   assert.deepEqual(await browser.run("return [location.pathname, document.querySelector('.trifecta-card a').href, document.images[0] !== undefined]"),
     ['/results', 'http://localhost:1/p/0', true]);
   await browser.type('select', 'Price, l');

@@ -14,6 +14,12 @@ export const nameIn = entry => entry.slice(0, Math.max(entry.indexOf('='), 0));
 /** @type {(entry: string) => string} */
 const valueIn = entry => entry.slice(entry.indexOf('=') + 1);
 
+/**
+ * A number as the node reads it: 1,000 and 1.299,00 lose their separators of thousands, and 17,5 has a decimal comma.
+ * @param {string} typed
+ */
+const plainNumber = typed => /,\d\d?$/.test(typed) ? typed.replace(/[.\s]/g, '').replace(',', '.') : typed.replace(/[,\s](?=\d{3}\b)/g, '');
+
 export class Filters {
   #host;
   #onChange;
@@ -111,8 +117,7 @@ export class Filters {
     this.#ends.set(name, ends);
     const group = this.#group(name, element('div', {}, ends[0], '\u2013', ends[1]));
     group.addEventListener('change', () => {
-      // A comma before one or two digits can only be a decimal comma.
-      const range = ends.map(end => end.value.trim().replace(/^(-?\d+),(\d\d?)$/, '$1.$2')).join('..');
+      const [low, high] = ends.map(end => plainNumber(end.value.trim())), range = (high && Number(low) > Number(high) ? [high, low] : [low, high]).join('..');
       this.#onChange({ ...this.#chosen, ranges: [...this.#chosen.ranges.filter(one => nameIn(one) !== name), ...range === '..' ? [] : [`${name}=${range}`]] });
     });
     return group;

@@ -29,6 +29,7 @@ export class TrifectaResults extends HTMLElement {
   #label = element('span', {});
   #filters = new Filters(this, chosen => this.#change(chosen));
   #total = element('p', { class: 'trifecta-total', role: 'status', tabindex: '-1' });
+  #retry = element('button', { type: 'button', class: 'trifecta-link trifecta-retry', hidden: '' });
   #sort = element('select', {});
   #sortLabel = element('label', { class: 'trifecta-sort' }, '', this.#sort);
   #cards = element('ol', { class: 'trifecta-cards' });
@@ -113,7 +114,7 @@ export class TrifectaResults extends HTMLElement {
     if (given) this.#input = given;
     else this.append(element('label', { class: 'trifecta-label' }, this.#label, this.#input));
     this.append(element('div', { class: 'trifecta-layout' }, this.#filters.element,
-      element('div', {}, element('div', { class: 'trifecta-heading' }, this.#total, this.#sortLabel), this.#cards, this.#pages)));
+      element('div', {}, element('div', { class: 'trifecta-heading' }, this.#total, this.#retry, this.#sortLabel), this.#cards, this.#pages)));
     this.#filters.element.hidden = true;
     let wasWide = false;
     new ResizeObserver(() => {
@@ -123,6 +124,10 @@ export class TrifectaResults extends HTMLElement {
     }).observe(this);
 
     this.#input.addEventListener('input', () => { if (this.isConnected) this.#change({ query: this.#input.value }); });
+    this.#retry.addEventListener('click', () => {
+      this.#total.focus();
+      this.search();
+    });
     this.#sort.addEventListener('change', () => this.#change({ sort: this.#sort.value }));
     this.#turners.forEach((button, i) => button.addEventListener('click', () => {
       if (button.ariaDisabled === 'true' || this.#cards.ariaBusy === 'true') return;
@@ -212,6 +217,7 @@ export class TrifectaResults extends HTMLElement {
   }
 
   #showControls() {
+    this.#retry.hidden = true;
     if (this.#label.isConnected) {
       this.#label.textContent = this.getAttribute('label');
       this.#input.placeholder = this.getAttribute('placeholder') ?? '';
@@ -261,6 +267,8 @@ export class TrifectaResults extends HTMLElement {
       return this.#say(wording(this, 'narrow', 'This is the last page that can be shown. Narrow the search to see other results.'));
     }
     this.#shown = null;
+    this.#retry.textContent = wording(this, 'retry', 'Try again');
+    this.#retry.hidden = error.status === 400;
     this.#cards.replaceChildren();
     this.#pages.hidden = true;
     // The visitor must be able to take back a filter that fails.

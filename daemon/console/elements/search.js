@@ -95,6 +95,8 @@ export class TrifectaSearch extends HTMLElement {
     this.close();
     this.#setItem(item ?? null);
   }
+  get value() { return this.item?.id ?? ''; }
+  set value(id) { this.setAttribute('value', id ?? ''); }
   get disabled() { return this.hasAttribute('disabled'); }
   set disabled(value) { this.toggleAttribute('disabled', Boolean(value)); }
   get required() { return this.hasAttribute('required'); }
@@ -226,7 +228,7 @@ export class TrifectaSearch extends HTMLElement {
     this.addEventListener('click', event => { if (event.target === this) this.focus(); });  // as from a label
     this.#watchText();
     if (this.#chosen) this.#setItem(this.#chosen);  // a script has set it before the input was there
-    this.#followValue(Boolean(this.#chosen));
+    this.#followValue(true);
   }
 
   /** A script changes the text without an event. */
@@ -254,27 +256,30 @@ export class TrifectaSearch extends HTMLElement {
   }
 
   #checkText() {
-    if (this.#built && this.#chosen && this.#input.value !== this.#chosenText) this.#setChosen(null);
+    if (this.#built && this.#chosen && (this.#input.value !== this.#chosenText || !this.contains(this.#input))) this.#setChosen(null);
   }
 
   /**
-   * Takes the id of the attribute `value`. Its text is the one that the page has given the input, or else the stored one.
-   * @param {boolean} keepsChoice
+   * Takes the id of the attribute `value`, and looks its text up.
+   * @param {boolean} isFirst A text that the page has given the input then stands for the id, and a script's choice stays.
    */
-  async #followValue(keepsChoice = false) {
+  async #followValue(isFirst = false) {
     if (!this.#built) return;
-    const id = this.getAttribute('value'), { value, defaultValue } = this.#input, chosen = this.item;
-    if (!id || id === chosen?.id) {
-      if (!id && chosen && chosen === this.#initial) this.#setItem(null);
-      this.#initial = id ? chosen : null;
-      return;
+    const id = this.getAttribute('value'), given = isFirst ? this.#input.defaultValue : '', chosen = this.item;
+    const initial = this.#initial = !id ? null : id === chosen?.id ? chosen : { id, text: given };
+    // React empties the attribute after an edit has dropped the choice, and the typed text must stay.
+    if (initial === chosen || !initial && isFirst) return;
+    if (isFirst) {
+      if (!chosen) this.#setItem(initial);
+    } else {
+      await null;  // React ignores the events of a time in which it sets attributes
+      if (this.#initial !== initial) return;
+      this.#replaceText(initial);
     }
-    const isGiven = !chosen && value !== '' && value === defaultValue;
-    const initial = this.#initial = { id, text: isGiven ? value : '' };
-    if (!keepsChoice) this.#setItem(initial);
-    if (isGiven) return;
-    initial.text = (await this.#collection.itemWithId(id).catch(() => null))?.text ?? id;
-    if (this.item === initial) this.#setItem(initial);
+    if (!initial || initial.text) return;
+    const stored = await this.#collection.itemWithId(initial.id).catch(error => void emit(this, 'error', error));
+    initial.text = stored?.text ?? initial.id;
+    if (this.item === initial) this.#replaceText(initial);
   }
 
   /** Passes the label and the form state on to the input. */
@@ -292,7 +297,8 @@ export class TrifectaSearch extends HTMLElement {
     this.#mirror('aria-label', !input.labels?.length && (name || isOurs && (input.placeholder || 'Search')));
     this.#mirror('aria-required', this.required && 'true');
     this.#mirror('disabled', this.matches(':disabled') && 'disabled');
-    this.#internals.setValidity({ valueMissing: this.required && !this.#chosen },
+    // A choice that awaits its text is not shown yet.
+    this.#internals.setValidity({ valueMissing: this.#chosen ? this.#chosen === this.#initial && !this.#chosenText : this.required },
       this.getAttribute('required-text') || 'Choose a result from the list.', this.contains(input) ? input : undefined);
   }
 

@@ -42,7 +42,7 @@ const STYLE = `
 
   :where(trifecta-results) { display: block; container-type: inline-size; }
   :where(trifecta-results[hidden]), trifecta-results :where([hidden]) { display: none !important; }
-  trifecta-results :where(.trifecta-label) { display: grid; gap: .3em; margin-block-end: 1em; }
+  trifecta-results :where(.trifecta-label) { display: grid; gap: .3em; margin-block: 1em; }
   trifecta-results :where(input:not([type=checkbox]), select, .trifecta-pages button) { box-sizing: border-box; min-width: 0;
     padding: .45em .65em; font: inherit; color: inherit; background: var(--trifecta-background, Canvas);
     border: 1px solid var(--trifecta-border, GrayText); border-radius: .45em; }
@@ -77,7 +77,7 @@ const STYLE = `
   trifecta-results :where(.trifecta-card > :is(a, button))::after { content: ''; position: absolute; inset: 0; }
   trifecta-results :where(.trifecta-text, .trifecta-excerpt) { display: -webkit-box; -webkit-box-orient: vertical; -webkit-line-clamp: 3; overflow: hidden; }
   trifecta-results :where(.trifecta-picture) { position: relative; aspect-ratio: 1; margin-block-end: .2em; background: #8882; border-radius: .35em; }
-  trifecta-results :where(.trifecta-image) { position: absolute; width: 100%; height: 100%; object-fit: contain; background: white; border-radius: inherit; }
+  trifecta-results :where(.trifecta-image) { position: absolute; width: 100%; height: 100%; object-fit: scale-down; border-radius: inherit; }
   trifecta-results :where(.trifecta-image:not([src])) { visibility: hidden; }
   trifecta-results :where(mark) { padding: 0; background: none; color: inherit; font-weight: bold; }
   trifecta-results :where(.trifecta-detail) { font-weight: 600; }

@@ -75,6 +75,8 @@ export interface TrifectaResultsElement extends TrifectaElement {
 export interface TrifectaSearchElement extends TrifectaElement {
   /** The chosen item, or null if the text has changed since. Setting it also sets the text, and fires no event. */
   item: Item | null;
+  /** The chosen item's id, or empty. Setting it sets the attribute, and the box looks the text up. */
+  value: string;
   /** Where results come from. By default, a request to `url`. */
   source: (query: string, signal: AbortSignal) => Promise<Results>;
   disabled: boolean;
@@ -111,7 +113,7 @@ export type TrifectaSearchProps = Partial<
 export type TrifectaResultsProps = Partial<
   CommonProps & Record<'facets' | 'ranges' | 'sorts' | 'for', string> & Record<'no-url' | 'buttons', boolean> &
   Texts<'filters' | 'clear' | 'more' | 'fewer' | 'from' | 'to' | 'sort' | 'best' | 'lowest' | 'highest'> &
-  Texts<'previous' | 'next' | 'page' | 'narrow'>
+  Texts<'previous' | 'next' | 'page' | 'narrow' | 'retry'>
 >;
 
 declare global {

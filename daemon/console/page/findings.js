@@ -40,7 +40,8 @@ function remedyOf({ kind, refuses, role = '', column = '', value = '' }, editor)
 export function rowOfFinding(finding, editor) {
   const row = make('li', { class: finding.refuses ? 'warning doubt' : WARNING_KINDS.includes(finding.kind) ? 'warning' : 'hint' },
     make('p', { class: 'sentence' }, finding.detail));
-  if (!editor) return row;
+  // A remark has nothing to settle.
+  if (!editor || finding.kind === 'remark' && !finding.refuses && !finding.role) return row;
   const [text, act] = remedyOf(finding, editor);
   row.appendChild(make('button', { type: 'button' }, text)).addEventListener('click', act);
   return row;
