@@ -15,7 +15,7 @@ size_t CachedRows::bytes() const {
 }
 
 void RowCache::Fit(uint64_t index_rows, uint64_t lazy_rows) {
-  constexpr uint64_t kBytesPerRow = 256, kBytesPerLazyRow = 64;
+  constexpr uint64_t kBytesPerRow = 256, kBytesPerLazyRow = 96;
   assert(lazy_rows <= index_rows);
   const size_t bytes =
       std::clamp<uint64_t>(kBytesPerRow * (index_rows - lazy_rows) + kBytesPerLazyRow * lazy_rows,

@@ -654,11 +654,11 @@ TEST_CASE("The cache of rows grows with the index up to its limit, and shrinks w
   }
 }
 
-TEST_CASE("The rows of large parts get a quarter of the room in the cache of rows") {
+TEST_CASE("The rows of large parts get less room in the cache of rows") {
   RowCache cache(100'000, 800'000);
   cache.Fit(2'000, 1'000);
   const size_t held = Overfill(&cache);
-  CHECK((held > 160'000 && held <= 320'000));
+  CHECK((held > 176'000 && held <= 352'000));
 }
 
 }  // namespace
