@@ -46,7 +46,10 @@ def anonymous_mib(node: "Node") -> int:
 
 def share_or_copy(source: str, target: str) -> None:
     """A node never changes a base file or a segment of its index, so nodes can share them."""
-    (os.link if Path(source).name.startswith(("base-", "index-")) else shutil.copy)(source, target)
+    if Path(source).name.startswith(("base-", "index-")):
+        os.link(source, target)
+    else:
+        shutil.copy(source, target)
 
 
 class Node:

@@ -7,7 +7,7 @@ A set is cities, titles, page (the titles, with a total and a facet), or a numbe
 3000000. The last build loads the set once, into the cache of datasets.sh, so it must be the oldest.
 Each build then starts on a copy of that data directory, and gets the same keystrokes in turn.
 
-The first keystrokes fill the caches. The mean is the server's CPU time on 24 connections, in rounds.
+The first keystrokes fill the caches. The mean is the server's CPU time on 24 connections.
 The costliest 1% are of further keystrokes, which are sent one by one and whose pages are compared.
 The heap is the anonymous memory at the end. Ratios are the other build's figure over this one's.
 """
@@ -95,8 +95,8 @@ class Searched:
 
     def read(self, stream: BinaryIO) -> bytes:
         self.refused += stream.readline().split()[1] != b"200"
-        headers = dict(line.lower().split(b":", 1) for line in iter(stream.readline, b"\r\n"))
-        return stream.read(int(headers[b"content-length"]))
+        lines = (line.lower().partition(b":") for line in iter(stream.readline, b"\r\n"))
+        return stream.read(int({name: text for name, _, text in lines}[b"content-length"]))
 
     def mean_of(self, texts: list[str]) -> float:
         before = self.server.cpu_seconds()
