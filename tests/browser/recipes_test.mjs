@@ -26,7 +26,7 @@ async function typeOnSite(text) {
 
 const isCounted = sku => until('the click on ' + sku, async () => {
   const response = await fetch('http://127.0.0.1:8000/api/v1/collections/products/items/' + sku,
-    { headers: { Authorization: 'Bearer ' + readFileSync('token', 'utf8').trim() } });
+    { headers: { Authorization: 'Bearer ' + readFileSync('data/token', 'utf8').trim() } });
   return (await response.json()).weight === 1;
 });
 

@@ -2,6 +2,7 @@
 
 import html.parser
 import json
+import os
 import urllib.error
 import urllib.parse
 import urllib.request
@@ -42,7 +43,7 @@ def fetch(url: str, body: object = None, headers: dict[str, str] | None = None,
 
 def as_backend(path: str, body: object = None, method: str | None = None) -> tuple[int, Any]:
     """Sends a request with the token."""
-    token = Path("token").read_text().strip()
+    token = Path(os.environ["TRIFECTA_TOKEN_FILE"]).read_text().strip()
     status, text = fetch(COLLECTIONS + path, body, {"Authorization": "Bearer " + token}, method)
     return status, json.loads(text)
 

@@ -32,7 +32,7 @@ class ProductSearch(unittest.TestCase):
         site = "http://127.0.0.1:8080/"
         self.assertEqual([fetch(site + item["value"]["image"])[0] for item in search(BOX, "")],
                          [200] * 6)
-        self.assertEqual(fetch(site + "token")[0], 404)
+        self.assertEqual(fetch(site + "data/token")[0], 404)
 
     def test_a_click_raises_the_product_and_a_repeat_does_not_count(self):
         self.assertEqual(ids(BOX, "tshirt"), ["TS-100", "TS-200"])
