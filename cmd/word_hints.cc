@@ -1,5 +1,7 @@
 #include "cmd/word_hints.h"
 
+#include <unistd.h>
+
 #include <algorithm>
 
 #include "storage/base/text.h"
@@ -57,7 +59,9 @@ void NoteOnIds(Context* context, std::string_view command) {
 
 bool IsNewCollection(Context* context) {
   const std::string& name = context->settings().collection;
-  if (name.empty() || context->out().json() || context->out().quiet()) return false;
+  if (name.empty() || context->out().json() || context->out().quiet() ||
+      isatty(context->process().out_fd) == 0)
+    return false;
   const auto found = context->client().FindCollection(name);
   return found.ok() && !*found;
 }

@@ -25,7 +25,8 @@ void NoteOnUnknownId(Context* context, std::string_view id);
 // After `count` or `del` has found nothing, says so if the collection has items. Costs a lookup.
 void NoteOnIds(Context* context, std::string_view command);
 
-// For a note: whether the named collection does not exist yet. Costs a lookup.
+// For a note: whether the named collection does not exist yet. It costs a lookup, which the writes
+// of scripts are spared, so it is false without a terminal.
 bool IsNewCollection(Context* context);
 
 // For a note: false if none would be printed, or on a failure. Costs a request.

@@ -218,8 +218,8 @@ Status ParseArguments(const std::vector<std::string>& arguments, Arguments* pars
   const CommandSpec* const command = parsed->command;
   if (command == nullptr || parsed->Has("h") || parsed->Has("help")) return Status::Ok();
   if (command->kind == ArgumentKind::kCollection && parsed->Has("collection") &&
-      parsed->positional.size() + 1 == command->arguments_min)
-    parsed->positional.insert(parsed->positional.begin(), parsed->Value("collection"));
+      command->arguments_min == 1 && parsed->positional.empty())
+    parsed->positional.push_back(parsed->Value("collection"));
   const size_t count = parsed->positional.size();
   if (count < command->arguments_min) {
     return Usage(StrCat("'", command->name, "' needs ", command->arguments));

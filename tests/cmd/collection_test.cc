@@ -298,12 +298,13 @@ TEST_CASE("a large collection of a truncated, piped backup does not appear") {
   CHECK(node.Contents() == lines);
 }
 
-TEST_CASE("add names a collection that it creates, and only then") {
+TEST_CASE("on a terminal, add names a collection that it creates, and only then") {
   LiveNode node;
-  CHECK(node.Run({"-C", "shpo", "add", "lamp"}).error ==
-        "created collection 'shpo' of words\n1 added\n");
-  CHECK(node.Run({"-C", "shpo", "add", "desk"}).error == "1 added\n");
-  CHECK(Mentions(node.Run({"-C", "shop", "add", "Lamp", "--id", "1"}).error, "'shop' of items"));
+  CHECK(Mentions(node.OnTerminal({"-C", "shpo", "add", "lamp"}).error,
+                 "created collection 'shpo' of words"));
+  CHECK_FALSE(Mentions(node.OnTerminal({"-C", "shpo", "add", "desk"}).error, "created"));
+  CHECK(Mentions(node.OnTerminal({"-C", "shop", "add", "Lamp", "--id", "1"}).error,
+                 "'shop' of items"));
 }
 
 TEST_CASE("count and del say that they take the ids of items, if they find nothing") {
@@ -320,7 +321,7 @@ TEST_CASE("count and del say that they take the ids of items, if they find nothi
 TEST_CASE("-C gives the commands of collections their name") {
   LiveNode node;
   node.Ok({"-C", "shop", "add", "Desk Lamp", "--id", "1"});
-  node.Ok({"-C", "shop", "collection", "set", "ranking", "relevance"});
+  node.Ok({"collection", "set", "shop", "ranking", "relevance"});
   CHECK(node.Ok({"-C", "shop", "collection", "show"}) == node.Ok({"collection", "show", "shop"}));
   CHECK(Mentions(node.Ok({"-C", "shop", "collection", "show"}), "relevance"));
   CHECK(node.Run({"collection", "show"}).status == 2);

@@ -125,7 +125,7 @@ export class Collection {
   async itemWithId(id) {
     const url = this.#endpoint('search');
     for (const [name, value] of Object.entries({ q: '', id, log: 'false' })) url.searchParams.set(name, value);
-    /** @type {{ items: Item[] }} */
+    /** @type {Record<'items', Item[]>} */
     const { items } = await this.read(url, AbortSignal.timeout(TIMEOUT_MS));
     return items.find(item => item.id === id);
   }

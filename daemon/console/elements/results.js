@@ -233,7 +233,12 @@ export class TrifectaResults extends HTMLElement {
     this.#sortLabel.hidden = options.length === 1;
   }
 
-  /** @param {{ items: Item[], total?: number, exhaustive?: boolean }} response */
+  /**
+   * @param {object} response
+   * @param {Item[]} response.items
+   * @param {number} [response.total]
+   * @param {boolean} [response.exhaustive]
+   */
   #showPage({ items, total = items.length, exhaustive = true }) {
     const { page } = this.#shown = this.#state, pages = Math.ceil(total / this.#limit), more = exhaustive ? '' : '+';
     const hasNext = page < pages || !exhaustive && items.length === this.#limit;
