@@ -22,13 +22,12 @@ bool HasPath(const std::string& path) { return access(path.c_str(), F_OK) == 0; 
 
 // Returns false if another process has made the file first. A link makes it appear whole.
 Result<bool> CreateSecret(const std::string& path) {
-  constexpr std::string_view kHexDigits = "0123456789abcdef";
   const std::string failure = StrCat("cannot create ", path);
   std::array<uint8_t, 32> bytes{};
   if (getrandom(bytes.data(), bytes.size(), 0) != std::ssize(bytes))
     return ErrnoStatus(errno, failure);
   std::string text;
-  for (const uint8_t byte : bytes) text += {kHexDigits[byte / 16], kHexDigits[byte % 16]};
+  for (const uint8_t byte : bytes) text += ToHex(byte, 2);
   text += '\n';
   std::string draft = StrCat(path, kSecretDraftMark, "XXXXXX");
   const int fd = mkostemp(draft.data(), O_CLOEXEC);
