@@ -83,6 +83,10 @@ class WordRecord {
   // The item has words that the record does not.
   bool lacks_short_details() const { return (details_ & kLacksShortDetails) != 0; }
   bool has_prose() const { return (details_ & kHasProse) != 0; }
+  // Whether the item may have a word that Find misses, in the places where the word is sought.
+  bool MayLack(bool in_short_details, bool in_prose) const {
+    return empty() || (in_short_details && lacks_short_details()) || (in_prose && has_prose());
+  }
 
   // `words` ascend, and are not empty.
   Found Find(std::span<const WordSpan> words) const {
