@@ -15,6 +15,17 @@ const RESULTS_PER_PAGE = 20, TAGS_SHOWN = 3;
 // From this width of the element on, the filters stand open beside the cards. The style has it too.
 const WIDE_EM = 38;
 
+/**
+ * @param {URL} url
+ * @param {Record<string, string[]>} parameters Empty values are left out.
+ */
+function replaceParameters(url, parameters) {
+  for (const [name, values] of Object.entries(parameters)) {
+    url.searchParams.delete(name);
+    for (const value of values.filter(Boolean)) url.searchParams.append(name, value);
+  }
+}
+
 /** @implements {TrifectaResultsElement} */
 export class TrifectaResults extends HTMLElement {
   static observedAttributes = [...SEARCH_ATTRIBUTES, 'facets', 'ranges', 'sorts', 'detail', 'image', 'href'];
@@ -165,10 +176,7 @@ export class TrifectaResults extends HTMLElement {
   #writeUrl(method) {
     if (this.hasAttribute('no-url')) return;
     const url = new URL(location.href), { query, tags, ranges, sort, page } = this.#state;
-    for (const [name, values] of Object.entries({ q: [query], tag: tags, range: ranges, sort: [sort], page: [page > 1 ? String(page) : ''] })) {
-      url.searchParams.delete(name);
-      for (const value of values.filter(Boolean)) url.searchParams.append(name, value);
-    }
+    replaceParameters(url, { q: [query], tag: tags, range: ranges, sort: [sort], page: [page > 1 ? String(page) : ''] });
     try {
       if (url.href !== location.href) history[method](history.state, '', url);
     } catch {
@@ -202,17 +210,13 @@ export class TrifectaResults extends HTMLElement {
    */
   #urlFor({ query, tags, ranges, sort, page }, widened) {
     const url = this.#collection.urlFor(query), chosen = tags.filter(tag => nameIn(tag) !== widened);
-    const parameters = {
+    replaceParameters(url, {
       tag: [...url.searchParams.getAll('tag').filter(tag => !chosen.map(nameIn).includes(nameIn(tag))), ...chosen],
       range: [...url.searchParams.getAll('range'), ...ranges],
       ...(widened !== null || query === this.#shown?.query) && { log: ['false'] },
       ...widened !== null ? { limit: ['1'], facet: [widened] } : { limit: [String(this.#limit)], total: ['true'], sort: [sort],
         offset: [page > 1 ? String((page - 1) * this.#limit) : ''], facet: listIn(this, 'facets'), stats: listIn(this, 'ranges') },
-    };
-    for (const [name, values] of Object.entries(parameters)) {
-      url.searchParams.delete(name);
-      for (const value of values.filter(Boolean)) url.searchParams.append(name, value);
-    }
+    });
     return url;
   }
 
