@@ -96,6 +96,8 @@ def compare_searches(options: argparse.Namespace, lines: Path) -> None:
     with Node(options.programs) as node, Node(options.beside) as other:
         servers = [loaded_node(one, lines, True)[0] for one in (node, other)]
         for name, (request, misspelled) in kinds.items():
+            node.read_files()
+            other.read_files()
             new, old = (Row(server, request) for server in servers)
             print(f"{name}: {ratio(new, old, keystrokes(misspelled), options.searches):.2f}",
                   flush=True)
@@ -120,6 +122,8 @@ def compare_indexes(options: argparse.Namespace) -> None:
         nodes = [stack.enter_context(Node(programs, "--search-key-budget=100ms"))
                  for programs in (options.programs, options.beside)]
         servers = [loaded_index(node, options.items)[0] for node in nodes]
+        for node in nodes:
+            node.read_files()
         kinds: dict[str, Json] = {"": {}, " and facets": {"facets": TAGS}}
         for name, more in kinds.items():
             new, old = (Row(server, query(lambda: {"distinct": 1, **more})) for server in servers)

@@ -15,6 +15,7 @@ from typing import Any, Callable
 
 Json = dict[str, Any]
 SECRET = "s" * 32
+IMMUTABLE_FILES = ("base-", "index-")
 FACETS = {"facets": ["*"]}
 LONG_TAGS = {"highlightPreTag": "<" + "x" * 127, "highlightPostTag": "<" + "y" * 127}
 
@@ -46,7 +47,7 @@ def anonymous_mib(node: "Node") -> int:
 
 def share_or_copy(source: str, target: str) -> None:
     """A node never changes a base file or a segment of its index, so nodes can share them."""
-    if Path(source).name.startswith(("base-", "index-")):
+    if Path(source).name.startswith(IMMUTABLE_FILES):
         os.link(source, target)
     else:
         shutil.copy(source, target)
@@ -83,6 +84,14 @@ class Node:
         self.process.terminate()
         self.process.wait()
         self.start()
+
+    def read_files(self) -> None:
+        """Some virtual machines evict idle pages, so a node that was loaded first would wait for
+        the disk more than its rival."""
+        for path in Path(self.directory.name, "data").rglob("*"):
+            if path.name.startswith(IMMUTABLE_FILES):
+                with path.open("rb") as source, open(os.devnull, "wb") as sink:
+                    shutil.copyfileobj(source, sink)
 
     def __enter__(self) -> "Node":
         return self

@@ -10,6 +10,7 @@ Each build then starts on a copy of that data directory, and gets the same keyst
 The first keystrokes fill the caches. The mean is the server's CPU time on 24 connections.
 The costliest 1% are of further keystrokes, which are sent one by one and whose pages are compared.
 The heap is the anonymous memory at the end. Ratios are the other build's figure over this one's.
+With --key and --flag=--search-key-budget=2ms, the costliest searches show how well a budget holds.
 """
 import argparse
 import collections
@@ -71,8 +72,10 @@ def stored_items(items: Path, programs: Path) -> Path:
 class Searched:
     """A node, and what its searches have cost in microseconds."""
 
-    def __init__(self, node: Node, parameters: str) -> None:
-        self.node, self.parameters = node, parameters
+    def __init__(self, node: Node, parameters: str, has_key: bool) -> None:
+        self.node, self.parameters, self.bearer = node, parameters, SECRET
+        if has_key:
+            self.bearer = json.loads(node.call("POST", f"{ROUTE}/keys", {})[1])["key"]
         self.server = Server(node.port, node.process.pid)
         self.server.await_idle()
         self.rounds: list[float] = []
@@ -91,7 +94,7 @@ class Searched:
                 if i < len(texts):
                     sockets[i % connections].sendall(
                         f"GET {ROUTE}/search?q={quote(texts[i])}{self.parameters} HTTP/1.1\r\n"
-                        f"Host: 127.0.0.1\r\nAuthorization: Bearer {SECRET}\r\n\r\n".encode())
+                        f"Host: 127.0.0.1\r\nAuthorization: Bearer {self.bearer}\r\n\r\n".encode())
 
     def read(self, stream: BinaryIO) -> bytes:
         self.refused += stream.readline().split()[1] != b"200"
@@ -126,7 +129,8 @@ def compare(name: str, options: argparse.Namespace) -> None:
     with contextlib.ExitStack() as stack:
         nodes = [stack.enter_context(Node(programs, *options.flag, parent=stored.parent,
                                           data=stored)) for programs in builds]
-        everyone = [Searched(node, parameters) for node in nodes]
+        everyone = [Searched(node, parameters, options.key) for node in nodes]
+        nodes[0].read_files()  # which the nodes share
         first = list(itertools.islice(typed, options.warm_up))
         filling = [one.mean_of(first) for one in everyone]
         size = options.searches // ROUNDS
@@ -158,6 +162,7 @@ def main() -> None:
     parser.add_argument("--beside", type=Path, nargs="*", default=[])
     parser.add_argument("--sets", nargs="+", default=["cities", "titles", "page", "3000000"])
     parser.add_argument("--flag", action="append", default=[], help="such as --flag=--workers=4")
+    parser.add_argument("--key", action="store_true", help="search with a search key")
     parser.add_argument("--warm-up", type=int, default=30_000)
     parser.add_argument("--searches", type=int, default=12_000, help="in all rounds together")
     parser.add_argument("--worst", type=int, default=3, help="how many costly searches to print")
