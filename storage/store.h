@@ -85,7 +85,7 @@ struct StoreOptions {
   uint64_t cache_bytes = 40u << 20;
   // For a large index the cached rows may take more, up to this.
   uint64_t row_cache_bytes_max = 256u << 20;
-  LazyPolicy lazy_policy;
+  LazyPolicy lazy_policy{};
   // See Store::PageBytes.
   size_t page_bytes = kPageBytesMax;
   // False: checkpoints run only when Checkpoint() is called (tests).

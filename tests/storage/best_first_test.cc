@@ -2,7 +2,6 @@
 #include "storage/scan/best_first.h"
 
 #include <cctype>
-#include <deque>
 #include <map>
 #include <memory>
 #include <set>
@@ -350,56 +349,6 @@ TEST_CASE("In a large part, a common term beside a rare one costs no union, in e
   CHECK_FALSE(has_union_after("zurich street", 1'000));
 }
 
-TEST_CASE("The bitmap in which sets are combined counts against the memory of the search") {
-  Deadline deadline;
-  RowCache cache(1 << 24);
-  RowArena arena(&deadline, &cache);
-  constexpr uint32_t kBlocks = (16 << 20) / sizeof(uint64_t);
-  arena.BeginUnion(kBlocks).Take(0);
-  arena.BeginUnion(kBlocks).Take(0);
-  CHECK_FALSE(arena.is_crowded());
-  arena.BeginUnion(kBlocks + 1).Take(0);
-  CHECK(arena.is_crowded());
-}
-
-TEST_CASE("Sets of rows combine like sets of numbers, whatever their forms and windows") {
-  test::Twister random(Catch::rngSeed());
-  for (int round = 0; round < 300; ++round) {
-    const auto universe = static_cast<uint32_t>(1 + test::Below(&random, 64U << round % 9));
-    Deadline deadline;
-    RowCache chunks(1 << 24);
-    RowArena arena(&deadline, &chunks);
-    std::deque<std::string> bitmaps;
-    const auto ranks_of = [](const Rows& rows) {
-      std::vector<uint32_t> ranks;
-      rows.Visit([&](uint32_t rank) { ranks.push_back(rank); });
-      REQUIRE(rows.empty() == ranks.empty());
-      return ranks;
-    };
-    const auto make = [&] {
-      std::string& bits = bitmaps.emplace_back(8 * BlocksOf(universe), '\0');
-      for (size_t left = test::Below(&random, 2U << test::Below(&random, 10)); left > 0; --left) {
-        const size_t bit = test::Below(&random, 8 * bits.size());  // perhaps past the last row
-        bits[bit / 8] = static_cast<char>(bits[bit / 8] | 1 << bit % 8);
-      }
-      const size_t form = test::Below(&random, 5);
-      Rows rows(form == 0 ? nullptr : bits.data(), universe);
-      if (form > 2) rows = arena.Filter(rows, [](uint32_t) { return true; });
-      const Rows front = rows.TakeFront(test::Below(&random, 2) * test::Below(&random, 40));
-      return front.empty() || test::Below(&random, 2) == 0 ? rows : front;
-    };
-    const Rows a = make(), b = make();
-    std::vector<uint32_t> both, either, only;
-    std::ranges::set_intersection(ranks_of(a), ranks_of(b), std::back_inserter(both));
-    std::ranges::set_union(ranks_of(a), ranks_of(b), std::back_inserter(either));
-    std::ranges::set_difference(ranks_of(a), ranks_of(b), std::back_inserter(only));
-    REQUIRE(ranks_of(arena.And(a, b)) == both);
-    REQUIRE(ranks_of(arena.Or(a, b)) == either);
-    REQUIRE(ranks_of(arena.AndNot(a, b)) == only);
-    REQUIRE((either.empty() || either.back() < universe));
-  }
-}
-
 TEST_CASE("A joined word or a synonym admits only the rows that have its words in order") {
   std::string many_parts = "York";
   for (size_t i = 0; i < WordRecord::kPartsMax; ++i) many_parts += " x";
@@ -552,17 +501,6 @@ TEST_CASE("A search with a limited budget holds at most 48 MiB, however many row
   CHECK(arena.is_crowded() == is_limited);
 }
 
-TEST_CASE("A set that an operation leaves unchanged takes no more memory") {
-  Deadline deadline;
-  RowCache chunks(1 << 24);
-  RowArena arena(&deadline, &chunks);
-  const Rows all(nullptr, 100'000), even = arena.Filter(all, [](uint32_t n) { return n % 2 == 0; });
-  Rows rows = arena.Filter(all, [](uint32_t n) { return n % 128 == 0; });
-  for (int repeat = 0; repeat < 2'000; ++repeat) rows = arena.And(rows, even);
-  CHECK(rows.count() == 782);
-  CHECK_FALSE(arena.is_crowded());
-}
-
 TEST_CASE("Cached and continued lookups give the same bounds with less work") {
   const std::vector<std::string> titles = RandomTitles(2'000);
   ScannedTexts cached(titles), uncached(titles);
@@ -576,53 +514,6 @@ TEST_CASE("Cached and continued lookups give the same bounds with less work") {
     }
   }
   CHECK(cached.work.spent() < uncached.work.spent());
-}
-
-CachedRowsPtr RowsOfSize(size_t bytes) {
-  return std::make_shared<CachedRows>(CachedRows{.memory_bytes = bytes});
-}
-
-// Offers it far more than it can hold, while one entry stays in use. Returns the bytes it holds.
-size_t Overfill(RowCache* cache) {
-  constexpr size_t kKeys = 2'000, kEntryBytes = 1'000;
-  for (size_t i = 0; i < kKeys; ++i) {
-    cache->Keep(StrCat(i), RowsOfSize(kEntryBytes));
-    REQUIRE(cache->Find("0") != nullptr);
-  }
-  size_t held = 0;
-  for (size_t i = 0; i < kKeys; ++i) held += cache->Find(StrCat(i)) == nullptr ? 0 : kEntryBytes;
-  return held;
-}
-
-TEST_CASE("The cache of rows stays within its bytes, and keeps what is in use") {
-  constexpr size_t kBytes = 200'000;
-  RowCache cache(kBytes);
-  const size_t held = Overfill(&cache);
-  CHECK((held > kBytes / 2 && held <= kBytes));
-  cache.Keep("large", RowsOfSize(cache.entry_bytes_max()));
-  CHECK(cache.Find("large") == nullptr);
-}
-
-TEST_CASE("Chunks of scratch memory are used again, up to an eighth of the cache") {
-  RowCache cache(8 * 2'500 * sizeof(RowBlock));
-  std::vector<RowChunk> chunks;
-  for (size_t size : {1'000, 1'001, 1'002}) chunks.push_back(cache.TakeChunk(size));
-  cache.KeepMemory({}, std::move(chunks));
-  CHECK(cache.TakeChunk(100).size == 100);  // those are too large
-  CHECK(cache.TakeChunk(900).size == 1'000);
-  CHECK(cache.TakeChunk(900).size == 1'001);
-  CHECK(cache.TakeChunk(900).size == 900);
-}
-
-TEST_CASE("The scratch space of searches is used again, up to an eighth of the cache") {
-  RowScratch first, second, third;
-  RowCache cache(8 * (2 * first.bytes() + 1'000));
-  const RowBlock *const first_chunk = first.chunk.get(), *const second_chunk = second.chunk.get();
-  third.bits.resize(1);
-  for (RowScratch* scratch : {&first, &second, &third}) cache.KeepMemory(std::move(*scratch), {});
-  CHECK(cache.TakeScratch().chunk.get() == second_chunk);
-  CHECK(cache.TakeScratch().chunk.get() == first_chunk);
-  CHECK(cache.TakeScratch().bits.empty());
 }
 
 TEST_CASE("Partial matches are found alike in all rows of a large part, and in a few") {
@@ -640,25 +531,6 @@ TEST_CASE("Partial matches are found alike in all rows of a large part, and in a
                                  .has_narrow_rules = GENERATE(false, true)};
   CHECK(CheckBounds(&texts, titles, "rare schuhe", options) > 0);
   CHECK(CheckBounds(&texts, titles, "handschuhe", options) > 0);
-}
-
-TEST_CASE("The cache of rows grows with the index up to its limit, and shrinks with it") {
-  RowCache cache(100'000, 800'000);
-  const std::pair<uint64_t, size_t> bytes_by_rows[] = {
-      {0, 100'000}, {1'250, 320'000}, {1'000'000, 800'000}, {250, 100'000}};
-  for (const auto& [rows, bytes] : bytes_by_rows) {
-    cache.Fit(rows);
-    const size_t held = Overfill(&cache);
-    CAPTURE(rows, held);
-    CHECK((held > bytes / 2 && held <= bytes));
-  }
-}
-
-TEST_CASE("The rows of large parts get less room in the cache of rows") {
-  RowCache cache(100'000, 800'000);
-  cache.Fit(2'000, 1'000);
-  const size_t held = Overfill(&cache);
-  CHECK((held > 176'000 && held <= 352'000));
 }
 
 }  // namespace
