@@ -35,7 +35,7 @@ net::Response FailedSearchResponse(const ApiContext& context, const WorkBudget& 
   return net::ProblemResponse(
       422, "search_too_costly",
       "search stopped: the request needs more work than a search key allows (search_key_budget); "
-      "shorten the query, or ask for fewer results or searches");
+      "use fewer terms, or ask for fewer results, facets or searches, or for no sort");
 }
 
 }  // namespace trifecta::daemon

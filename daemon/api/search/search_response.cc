@@ -147,7 +147,7 @@ void AppendTiers(const VisibleResult& result, size_t begin, size_t end, std::str
 }
 
 void AppendCounts(const storage::CountRequest& request, const storage::MatchCounts& counts,
-                  std::string* body) {
+                  size_t found, std::string* body) {
   for (const std::string& prefix : request.prefixes) {
     body->append(&prefix == request.prefixes.data() ? R"(,"facets":{)" : ",");
     AppendJsonString(body, NameOfTag(prefix));
@@ -156,7 +156,9 @@ void AppendCounts(const storage::CountRequest& request, const storage::MatchCoun
   if (!request.prefixes.empty()) body->push_back('}');
   if (!request.stats.empty())
     AppendNumberStats(request, counts, false, &body->append(R"(,"stats":)"));
-  StrAppend(body, R"(,"total":)", counts.results(), R"(,"exhaustive":)",
+  // A count that was stopped may not have reached the matches of the page.
+  const uint64_t least = counts.are_results_exact() ? 0 : found;
+  StrAppend(body, R"(,"total":)", std::max(counts.results(), least), R"(,"exhaustive":)",
             counts.is_exhaustive() && counts.are_results_exact() ? "true" : "false");
 }
 
@@ -274,7 +276,7 @@ Status WriteSearchResult(const SearchRequest& request, const VisibleResult& resu
   } else if (format.paged) {
     body->append(R"(,"next":null)");
   }
-  if (count != nullptr) AppendCounts(*count, *page.counts(), body);
+  if (count != nullptr) AppendCounts(*count, *page.counts(), shown, body);
   if (!format.ignored.empty()) AppendJsonStrings(&body->append(R"(,"ignored":)"), format.ignored);
   if (!result.missing().empty()) {
     body->append(R"(,"complete":false,"missing":)");

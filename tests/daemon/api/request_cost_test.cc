@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "daemon/algolia/highlighter.h"
+#include "daemon/api/search/search_response.h"
 #include "daemon/api/search/visibility.h"
 #include "tests/daemon/api/index_fixture.h"
 
@@ -153,6 +154,25 @@ TEST_CASE("A long query is charged to a key's budget, even if nothing has its te
   CostlyIndex api(1, R"("kind":1)");
   CHECK(api.StatusWithin(1, R"("query":"q q q")") == 200);
   CHECK(api.StatusWithin(1, StrCat(R"("query":")", CopiesOfText("q ", 500), '"')) == 422);
+}
+
+TEST_CASE("A total that the budget has stopped is at least the results up to the page's end") {
+  daemon::SearchResult result;
+  result.plan.count = std::make_shared<storage::CountRequest>();
+  for (const char* word : {"a", "b", "c"}) result.page.Add({word, WordState::Added({}, 1)});
+  const auto counts = std::make_shared<storage::MatchCounts>();
+  counts->total = GENERATE(0, 7);
+  counts->Limit(storage::MatchCounts::kNothing);
+  result.page.set_counts(counts);
+  const auto visible = daemon::Visibility(*replication::Schema::None(), {}).Redact(result, 1, 3);
+  REQUIRE(visible.ok());
+  daemon::SearchRequest request;
+  request.format.offset = 1;
+  request.format.limit = 3;
+  std::string body;
+  REQUIRE(daemon::WriteSearchResult(request, *visible, nullptr, &body).ok());
+  CHECK(body == StrCat(R"({"results":["b","c"],"total":)", counts->total == 0 ? 3 : 7,
+                       R"(,"exhaustive":false})"));
 }
 
 TEST_CASE("A highlighter matches no further strings once its budget is used up") {
