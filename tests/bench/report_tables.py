@@ -276,7 +276,7 @@ def headlines_of(data: str, typed: str, outputs: Outputs) -> list[Row]:
     costs = select(read(outputs, "keystrokes", "CPU per search"), {f"{typed}: (.*)": r"\1"})
     sizes = item_sizes(data, outputs)
     peer = next((title(row) for row in costs if PEER.search(title(row))), "Meilisearch")
-    ours, theirs = ({"": f"{typed.capitalize()}: {server}"} for server in ("Trifecta", peer))
+    ours, theirs = ({"": f"{data.capitalize()}: {server}"} for server in ("Trifecta", peer))
     # Cities have no further columns.
     columns = [] if data == "cities" else transposed(read(outputs, "relevance", f"Columns: {data}"))
     for name, rows, measure, unit in (
@@ -286,7 +286,7 @@ def headlines_of(data: str, typed: str, outputs: Outputs) -> list[Row]:
             ("In the top 5 despite an extra word", quality, "Extra word, in top 5, %", "%"),
             ("In the top 5 by a misspelled author", columns,
              "Misspelled surname, in top 5, %", "%"),
-            ("Unrelated results in a catalog of 300 items", sample,
+            ("Results that lack a word which one of 300 items has", sample,
              "Present word, rows that lack it, %", "%"),
             ("Server CPU per keystroke", costs, "Mean, µs", " µs"),
             ("Server CPU for the costliest 1% of keystrokes", costs, "Costliest 1%, µs", " µs"),
