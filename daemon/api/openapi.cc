@@ -248,13 +248,28 @@ void WriteContent(JsonWriter* json, std::string_view what, bool is_merge_patch =
 // The name of a search's parameter among the components. Other routes have an `id` of their own.
 std::string_view ComponentOf(std::string_view name) { return name == net::kIdName ? "ids" : name; }
 
-// A form is an object of the route's parameters.
+// Calls `visit(component, parameter)` for each parameter among the components.
+void VisitParameters(const auto& visit) {
+  for (const Parameter& parameter : kParameters) visit(parameter.name, parameter);
+  for (const SearchParameter& parameter : SearchParameterTable()) visit(parameter.name, parameter);
+  for (const net::ContextParameter& one : net::kContextParameters) {
+    const std::string list =
+        StrCat(R"({"type":"array","maxItems":)", one.most, R"(,"items":)", kString, '}');
+    const std::string_view usual = one.most > 1 ? list : one.placeholder.empty() ? kFlag : kString;
+    visit(ComponentOf(one.name),
+          {one.name, one.schema.empty() ? usual : one.schema, one.description});
+  }
+}
+
+// A form is an object of the route's parameters. It repeats their schemas, because generators of
+// clients cannot follow a reference to a part of a parameter.
 void WriteForm(JsonWriter* json, const Operation& operation, const ApiRoute& route) {
   json->Key("content").BeginObject().Key(operation.body).BeginObject().Key("schema").BeginObject();
   json->Key("type").String("object").Key("properties").BeginObject();
   for (const std::string_view name : route.parameters) {
-    json->Key(name).BeginObject().Key("$ref");
-    json->String(StrCat("#/components/parameters/", ComponentOf(name), "/schema")).EndObject();
+    VisitParameters([json, name](std::string_view component, const Parameter& parameter) {
+      if (component == ComponentOf(name)) json->Key(name).Raw(parameter.schema);
+    });
   }
   json->EndObject().EndObject().EndObject().EndObject();
 }
@@ -351,18 +366,9 @@ void WriteOperation(JsonWriter* json, const Operation& operation, const ApiRoute
 
 void WriteParameters(JsonWriter* json) {
   json->Key("parameters").BeginObject();
-  for (const Parameter& parameter : kParameters) {
-    WriteParameter(&json->Key(parameter.name), parameter, false);
-  }
-  for (const SearchParameter& parameter : SearchParameterTable())
-    WriteParameter(&json->Key(parameter.name), parameter, false);
-  for (const net::ContextParameter& one : net::kContextParameters) {
-    const std::string list =
-        StrCat(R"({"type":"array","maxItems":)", one.most, R"(,"items":)", kString, '}');
-    const std::string_view usual = one.most > 1 ? list : one.placeholder.empty() ? kFlag : kString;
-    WriteParameter(&json->Key(ComponentOf(one.name)),
-                   {one.name, one.schema.empty() ? usual : one.schema, one.description}, false);
-  }
+  VisitParameters([json](std::string_view component, const Parameter& parameter) {
+    WriteParameter(&json->Key(component), parameter, false);
+  });
   json->EndObject();
 }
 

@@ -19,7 +19,8 @@ std::string NameOf(std::string_view method, std::string_view path) {
 const JsonValue& Referred(const JsonValue& document, const JsonValue& value) {
   std::string_view path = value["$ref"].string();
   if (path.empty()) return value;
-  REQUIRE(path.starts_with("#/"));
+  REQUIRE(path.starts_with("#/components/"));
+  REQUIRE(std::ranges::count(path, '/') == 3);  // generators follow none into a component
   path.remove_prefix(2);
   const JsonValue* found = &document;
   while (!path.empty()) {
