@@ -5,6 +5,8 @@
 #include <array>
 #include <cassert>
 
+#include "storage/base/ascii.h"
+
 namespace trifecta {
 namespace {
 
@@ -39,6 +41,10 @@ wchar_t TakeLowerWideLetter(std::string_view* text) {
 }
 
 void SkipSameLetters(std::string_view* a, std::string_view* b) {
+  // No accent makes two such letters alike, and most names differ here.
+  if (!a->empty() && !b->empty() && ((a->front() | b->front()) & 0x80) == 0 &&
+      LowerCase(a->front()) != LowerCase(b->front()))
+    return;
   for (std::string_view x = *a, y = *b; !x.empty() && !y.empty(); *a = x, *b = y) {
     if (TakeLowerLetter(&x) != TakeLowerLetter(&y)) return;
   }

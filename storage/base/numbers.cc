@@ -63,16 +63,21 @@ std::vector<NamedNumber> NumbersIn(std::string_view field) {
 }
 
 NamedNumber FindNumber(std::string_view field, std::string_view name) {
-  NamedNumber found;
-  VisitNumbers(field, [&](const NamedNumber& one) {
-    if (one.name == name) found = one;
-  });
-  return found;
+  for (Decoder from(field); !from.empty();) {
+    const NamedNumber one = TakeNumber(&from);
+    if (one.name.empty()) break;
+    // Names of one size mostly differ in their last bytes.
+    if (one.name.size() == name.size() && one.name.back() == name.back() && one.name == name)
+      return one;
+  }
+  return {};
 }
 
 std::string EncodeNumbers(std::vector<NamedNumber> numbers) {
   std::ranges::sort(numbers, {}, &NamedNumber::name);
+  constexpr size_t kUsualNumberBytes = 24;
   std::string field;
+  field.reserve(numbers.size() * kUsualNumberBytes);
   for (auto first = numbers.begin(), end = first; first != numbers.end(); first = end) {
     while (end != numbers.end() && end->name == first->name) ++end;
     end == first + 1 ? AppendNamedNumber(*first, &field)

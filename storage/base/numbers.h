@@ -104,24 +104,35 @@ struct NamedNumber {
 // It is added to twice the length of the name. DO NOT CHANGE.
 inline constexpr uint64_t kNumberListHead = 512;
 
-// Calls `visit(number)` in the order of names. It stops at the first that is malformed.
-void VisitNumbers(std::string_view field, const auto& visit) {
+// The next number of a field. It has no name if it is malformed.
+inline NamedNumber TakeNumber(Decoder* from) {
+  const uint64_t head = from->Varint();
+  const bool is_list = head >= kNumberListHead;
+  const std::string_view name = from->Bytes((is_list ? head - kNumberListHead : head) / 2);
+  const auto least = from->Fixed<double>(),
+             greatest = head % 2 == 1 ? from->Fixed<double>() : least;
+  const std::string_view inner = is_list ? from->LengthPrefixed() : std::string_view();
+  const bool is_valid = from->ok() && name.size() <= kNumberNameBytesMax && std::isfinite(least) &&
+                        std::isfinite(greatest) && (is_list ? least < greatest : least <= greatest);
+  if (!is_valid) return {};
+  return {name, {least, greatest}, inner, least < greatest && !is_list};
+}
+
+// Calls `visit(number)` in the order of names. It stops at the first that is malformed, and
+// returns the part of the field before that one.
+std::string_view VisitNumbers(std::string_view field, const auto& visit) {
   std::string_view previous;
   for (Decoder from(field); !from.empty();) {
-    const uint64_t head = from.Varint();
-    const bool is_list = head >= kNumberListHead;
-    const std::string_view name = from.Bytes((is_list ? head - kNumberListHead : head) / 2);
-    const auto least = from.Fixed<double>(),
-               greatest = head % 2 == 1 ? from.Fixed<double>() : least;
-    const std::string_view inner = is_list ? from.LengthPrefixed() : std::string_view();
-    if (!from.ok() || name <= previous || name.size() > kNumberNameBytesMax ||
-        !std::isfinite(least) || !std::isfinite(greatest) || least > greatest ||
-        (is_list && least == greatest))
-      return;
-    visit(NamedNumber{previous = name, {least, greatest}, inner, least < greatest && !is_list});
+    const size_t rest = from.rest().size();
+    const NamedNumber one = TakeNumber(&from);
+    if (one.name <= previous) return field.substr(0, field.size() - rest);
+    previous = one.name;
+    visit(one);
   }
+  return field;
 }
 std::vector<NamedNumber> NumbersIn(std::string_view field);
+// Unlike VisitNumbers, it does not check the order of the names.
 NamedNumber FindNumber(std::string_view field, std::string_view name);
 // Joins the values of each name. The names are valid, and each has a value.
 std::string EncodeNumbers(std::vector<NamedNumber> numbers);

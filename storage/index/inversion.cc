@@ -111,7 +111,6 @@ Inversion::Inversion(std::span<const IndexedItem>* items) : lead(LeadOf(items->f
   std::vector<ListEntry> unsorted;
   std::vector<uint32_t> entries_through;  // by list: the index of its last entry, plus 1
   positions.reserve(rows.size());
-  item_numbers.reserve(rows.size());
   uint32_t rank = 0;
   size_t earlier_entries = 0;  // of earlier rows
   const auto add = [&](std::string_view text, uint32_t hash, bool is_word, uint32_t value) {
@@ -152,9 +151,7 @@ Inversion::Inversion(std::span<const IndexedItem>* items) : lead(LeadOf(items->f
     waiting.clear();
     records += words;
     positions.push_back(position);
-    item_numbers.push_back(its_numbers.data() == view.numbers().data()
-                               ? its_numbers
-                               : std::string_view(joined_numbers.emplace_front(its_numbers)));
+    PutBytes(&item_numbers, its_numbers);
     rows[rank].record_bytes = static_cast<uint32_t>(words.size());
   }
   SortEntries(known, unsorted, this);
@@ -171,7 +168,7 @@ Result<SegmentPtr> BuildSegment(std::span<const IndexedItem> items, IndexDirecto
       for (const uint32_t rank : part.Ranks(i)) ranks.Add(rank);
       writer.AddToken(part.Token(i), &ranks, part.Postings(i));
     }
-    Decoder records(part.records);
+    Decoder records(part.records), item_numbers(part.item_numbers);
     for (const Inversion::Row& row : part.rows) {
       words.clear();
       WordRecord::AppendRenumbered(
@@ -179,7 +176,7 @@ Result<SegmentPtr> BuildSegment(std::span<const IndexedItem> items, IndexDirecto
           &words);
       const size_t rank = &row - part.rows.data();
       writer.AddRow({0, row.weight, row.length, row.item->key.substr(part.lead.size())},
-                    {words, part.positions[rank], part.item_numbers[rank]});
+                    {words, part.positions[rank], item_numbers.LengthPrefixed()});
       if (places != nullptr) places->push_back(static_cast<uint32_t>(row.item->place));
     }
     TRIFECTA_RETURN_IF_ERROR(writer.EndPart(part.lead));

@@ -3,7 +3,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <forward_list>
 #include <span>
 #include <string>
 #include <string_view>
@@ -50,12 +49,11 @@ struct Inversion {
     const IndexedItem* item;
   };
   std::string_view lead;
-  std::vector<Row> rows;                          // by rank
-  std::string records;                            // by rank, with the numbers that index `numbers`
-  std::vector<uint32_t> numbers;                  // of the words in a segment
-  std::vector<Position> positions;                // by rank
-  std::vector<std::string_view> item_numbers;     // by rank; see ForwardRecord
-  std::forward_list<std::string> joined_numbers;  // those of them that are no part of a body
+  std::vector<Row> rows;            // by rank
+  std::string records;              // by rank, with the numbers that index `numbers`
+  std::vector<uint32_t> numbers;    // of the words in a segment
+  std::vector<Position> positions;  // by rank
+  std::string item_numbers;         // by rank, each after its length; see ForwardRecord
   std::string token_bytes;
   std::vector<uint32_t> token_ends = {0}, entry_ends = {0}, entries;
 };

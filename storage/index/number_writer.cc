@@ -57,11 +57,13 @@ void PutColumn(std::string_view all, std::string_view name, uint8_t width, uint3
 void NumberWriter::AddRow(uint32_t rank, std::string_view numbers) {
   constexpr size_t kCountedNamesMax = 2'048;
   if (numbers.empty()) return;
-  VisitNumbers(numbers, [this](const NamedNumber& one) {
-    auto use = names_.find(one.name);
+  auto next = names_.begin();  // most rows have the same names
+  numbers = VisitNumbers(numbers, [&](const NamedNumber& one) {
+    auto use = next != names_.end() && next->first == one.name ? next : names_.find(one.name);
     const size_t most = IsUndeclared(one.name) ? kCountedNamesMax / 2 : kCountedNamesMax;
     if (use == names_.end() && names_.size() >= most) return;
     if (use == names_.end()) use = names_.emplace(one.name, Use()).first;
+    next = std::next(use);
     ++use->second.rows;
     use->second.values = std::max<uint8_t>(use->second.values, one.is_list()       ? 3
                                                                : one.has_only_ends ? 2

@@ -41,15 +41,18 @@ size_t EndOfPart(std::string_view text) {
 }
 
 std::string_view WithoutJsonSpace(std::string_view text) {
-  constexpr std::string_view kSpace = " \t\r\n";
+  const auto is_space = [](char c) { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; };
   if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
-  text.remove_prefix(std::min(text.size(), text.find_first_not_of(kSpace)));
-  return text.substr(0, text.find_last_not_of(kSpace) + 1);
+  while (!text.empty() && is_space(text.front())) text.remove_prefix(1);
+  while (!text.empty() && is_space(text.back())) text.remove_suffix(1);
+  return text;
 }
 
 std::vector<std::string_view> JsonParts(std::string_view json) {
   if (!json.starts_with('[') && !json.starts_with('{')) return {};
+  constexpr size_t kUsualParts = 16;
   std::vector<std::string_view> parts;
+  parts.reserve(kUsualParts);
   do {
     const size_t size = EndOfPart(json.substr(1));
     if (size > 0) parts.push_back(json.substr(1, size));
@@ -76,7 +79,7 @@ std::vector<MemberText> MembersOf(std::string_view value) {
     const std::string_view quoted = WithoutJsonSpace(label);
     if (quoted.size() < 2) continue;
     std::string name(quoted.substr(1, quoted.size() - 2));
-    if (name.find('\\') != std::string::npos) {
+    if (std::ranges::find(quoted, '\\') != quoted.end()) {
       if (const auto json = ParseJson(quoted); json.ok()) {
         name = json->string();
       }

@@ -59,7 +59,7 @@ bool IsGrouped(std::string_view text, char mark) {
 std::string_view TakeFirstWord(std::span<const std::string_view> words, std::string_view* text) {
   for (const std::string_view word : words) {
     if (text->empty()) break;
-    if (!text->starts_with(word)) continue;
+    if (text->front() != word.front() || !text->starts_with(word)) continue;
     const std::string_view rest = text->substr(word.size());
     if (!rest.empty() && MayBeLetter(word[0]) && MayBeLetter(rest[0])) continue;
     *text = Trim(rest);
@@ -71,7 +71,7 @@ std::string_view TakeFirstWord(std::span<const std::string_view> words, std::str
 std::string_view TakeLastWord(std::span<const std::string_view> words, std::string_view* text) {
   for (const std::string_view word : words) {
     if (text->empty()) break;
-    if (!text->ends_with(word)) continue;
+    if (text->back() != word.back() || !text->ends_with(word)) continue;
     const std::string_view rest = text->substr(0, text->size() - word.size());
     if (!rest.empty() && MayBeLetter(word[0]) && MayBeLetter(rest.back())) continue;
     *text = Trim(rest);
@@ -86,8 +86,9 @@ void ReadBeforeAmount(std::string_view* before, WrittenAmount* amount) {
   std::string_view sign = TakeLastWord(kSigns, before);
   *before = Trim(*before);
   for (int i = 0; i < 2; ++i) {  // as in "USD $5"
-    if (const auto found = TakeLastWord(kCurrencies, before); !found.empty())
-      amount->currency = found;
+    const std::string_view found = TakeLastWord(kCurrencies, before);
+    if (found.empty()) break;
+    amount->currency = found;
   }
   if (!amount->currency.empty() && *before == "US") *before = {};
   if (sign.empty() && std::ranges::count(kSigns, *before) > 0) sign = std::exchange(*before, {});
@@ -101,8 +102,9 @@ void ReadAfterAmount(std::string_view* after, WrittenAmount* amount) {
   TakeFirstWord(kNoCents, after);
   *after = Trim(*after);
   for (int i = 0; i < 2; ++i) {
-    if (const auto found = TakeFirstWord(kCurrencies, after); !found.empty())
-      amount->currency = found;
+    const std::string_view found = TakeFirstWord(kCurrencies, after);
+    if (found.empty()) break;
+    amount->currency = found;
   }
 }
 

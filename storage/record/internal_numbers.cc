@@ -20,7 +20,9 @@ namespace {
 // Collects the JSON numbers and booleans of a record, by their paths.
 class UndeclaredNumbers {
  public:
-  explicit UndeclaredNumbers(const RecordRules& fields) : fields_(fields) {}
+  explicit UndeclaredNumbers(const RecordRules& fields) : fields_(fields) {
+    values_.reserve(kUsualNumbers);
+  }
 
   void Read(std::string_view json, size_t depth = 0) {
     constexpr size_t kDepthMax = 16;
@@ -44,6 +46,8 @@ class UndeclaredNumbers {
   std::vector<NamedNumber> Take() { return std::move(values_); }
 
  private:
+  static constexpr size_t kUsualNumbers = 16;
+
   void Add(std::string_view json) {
     const std::optional<double> value = json == "true"    ? 1
                                         : json == "false" ? 0
