@@ -1,4 +1,5 @@
 // The writing half of json.h.
+#include <algorithm>
 #include <bit>
 #include <charconv>
 #include <cmath>
@@ -11,16 +12,17 @@ namespace trifecta {
 namespace {
 
 // The length of the run at the front of `text` that goes out as it is: up to the first quote,
-// backslash or byte below a space. The zeros that pad the last eight bytes end the run too.
+// backslash or byte below a space. The zeros that pad the last bytes end the run too.
 size_t PlainLength(std::string_view text) {
-  constexpr uint64_t kOnes = 0x0101010101010101;
-  for (size_t i = 0;; i += 8) {
-    const uint64_t bytes = LoadAtMost8(text.data() + i, text.size() - i);
-    // A borrow can mark further bytes, but only after one that is rightly marked.
-    const uint64_t marks = (((bytes ^ (kOnes * '"')) - kOnes) | ((bytes ^ (kOnes * '\\')) - kOnes) |
-                            (bytes - kOnes * 0x20)) &
-                           ~bytes & (kOnes * 0x80);
-    if (marks != 0) return i + std::countr_zero(marks) / 8;
+  using Bytes [[gnu::vector_size(16)]] = uint8_t;
+  using Words [[gnu::vector_size(16)]] = uint64_t;
+  for (size_t i = 0;; i += sizeof(Bytes)) {
+    const size_t rest = text.size() - i, half = std::min(rest, sizeof(uint64_t));
+    const auto bytes = std::bit_cast<Bytes>(Words{
+        LoadAtMost8(text.data() + i, rest), LoadAtMost8(text.data() + i + half, rest - half)});
+    const auto marks = std::bit_cast<Words>((bytes == '"') | (bytes == '\\') | (bytes < ' '));
+    if ((marks[0] | marks[1]) == 0) continue;
+    return i + (marks[0] != 0 ? std::countr_zero(marks[0]) : 64 + std::countr_zero(marks[1])) / 8;
   }
 }
 
