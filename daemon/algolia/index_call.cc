@@ -174,8 +174,8 @@ Result<CatalogRecord> IndexCall::Preview(const Index& which) const {
   const Result<std::optional<Scope>> found = FindWritable(which);
   if (!found.ok()) return found.status();
   Result<CatalogRecord> record = collections().ReadRecord(which.collection, Part());
-  if (record.ok() && !*found)
-    record->Establish(SettingsOfNewIndex(which, collections().protocol()), 0);
+  const net::ProtocolVersion protocol = collections().protocol();
+  if (record.ok() && !*found) record->Establish(SettingsOfNewIndex(which, protocol), 0, protocol);
   return record;
 }
 

@@ -341,13 +341,23 @@ void CatalogRecord::Create(const CollectionSettings& fixed, uint64_t wall_millis
   }
 }
 
-void CatalogRecord::Establish(const net::SettingValues& values, uint64_t wall_milliseconds) {
-  if (!exists) Create({CollectionType::kItems}, wall_milliseconds, 0);
+void CatalogRecord::Establish(const net::SettingValues& values, uint64_t wall_milliseconds,
+                              net::ProtocolVersion protocol) {
+  const bool is_new = !exists;
+  OptionState& ranking = options[static_cast<size_t>(OptionOf(kRankingSetting))];
+  const Generation former_ranking = ranking.revision;
+  if (is_new) Create({CollectionType::kItems}, wall_milliseconds, 0);
   if (!has_items() || !mapping().fields.empty()) return;
   for (const net::Setting& setting : kOptionSettings) {
     if (values.contains(setting.name) && Get(setting) == setting.default_text())
       Set(setting, setting.In(values), 0, 0);
   }
+  if (!is_new || protocol < net::kReloadProtocol || !AwaitsPresentRules()) return;
+  // Both revisions stay early, so that a concurrent change of the settings wins.
+  OptionState& fields = options[static_cast<size_t>(OptionOf(net::kFieldsSetting))];
+  fields.revision = std::max(fields.revision, former_ranking);
+  ranking.revision = mapping_revision() + 1;
+  assert(ranking.revision > former_ranking && !AwaitsPresentRules());
 }
 
 net::SettingValues CatalogRecord::Shown() const {

@@ -167,7 +167,8 @@ struct CatalogRecord {
   void Create(const CollectionSettings& fixed, uint64_t wall_milliseconds, uint64_t random);
   // Makes it a collection of items, unless it exists. If that has no fields, it gets `values` in
   // place of its defaults, with revisions so low that any concurrent change supersedes them.
-  void Establish(const net::SettingValues& values, uint64_t wall_milliseconds);
+  void Establish(const net::SettingValues& values, uint64_t wall_milliseconds,
+                 net::ProtocolVersion protocol);
 
   auto operator<=>(const CatalogRecord&) const = default;
 };

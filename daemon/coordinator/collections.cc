@@ -157,7 +157,7 @@ Result<CatalogRecord> Collections::Establish(const std::string& name,
                                              const CallOptions& options) {
   const auto establish = [&](CatalogRecord* latest) {
     const bool had_fields = !latest->mapping().fields.empty();
-    latest->Establish(values, runtime_->WallMilliseconds());
+    latest->Establish(values, runtime_->WallMilliseconds(), protocol());
     if (!had_fields && !latest->mapping().fields.empty()) latest->ShowDetails(0);
     return Status::Ok();
   };
