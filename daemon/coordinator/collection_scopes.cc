@@ -38,16 +38,17 @@ Result<Scope> Collections::ScopeOf(const CollectionRef& collection, Access acces
   if (access >= Access::kChangeWords && !collection.generation) {
     TRIFECTA_RETURN_IF_ERROR(CheckOnQuorum(record));
   }
+  const net::ProtocolVersion spoken = protocol();
   Scope scope{.name = collection.name,
               .lead = LeadOfWords(collection.name, generation),
               .generation = generation,
               .settings = record.settings,
               .safe_until = leased.until,
               .exists = record.exists,
-              .schema = schemas_.Get(collection.name, record, protocol()),
+              .schema = schemas_.Get(collection.name, record, spoken),
               .record = record,
               .learned_at = collection.generation ? replication::kNever : leased.learned_at,
-              .protocol = protocol()};
+              .protocol = spoken};
   if (access >= Access::kChangeWords) {
     TRIFECTA_RETURN_IF_ERROR(CheckIsNoReplica(scope));
     TRIFECTA_RETURN_IF_ERROR(CheckUnsealed(collection.name, record));
