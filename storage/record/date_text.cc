@@ -218,6 +218,8 @@ class DateReader {
   // Z, UTC, +01:00, GMT+1, or +0100 CET. It may be absent.
   bool ReadZone() {
     if (rest_.empty()) return true;
+    // Java and Temporal name the zone after its offset, as in +09:00[Asia/Tokyo].
+    if (rest_.ends_with(']')) rest_ = rest_.substr(0, rest_.find('['));
     Take(" ");
     const std::string_view name = NextWord();
     const auto* const zone =

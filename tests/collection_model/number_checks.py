@@ -97,7 +97,10 @@ class NumberChecks:
         low = self.random.choice([0, *known.values()])
         route = native(f"search?q=&range=price={low}..&sort=-price&stats=price&explain=true")
         result = self._ask(route, key)[1]
-        found = {item["id"]: item["numbers"]["price"] for item in result["items"]}
+        items = list(result["items"])
+        while items and self._has_undeclared_price(items[-1], key, low):
+            items.pop()
+        found = {item["id"]: item["numbers"]["price"] for item in items}
         prices = list(found.values())
         stats = {"price": {"min": min(prices), "max": max(prices), "sum": sum(prices),
                            "count": len(prices)}} if prices else {}
@@ -106,8 +109,14 @@ class NumberChecks:
                and all(found.get(item_id) == (price if price >= low else None)
                        for item_id, price in known.items())
                and prices == sorted((price for price in prices if price >= low), reverse=True)
-               and (result["total"], result["stats"]) == (len(prices), stats),
+               and (result["total"], result["stats"]) == (len(result["items"]), stats),
                f"{key.kind} has the prices {known}, but gets {result} from {route}")
+
+    def _has_undeclared_price(self, item: Json, key: Key, low: int) -> bool:
+        """Whether earlier fields gave the item a price from `low` on that serves only ranges."""
+        return ("*" in self.numbers and "price" not in item.get("numbers", {})
+                and item["id"] in self._possible_ids(key) - set(self.known)
+                and (record_of(self.model.items[item["id"]]) or {}).get("price", -1) >= low)
 
     def _check_cursor(self) -> None:
         """A sorted cursor has the weight, which may come from a hidden path."""

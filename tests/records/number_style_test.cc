@@ -86,6 +86,8 @@ TEST_CASE("A date keeps its time, its zone and its fraction") {
       {"2026-03-01 18:30:00 +0100", kEvening - 3600},
       {"2026-03-01 18:30:00 -0500", kEvening + 5 * 3600},
       {"2026-03-01 18:30:00 +0100 CET", kEvening - 3600},
+      {"2026-03-01T19:30:00+01:00[Europe/Paris]", kEvening},
+      {"2026-03-01T18:30Z[UTC]", kEvening},
       {"Sun, 01 Mar 2026 18:30:00 GMT", kEvening},
       {"Sun Mar 01 2026 19:30:00 GMT+0100 (Central European Time)", kEvening},
       {"2026-03-01T23:59:59.5Z", kDay - 0.5},

@@ -132,7 +132,7 @@ Status SetOffset(const std::string& value, SearchRequest* to) {
   format.limit += format.offset = *offset;
   format.paged = true;
   if (format.limit <= kSearchLimitMax) return Status::Ok();
-  return InvalidArgument(StrCat("with limit, it is at most ", kSearchLimitMax,
+  return InvalidArgument(StrCat("its sum with limit is at most ", kSearchLimitMax,
                                 "; follow \"next\" for further results"));
 }
 

@@ -4,8 +4,10 @@
 #include <cmath>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "storage/base/text.h"
+#include "storage/record/date_text.h"
 #include "storage/record/internal_numbers.h"
 #include "storage/record/number_style.h"
 
@@ -14,6 +16,18 @@ namespace {
 
 bool HasUndeclaredNumbers(const Scope& scope) {
   return scope.schema->rules->all_numbers && scope.protocol >= net::kReloadProtocol;
+}
+
+// Clients of 0.6.0 may send any text after a day, so that text must not fail a search.
+std::optional<double> NumberOfEnd(std::string_view text) {
+  constexpr size_t kDayBytes = 10;
+  if (const std::optional<double> number = NumberOfText(text)) return number;
+  const std::optional<WrittenDate> day = WrittenDate::Of(text.substr(0, kDayBytes));
+  if (!day || !day->is_iso) return std::nullopt;
+  // In a URL, a zone's plus sign becomes a space unless it is escaped.
+  std::string zoned(text);
+  if (const size_t space = zoned.rfind(' '); space != std::string::npos) zoned[space] = '+';
+  return WrittenDate::Of(zoned).value_or(*day).seconds;
 }
 
 }  // namespace
@@ -27,7 +41,7 @@ Result<storage::NumberRange> ParseNumberRange(std::string_view text) {
   TRIFECTA_RETURN_IF_ERROR(ValidateNumberName(range.name));
   for (const auto& [given, end] : {std::pair(text.substr(sign + 1, dots - sign - 1), &range.low),
                                    {text.substr(dots + 2), &range.high}}) {
-    const std::optional<double> number = given.empty() ? *end : NumberOfText(given);
+    const std::optional<double> number = given.empty() ? *end : NumberOfEnd(given);
     if (!number)
       return InvalidArgument(StrCat(Shown(given), " is no number, and no date such as 2027-01-31"));
     *end = *number;
@@ -71,11 +85,19 @@ Status CheckNumberHasRanges(std::string_view name, const Scope& scope) {
 
 void UseStoredNames(const Scope& scope, std::vector<storage::Clause>* clauses) {
   if (!HasUndeclaredNumbers(scope)) return;
+  size_t ranges = 0;
+  for (const storage::Clause& clause : *clauses) ranges += clause.ranges.size();
+  // An item of earlier fields may have a number under its other name, until it is derived again.
+  const bool uses_both =
+      !scope.record.provenance().history.empty() && 2 * ranges <= storage::kQueryRangesMax;
   for (storage::Clause& clause : *clauses) {
-    for (storage::NumberRange& range : clause.ranges) {
-      if (!scope.schema->rules->Declares(range.name)) range.name = UndeclaredNumberName(range.name);
+    for (storage::NumberRange& range : std::exchange(clause.ranges, {})) {
+      const bool is_declared = scope.schema->rules->Declares(range.name);
+      if (std::string name = UndeclaredNumberName(range.name);
+          !name.empty() && (uses_both || !is_declared))
+        clause.ranges.push_back({std::move(name), range.low, range.high});
+      if (uses_both || is_declared) clause.ranges.push_back(std::move(range));
     }
-    std::erase_if(clause.ranges, [](const storage::NumberRange& one) { return one.name.empty(); });
   }
 }
 

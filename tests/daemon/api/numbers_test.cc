@@ -268,10 +268,16 @@ TEST_CASE_METHOD(IndexApi, "more boolean facets than an item has numbers fail no
   CHECK(Ids(R"("filters":"f=1 AND f41=1")") == "a");
 }
 
-TEST_CASE_METHOD(NumbersApi, "a range's end is a whole time, or gets 400") {
-  CHECK(Found("range=added=..2020-01-02T00:30:00%2B01:00").empty());
-  CHECK(Found("range=added=..2020-01-02T01:30:00%2B01:00") == "a");
-  CHECK_THAT(Found("range=added=..2020-01-02T00:30:00+01:00"), Says("400", "no date"));
+TEST_CASE_METHOD(NumbersApi, "a range's end keeps its zone, even if the plus is not escaped") {
+  const char* const plus = GENERATE("%2B", "+");
+  CHECK(Found(StrCat("range=added=..2020-01-02T00:30:00", plus, "01:00")).empty());
+  CHECK(Found(StrCat("range=added=..2020-01-02T01:30:00", plus, "01:00")) == "a");
+}
+
+TEST_CASE_METHOD(NumbersApi, "a range's end with an unreadable time is the start of its day") {
+  CHECK(Found("range=added=..2020-01-01T23:30:00+CST").empty());
+  CHECK(Found("range=added=..2020-01-02T00:30:00+CST") == "a");
+  CHECK_THAT(Found("range=added=..2020-02-30T00:30:00"), Says("400", "no date"));
 }
 
 TEST_CASE_METHOD(NumbersApi, "browse and deleteBy take ranges") {

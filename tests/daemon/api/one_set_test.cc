@@ -158,5 +158,45 @@ TEST_CASE_METHOD(IndexApi,
   CHECK_THAT(Native("team-a/derivation"), Contains(R"("stale":0)"));
 }
 
+TEST_CASE_METHOD(IndexApi, "an index that its first write has created is not derived again") {
+  replication::Millis now = 0;
+  daemon::CatalogKeeper keeper{&store, coordinator.get(), &coordinator->collections(),
+                               [&now] { return now += 700'000; }};
+  if (GENERATE(false, true)) {
+    Set(R"("searchableAttributes":["name"])");
+    Must("DELETE", "Team-A", "");
+  }
+  SaveNumbered(10, "a");
+  keeper.Step();
+  CHECK_THAT(Fields(), Contains(R"("numbers":["*"])"));
+  CHECK_THAT(Native("team-a/derivation"), Contains(R"("stale":0)"));
+}
+
+TEST_CASE_METHOD(IndexApi, "a comparison finds the same items while its number changes its role") {
+  const std::string declared =
+      GENERATE(R"("attributesForFaceting":["n"])", R"-("ranking":["asc(n)"])-");
+  const std::string undeclared = R"("attributesForFaceting":[],"ranking":[])";
+  const bool was_declared = GENERATE(false, true);
+  Set(was_declared ? declared : undeclared);
+  SaveNumbered(10, "a");
+  Set(was_declared ? undeclared : declared);
+  Save({R"({"objectID":"new","name":"a","n":1})"});
+  REQUIRE_THAT(Native("team-a/derivation"), Contains(R"("stale":10)"));
+  for (const auto& [filter, hits] : {std::pair("n<3", 4U), {"n=1", 2}, {"n>1 AND n<4", 2}}) {
+    INFO(filter);
+    CHECK(Query(StrCat(R"("filters":")", filter, '"'))["nbHits"].number() == hits);
+  }
+}
+
+TEST_CASE_METHOD(IndexApi, "a stale item's undeclared number passes a range, but is not summed") {
+  SaveNumbered(10, "a");
+  Set(R"("attributesForFaceting":["n"])");
+  Save({R"({"objectID":"new","name":"a","n":1})"});
+  REQUIRE_THAT(Native("team-a/derivation"), Contains(R"("stale":10)"));
+  const std::string page = Native("team-a/search?q=&range=n=..2&sort=-n&stats=n&limit=1");
+  CHECK_THAT(page, Contains(R"("id":"new")"));
+  CHECK_THAT(page, Contains(R"({"min":1,"max":1,"sum":1,"count":1}},"total":4)"));
+}
+
 }  // namespace
 }  // namespace trifecta::test
