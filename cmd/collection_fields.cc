@@ -49,7 +49,10 @@ Result<std::string> WithRoleChange(const std::string& setting, const RoleChange&
   const Result<JsonValue> json = ParseJson(setting.empty() ? "{}" : setting);
   if (!json.ok()) return json.status();
   std::vector<std::string> names = NamesInSetting((*json)[role]);
-  const bool is_whole = names == std::vector{std::string(kEveryPath)} && role != "search";
+  // Among numbers, "*" stands for the undeclared ones, beside those that have names.
+  const bool star_is_alone = role != kNumbersMember.name;
+  const bool is_whole =
+      names == std::vector{std::string(kEveryPath)} && role != "search" && star_is_alone;
   if (is_whole && !adds && column != kEveryPath) {
     return InvalidArgument(StrCat("the role ", role, " has every column; remove '", role, "=*'",
                                   role == "value" ? ", or hide one with --add hidden=COLUMN" : ""));
@@ -69,11 +72,11 @@ Result<std::string> WithRoleChange(const std::string& setting, const RoleChange&
                "stored items keep their ids; load the file again with --replace and --id-field"));
   }
   if (role == "weight") names = {adds ? column : std::string(kNoWeightField)};
-  if (role != "weight" && (column == kEveryPath || is_whole)) names.clear();
+  if (role != "weight" && ((column == kEveryPath && star_is_alone) || is_whole)) names.clear();
   if (role != "weight") adds ? names.push_back(column) : void(std::erase_if(names, is_named));
   JsonWriter member;
-  const bool is_string =
-      names.size() == 1 && (role == "weight" || role == "text" || names[0] == kEveryPath);
+  const bool is_string = names.size() == 1 && (role == "weight" || role == "text" ||
+                                               (names[0] == kEveryPath && star_is_alone));
   is_string ? member.String(names[0]) : member.Strings(names);
   return WithMember(setting, role, member.Take());
 }

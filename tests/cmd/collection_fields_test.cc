@@ -1,6 +1,7 @@
 // The table of roles, as a first load and `collection fields` print it.
 #include <string>
 #include <thread>
+#include <tuple>
 #include <vector>
 
 #include "storage/base/text.h"
@@ -75,6 +76,19 @@ TEST_CASE_METHOD(BookNode, "changes of roles at the same time all take effect") 
     Fields({"--add", "tags=Shelf"});
   }
   CHECK((Setting("hidden") == R"(["Cost"])" && Setting("tags") == R"(["Shelf"])"));
+}
+
+TEST_CASE_METHOD(BookNode, "declared and undeclared numbers come and go independently") {
+  REQUIRE(Fields({"--add", "value=*"}).status == 0);
+  for (const auto& [flag, change, expected] :
+       {std::tuple("--add", "numbers=*", R"(["*"])"),
+        std::tuple("--add", "numbers=Cost", R"(["*","Cost"])"),
+        std::tuple("--remove", "numbers=*", R"(["Cost"])"),
+        std::tuple("--add", "numbers=*", R"(["Cost","*"])"),
+        std::tuple("--remove", "numbers=Cost", R"(["*"])")}) {
+    CHECK(Fields({flag, change}).status == 0);
+    CHECK(Setting("numbers") == expected);
+  }
 }
 
 TEST_CASE_METHOD(BookNode, "a role that cannot change is refused with the reason") {
