@@ -4,12 +4,15 @@
 #include <algorithm>
 #include <utility>
 
+#include "daemon/catalog/precautions.h"
 #include "net/api/result_kind.h"
 #include "storage/base/ascii.h"
 #include "storage/base/item.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
+#include "storage/json/json_source.h"
+#include "storage/record/fields_history.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -200,11 +203,36 @@ Result<net::SettingValues> Collections::ValuesOf(const std::string& name,
 
 Result<CatalogRecord> Collections::Change(const std::string& name, const SettingsChange& change,
                                           const CallOptions& options) {
-  const auto values_for = [&](const CatalogRecord& record) -> Result<net::SettingValues> {
+  const bool has_leases = !catalog_.IsOnlyMember() && protocol() >= net::kReloadProtocol;
+  net::SettingValues precautions;
+  const auto first_step = [&](const CatalogRecord& record) -> Result<net::SettingValues> {
     if (change.values.empty()) TRIFECTA_RETURN_IF_ERROR(CheckCanChange(name, record, true));
-    return ValuesOf(name, change, record);
+    Result<net::SettingValues> values = ValuesOf(name, change, record);
+    if (!values.ok() || !has_leases) return values;
+    precautions = replication::PrecautionsFor(record, net::kFieldsSetting.In(*values));
+    if (precautions.empty()) return values;
+    // A change that is refused must have no effect.
+    TRIFECTA_RETURN_IF_ERROR(CheckIdsStay(name, record, net::kFieldsSetting.In(*values), options));
+    TRIFECTA_RETURN_IF_ERROR(PrepareLog(name, record, *values, options));
+    return precautions;
   };
-  return ChangeBy(name, values_for, options);
+  Result<CatalogRecord> changed = ChangeBy(name, first_step, options);
+  if (!changed.ok() || precautions.empty()) return changed;
+
+  // What has begun is completed even if the client leaves, and the wait does not count as its time.
+  CallOptions later = options;
+  later.client = nullptr;
+  if (later.deadline != std::chrono::steady_clock::time_point::max())
+    later.deadline += std::chrono::milliseconds(replication::kCatalogLeaseWait);
+  runtime_->Wait([this](CatalogRuntime::Task wake) { AfterLeases(std::move(wake)); });
+  SettingsChange rest = change;
+  if (!rest.if_match.empty() && rest.if_match != "*") rest.if_match = changed->SettingsTag();
+  // The request cannot release what the precautions have begun to withhold.
+  if (const auto named = rest.values.find(net::kWithheldSetting.name);
+      named != rest.values.end() && JsonMember(named->second, kEditsName).empty())
+    named->second = UnitedWithheld(named->second, changed->Get(net::kWithheldSetting));
+  return ChangeBy(
+      name, [&](const CatalogRecord& record) { return ValuesOf(name, rest, record); }, later);
 }
 
 Result<CatalogRecord> Collections::ChangeBy(const std::string& name, const ValuesFor& values_for,

@@ -180,6 +180,7 @@ class Collections {
                                   const CallOptions& options);
   // These five need a collection whose type has the option. See AfterLeases for those that write.
   // Concurrent changes take effect one after the other. kPreconditionFailed: see `if_match`.
+  // In a cluster, this one first stores replication::PrecautionsFor, and waits for the leases.
   Result<CatalogRecord> Change(const std::string& name, const SettingsChange& change,
                                const CallOptions& options);
   // The same with what `values_for` gives for the latest record, which must be a result of

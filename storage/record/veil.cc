@@ -256,14 +256,17 @@ bool Veil::CoverDifferences(const ItemView& item, const Origin& origin, Item* sh
       Derive({RecordOf(item), origin.Has(Origin::kRow)}, *fields_, Leniency::kAll, IgnoreNote);
   if (!derived.ok()) derived = ItemObject();
   const Item stored = item.ToItem();
-  if (stored.text != derived->item.text && !origin.IsEdited("text")) shown->text = shown->id;
+  // No fields give a text or an alias that they hide.
+  const bool keeps_names = IsAhead(origin);
+  if (stored.text != derived->item.text && !origin.IsEdited("text") && !keeps_names)
+    shown->text = shown->id;
   for (const ItemMember& member : kItemMembers) {
     if (member == kTagsMember) {
       std::erase_if(shown->tags, [&](const std::string& tag) {
         return std::ranges::count(derived->item.tags, tag) == 0 && !origin.IsEdited('+' + tag);
       });
     } else if (member != kExpiresMember && member != kNumbersMember &&
-               !origin.IsEdited(member.name) &&
+               !(member == kAliasesMember && keeps_names) && !origin.IsEdited(member.name) &&
                !(member == kValueMember && origin.Has(Origin::kValueIsRecord)) &&
                stored.Get(member) != derived->item.Get(member)) {
       shown->Set(member, {});
@@ -303,7 +306,7 @@ bool Veil::IsCurrent(const ItemView& item, const Origin& origin) const {
 size_t Veil::StepsToCover(const ItemView& item) const {
   const Origin origin = Origin::Of(item);
   const bool reads_record = hides_any() && !RecordOf(item).empty() &&
-                            ((!origin.edited.empty() && !origin.sources) ||
+                            ((!origin.edited.empty() && !origin.sources) || IsAhead(origin) ||
                              (!IsCurrent(item, origin) && (origin.revision < known_from_ ||
                                                            origin.Has(Origin::kSearchedText))));
   return reads_record ? DerivationStepsOf(item) : 0;
@@ -362,9 +365,10 @@ std::optional<Item> Veil::Cover(const ItemView& item, bool* hides_weight) const 
   if (origin.Has(Origin::kSearchedAliases) && (!is_current || origin.IsEdited(kAliasesMember.name)))
     shown.aliases.clear();
   if (former_ != nullptr) CoverFormerReads(item, origin, &shown);
-  if (RecordOf(item).empty()) return shown;
-  bool has_private_weight = !origin.edited.empty() && CoverEdits(item, origin, &shown);
-  if (!is_current && origin.revision < known_from_)
+  if (RecordOf(item).empty() && !IsAhead(origin)) return shown;
+  bool has_private_weight =
+      RecordOf(item).empty() || (!origin.edited.empty() && CoverEdits(item, origin, &shown));
+  if (IsAhead(origin) || (!is_current && origin.revision < known_from_))
     has_private_weight |= CoverDifferences(item, origin, &shown);
   if (hides_weight != nullptr) *hides_weight = is_for_key_ && has_private_weight;
   return shown;

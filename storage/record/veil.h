@@ -99,6 +99,10 @@ class Veil {
   // None unless the item has edits of unknown sources.
   HiddenScalars ScalarsToWithhold(const ItemView& item, const Origin& origin) const;
   bool IsCurrent(const ItemView& item, const Origin& origin) const;
+  // Whether later fields have made the item. A node learns of them only when its lease ends.
+  bool IsAhead(const Origin& origin) const {
+    return fields_->revision != 0 && origin.revision > fields_->revision;
+  }
   std::string ShownValue(std::string_view value) const;
   bool WasRead(std::string_view role) const {
     return former_ != nullptr && former_->reads.contains(role);

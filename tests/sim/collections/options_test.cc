@@ -65,6 +65,8 @@ class SearchedCollection {
     return *seen_;
   }
 
+  std::function<void(const daemon::Scope&)> on_search;
+
  private:
   static constexpr size_t kNodes = 5, kGroups = 10;
 
@@ -88,6 +90,7 @@ class SearchedCollection {
   void Search(NodeIndex node) {
     const auto compile = [this, node, seen = seen_](const daemon::Scope& scope) {
       if (seen) seen->emplace(node, scope);
+      if (on_search) on_search(scope);
       if (scope.synonyms())
         torn_ |= scope.synonyms()->groups() != GroupsOf(scope.synonyms()->groups()[0][0]);
       return Status(StatusCode::kCancelled, "only the scope matters");
@@ -182,6 +185,53 @@ TEST_CASE("concurrent changes of one setting take effect one after the other") {
     CHECK(scope.record.mapping().Parse()->hidden.size() == 4);
     CHECK(scope.pins()->groups().size() == 4);
   }
+}
+
+TEST_CASE("no node searches unaware of a hidden path once any node gives that path a role") {
+  const uint64_t seed = GENERATE(range(1, 6));
+  const bool was_hidden = GENERATE(false, true), has_records = GENERATE(false, true);
+  CAPTURE(seed, was_hidden, has_records);
+  SearchedCollection shop(seed);
+  shop.Race({shop.Enable(
+      {{"records", has_records ? "true" : "false"},
+       {"fields", was_hidden ? R"({"hidden":["cost"],"text":"name"})" : R"({"text":"name"})"}})});
+  const std::string next = R"({"hidden":["cost"],"tags":["c=cost"],"text":"name","weight":"cost"})";
+  bool is_in_use = false;
+  size_t unaware = 0;
+  shop.on_search = [&](const daemon::Scope& scope) {
+    is_in_use |= scope.schema->mapping.fields == next;
+    const Veil& veil = scope.schema->veil_of_keys;
+    const bool guards_tag =
+        veil.HidesTag("c=7") ||
+        veil.FiltersByFormerRead(false, [](const auto& is_former) { return is_former("c=7"); });
+    const bool guards_weight = has_records ? veil.hides_any() : veil.hides_weights();
+    unaware += is_in_use && !(guards_tag && guards_weight) ? 1 : 0;
+  };
+  shop.Race({shop.Enable({{"fields", next}})});
+  for (const auto& [node, scope] : shop.Scopes()) {
+    CHECK(scope.schema->mapping.fields == next);
+    CHECK(scope.record.Get(net::kWithheldSetting).empty());
+  }
+  CHECK((is_in_use && unaware == 0));
+}
+
+TEST_CASE("a change in two steps meets its If-Match, and releases no path that it hides") {
+  SearchedCollection shop(GENERATE(range(1, 6)));
+  shop.Race({shop.Enable({{"fields", R"({"text":"name","value":"cost"})"}})});
+  shop.Race({shop.Enable({{"fields", R"({"text":"name"})"}})});
+  shop.Race({[&](Collections& node) {
+    const Result<daemon::CatalogRecord> record = node.ReadRecord("c", shop.options());
+    if (!record.ok()) return record.status();
+    const net::SettingValues values = {
+        {"fields", R"({"hidden":["cost","ean"],"text":"name","value":"price"})"},
+        {"withheld", UnitedWithheld(R"({"aliases":["ean"]})", record->Get(net::kWithheldSetting))}};
+    const Status status =
+        node.Change("c", {values, record->SettingsTag()}, shop.options()).status();
+    CHECK(status.code() != StatusCode::kPreconditionFailed);
+    return status;
+  }});
+  for (const auto& [node, scope] : shop.Scopes())
+    CHECK(scope.record.Get(net::kWithheldSetting) == R"({"aliases":["ean"],"value":["cost"]})");
 }
 
 TEST_CASE("a generation is never both published and abandoned") {

@@ -1,0 +1,16 @@
+// Until its lease ends, a node shows items by the former fields, although other nodes already
+// derive them by the new ones. A change that gives a hidden path a role therefore has two steps.
+// Pure. See docs/internals/records.md.
+#pragma once
+
+#include <string_view>
+
+#include "daemon/catalog/catalog.h"
+
+namespace trifecta::replication {
+
+// The change of `record` that every node must know before any node uses the setting `next` as its
+// fields. It only withholds more. It is empty if the present settings withhold enough.
+net::SettingValues PrecautionsFor(const CatalogRecord& record, std::string_view next);
+
+}  // namespace trifecta::replication
