@@ -222,10 +222,10 @@ class Backup {
     // A path may be hidden only after the restore, so the backup has all that items may hold.
     net::SettingValues settings = info.settings;
     if (!info.fields().empty() && protocol_ >= net::kPolicyProtocol) {
-      const Result<std::string> former = context_.client().FormerReads(info.name);
-      if (!former.ok() && context_.client().problem().http_status != 400) return former.status();
-      if (former.ok() && !former->empty()) settings["withheld"] = *former;
-      if (former.ok() && !info.withheld_details.empty()) settings["private_details"] = "true";
+      const auto shown = context_.client().ShowCollection(info.name, true);
+      if (!shown.ok() && context_.client().problem().http_status != 400) return shown.status();
+      if (shown.ok() && !shown->former.empty()) settings["withheld"] = shown->former;
+      if (shown.ok() && !info.withheld_details.empty()) settings["private_details"] = "true";
     }
     // Until the cluster has switched protocols, 0.2.0 must be able to restore its backups.
     const bool is_raw =

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "cmd/load/settings_change.h"
 #include "net/limits.h"
 
 namespace trifecta::cmd {
@@ -223,9 +224,8 @@ BatchSender::Sent BatchSender::SendInParts(net::Client* client, bool alone, Batc
     for (uint64_t i = 0; i < lines && end < body.size(); ++i) NextLine(body, &end);
     const uint64_t stored_before = stored_;
     const auto began = steady_clock::now();
-    const auto answer =
-        client->Bulk(options_.op, body.substr(begin, end - begin), batch->ndjson, options_.stop,
-                     alone ? options_.patience : std::chrono::milliseconds(0));
+    const auto answer = Bulk(client, body.substr(begin, end - begin), batch->ndjson, options_.stop,
+                             alone ? options_.patience : std::chrono::milliseconds(0));
     if (answer.ok()) {
       ++stored_;
       progress_at = steady_clock::now();
@@ -243,6 +243,17 @@ BatchSender::Sent BatchSender::SendInParts(net::Client* client, bool alone, Batc
     return again ? Sent::kTurnedAway : Sent::kFailed;
   }
   return Sent::kStored;
+}
+
+Result<net::BulkSummary> BatchSender::Bulk(net::Client* client, std::string_view body, bool ndjson,
+                                           bool stop, std::chrono::milliseconds patience) const {
+  for (int attempts = 1;; ++attempts) {
+    if (options_.renew_basis && (attempts > 1 || client->scope().basis.empty()))
+      TRIFECTA_RETURN_IF_ERROR(options_.renew_basis(client));
+    auto summary = client->Bulk(options_.op, body, ndjson, stop, patience);
+    if (summary.ok() || !options_.renew_basis || !AwaitsNewSettings(client, attempts))
+      return summary;
+  }
 }
 
 bool BatchSender::SlowsDown(net::Client* client, uint64_t lines,
@@ -283,7 +294,7 @@ Result<net::BulkSummary> BatchSender::SendPart(net::Client* client, std::string_
                                                bool ndjson) {
   for (;;) {
     const uint64_t stored_before = stored_;
-    auto answer = client->Bulk(options_.op, part, ndjson, false, options_.patience);
+    auto answer = Bulk(client, part, ndjson, false, options_.patience);
     if (answer.ok() || !MayComeRight(client->problem()) || stored_ == stored_before ||
         !client->AwaitRetryAfter(options_.patience)) {
       return answer;

@@ -27,6 +27,9 @@ inline constexpr int kPatienceTimeouts = 2;
 // A node that is slow, but has stored earlier requests, gets this many times as long.
 inline constexpr int kSlowNodeFactor = 6;
 
+// Sets net::Scope::basis of a worker's client. It fails with the problem of that client.
+using RenewBasis = std::function<Status(net::Client* client)>;
+
 struct SendOptions {
   net::BulkOp op = net::BulkOp::kAdd;
   bool stop = false;         // end at the first line that the node rejects; one batch at a time
@@ -34,6 +37,8 @@ struct SendOptions {
   size_t parallel = 4;       // at most; fewer while a node turns some away
   // For how long a batch that cannot be stored is repeated while no other one is stored.
   std::chrono::milliseconds patience{0};
+  // If set, it is called for a client without a basis, and when a node has refused the basis.
+  RenewBasis renew_basis{};
 };
 
 // One thread submits; `done` runs on any thread, one call at a time, in the order of submission.
@@ -81,6 +86,9 @@ class BatchSender {
   Sent Send(net::Client* client, bool alone, Batch* batch, net::BulkSummary* summary);
   // Sends it in as many requests as `size_` requires, and adds up their results.
   Sent SendInParts(net::Client* client, bool alone, Batch* batch, net::BulkSummary* summary);
+  // Client::Bulk, on a basis that the node accepts.
+  Result<net::BulkSummary> Bulk(net::Client* client, std::string_view body, bool ndjson, bool stop,
+                                std::chrono::milliseconds patience) const;
   // Whether a request of `lines` has failed only for lack of time, and is worth sending again.
   bool SlowsDown(net::Client* client, uint64_t lines, std::chrono::steady_clock::duration stalled);
   bool FindAllRejects(net::Client* client, Batch* batch, const net::BulkSummary& summary);

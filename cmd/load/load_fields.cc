@@ -21,6 +21,14 @@ Result<std::string> CheckedFields(const std::string& setting) {
   return json.ok() ? net::kFieldsSetting.Parse(*json) : json.status();
 }
 
+bool HasReads(const net::CollectionInfo& collection, std::string_view reads) {
+  return UnitedWithheld(collection.former, reads) == collection.former;
+}
+
+bool AddReads(net::Client* client, const std::string& name, std::string_view reads) {
+  return client->ChangeCollection(name, {{"withheld", WithMember(reads, kEditsName, "true")}}).ok();
+}
+
 }  // namespace
 
 LoadFields::LoadFields(Context* context, const LoadOptions& options, Note note)
@@ -79,16 +87,11 @@ std::optional<Error> LoadFields::Choose(const Inputs& inputs) {
 }
 
 std::optional<RecordRules> LoadFields::InForce() const {
-  const std::string& setting = chosen_.empty() ? stored_ : chosen_;
-  if (setting.empty()) return std::nullopt;
+  if (setting().empty()) return std::nullopt;
   const LoadTarget& target = options_.target;
-  return *Mapping{setting,
-                  target.splits_tags,
-                  false,
-                  0,
-                  target.search_gives_aliases,
-                  target.gives_leaves,
-                  target.has_early_limits}
+  return *Mapping{
+      setting(),           target.splits_tags,     false, 0, target.search_gives_aliases,
+      target.gives_leaves, target.has_early_limits}
               .Parse();
 }
 
@@ -132,32 +135,57 @@ SettingsFor LoadFields::ChangesWithReads() const {
   if (stored_.empty()) return Changes();
   return [this, changes = Changes()](const net::CollectionInfo& present) {
     net::SettingValues values = changes ? changes(present) : net::SettingValues();
-    NoteFormerReads(chosen_.empty() ? stored_ : chosen_, present, &values);
+    NoteFormerReads(setting(), present, &values);
     return values;
   };
+}
+
+std::string LoadFields::ReadsBeyond(std::string_view present) const {
+  FieldsHistory history("");
+  history.NoteChange(setting(), 1, present, 2);
+  for (const std::string& fields : read_) history.NoteChange(fields, 1, present, 2);
+  std::string reads = WithoutUnseenReads(history.AllReads(), setting());
+  // An update only looks its ids up.
+  if (options_.fields.patches && !reads.empty()) reads = WithMember(reads, "id", "");
+  return MembersOf(reads).empty() ? "" : reads;
 }
 
 bool LoadFields::NoteEdits() {
   const std::optional<net::CollectionInfo>& collection = options_.target.collection;
   if (!collection || !options_.target.notes_edits || options_.dry_run) return true;
-  FieldsHistory history("");
-  const std::string& in_force = chosen_.empty() ? stored_ : chosen_;
-  for (const std::string& fields : read_) history.NoteChange(fields, 1, in_force, 2);
-  std::string reads = WithoutUnseenReads(history.AllReads(), in_force);
-  // An update only looks its ids up.
-  if (options_.fields.patches && !reads.empty()) reads = WithMember(reads, "id", "");
-  if (MembersOf(reads).empty()) return true;
+  const std::string reads = ReadsBeyond(setting());
+  if (reads.empty()) return true;
   net::Client& client = context_.client();
   // It needs every partition, and only saves a change that would wait for the leases.
-  const Result<std::string> known = client.FormerReads(collection->name);
-  if (known.ok() && UnitedWithheld(*known, reads) == *known) return true;
-  return client
-      .ChangeCollection(collection->name, {{"withheld", WithMember(reads, kEditsName, "true")}})
-      .ok();
+  const Result<net::CollectionInfo> shown = client.ShowCollection(collection->name, true);
+  return (shown.ok() && HasReads(*shown, reads)) || AddReads(&client, collection->name, reads);
+}
+
+RenewBasis LoadFields::BasisRenewal() const {
+  if (!options_.target.notes_edits || options_.dry_run || options_.atomic || setting().empty())
+    return nullptr;
+  return [this](net::Client* client) -> Status {
+    net::Scope scope = client->scope();
+    const Result<net::CollectionInfo> shown = client->ShowCollection(scope.collection, true);
+    // A count needs every partition, and the load may not.
+    if (!shown.ok()) return Status::Ok();
+    scope.basis = shown->basis;
+    client->Use(scope);
+    const std::string reads = ReadsBeyond(shown->fields());
+    if (reads.empty() || HasReads(*shown, reads) || AddReads(client, scope.collection, reads))
+      return Status::Ok();
+    scope.basis.clear();  // so that the next attempt begins here
+    client->Use(std::move(scope));
+    return {StatusCode::kUnavailable, client->problem().detail};
+  };
 }
 
 bool LoadFields::Store() {
-  if (!Changes()) return NoteEdits();
+  if (!Changes()) {
+    if (options_.fields.has_policy() && options_.target.collection && !options_.dry_run)
+      AwaitLeases(&context_.client(), options_.target.collection->name);
+    return NoteEdits();
+  }
   const std::string& name = context_.settings().collection;
   if (!ChangeSettings(&context_.client(), name, ChangesWithReads()) || !NoteEdits()) return false;
   if (const auto changed = context_.client().FindCollection(name); changed.ok() && *changed) {

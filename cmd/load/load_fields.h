@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "cmd/cli/command.h"
+#include "cmd/load/batch_sender.h"
 #include "cmd/load/inputs.h"
 #include "cmd/load/load_job.h"
 #include "cmd/load/settings_change.h"
@@ -39,6 +40,9 @@ class LoadFields {
   // Tells the collection which columns the load reads beyond its fields, so that `hidden` finds the
   // parts that they give. Store does that too.
   bool NoteEdits();
+  // An item without a record cannot tell which paths it holds, and a publish makes the collection
+  // forget them. The result tells the collection again. It is null if the load needs none.
+  RenewBasis BasisRenewal() const;
   // The changes of settings, which also tell what the load has derived its items by. May be null.
   SettingsFor ChangesWithReads() const;
 
@@ -47,6 +51,10 @@ class LoadFields {
   void Describe(std::string_view item) const;
 
  private:
+  // The fields that the collection has after the load.
+  const std::string& setting() const { return chosen_.empty() ? stored_ : chosen_; }
+  // The paths that the load reads and the fields `present` do not, in the form of `withheld`.
+  std::string ReadsBeyond(std::string_view present) const;
   // What the load makes of the fields `stored`. It may be invalid.
   std::string SettingOver(std::string_view stored) const;
   // Null if nothing changes.

@@ -240,6 +240,7 @@ class LoadJob final : RecordParser::Sink {
     send.all_rejects = !options_.rejects.empty() && !counts;
     send.parallel = options_.dry_run || counts ? 1 : options_.parallel;
     send.patience = context_.settings().timeout * kPatienceTimeouts;
+    send.renew_basis = fields_.BasisRenewal();
     return send;
   }
 

@@ -344,6 +344,9 @@ class RestoreJob {
     if (exists && !keeps_settings && !replace_ && collection.has_items() &&
         !ChangeSettings(&client_, collection.name, SettingsToRestore(collection, mode_, true)))
       return FailCall();
+    if (exists && !is_replaced && HasLastingLists(collection.info().fields()) &&
+        !std::exchange(has_awaited_leases_, true))
+      AwaitLeases(&client_, collection.name);
     merges_items_ = merge_ && exists && collection.has_items();
     stored_words_ = merge_ && exists ? std::make_unique<StoredWords>(&client_) : nullptr;
     return true;
@@ -501,6 +504,7 @@ class RestoreJob {
   const bool merge_ = mode_ == RestoreMode::kMerge, replace_ = Replaces(mode_);
   const std::chrono::steady_clock::time_point start_ = std::chrono::steady_clock::now();
   bool merges_items_ = false;  // the collection has yet to learn what they may hold
+  bool has_awaited_leases_ = false;
   std::unique_ptr<Input> input_;
   bool precedes_names_ = false;  // it may be from a release whose details had no names
   bool marks_ends_ = false;      // its lists have only their ends, and the cluster must be told so

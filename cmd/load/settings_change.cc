@@ -23,20 +23,28 @@ Result<Present> ReadPresent(net::Client* client, const std::string& name) {
 // Calls `send` with the present settings, until it fails for another reason than their change.
 bool SendWithPresent(net::Client* client, const std::string& name,
                      const std::function<bool(const Present& present)>& send) {
-  // A node may show the former settings for as long as its lease lasts.
-  constexpr std::chrono::milliseconds kPause{250};
-  constexpr int kAttemptsMax = 60;
   for (int attempts = 1;; ++attempts) {
     const Result<Present> present = ReadPresent(client, name);
     if (!present.ok()) return false;
     if (send(*present)) return true;
-    if (client->problem().http_status != 412 || attempts == kAttemptsMax ||
-        net::WaitForInterrupt(client->options().cancel_fd, kPause))
-      return false;
+    if (!AwaitsNewSettings(client, attempts)) return false;
   }
 }
 
 }  // namespace
+
+bool AwaitsNewSettings(net::Client* client, int attempts) {
+  // A node may show the former settings for as long as its lease lasts.
+  constexpr std::chrono::milliseconds kPause{250};
+  constexpr int kAttemptsMax = 60;
+  return client->problem().http_status == 412 && attempts < kAttemptsMax &&
+         !net::WaitForInterrupt(client->options().cancel_fd, kPause);
+}
+
+void AwaitLeases(net::Client* client, const std::string& name) {
+  // The writes that follow report whatever matters of a failure.
+  (void)client->ChangeCollection(name, {});
+}
 
 std::string KeepingPolicy(std::string_view fields, std::string_view present) {
   if (Result<std::string> both = net::WithLastingListsOf(fields, present); both.ok()) return *both;
@@ -56,7 +64,9 @@ void NoteFormerReads(std::string_view fields_of_items, const net::CollectionInfo
                      net::kFieldsSetting.In(after->contains("fields") ? *after : present.settings),
                      2);
   const std::string all = UnitedWithheld(history.AllReads(), net::kWithheldSetting.In(*values));
-  if (!all.empty()) (*values)["withheld"] = all;
+  // The node would release the present reads that the setting does not name.
+  if (!all.empty())
+    (*values)["withheld"] = UnitedWithheld(all, net::kWithheldSetting.In(present.settings));
 }
 
 std::string WithheldNote(const net::CollectionInfo& collection) {

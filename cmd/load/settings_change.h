@@ -30,6 +30,14 @@ void NoteFormerReads(std::string_view fields_of_items, const net::CollectionInfo
 // What the setting `withheld` means for the owner. Empty if there is none.
 std::string WithheldNote(const net::CollectionInfo& collection);
 
+// Whether the call of `client` has failed because the collection had changed, and is worth another
+// attempt. If so, this pauses first.
+bool AwaitsNewSettings(net::Client* client, int attempts);
+
+// Returns once every node follows the present settings. An interrupted command may have stored
+// them a moment ago, without waiting for that.
+void AwaitLeases(net::Client* client, const std::string& name);
+
 // These return false after a failure of `client`.
 
 // Does nothing if there is no such collection.

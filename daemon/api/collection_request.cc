@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "storage/base/text.h"
+
 namespace trifecta::daemon {
 
 ApiRoute InCollection(ApiRoute route, std::string_view pattern) {
@@ -28,6 +30,11 @@ Result<CollectionRef> CollectionOf(const net::Request& request) {
     collection.generation = *generation;
   }
   return collection;
+}
+
+std::string BasisOf(const Scope& scope) {
+  const std::string tag = scope.record.SettingsTag();
+  return StrCat(ToHex(scope.record.generation, 16), tag.substr(1, tag.size() - 2));
 }
 
 Result<Lookup> FindWord(const ApiContext& context, const CollectionRef& collection,

@@ -20,6 +20,9 @@ std::vector<ApiRoute> OnCollection(std::vector<ApiRoute> routes);
 // The collection and generation that the request names; the default collection on other routes.
 Result<CollectionRef> CollectionOf(const net::Request& request);
 
+// Changes with the collection's settings, and with a publish.
+std::string BasisOf(const Scope& scope);
+
 Result<Lookup> FindWord(const ApiContext& context, const CollectionRef& collection,
                         std::string_view word, const CallOptions& options);
 

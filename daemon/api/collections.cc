@@ -208,6 +208,7 @@ void ShowCollection(const ApiContext& context, const Request& request,
         const std::string reads =
             *former == 0 ? "" : FieldsHistory(scope.record.provenance().history).AllReads();
         if (!reads.empty()) json.Key("former").Raw(reads);
+        if (*former == 1) json.Key("basis").String(BasisOf(scope));
         return json.EndObject().Take();
       });
   if (Refuses(&response, body.status())) return;

@@ -263,7 +263,7 @@ std::vector<ObjectSchema> Schemas() {
     {"Pin", {{"query", "string"}, {"ids", "string[]"}}},
     {"Pins", {{"pins", "Pin[]"}}},
     {"CollectionCreated", WithSettings({{"name", "string"}, {"created", "boolean"}})},
-    {"Collection", WithSettings({{"name", "string"}, {"count", "integer"}, {"former", "Object", false}})},
+    {"Collection", WithSettings({{"name", "string"}, {"count", "integer"}, {"former", "Object", false}, {"basis", "string", false}})},
     {"CollectionDropped", {{"name", "string"}, {"existed", "boolean"}}},
     {"Generation", {{"name", "string"}, {"generation", "string"}}},
     {"Published", {{"name", "string"}, {"generation", "string"}, {"replaced", "integer", false}}},

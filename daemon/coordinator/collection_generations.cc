@@ -10,6 +10,8 @@
 #include "daemon/coordinator/publish_intent.h"
 #include "storage/base/item.h"
 #include "storage/base/text.h"
+#include "storage/json/json_source.h"
+#include "storage/record/fields_setting.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -267,6 +269,15 @@ Status Collections::SwitchTo(const std::string& name, const PublishIntent& inten
   std::optional<std::string_view> fields_of_items;
   if (values->contains("fields") && net::kFieldsSetting.In(*values) != record->mapping().fields)
     fields_of_items = net::kFieldsSetting.In(*values);
+  // If the fields have changed meanwhile, "search":"*" may have read the paths that the request
+  // does not hide itself.
+  std::string unhidden;
+  if (const std::string_view fields = net::kFieldsSetting.In(*values);
+      !is_copy && record->mapping_revision() > generation && SearchesAllButHidden(fields)) {
+    const std::string_view named = net::kFieldsSetting.In(intent.settings);
+    unhidden = WithMember(fields, "hidden", JsonMember(named, "hidden"));
+    if (!named.empty() && unhidden != fields) fields_of_items = unhidden;
+  }
   // Announced fields may have given items the generation as their revision, even if a later
   // generation has taken their place.
   if (unpublished.temporary.contains(generation) && unpublished.staged >= generation) {

@@ -175,7 +175,7 @@ HttpCall Client::MakeCall(
 HttpCall Client::MakeScopedCall(
     std::string_view method, std::string_view route,
     std::initializer_list<std::pair<std::string_view, std::string_view>> query) const {
-  const auto& [collection, generation, items, raw_weights, unparsed_exports, tags, records] =
+  const auto& [collection, generation, items, raw_weights, unparsed_exports, tags, records, basis] =
       options_.scope;
   HttpCall call =
       MakeCall(method,
@@ -192,6 +192,7 @@ HttpCall Client::MakeScopedCall(
   }
   if (collection.empty()) return call;
   if (!generation.empty()) AddParameter(&call, "generation", generation);
+  if (!basis.empty() && route == "bulk") AddParameter(&call, "basis", basis);
   if (raw_weights && (route == "export" || route == "bulk"))
     AddParameter(&call, "raw_weights", "true");
   if (records && method == "GET" && (route == "export" || route == "items"))

@@ -50,6 +50,7 @@ struct Scope {
   bool unparsed_exports = false;    // for speed, an ExportedEntry may have only `word` and `line`
   std::vector<std::string> tags{};  // filters of counts and exports
   bool records = false;             // exports and lookups of items include their records
+  std::string basis{};              // bulk writes require this CollectionInfo::basis
 };
 
 struct ClientOptions {
@@ -100,6 +101,10 @@ struct CollectionInfo {
   std::string moving_to{};
   // Details that searches omit until the fields are set again: see DetailsOnceConcealedBy.
   std::vector<std::string> withheld_details{};
+  // These come from ShowCollection with `former`. The first has the paths that earlier fields have
+  // read, in the form of the setting `withheld`. The second changes with the settings and with a
+  // publish; release 0.6.0 has none.
+  std::string former{}, basis{};
 
   std::string_view type() const { return kTypeSetting.In(settings); }
   bool has_items() const { return HasItems(settings); }
@@ -272,9 +277,7 @@ class Client {
   // These take a valid name, and ignore the scope.
   Result<CollectionPage> ListCollections(std::string_view prefix, std::string_view after,
                                          uint64_t limit = kCollectionsLimitMax);
-  Result<CollectionInfo> ShowCollection(std::string_view name);
-  // The paths that its earlier fields have read, in the form of the setting `withheld`.
-  Result<std::string> FormerReads(std::string_view name);
+  Result<CollectionInfo> ShowCollection(std::string_view name, bool former = false);
   // Without the count; nothing if it does not exist.
   Result<std::optional<CollectionInfo>> FindCollection(std::string_view name);
   // False if it already existed with these settings.

@@ -56,8 +56,10 @@ Result<CollectionPage> Client::ListCollections(std::string_view prefix, std::str
   return page;
 }
 
-Result<CollectionInfo> Client::ShowCollection(std::string_view name) {
-  const Result<HttpReply> reply = Call(MakeCall("GET", CollectionPath(name), {}), {});
+Result<CollectionInfo> Client::ShowCollection(std::string_view name, bool former) {
+  HttpCall call = MakeCall("GET", CollectionPath(name), {});
+  if (former) AddParameter(&call, "former", "true");
+  const Result<HttpReply> reply = Call(std::move(call), {});
   if (!reply.ok()) return reply.status();
   const Result<JsonValue> json = ParseJson(reply->body);
   if (!json.ok()) return InvalidResponse(json.status());
@@ -65,13 +67,9 @@ Result<CollectionInfo> Client::ShowCollection(std::string_view name) {
   // A proxy that compresses the response makes its tag weak.
   const std::string_view etag = reply->Header("etag");
   collection.etag = etag.substr(etag.starts_with("W/") ? 2 : 0);
+  collection.former = JsonMember(reply->body, "former");
+  collection.basis = (*json)["basis"].string();
   return collection;
-}
-
-Result<std::string> Client::FormerReads(std::string_view name) {
-  const auto reply = Call(MakeCall("GET", CollectionPath(name), {{"former", "true"}}), {});
-  if (!reply.ok()) return reply.status();
-  return std::string(JsonMember(reply->body, "former"));
 }
 
 Result<std::optional<CollectionInfo>> Client::FindCollection(std::string_view name) {

@@ -1,14 +1,20 @@
 // What loads and restores leave of a collection's `hidden`, `discard` and `exact`.
+#include <sys/stat.h>
+
 #include <algorithm>
+#include <fstream>
+#include <future>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "cmd/load/settings_change.h"
 #include "storage/base/text.h"
 #include "storage/json/json_source.h"
 #include "tests/cmd/live_node.h"
 #include "tests/support/await.h"
 #include "tests/support/raw_client.h"
+#include "tests/support/temp_dir.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -131,6 +137,40 @@ TEST_CASE_METHOD(PolicyNode, "a path that only a later load's flag has read is h
   const std::string found = Ok({"--json", "-C", "shop", "search", "drill"});
   CHECK(Mentions(found, "Drill"));
   CHECK_FALSE(Mentions(found, "north"));
+}
+
+TEST_CASE("a load that meets a change of the fields keeps what the collection withholds") {
+  const net::CollectionInfo present{
+      "shop",
+      {{"type", "items"},
+       {"fields", R"({"hidden":["cost","ean"],"id":"sku","text":"name"})"},
+       {"withheld", R"({"aliases":["ean"]})"}},
+      1,
+      "\"tag\""};
+  net::SettingValues values;
+  NoteFormerReads(R"({"id":"sku","text":"name","value":"cost"})", present, &values);
+  CHECK(values["withheld"] == R"({"aliases":["ean"],"value":["cost"]})");
+}
+
+TEST_CASE_METHOD(PolicyNode,
+                 "items without records are withheld if their load outlasts a publish") {
+  SetFields(R"({"id":"sku","text":"name","value":"cost","discard":"*"})");
+  const test::TempDir directory;
+  const std::string pipe = directory.File("rows.csv");
+  REQUIRE(mkfifo(pipe.c_str(), 0600) == 0);
+  auto load = std::async(std::launch::async, [&] { return Run({"-C", "shop", "load", pipe}); });
+  {
+    // The pipe holds less than this, so the load has read the fields when the write returns.
+    std::ofstream rows(pipe);
+    rows << "sku,name,cost\n" << std::string(100'000, '\n') << std::flush;
+    SetFields(R"({"id":"sku","text":"name","hidden":["cost"],"discard":"*"})");
+    Ok({"-C", "shop", "load", "--replace", "--format", "csv"}, kRows);
+    CHECK(Shown("withheld").empty());
+    rows << "2,Saw,88\n";
+  }
+  CHECK(load.get().status == 0);
+  CHECK(Shown("withheld") == R"({"value":["cost"]})");
+  CHECK(Ok({"-C", "shop", "search", "--values", "saw"}) == "Saw\tnull\n");
 }
 
 TEST_CASE_METHOD(PolicyNode, "a flag may ask to search, filter or rank by a path that is hidden") {

@@ -126,6 +126,7 @@ class Bulk {
 
   Response Run() {
     if (const Status usable = writer_.Begin(); !usable.ok()) return net::ResponseFor(usable);
+    if (const Status kept = CheckBasis(); !kept.ok()) return net::ResponseFor(kept);
     Adopt(writer_.settings());
     is_new_ = !settings_;
     if (Patches() && !call_.records && !HasJsonObjects(type_)) {
@@ -219,6 +220,15 @@ class Bulk {
   // Whether the cause is the request's own timeout, not a slow client or a slow batch.
   bool TimedOut(const Status& status) const {
     return status.code() == StatusCode::kTimeout && IsOverdue();
+  }
+
+  Status CheckBasis() const {
+    const std::optional<std::string_view> basis = request_.Query("basis");
+    if (!basis || !writer_.settings() || *basis == BasisOf(writer_.scope())) return Status::Ok();
+    return Status(StatusCode::kPreconditionFailed,
+                  "basis: the collection has other settings or was replaced, so nothing was "
+                  "stored; read it again with former=true")
+        .WithNothingDone();
   }
 
   void Adopt(const std::optional<CollectionSettings>& settings) {
@@ -579,7 +589,7 @@ std::vector<ApiRoute> BulkRoutes() {
   bulk.problem_of = TypeProblem;
   ApiRoute named = InCollection(bulk, "/api/v1/collections/*/bulk");
   named.parameters.insert(named.parameters.end(),
-                          {"records", "sheet", "encoding", "fields", "sync", "force"});
+                          {"records", "sheet", "encoding", "fields", "sync", "force", "basis"});
   return {bulk, named};
 }
 

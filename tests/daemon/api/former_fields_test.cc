@@ -3,7 +3,10 @@
 #include <string_view>
 
 #include "daemon/coordinator/catalog_keeper.h"
+#include "net/url.h"
 #include "storage/json/json_source.h"
+#include "storage/record/derive.h"
+#include "storage/record/veil.h"
 #include "tests/daemon/api/index_fixture.h"
 
 namespace trifecta::test {
@@ -180,6 +183,55 @@ TEST_CASE_METHOD(FormerApi, "a generation from before a path was hidden is withh
   CHECK(Withheld() == withheld);
   CHECK(Found("q=marker") == "[]");
   CheckShowsNoSecret();
+}
+
+TEST_CASE_METHOD(FormerApi, "a generation that searches all paths omits one that is hidden since") {
+  Create(R"("value":"price")", GENERATE("true", "false"));
+  const std::string fields = FieldsWith(R"("search":"*")");
+  const std::string generation(Admin("POST", "team-a/generations")["generation"].string());
+  Load(StrCat("&generation=", generation, "&fields=", net::PercentEncode(fields)));
+  SetRoles(StrCat(R"("value":"price",)", hidden));
+  Admin("POST", "team-a/publish",
+        StrCat(R"({"generation":")", generation, R"(","fields":)", fields, '}'));
+  CHECK(Found("q=lamp", "results") == R"(["Lamp"])");
+  CHECK(Found("q=marker") == "[]");
+}
+
+TEST_CASE_METHOD(FormerApi, "a bulk request on an outdated basis stores nothing") {
+  Create(R"("value":"cost")");
+  const auto write_on = [this](std::string_view basis) {
+    Headers headers = AsBearer("full");
+    headers.emplace_back("content-type", "application/x-ndjson");
+    return Call("POST", StrCat("/api/v1/collections/team-a/bulk?basis=", basis),
+                R"({"id":"2","text":"Saw"})", headers)
+        .status;
+  };
+  const std::string basis(Admin("GET", "team-a?former=true")["basis"].string());
+  if (GENERATE(false, true)) {
+    SetRoles(hidden);
+  } else {
+    const std::string generation(Admin("POST", "team-a/generations")["generation"].string());
+    Admin("POST", "team-a/publish", StrCat(R"({"generation":")", generation, R"("})"));
+  }
+  CHECK(write_on(basis) == 412);
+  CHECK(Found("q=saw") == "[]");
+  CHECK(write_on(Admin("GET", "team-a?former=true")["basis"].string()) == 200);
+}
+
+TEST_CASE("a node with an old lease withholds what later fields have made of a hidden path") {
+  const std::string before = FormerApi::FieldsWith(R"("weight":"price","hidden":["cost"])");
+  const std::string after = FormerApi::FieldsWith(
+      R"("text":"maker.city","weight":"cost","value":"cost","tags":["c=cost"],"search":["cost"],)"
+      R"("hidden":["cost"])");
+  const bool keeps_records = GENERATE(true, false);
+  const auto later = Mapping{after, false, keeps_records, 2}.Parse();
+  const Value body =
+      EncodeItem(Derive({FormerApi::kLamp, false}, *later, Leniency::kNone, IgnoreNote)->item);
+  bool hides_weight = false;
+  const Item shown = *Veil({before, false, keeps_records, 1}, true)
+                          .Cover(ItemView("1", body.bytes()), &hides_weight);
+  CHECK(shown == Item{"1", "Ulm"});
+  CHECK(hides_weight);
 }
 
 TEST_CASE_METHOD(FormerApi, "a generation waits until no node writes by fields that it forgets") {
