@@ -79,10 +79,12 @@ def compare_loads(options: argparse.Namespace, lines: Path) -> None:
         "A load with five undeclared numbers": lambda node: loaded_index(node, options.items)[1]}
     for name, load in loads.items():
         ratios = []
-        for _ in range(options.load_rounds):
+        for turn in range(options.load_rounds):
             with Node(options.programs) as node, Node(options.beside) as other:
-                ratios.append(load(node) / load(other))
-        print(f"{name}: {statistics.median(ratios):.2f}", flush=True)
+                seconds = {one: load(one) for one in ((other, node) if turn % 2 else (node, other))}
+                ratios.append(seconds[node] / seconds[other])
+        print(f"{name}: {statistics.median(ratios):.2f} "
+              f"({' '.join(f'{one:.2f}' for one in ratios)})", flush=True)
 
 
 def compare_searches(options: argparse.Namespace, lines: Path) -> None:
@@ -144,6 +146,29 @@ def compare_indexes(options: argparse.Namespace) -> None:
                   f"40,000 are refused in {refused[1]:.0f} ms", flush=True)
 
 
+def compare_batches(options: argparse.Namespace) -> None:
+    """The indexes are small and have different settings, so that the cost of settings shows."""
+    def searches(*indexes: str) -> Callable[[Search], Request]:
+        return lambda search: ("POST", "/1/indexes/*/queries", {"requests": [
+            {"indexName": index, "query": search.text, "filters": f"NOT x:{next(SERIALS)}"}
+            for index in indexes]})
+
+    records = [{"action": "addObject", "body": one | {"objectID": one["id"]}}
+               for one in products(200)]
+    for name, programs in (("", options.programs), (", earlier release", options.beside)):
+        with Node(programs) as node:
+            server = Server(node.port, node.process.pid)
+            for index, tags in (("a", TAGS), ("b", TAGS[::-1])):
+                server.send([("PUT", f"/1/indexes/{index}/settings", {
+                    "searchableAttributes": ["name"], "attributesForFaceting": tags,
+                    "unretrievableAttributes": ["added"]}),
+                    ("POST", f"/1/indexes/{index}/batch", {"requests": records})])
+            server.await_idle()
+            two, one = Row(server, searches("a", "b")), Row(server, searches("a", "a"))
+            print(f"Two searches of two indexes, to two of one{name}: "
+                  f"{ratio(two, one, keystrokes(False), 5 * options.searches):.2f}", flush=True)
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("programs", type=Path)
@@ -151,7 +176,7 @@ def main() -> None:
     parser.add_argument("--items", type=int, default=50_000)
     parser.add_argument("--searches", type=int, default=300, help="keystrokes in each round")
     parser.add_argument("--load-rounds", type=int, default=ROUNDS)
-    parts = ["loads", "searches", "indexes"]
+    parts = ["loads", "searches", "indexes", "batches"]
     parser.add_argument("--parts", nargs="+", choices=parts, default=parts)
     options = parser.parse_args()
     with tempfile.TemporaryDirectory() as directory:
@@ -163,6 +188,8 @@ def main() -> None:
             compare_searches(options, lines)
     if "indexes" in options.parts:
         compare_indexes(options)
+    if "batches" in options.parts:
+        compare_batches(options)
 
 
 if __name__ == "__main__":

@@ -231,15 +231,19 @@ def main() -> None:
     with contextlib.ExitStack() as stack:
         lines = Path(stack.enter_context(tempfile.TemporaryDirectory()), "products.ndjson")
         lines.write_text("".join(json.dumps(one) + "\n" for one in products(options.items)))
-        node, seconds = loaded_node(stack.enter_context(Node(options.programs)), lines, True)
+        nodes = [stack.enter_context(Node(programs))
+                 for programs in (options.programs, options.beside) if programs]
+        node, seconds = loaded_node(nodes[0], lines, True)
         earlier = peer = None
         if options.beside:
-            earlier, before = loaded_node(stack.enter_context(Node(options.beside)), lines, False)
+            earlier, before = loaded_node(nodes[1], lines, False)
             print("A load with three numbers / the earlier release without: "
                   f"{seconds / before:.2f}")
         if options.meilisearch:
             peer = stack.enter_context(loaded_meilisearch(options.meilisearch, lines))
 
+        for one in nodes:
+            one.read_files()
         rng, size = random.Random(2), options.searches
         typed = [(query[:end], low) for query in data_set("typed-titles")[:size]
                  for low in [rng.random()] for end in range(1, len(query) + 1)]
