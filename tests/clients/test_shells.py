@@ -1,5 +1,7 @@
 """Tab in bash, zsh and fish: commands, words and nodes, within 300 ms."""
+import os
 import re
+import signal
 import time
 import unittest
 
@@ -19,8 +21,10 @@ class ShellWorld(World):
     def shell(self, command, script):
         """An interactive shell that has loaded the script, at its prompt."""
         self.environment |= {"TERM": "xterm", "PS1": "READY> "}
+        # A background job ignores SIGINT, and the shell's commands would inherit that.
         shell = pexpect.spawn(command, cwd=self.folder, env=self.environment, encoding="utf-8",
-                              timeout=30, dimensions=(50, 200))
+                              timeout=30, dimensions=(50, 200),
+                              preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL))
         self.addCleanup(shell.close)
         shell.sendline(script)
         shell.sendline("echo loaded''now")
@@ -101,13 +105,17 @@ class StoredWordsStayText(ShellWorld):
 
 class Interrupted(ShellWorld):
     def test_ctrl_c_reaches_sort_too_and_yet_interrupts_a_replacement(self):
-        self.write("words", "".join(f"https://www.example.com/{i}\n" for i in range(3_000_000)))
+        self.run_ok("mkfifo words")
         shell = self.shell("bash --norc --noprofile -i", "true")
         shell.sendline("trifecta load --replace --progress none words; echo status: $?")
-        while self.run_ok("trifecta count https") == "0\n":
-            pass
-        shell.sendintr()
-        shell.expect("trifecta: interrupted\r\nNo word was deleted.")
+        # The load cannot end while the pipe is open.
+        with open(os.path.join(self.folder, "words"), "w", encoding="ascii") as words:
+            words.write("".join(f"https://www.example.com/{i}\n" for i in range(3_000_000)))
+            words.flush()
+            while self.run_ok("trifecta count https") == "0\n":
+                pass
+            shell.sendintr()
+            shell.expect("trifecta: interrupted\r\nNo word was deleted.")
         shell.expect("status: 130")
         self.assertEqual(self.run_ok("trifecta count tri"), "2\n")
 
