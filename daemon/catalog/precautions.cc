@@ -53,16 +53,25 @@ std::string UnnoticedReads(std::string_view present, std::string_view next, bool
   return coming.Text();
 }
 
+// Whether `present` shows every path that `next` can read, unless it hides that path.
+bool ShowsAllReads(const Fields& present, const Fields& next) {
+  return present.whole_record && present.discard == next.discard;
+}
+
 }  // namespace
 
-net::SettingValues PrecautionsFor(const CatalogRecord& record, std::string_view next) {
+std::optional<net::SettingValues> PrecautionsFor(const CatalogRecord& record,
+                                                 std::string_view next) {
   const std::string_view present = record.Get(net::kFieldsSetting);
-  net::SettingValues values;
-  if (present.empty() || next.empty() || RolesIn(present) == RolesIn(next)) return values;
+  if (present.empty() || next.empty() || RolesIn(present) == RolesIn(next)) return std::nullopt;
   const std::string hiding = HidingAlso(std::string(present), next);
   assert(RolesIn(hiding) == RolesIn(present));
-  if (hiding != present) values.emplace(net::kFieldsSetting.name, hiding);
   const std::string reads = UnnoticedReads(hiding, next, record.mapping().Parse()->has_records());
+  const Fields coming = FieldsOfSetting(next);
+  if (reads.empty() && (coming.hidden.empty() || ShowsAllReads(FieldsOfSetting(present), coming)))
+    return std::nullopt;
+  net::SettingValues values;
+  if (hiding != present) values.emplace(net::kFieldsSetting.name, hiding);
   if (!reads.empty())
     values.emplace(net::kWithheldSetting.name, WithMember(reads, kEditsName, "true"));
   return values;

@@ -3,6 +3,7 @@
 // Pure. See docs/internals/records.md.
 #pragma once
 
+#include <optional>
 #include <string_view>
 
 #include "daemon/catalog/catalog.h"
@@ -10,7 +11,9 @@
 namespace trifecta::replication {
 
 // The change of `record` that every node must know before any node uses the setting `next` as its
-// fields. It only withholds more. It is empty if the present settings withhold enough.
-net::SettingValues PrecautionsFor(const CatalogRecord& record, std::string_view next);
+// fields. It only withholds more. There is none if an old lease does no harm. It is empty if the
+// record withholds enough, which a node may have yet to learn.
+std::optional<net::SettingValues> PrecautionsFor(const CatalogRecord& record,
+                                                 std::string_view next);
 
 }  // namespace trifecta::replication

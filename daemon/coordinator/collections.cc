@@ -203,21 +203,31 @@ Result<net::SettingValues> Collections::ValuesOf(const std::string& name,
 
 Result<CatalogRecord> Collections::Change(const std::string& name, const SettingsChange& change,
                                           const CallOptions& options) {
-  const bool has_leases = !catalog_.IsOnlyMember() && protocol() >= net::kReloadProtocol;
-  net::SettingValues precautions;
-  const auto first_step = [&](const CatalogRecord& record) -> Result<net::SettingValues> {
+  const auto values_for = [&](const CatalogRecord& record) -> Result<net::SettingValues> {
     if (change.values.empty()) TRIFECTA_RETURN_IF_ERROR(CheckCanChange(name, record, true));
-    Result<net::SettingValues> values = ValuesOf(name, change, record);
+    return ValuesOf(name, change, record);
+  };
+  return ChangeBy(name, values_for, options);
+}
+
+Result<CatalogRecord> Collections::ChangeBy(const std::string& name, const ValuesFor& values_for,
+                                            const CallOptions& options) {
+  const bool has_leases = !catalog_.IsOnlyMember() && protocol() >= net::kReloadProtocol;
+  std::optional<net::SettingValues> deferred;
+  const auto first_step = [&](const CatalogRecord& record) -> Result<net::SettingValues> {
+    deferred.reset();
+    Result<net::SettingValues> values = values_for(record);
     if (!values.ok() || !has_leases) return values;
-    precautions = replication::PrecautionsFor(record, net::kFieldsSetting.In(*values));
-    if (precautions.empty()) return values;
+    const auto precautions = replication::PrecautionsFor(record, net::kFieldsSetting.In(*values));
+    if (!precautions) return values;
     // A change that is refused must have no effect.
     TRIFECTA_RETURN_IF_ERROR(CheckIdsStay(name, record, net::kFieldsSetting.In(*values), options));
     TRIFECTA_RETURN_IF_ERROR(PrepareLog(name, record, *values, options));
-    return precautions;
+    deferred = std::move(*values);
+    return *precautions;
   };
-  Result<CatalogRecord> changed = ChangeBy(name, first_step, options);
-  if (!changed.ok() || precautions.empty()) return changed;
+  Result<CatalogRecord> changed = ChangeAtOnce(name, first_step, options);
+  if (!changed.ok() || !deferred) return changed;
 
   // What has begun is completed even if the client leaves, and the wait does not count as its time.
   CallOptions later = options;
@@ -225,18 +235,23 @@ Result<CatalogRecord> Collections::Change(const std::string& name, const Setting
   if (later.deadline != std::chrono::steady_clock::time_point::max())
     later.deadline += std::chrono::milliseconds(replication::kCatalogLeaseWait);
   runtime_->Wait([this](CatalogRuntime::Task wake) { AfterLeases(std::move(wake)); });
-  SettingsChange rest = change;
-  if (!rest.if_match.empty() && rest.if_match != "*") rest.if_match = changed->SettingsTag();
-  // The request cannot release what the precautions have begun to withhold.
-  if (const auto named = rest.values.find(net::kWithheldSetting.name);
-      named != rest.values.end() && JsonMember(named->second, kEditsName).empty())
-    named->second = UnitedWithheld(named->second, changed->Get(net::kWithheldSetting));
-  return ChangeBy(
-      name, [&](const CatalogRecord& record) { return ValuesOf(name, rest, record); }, later);
+  const auto second_step = [&](const CatalogRecord& record) -> Result<net::SettingValues> {
+    // The precautions must not pass for another's change.
+    Result<net::SettingValues> values =
+        record.SettingsTag() == changed->SettingsTag() ? *deferred : values_for(record);
+    if (!values.ok()) return values;
+    // The request cannot release what the precautions have begun to withhold.
+    if (const auto named = values->find(net::kWithheldSetting.name);
+        named != values->end() && JsonMember(named->second, kEditsName).empty())
+      named->second = UnitedWithheld(named->second, changed->Get(net::kWithheldSetting));
+    return values;
+  };
+  return ChangeAtOnce(name, second_step, later);
 }
 
-Result<CatalogRecord> Collections::ChangeBy(const std::string& name, const ValuesFor& values_for,
-                                            const CallOptions& options) {
+Result<CatalogRecord> Collections::ChangeAtOnce(const std::string& name,
+                                                const ValuesFor& values_for,
+                                                const CallOptions& options) {
   Result<CatalogRecord> changed = Commit(name, options, [&](CatalogRecord* record) {
     const Result<net::SettingValues> values = values_for(*record);
     if (!values.ok()) return values.status();

@@ -180,7 +180,7 @@ class Collections {
                                   const CallOptions& options);
   // These five need a collection whose type has the option. See AfterLeases for those that write.
   // Concurrent changes take effect one after the other. kPreconditionFailed: see `if_match`.
-  // In a cluster, this one first stores replication::PrecautionsFor, and waits for the leases.
+  // In a cluster, these two first store replication::PrecautionsFor, and wait for the leases.
   Result<CatalogRecord> Change(const std::string& name, const SettingsChange& change,
                                const CallOptions& options);
   // The same with what `values_for` gives for the latest record, which must be a result of
@@ -319,6 +319,9 @@ class Collections {
   // cannot be one.
   Status PrepareLog(const std::string& name, const CatalogRecord& record,
                     const net::SettingValues& values, const CallOptions& options);
+  // ChangeBy without precautions.
+  Result<CatalogRecord> ChangeAtOnce(const std::string& name, const ValuesFor& values_for,
+                                     const CallOptions& options);
   // kConflict if the new `fields` would derive stored items again, and take their ids elsewhere.
   Status CheckIdsStay(const std::string& name, const CatalogRecord& record, std::string_view fields,
                       const CallOptions& options);

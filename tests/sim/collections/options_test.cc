@@ -1,4 +1,5 @@
 // Settings and synonyms that change concurrently, over bad links and beside a failed node.
+#include "daemon/catalog/precautions.h"
 #include "net/api/lasting_lists.h"
 #include "storage/base/text.h"
 #include "tests/sim/collections/sim_collections.h"
@@ -213,6 +214,43 @@ TEST_CASE("no node searches unaware of a hidden path once any node gives that pa
     CHECK(scope.record.Get(net::kWithheldSetting).empty());
   }
   CHECK((is_in_use && unaware == 0));
+}
+
+TEST_CASE(
+    "a path gets no role while a node has yet to learn that an earlier change has hidden it") {
+  SearchedCollection shop(GENERATE(range(1, 6)));
+  shop.Race({shop.Enable({{"records", "true"}, {"fields", R"({"text":"name"})"}})});
+  const std::string next = R"({"details":["cost"],"hidden":["cost"],"text":"name"})";
+  bool is_in_use = false;
+  size_t unaware = 0;
+  shop.on_search = [&](const daemon::Scope& scope) {
+    is_in_use |= scope.schema->mapping.fields == next;
+    unaware += is_in_use && !scope.schema->veil_of_keys.hides_any() ? 1 : 0;
+  };
+  shop.Scopes();  // so that every node has a lease
+  shop.Race({[&](Collections& node) {
+    TRIFECTA_RETURN_IF_ERROR(
+        shop.Enable({{"fields", R"({"hidden":["cost"],"text":"name"})"}})(node));
+    // Algolia's routes change settings in this way.
+    const auto values_for = [&](const auto&) { return net::SettingValues{{"fields", next}}; };
+    return node.ChangeBy("c", values_for, shop.options()).status();
+  }});
+  shop.Scopes();
+  CHECK((is_in_use && unaware == 0));
+}
+
+TEST_CASE(
+    "a change has one step if it hides nothing, or only paths that whole records have shown") {
+  const auto has_two_steps = [](const std::string& present, std::string_view next) {
+    daemon::CatalogRecord record;
+    record.Establish({{"records", "true"}, {"fields", present}}, 0, net::kReloadProtocol);
+    return replication::PrecautionsFor(record, next).has_value();
+  };
+  const std::string next = R"({"hidden":["cost"],"tags":["cost"],"text":"name","value":"*"})";
+  CHECK_FALSE(has_two_steps(R"({"text":"name"})", R"({"tags":["cost"],"text":"name"})"));
+  CHECK_FALSE(has_two_steps(R"({"text":"name","value":"*"})", next));
+  CHECK(has_two_steps(R"({"text":"name","value":"price"})", next));
+  CHECK(has_two_steps(R"({"discard":["cost"],"text":"name","value":"*"})", next));
 }
 
 TEST_CASE("a change in two steps meets its If-Match, and releases no path that it hides") {
