@@ -13,6 +13,7 @@
 #include "storage/json/json_source.h"
 #include "tests/cmd/live_node.h"
 #include "tests/support/await.h"
+#include "tests/support/canned_server.h"
 #include "tests/support/raw_client.h"
 #include "tests/support/temp_dir.h"
 
@@ -171,6 +172,37 @@ TEST_CASE_METHOD(PolicyNode,
   CHECK(load.get().status == 0);
   CHECK(Shown("withheld") == R"({"value":["cost"]})");
   CHECK(Ok({"-C", "shop", "search", "--values", "saw"}) == "Saw\tnull\n");
+}
+
+TEST_CASE_METHOD(PolicyNode,
+                 "a repeated load or restore waits for the leases before it writes hidden paths") {
+  SetFields(R"({"id":"sku","text":"name","value":"cost","hidden":["ean"]})");
+  backup = Ok({"backup", "-"});
+  Ok({"-C", "shop", "del", "1"});
+  test::CannedServer proxy([this](const test::CannedRequest& request) {
+    const std::string_view type = request.method == "POST" ? "x-ndjson" : "json";
+    test::RawAnswer answer =
+        test::RawClient(port()).Ask(request.method, request.target,
+                                    StrCat("Content-Type: application/", type,
+                                           "\r\nContent-Length: ", request.body.size(), "\r\n"),
+                                    request.body);
+    return test::Answer(answer.status, answer.body,
+                        StrCat("ETag: ", answer.headers["etag"], "\r\n"));
+  });
+  const ToolResult result =
+      GENERATE(false, true)
+          ? RunAt(proxy, {"restore", "--merge", "-"}, {.input = backup})
+          : RunAt(proxy, {"-C", "shop", "load", "--format", "csv", "--hide-field", "ean"},
+                  {.input = kRows});
+  INFO(result.error);
+  CHECK(result.status == 0);
+  // The response to any PATCH comes after the leases.
+  const std::vector<test::CannedRequest> requests = proxy.requests();
+  const auto first = std::ranges::find_if(
+      requests, [](const test::CannedRequest& request) { return request.method != "GET"; });
+  REQUIRE(first != requests.end());
+  CHECK((first->method == "PATCH" && first->body == "{}"));
+  CHECK(std::ranges::count(requests, "POST", &test::CannedRequest::method) > 0);
 }
 
 TEST_CASE_METHOD(PolicyNode, "a flag may ask to search, filter or rank by a path that is hidden") {
