@@ -482,7 +482,7 @@ ListKind RecogniseList(std::string_view sample, bool whole, std::string_view fil
   if (file_name.ends_with(".cwl") && sample[0] < ' ') {
     return NotAList("a compressed aspell word list", "prezip-bin -d < %");
   }
-  const char terminator = options.null ? '\0' : '\n';
+  const char terminator = options.terminator();
   const Lines lines = CountLines(sample, whole, terminator);
   if (origin.sheet) return RecogniseTable(text, file_name, options, origin).value_or(ListKind());
 

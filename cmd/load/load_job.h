@@ -85,6 +85,7 @@ struct LoadOptions {
   bool recalls_fields() const {
     return target.history.stored && (op == net::BulkOp::kAdd || !fields.has_column_flags());
   }
+  char terminator() const { return null ? '\0' : '\n'; }
   bool deletes_unlisted() const { return replace || syncs; }
 };
 

@@ -1,0 +1,83 @@
+// Reads the inputs of a load, and fills batches with their entries.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "cmd/load/batch_sender.h"
+#include "cmd/load/inputs.h"
+#include "cmd/load/load_report.h"
+#include "cmd/load/record_parser.h"
+#include "cmd/load/sync.h"
+
+namespace trifecta::cmd {
+
+// Used by one thread. Only `input` and `bytes` may be called by others.
+class BatchReader final : RecordParser::Sink {
+ public:
+  // Gets the word or id of each entry in a batch, except for blocks. A failure ends the load.
+  using Keep = std::function<Status(std::string_view key)>;
+
+  // All three must outlive this object.
+  BatchReader(const LoadOptions& options, Inputs* inputs, LoadReport* report)
+      : options_(options), inputs_(*inputs), report_(*report) {}
+
+  // With a `sync`, the entries go there, and the batches have only the rejected lines.
+  void ReadAll(BatchSender* sender, Sync* sync, Keep keep);
+
+  RecordParser& parser() { return parser_; }
+  // Whether every input was read to its end.
+  bool is_complete() const { return complete_; }
+  const Status& failure() const { return failure_; }
+  // As JSON; empty if there was none.
+  const std::string& first_item() const { return first_item_; }
+  // The one that is being read, and the bytes that were read of all inputs.
+  size_t input() const { return reading_; }
+  uint64_t bytes() const { return bytes_; }
+
+ private:
+  bool of_items() const { return report_.totals().of_items; }
+
+  bool ReadInput(size_t index);
+  bool ReadList(const BegunInput& begun, uint64_t first);
+  bool ReadLines(RecordReader* reader, uint64_t first);
+  void NoteNothingThere(size_t input, uint64_t lines);
+  void NewBatch(size_t input, uint64_t first_line);
+  bool HasRoom(const Line& line) const;
+  bool IsFull() const;
+  bool Submit();
+  void Reject(const Line& line, const Status& reason);
+  void TakePiece(std::string_view piece);
+
+  void Take(const Line& line, const LoadEntry& entry) override;
+  void SkipEmpty() override;
+  void NoteOnLine(uint64_t line, std::string_view sentence) override;
+  void ReportFault(uint64_t line, std::string_view sentence) override;
+
+  const LoadOptions& options_;
+  Inputs& inputs_;
+  LoadReport& report_;
+  BatchSender* sender_ = nullptr;
+  Sync* sync_ = nullptr;
+  Keep keep_;
+  RecordParser parser_{&options_, this};
+  std::unique_ptr<Batch> batch_;
+  Input* input_ = nullptr;     // that is being read
+  uint64_t lines_before_ = 0;  // in the files before, of an archive
+  uint64_t bytes_before_ = 0;  // of the inputs before it
+  std::string first_item_;
+  bool in_pieces_ = false;      // an overlong line is being written to the rejects
+  bool rejected_stop_ = false;  // a bad line was met that ends the load
+  bool in_blocks_ = false;      // the last JSON value was a block
+  bool noted_spaces_ = false;
+  bool complete_ = false;
+  Status failure_;
+  std::atomic<size_t> reading_ = 0;
+  std::atomic<uint64_t> bytes_ = 0;
+};
+
+}  // namespace trifecta::cmd

@@ -1,0 +1,72 @@
+// What a load tells its user: notes, progress, rejected lines, the summary and the exit status.
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "cmd/load/load_summary.h"
+#include "cmd/load/progress.h"
+#include "storage/import/number_tally.h"
+
+namespace trifecta::cmd {
+
+// TakeResult runs on the sender's threads, one call at a time. The counts of `totals` and the
+// rejects are therefore for others only while the sender is drained.
+class LoadReport {
+ public:
+  // Both must outlive this object.
+  LoadReport(Context* context, const LoadOptions& options);
+
+  // Starts the clock and the progress. Another thread calls `describe` until Finish.
+  void Start(std::function<void(ProgressState* state)> describe);
+
+  // Prints a line, unless the output is JSON or quiet.
+  void Note(std::string_view line);
+  // These three also keep the sentence for --json.
+  void KeepNote(std::string sentence);
+  void NoteOnLine(std::string_view input, uint64_t line, std::string_view sentence);
+  // The item of the line is taken without a part.
+  void ReportFault(std::string_view input, uint64_t line, std::string_view sentence);
+  // A dry run shows the first of these words.
+  void Show(std::string_view word, uint64_t weight);
+
+  // The batches come in the order of the input.
+  void TakeResult(const Batch& batch, const net::BulkSummary& summary);
+  // For a line that was counted as taken.
+  void RejectTaken(size_t input, const RejectedLine& line);
+
+  // Prints the summary, and returns the exit status. There is a `failure` unless all input is
+  // stored. `not_replaced` says why other entries are still there.
+  int Finish(const NumberTally& numbers, std::optional<LoadFailure> failure,
+             const std::optional<Error>& not_replaced);
+
+  LoadTotals& totals() { return totals_; }
+  Rejects& rejects() { return rejects_; }
+  Progress* progress() { return &*progress_; }  // after Start
+  uint64_t words() const { return words_; }
+  uint64_t rejected() const { return rejected_; }
+
+ private:
+  double Elapsed() const;
+  int ExitStatusOf() const;
+
+  Output& out_;
+  const LoadOptions& options_;
+  const bool nodes_named_;
+  std::chrono::steady_clock::time_point start_;
+  LoadTotals totals_;
+  LoadPosition position_;
+  Rejects rejects_;
+  std::vector<ShownWord> shown_;
+  uint64_t faults_ = 0;  // parts that items were taken without
+  std::atomic<uint64_t> words_ = 0, rejected_ = 0;
+  std::optional<Progress> progress_;
+};
+
+}  // namespace trifecta::cmd
