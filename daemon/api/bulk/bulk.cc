@@ -1,19 +1,18 @@
 // Words or items by the million: a body of lines, stored in batches as it arrives.
 #include <algorithm>
-#include <functional>
 #include <memory>
 #include <utility>
 
 #include "daemon/admin/cluster_snapshot.h"
 #include "daemon/api/audit_log.h"
 #include "daemon/api/bulk/bulk_body.h"
+#include "daemon/api/bulk/bulk_call.h"
+#include "daemon/api/bulk/bulk_fields.h"
 #include "daemon/api/bulk/bulk_reader.h"
 #include "daemon/api/bulk/bulk_writer.h"
-#include "daemon/api/bulk/trial_fields.h"
 #include "daemon/api/bulk/unlisted_items.h"
 #include "daemon/api/bulk/upload_reader.h"
 #include "daemon/api/collection_request.h"
-#include "daemon/api/entry_pages.h"
 #include "daemon/api/metrics.h"
 #include "daemon/api/older_cli.h"
 #include "daemon/api/parameters.h"
@@ -23,7 +22,6 @@
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
-#include "storage/json/json_source.h"
 #include "storage/record/entry_json.h"
 
 namespace trifecta::daemon {
@@ -31,61 +29,6 @@ namespace {
 
 using net::Request;
 using net::Response;
-
-struct BulkCall : WriteCall {
-  bool stop_on_error = false;
-  CallOptions options;  // the deadline is that of the whole request
-  CollectionRef collection;
-  std::string_view fields{};  // in place of the collection's
-  std::optional<SyncOptions> sync{};
-};
-
-Status ParseSync(const Request& request, BulkCall* call) {
-  const Result<size_t> sync = ChoiceParameter(request, "sync", {"false", "true", "force"});
-  const Result<size_t> force =
-      sync.ok() ? ChoiceParameter(request, "force", {"false", "true"}) : sync;
-  if (!force.ok()) return force.status();
-  if (*sync == 0) return *force == 1 ? InvalidArgument("force requires sync") : Status::Ok();
-  call->sync = {.is_forced = *sync == 2, .accepts_loss = *force == 1};
-  return call->records && call->operation == WriteCall::kAdd
-             ? Status::Ok()
-             : InvalidArgument("sync requires records=true and op=add");
-}
-
-Result<BulkCall> ParseCall(const Request& request) {
-  const Result<CollectionRef> collection = CollectionOf(request);
-  if (!collection.ok()) return collection.status();
-  const Result<size_t> operation =
-      ChoiceParameter(request, "op", {"add", "delete", "increment", "update"});
-  if (!operation.ok()) return operation.status();
-  const Result<size_t> existing = ChoiceParameter(request, "existing", {"false", "true"});
-  if (!existing.ok()) return existing.status();
-  const Result<size_t> on_error = ChoiceParameter(request, "on_error", {"skip", "stop"});
-  if (!on_error.ok()) return on_error.status();
-  const Result<size_t> raw = ChoiceParameter(request, "raw_weights", {"false", "true"});
-  if (!raw.ok()) return raw.status();
-  const Result<size_t> records = ChoiceParameter(request, "records", {"false", "true"});
-  if (!records.ok()) return records.status();
-  const Result<CallOptions> options = CallOptionsOf(request);
-  if (!options.ok()) return options.status();
-  BulkCall call{
-      {static_cast<WriteCall::Operation>(*operation)}, *on_error == 1, *options, *collection};
-  call.existing = *existing == 1 && call.operation == WriteCall::kIncrement;
-  call.records = *records == 1;
-  if (!call.records && (request.Query("sheet") || request.Query("encoding")))
-    return InvalidArgument("sheet and encoding require records=true");
-  call.fields = WithoutJsonSpace(request.Query("fields").value_or(""));
-  TRIFECTA_RETURN_IF_ERROR(CheckTrialFields(call.fields));
-  if (!call.fields.empty() &&
-      !(call.records && collection->generation && call.operation == WriteCall::kAdd))
-    return InvalidArgument("fields requires records=true, op=add and a generation");
-  TRIFECTA_RETURN_IF_ERROR(ParseSync(request, &call));
-  call.existing |= call.records && call.operation == WriteCall::kPatch;
-  call.raw_weights = *raw == 1;
-  // Whether a patch is valid shows only when it is applied.
-  call.options.stops_at_rejection = call.stop_on_error && call.operation == WriteCall::kPatch;
-  return call;
-}
 
 // What an NDJSON line makes of a collection that does not exist; nothing if it is of neither type.
 std::optional<CollectionSettings> SettingsFor(std::string_view line) {
@@ -129,7 +72,7 @@ class Bulk {
     if (const Status kept = CheckBasis(); !kept.ok()) return net::ResponseFor(kept);
     Adopt(writer_.settings());
     is_new_ = !settings_;
-    if (Patches() && !call_.records && !HasJsonObjects(type_)) {
+    if (call_.patches() && !call_.records && !HasJsonObjects(type_)) {
       return Unsupported(
           "op=update requires application/x-ndjson or application/json, or records=true");
     }
@@ -139,12 +82,13 @@ class Bulk {
                  "application/octet-stream or ",
                  kWorkbookMediaType));
     }
-    if (const Status mapped = AdoptFields(); !mapped.ok()) return net::ResponseFor(mapped);
-    if (Patches() && !has_items_) {
+    if (const Status mapped = fields_.Adopt(has_items_, is_new_); !mapped.ok())
+      return net::ResponseFor(mapped);
+    if (call_.patches() && !has_items_) {
       return net::ResponseFor(
           {StatusCode::kWrongCollectionType, "op=update requires a collection of items"});
     }
-    if (Patches()) reader_.ReadPatches();
+    if (call_.patches()) reader_.ReadPatches();
     Result<bool> more = BeginBody();
     if (!more.ok() && call_.records) return BodyProblem(more.status());
     if (!reader_.problem().ok()) return net::ResponseFor(reader_.problem());
@@ -164,7 +108,7 @@ class Bulk {
         const bool is_open = HasJsonObjects(type_) && !reader_.problem().ok();
         Adopt(is_open ? SettingsFor(reader_.text()) : CollectionSettings());
       }
-      if (const Status kept = CheckTextStays(); !kept.ok()) return net::ResponseFor(kept);
+      if (const Status kept = fields_.CheckTextStays(); !kept.ok()) return net::ResponseFor(kept);
       TakeLine();
     }
     if (auto refusal = is_sampling_ && more.ok() ? JudgeSample() : std::nullopt) {
@@ -198,7 +142,7 @@ class Bulk {
   static constexpr size_t kSampleBytes = 16 * 1024;
 
   TableUse UseOfTable() const {
-    if (call_.operation == WriteCall::kIncrement || Patches()) return TableUse::kIncrement;
+    if (call_.operation == WriteCall::kIncrement || call_.patches()) return TableUse::kIncrement;
     return call_.operation == WriteCall::kAdd ? TableUse::kAdd : TableUse::kDelete;
   }
 
@@ -239,80 +183,6 @@ class Bulk {
     writer_.ExpectItems();
   }
 
-  Status AdoptFields() {
-    if (has_items_) TRIFECTA_RETURN_IF_ERROR(FollowFields());
-    const std::string_view setting = given_.empty() ? FieldsSettingOf(writer_.scope()) : given_;
-    if (!call_.records && (type_ != BodyType::kTable || setting.empty())) return Status::Ok();
-    TRIFECTA_RETURN_IF_ERROR(context_.coordinator->CheckProtocol(kNeedOfRecords));
-    if (setting.empty()) {
-      return {is_new_      ? StatusCode::kCollectionNotFound
-              : has_items_ ? StatusCode::kInvalidArgument
-                           : StatusCode::kWrongCollectionType,
-              StrCat("records=true requires a collection of items with the setting fields; ",
-                     has_items_ ? "set it with PATCH {" : R"(create one with PUT {"type":"items",)",
-                     R"("fields":{"id":"sku","text":"name"}})")};
-    }
-    if (Patches() && (fields_->id.empty() || !(fields_->whole_record || fields_->has_records()))) {
-      return InvalidArgument(
-          R"(op=update of records requires fields with "id", and kept records or "value":"*"; )"
-          "send whole records, or patches of items without records=true");
-    }
-    TRIFECTA_RETURN_IF_ERROR(CheckNumberedIdsStay());
-    reader_.ReadRecords();
-    reader_.has_styles = writer_.scope().protocol >= net::kReloadProtocol;
-    reader_.is_stored = [this](std::string_view id) {
-      const Result<Lookup> stored = FindStored(id);
-      return !stored.ok() || stored->live();
-    };
-    return Status::Ok();
-  }
-
-  // A part of a file would be numbered differently, and overwrite other items.
-  Status CheckNumberedIdsStay() const {
-    if (!fields_->numbers_repeats || call_.operation != WriteCall::kAdd || unlisted_)
-      return Status::Ok();
-    const Result<storage::Page> first =
-        EntryPager(context_.coordinator, writer_.scope())
-            .Next(false, call_.options.ForPart(context_.request_timeout), 1);
-    if (!first.ok() || first->empty()) return first.status();
-    return InvalidArgument(
-        StrCat(kNumberedIdsCause,
-               "; sync with the whole file (sync=true, or 'trifecta load --sync'), or "
-               "replace all items through a new generation"));
-  }
-
-  // Each line follows the fields that were in force when it arrived, however long the body lasts.
-  Status FollowFields() {
-    if (call_.operation == WriteCall::kAdd)
-      reader_.AddWholeItems(call_.stop_on_error ? Leniency::kNone : Leniency::kOptional);
-    if (!call_.fields.empty()) return TakeGivenFields();
-    const auto adopt = [this] {
-      const Schema& schema = *writer_.scope().schema;
-      if (schema.has_fields()) reader_.SetFields(fields_ = schema.rules);
-    };
-    adopt();
-    on_read_ = [this, adopt] {
-      writer_.RereadSettings();
-      adopt();
-    };
-    return Status::Ok();
-  }
-
-  // The items get no revision, as those that a client has derived.
-  Status TakeGivenFields() {
-    TRIFECTA_RETURN_IF_ERROR(context_.coordinator->CheckProtocol(kNeedOfRecords));
-    const Scope& scope = writer_.scope();
-    Result<std::string> setting = SettingIn(scope, call_.fields);
-    if (!setting.ok()) return InvalidArgument(StrCat("fields: ", setting.status().message()));
-    given_ = std::move(*setting);
-    Mapping mapping = scope.schema->mapping;
-    mapping.fields = given_;
-    mapping.splits_tags = WouldSplitTags(scope);
-    mapping.revision = 0;
-    reader_.SetFields(fields_ = mapping.Parse());
-    return Status::Ok();
-  }
-
   bool IsOverdue() const { return std::chrono::steady_clock::now() >= call_.options.deadline; }
 
   // Ends a text at the deadline. Every line passes through here after decompression, so this also
@@ -321,7 +191,7 @@ class Bulk {
     return [this, text = std::move(text)]() -> Result<std::string_view> {
       if (IsOverdue()) return BulkTimeout();
       const Result<std::string_view> piece = text();
-      if (on_read_) on_read_();
+      fields_.Reread();
       return piece;
     };
   }
@@ -347,33 +217,6 @@ class Bulk {
     return reader_.Begin(
         table_ ? &*table_ : &upload_.text(), type_, UseOfTable(), call_.records,
         [this] { return table_ ? table_->Take() : Guarded(upload_.text().Take()); });
-  }
-
-  Result<Lookup> FindStored(std::string_view id) const {
-    return context_.coordinator->Find(writer_.scope().KeyOf(id),
-                                      call_.options.ForPart(context_.request_timeout));
-  }
-
-  bool Patches() const { return call_.operation == WriteCall::kPatch; }
-
-  // A plain line is both the id and the text of its item, so a list of ids would rename them all.
-  // The first lines tell, before anything is stored.
-  Status CheckTextStays() {
-    constexpr uint64_t kJudgedIdsMax = 16;
-    if (HasJsonObjects(type_) || type_ == BodyType::kTable || call_.records ||
-        call_.operation != WriteCall::kAdd || reader_.line() > kJudgedIdsMax ||
-        !reader_.problem().ok() || !has_items_ || !ValidateWord(reader_.word()).ok() ||
-        fields_ == nullptr || fields_->id.empty()) {
-      return Status::Ok();
-    }
-    const std::string_view id = reader_.word();
-    const Result<Lookup> stored = FindStored(id);
-    if (!stored.ok() || !stored->live() || ItemView(id, stored->value.bytes()).text() == id)
-      return stored.status();
-    return InvalidArgument(StrCat(
-        "line ", reader_.line(), " would replace the text of the item ", Shown(id),
-        " by its id, so nothing was stored; send JSON or CSV with the collection's fields, or "
-        "change parts of items with 'trifecta load --update'"));
   }
 
   void TakeLine() {
@@ -520,21 +363,19 @@ class Bulk {
   const BulkCall call_;
   const BodyType type_;
   std::shared_ptr<const Lexicon> lexicon_;
-  std::string given_;                          // the setting that `call_.fields` makes
-  std::shared_ptr<const RecordRules> fields_;  // null if the collection has none
   net::BodyReader* const body_;
   const Request& request_;
   const bool doubts_patches_ = OlderCli::Of(request_.Header("user-agent")).has_value() &&
                                context_.coordinator->CheckProtocol(kNeedOfSources).ok();
   UploadReader upload_;            // with records=true
   std::optional<FileText> table_;  // of a table without that
-  std::function<void()> on_read_;  // may be null
   BulkReader reader_;
   const ItemObject& record_ = reader_.record();  // of the current line
   bool is_sampling_ =
       !HasJsonObjects(type_) && type_ != BodyType::kTable && type_ != BodyType::kFile;
   std::string sample_;  // the first lines
   BulkWriter writer_;
+  BulkFields fields_{context_, call_, type_, &reader_, &writer_};
   std::optional<UnlistedItems> unlisted_;       // of a sync
   std::optional<CollectionSettings> settings_;  // none until a line decides a new collection's type
   bool has_items_ = false;
@@ -563,7 +404,7 @@ std::optional<Response> TypeProblem(const net::HttpHead& head) {
 }
 
 void RunBulk(const ApiContext& context, const Request& request, Response& response) {
-  Result<BulkCall> call = ParseCall(request);
+  Result<BulkCall> call = ParseBulkCall(request);
   if (Refuses(&response, CheckTakesWords(context), call.status())) return;
   const AuditLog audit(context, request);
   call->options.observer = &audit;

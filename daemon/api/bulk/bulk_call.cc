@@ -1,0 +1,60 @@
+#include "daemon/api/bulk/bulk_call.h"
+
+#include "daemon/api/bulk/trial_fields.h"
+#include "daemon/api/collection_request.h"
+#include "daemon/api/parameters.h"
+#include "storage/json/json_source.h"
+
+namespace trifecta::daemon {
+namespace {
+
+Status ParseSync(const net::Request& request, BulkCall* call) {
+  const Result<size_t> sync = ChoiceParameter(request, "sync", {"false", "true", "force"});
+  const Result<size_t> force =
+      sync.ok() ? ChoiceParameter(request, "force", {"false", "true"}) : sync;
+  if (!force.ok()) return force.status();
+  if (*sync == 0) return *force == 1 ? InvalidArgument("force requires sync") : Status::Ok();
+  call->sync = {.is_forced = *sync == 2, .accepts_loss = *force == 1};
+  return call->records && call->operation == WriteCall::kAdd
+             ? Status::Ok()
+             : InvalidArgument("sync requires records=true and op=add");
+}
+
+}  // namespace
+
+Result<BulkCall> ParseBulkCall(const net::Request& request) {
+  const Result<CollectionRef> collection = CollectionOf(request);
+  if (!collection.ok()) return collection.status();
+  const Result<size_t> operation =
+      ChoiceParameter(request, "op", {"add", "delete", "increment", "update"});
+  if (!operation.ok()) return operation.status();
+  const Result<size_t> existing = ChoiceParameter(request, "existing", {"false", "true"});
+  if (!existing.ok()) return existing.status();
+  const Result<size_t> on_error = ChoiceParameter(request, "on_error", {"skip", "stop"});
+  if (!on_error.ok()) return on_error.status();
+  const Result<size_t> raw = ChoiceParameter(request, "raw_weights", {"false", "true"});
+  if (!raw.ok()) return raw.status();
+  const Result<size_t> records = ChoiceParameter(request, "records", {"false", "true"});
+  if (!records.ok()) return records.status();
+  const Result<CallOptions> options = CallOptionsOf(request);
+  if (!options.ok()) return options.status();
+  BulkCall call{
+      {static_cast<WriteCall::Operation>(*operation)}, *on_error == 1, *options, *collection};
+  call.existing = *existing == 1 && call.operation == WriteCall::kIncrement;
+  call.records = *records == 1;
+  if (!call.records && (request.Query("sheet") || request.Query("encoding")))
+    return InvalidArgument("sheet and encoding require records=true");
+  call.fields = WithoutJsonSpace(request.Query("fields").value_or(""));
+  TRIFECTA_RETURN_IF_ERROR(CheckTrialFields(call.fields));
+  if (!call.fields.empty() &&
+      !(call.records && collection->generation && call.operation == WriteCall::kAdd))
+    return InvalidArgument("fields requires records=true, op=add and a generation");
+  TRIFECTA_RETURN_IF_ERROR(ParseSync(request, &call));
+  call.existing |= call.records && call.patches();
+  call.raw_weights = *raw == 1;
+  // Whether a patch is valid shows only when it is applied.
+  call.options.stops_at_rejection = call.stop_on_error && call.patches();
+  return call;
+}
+
+}  // namespace trifecta::daemon
