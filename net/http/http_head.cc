@@ -33,8 +33,9 @@ constexpr HeadRefusal kBadCoding{501, "not_implemented",
                                  "unsupported Transfer-Encoding; only chunked is supported"};
 constexpr HeadRefusal kBadExpectation{417, "expectation_failed",
                                       "unsupported Expect header; only 100-continue is supported"};
-constexpr HeadRefusal kTargetTooLong{414, "uri_too_long",
-                                     "the request target is longer than 8,192 bytes"};
+constexpr HeadRefusal kTargetTooLong{
+    414, "uri_too_long",
+    "the request target is longer than 8,192 bytes; send a long search by POST"};
 constexpr HeadRefusal kHeadersTooLarge{
     431, "headers_too_large",
     "the request has more than 100 headers or more than 16,384 bytes of headers"};
