@@ -26,7 +26,7 @@ function trifecta(node, ...args) {
 let pretended = null;
 async function pass(request, response) {
   const path = request.url.replace(/^\/some\/path\/?/, '/');
-  const document = pretended?.[path.split('?')[0]];
+  const document = await pretended?.[path.split('?')[0]];
   const answer = document ? Response.json(document, { status: document.status })
     : await fetch(`http://${nodes[0]}${path}`);
   response.writeHead(answer.status, Object.fromEntries(
@@ -245,6 +245,23 @@ test("a search points out the partition of the chosen collection's words", async
       await says('#range', new RegExp(`^Partition ${partition}, `));
     }
   } finally {
+    pretended = null;
+  }
+});
+
+test('a search that precedes the map points out its partition once the map has come', async () => {
+  let send;
+  pretended = { '/api/v1/ring': new Promise(resolve => { send = resolve; }) };
+  try {
+    await browser.visit('about:blank');
+    await browser.visit(`http://127.0.0.1:${proxy.address().port}/some/path/#collection=cities`);
+    await browser.type('#search', 'We');
+    await says('#found', /^2 words$/);
+    send({ ring_epoch: 1e9, partitions: ['', 'a'].map(
+      (begin, partition) => ({ partition, begin, bytes: 1e6, owners: nodes.slice(0, 3) })) });
+    await says('#range', /^Partition 1, /);
+  } finally {
+    send();
     pretended = null;
   }
 });

@@ -127,6 +127,7 @@ function showNodes(nodes) {
 let ranges = [];
 let shares = new Map();  // by the address of a node: the ranges that are `held` there, or `coming`
 let pointed = [-1, -1];  // the first and last that are looked at; -1: none
+let searched = null;  // the arguments of pointTo, if that has set `pointed`
 
 // How high a drawing is in each column, up to 1: as `height` says of a range there. Of several ranges
 // in one column `choose`, Math.max or Math.min, takes one.
@@ -251,7 +252,7 @@ function showRanges(cluster) {
   }
   $('together').hidden = $('picture-title').hidden = false;
   $('copies').setAttribute('aria-valuemax', ranges.length);
-  point(...pointed);
+  searched ? pointTo(...searched) : point(...pointed);
 }
 
 const HINT = 'Full bar: stored on this node. Half bar: moving to it. Low bar: the node is unavailable. ' +
@@ -275,6 +276,7 @@ function textOfSeveral(these) {
 // Shows these ranges, neighbours by their indices, through all rows; none where there is no `first`.
 function point(first, last = first) {
   pointed = [first, last];
+  searched = null;
   const table = $('nodes'), these = ranges.slice(first, last + 1);
   const any = first >= 0 && these.length > 0;
   table.classList.toggle('pointing', any);
@@ -301,6 +303,7 @@ export function pointTo(text, collection) {
   const last = ranges.findLastIndex(range => side(range) <= 0);
   const first = ranges.findLastIndex(range => side(range) < 0 || range.key === prefix);
   text ? point(Math.max(first, 0), last) : point(-1);
+  searched = [text, collection];
 }
 
 function pointAt(event) {
