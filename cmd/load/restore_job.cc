@@ -228,7 +228,7 @@ class RestoreJob {
     }
     if (*both != present.fields()) {
       Warn(Escaped(
-          StrCat("with the items of ", subject, ", the collection gets ",
+          StrCat("if ", subject, " adds an item, the collection gets ",
                  StrJoin(LastingPathsBeyond(own, present.fields()), ", "),
                  UsesOfHiddenPaths(present.fields().empty() ? own : present.fields(), *both))));
     }
@@ -387,11 +387,24 @@ class RestoreJob {
     batch_->ndjson = has_sections_;
   }
 
+  bool MergeSettings() {
+    const Result<uint64_t> protocol = client_.Protocol();
+    if (!protocol.ok() || !ChangeSettings(&client_, collection_.name,
+                                          *protocol >= net::kReloadProtocol
+                                              ? SettingsToMerge(collection_)
+                                              : SettingsToRestore(collection_, mode_, true)))
+      return false;
+    const auto merged = client_.FindCollection(collection_.name);
+    if (const std::string note = merged.ok() && *merged ? WithheldNote(**merged) : "";
+        !note.empty())
+      Warn(StrCat("in '", collection_.name, "', ", note));
+    return true;
+  }
+
   bool Submit() {
     if (batch_->words + batch_->kept == 0) return true;
     // A merge that adds nothing must not make the present items stale.
-    if (batch_->words > 0 && std::exchange(merges_items_, false) &&
-        !ChangeSettings(&client_, collection_.name, SettingsToRestore(collection_, mode_, true)))
+    if (batch_->words > 0 && std::exchange(merges_items_, false) && !MergeSettings())
       return FailCall();
     written_ = true;
     batch_->scope = scope_;

@@ -122,6 +122,17 @@ SettingsFor SettingsToRestore(BackupCollection collection, RestoreMode mode, boo
   };
 }
 
+SettingsFor SettingsToMerge(BackupCollection collection) {
+  return [all = SettingsToRestore(std::move(collection), RestoreMode::kMerge, true)](
+             net::CollectionInfo present) {
+    present.settings.erase(std::string(net::kWithheldSetting.name));
+    net::SettingValues changes = all(present);
+    if (const auto reads = changes.find(net::kWithheldSetting.name); reads != changes.end())
+      reads->second = WithMember(reads->second, kEditsName, "true");
+    return changes;
+  };
+}
+
 std::string UsesOfHiddenPaths(std::string_view own, std::string_view both) {
   const Result<JsonValue> before = ParseJson(own), after = ParseJson(both);
   if (!before.ok() || !after.ok()) return "";
