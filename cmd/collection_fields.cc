@@ -148,8 +148,11 @@ int ChangeRoles(Context& context, const std::vector<RoleChange>& changes,
   std::vector<std::string> notes;
   Status refusal;
   const auto settings_for = [&](const net::CollectionInfo& present) {
-    const Result<std::string> next = WithRoleChanges(present.fields(), changes, &notes);
+    Result<std::string> next = WithRoleChanges(present.fields(), changes, &notes);
     refusal = next.status();
+    // The list stays anyway, but Algolia's settings could no longer show the paths that it names.
+    if (next.ok() && std::ranges::count(changes, "hidden", &RoleChange::role) == 0)
+      next = WithMember(*next, "hidden", "");
     return next.ok() ? net::SettingValues{{"fields", WithStylesOf(preview, *next)}}
                      : net::SettingValues();
   };

@@ -86,6 +86,18 @@ Result<net::SettingValues> WithKeyReach(const JsonValue& given,
   return changes;
 }
 
+// The owner may have taken a path out of `hidden` that the settings `given` name once more.
+JsonValue HidingAgain(JsonValue fields, const net::IndexSetting& before, const JsonValue& given) {
+  constexpr std::string_view kName = "unretrievableAttributes";
+  if (!given.object().contains(kName)) return fields;
+  JsonValue::Array hidden = fields["hidden"].array();
+  for (const std::string& path : NamesInSetting(before.settings[kName])) {
+    if (std::ranges::count(hidden, path, &JsonValue::string) == 0) hidden.push_back({path});
+  }
+  std::get<JsonValue::Object>(fields.value_)["hidden"].value_ = std::move(hidden);
+  return Tidied(std::move(fields));
+}
+
 Result<net::SettingValues> MergeSettings(const IndexCall& call, const Index& index,
                                          const CatalogRecord& record, const JsonValue& given) {
   const net::IndexSetting before = IndexSettingOf(record);
@@ -93,8 +105,8 @@ Result<net::SettingValues> MergeSettings(const IndexCall& call, const Index& ind
   TRIFECTA_RETURN_IF_ERROR(after.Merge(given));
   Query query;
   TRIFECTA_RETURN_IF_ERROR(ApplyDefaults(after.settings, &query));
-  return WithKeyReach(given,
-                      ChangesOf(call, record, index, before, after.settings, FieldsOf(record)));
+  return WithKeyReach(given, ChangesOf(call, record, index, before, after.settings,
+                                       HidingAgain(FieldsOf(record), before, given)));
 }
 
 // Gives the primary the numbers that the call's index, its replica, now sorts by.
