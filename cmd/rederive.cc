@@ -57,7 +57,9 @@ Result<std::string> PollDerivation(Context& context, const std::string& name) {
       const auto found = client.FindCollection(name);
       if (!found.ok()) return found.status();
       if (*found && !Rederives((*found)->fields()))
-        return Status(StatusCode::kConflict, "fields without rederive have stopped the work");
+        return Status(StatusCode::kConflict,
+                      "another change has set fields without rederive, which stops the derivation; "
+                      "check the roles, and repeat the command");
     }
     if (!context.Pause(pause)) return Status(StatusCode::kCancelled, "interrupted");
   }

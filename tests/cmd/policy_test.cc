@@ -85,6 +85,55 @@ TEST_CASE_METHOD(PolicyNode, "restore --merge withholds what the backup's fields
   CHECK(Ok({"-C", "shop", "search", "--values", "drill"}) == "Drill\tnull\n");
 }
 
+TEST_CASE_METHOD(PolicyNode, "restore --merge withholds nothing of the present items, and warns") {
+  SetFields(R"({"id":"sku","text":"name","value":"team","hidden":["cost"]})");
+  Ok({"-C", "shop", "load", "--replace", "--format", "csv"},
+     "sku,ean,name,team,cost,html\n2,e2,Saw,blue,88,small\n");
+  const ToolResult merged = Restore({"--merge"});
+  CHECK(merged.status == 0);
+  CHECK(Mentions(merged.output, "in 'shop', items of earlier fields may hold the hidden paths"));
+  CHECK(Ok({"-C", "shop", "search", "--values", "drill"}) == "Drill\tnull\n");
+  CHECK(Ok({"-C", "shop", "search", "--values", "saw"}) == "Saw\t\"blue\"\n");
+}
+
+// An index of Algolia's with one record, whose cost is unretrievable.
+struct IndexNode : LiveNode {
+  IndexNode() {
+    SetUnretrievable(R"(["cost"])");
+    Put("1", R"({"name":"Drill","team":"red","cost":77})");
+  }
+  void Put(std::string_view path, std::string_view body) {
+    REQUIRE(test::RawClient(port())
+                .Ask("PUT", StrCat("/1/indexes/shop/", path),
+                     StrCat("Content-Length: ", body.size(), "\r\n"), body)
+                .status == 200);
+  }
+  void SetUnretrievable(std::string_view paths) {
+    Put("settings", StrCat(R"({"unretrievableAttributes":)", paths, '}'));
+  }
+  bool ShowsCost() { return Mentions(Ok({"-C", "shop", "search", "--values", "drill"}), "77"); }
+};
+
+TEST_CASE_METHOD(IndexNode,
+                 "the same unretrievableAttributes hide a path that the owner has shown") {
+  Ok({"collection", "fields", "shop", "--remove", "hidden=cost"});
+  Put("settings", R"({"hitsPerPage":5})");
+  CHECK(ShowsCost());
+  SetUnretrievable(R"(["cost"])");
+  CHECK_FALSE(ShowsCost());
+  SetUnretrievable("[]");
+  CHECK(ShowsCost());
+}
+
+TEST_CASE_METHOD(IndexNode, "a change of another role leaves unretrievableAttributes in control") {
+  const ToolResult changed = Run({"collection", "fields", "shop", "--add", "tags=team"});
+  CHECK(changed.status == 0);
+  CHECK_FALSE(Mentions(changed.error, "spelling"));
+  CHECK_FALSE(ShowsCost());
+  SetUnretrievable("[]");
+  CHECK(ShowsCost());
+}
+
 TEST_CASE_METHOD(PolicyNode, "restore --merge brings the backup's policy to a recreated name") {
   SetFields(R"({"id":"sku","text":"name","value":"*","hidden":["cost"],"discard":["html"]})");
   Ok({"collection", "set", "shop", "private_details", "true"});

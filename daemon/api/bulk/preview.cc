@@ -259,6 +259,11 @@ class Preview {
     std::vector<std::string> paths = fields_->Names();
     for (const auto* list : {&fields_->search, &fields_->hidden})
       paths.insert(paths.end(), list->begin(), list->end());
+    // Every index reads these paths, which few records have.
+    if (!scope_.record.Get(net::kIndexSetting).empty()) {
+      for (const std::string& usual : FieldsOfSetting(net::kIndexFields).Names())
+        std::erase(paths, usual);
+    }
     for (const std::string& path : paths) {
       if (sample_->size() > 0 && !sample_->HasAnyAt(path))
         Note({StrCat("the first records lack '", path, "'; ", SpellingAdviceOn(path))});
