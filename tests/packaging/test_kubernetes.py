@@ -52,6 +52,19 @@ def hold(*pods):
                lambda: deleted.isdisjoint(pod["metadata"]["uid"] for pod in api.items("pods")))
 
 
+def delete(*objects):
+    """Waits by UID, because kubectl may go on to wait for a successor of the same name."""
+    def uids():
+        found = run("kubectl", "get", "--ignore-not-found", "--no-headers",
+                    "-o", "custom-columns=:metadata.uid", *objects)
+        return set(found.split())
+
+    before = uids()
+    assert before, objects
+    run("kubectl", "delete", "--wait=false", *objects)
+    wait_until("the objects are deleted", lambda: not before & uids())
+
+
 def uninstall(release):
     run("helm", "uninstall", release, "--ignore-not-found", "--wait")
 
@@ -196,7 +209,7 @@ class LifeCycleTest(PlayedTest):
     def test_all_pods_return_on_new_addresses(self):
         ids, before = self.node_ids(), self.addresses()
         with self.release.writing():
-            run("kubectl", "delete", "pod", "-l", "app.kubernetes.io/instance=words")
+            delete("pod", "-l", "app.kubernetes.io/instance=words")
             self.release.await_pods(3)
         self.release.verify(3)
         self.assertFalse(before & self.addresses())
@@ -217,7 +230,7 @@ class LifeCycleTest(PlayedTest):
     def test_a_pod_that_lost_its_volume_replaces_its_former_self(self):
         ids = self.node_ids()
         with self.release.writing() as failures:
-            run("kubectl", "delete", "pvc/data-words-trifecta-0", "pod/words-trifecta-0")
+            delete("pvc/data-words-trifecta-0", "pod/words-trifecta-0")
             self.release.await_pods(3)
         self.release.verify(3)
         self.assertEqual(failures, [])
@@ -262,7 +275,7 @@ class LifeCycleTest(PlayedTest):
         probe = api.get(f"pods/{pod}")["spec"]["containers"][0]["livenessProbe"]
         run("kubectl", "exec", pod, "--", *probe["exec"]["command"])
         self.assertEqual(len(self.release.nodes()), 2)
-        run("kubectl", "delete", "pod", pod)
+        delete("pod", pod)
         self.release.verify(3)
 
 
