@@ -121,7 +121,7 @@ bool BatchReader::HasRoom(const Line& line) const {
   return batch_->body.size() + copies * line.text.size() + kWordObjectBytes < net::kBulkBatchBytes;
 }
 
-// With eight batches queued or under way, a load holds some 10 MB.
+// With eight batches queued or in progress, a load holds about 10 MB.
 bool BatchReader::IsFull() const {
   return batch_->end_line - batch_->first_line >= options_.batch_lines ||
          batch_->rejected_bytes >= net::kBulkBatchBytes;
