@@ -205,7 +205,8 @@ class DateReader {
       if (digits == 1 && !has_minute) return false;
     }
     seconds_ += kSecondsPerHour * hour + int64_t{60} * minute + second;
-    return hour < 24 && minute < 60 && second <= 60;
+    const bool ends_day = hour == 24 && has_minute && minute + second == 0 && fraction_ == 0;
+    return ends_day || (hour < 24 && minute < 60 && second <= 60);
   }
 
   bool ReadFraction() {

@@ -53,12 +53,12 @@ TEST_CASE("An amount that can mean only one number needs no style") {
 }
 
 TEST_CASE("A text that is not wholly a number or a date gives none, even alone in its column") {
-  const char* const cell =
-      GENERATE("ask", "inf", "nan", "10 - 20", "$10 – $20", "$10 to $20", "10 20", "38,40,42",
-               "AB-100", "ABCD-01-02", "2026-02-30", "31 February 2026", "3/25/26", "25.03.26",
-               "18:30", "1.2k", "3 million", "1.5万円", "1..2", "5-", "0209-02", "2026-03-01 25:00",
-               "2026-03-01 18:30 CST", "2026-03-01T18:30:00 01:00", "2026-03-01 13:00 PM",
-               "2026-03-01 soon", "2026-03-01-05", "3/4/2026");
+  const char* const cell = GENERATE(
+      "ask", "inf", "nan", "10 - 20", "$10 – $20", "$10 to $20", "10 20", "38,40,42", "AB-100",
+      "ABCD-01-02", "2026-02-30", "31 February 2026", "3/25/26", "25.03.26", "18:30", "1.2k",
+      "3 million", "1.5万円", "1..2", "5-", "0209-02", "2026-03-01 25:00", "2026-03-01 18:30 CST",
+      "2026-03-01T18:30:00 01:00", "2026-03-01 13:00 PM", "2026-03-01 soon", "2026-03-01-05",
+      "3/4/2026", "2026-03-01T24:01", "2026-03-01T24:00:00.5", "2026-03-01 24");
   CAPTURE(cell);
   CHECK(ReadColumn({cell}) == "-");
 }
@@ -91,6 +91,8 @@ TEST_CASE("A date keeps its time, its zone and its fraction") {
       {"Sun, 01 Mar 2026 18:30:00 GMT", kEvening},
       {"Sun Mar 01 2026 19:30:00 GMT+0100 (Central European Time)", kEvening},
       {"2026-03-01T23:59:59.5Z", kDay - 0.5},
+      {"2026-03-01T24:00", kDay},
+      {"2026-03-01T24:00:00.000+01:00", kDay - 3600},
       {"1969-12-31 23:59:59", -kFirstOfMarch - 1},
   }));
   CAPTURE(cell);
