@@ -13,7 +13,6 @@
 #include "net/api/algolia_name.h"
 #include "storage/base/ascii.h"
 #include "storage/base/expiry.h"
-#include "storage/base/origin.h"
 #include "storage/base/text.h"
 #include "storage/base/utc_time.h"
 
@@ -187,9 +186,8 @@ Result<BulkWindow::Slot> IndexCall::AwaitTurn() const {
 
 Result<bool> IndexCall::HasStaleItems(const Scope& scope) const {
   if (!scope.schema->rules->rederives) return false;
-  const auto stale = storage::Clause::LacksMark(RevisionMark(scope.schema->mapping.revision));
   const Result<SearchResult> first = context.coordinator->SearchAndWait(
-      storage::PlanOfMarkedItems(scope.lead, stale, false, 1), Part());
+      replication::PlanOfStaleItems(scope.lead, scope.schema->mapping.revision), Part());
   return first.ok() ? Result<bool>(!first->page.empty()) : first.status();
 }
 

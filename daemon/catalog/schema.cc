@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "daemon/replication/veil_mask.h"
+#include "storage/base/origin.h"
 #include "storage/base/text.h"
 #include "storage/json/json_source.h"
 
@@ -64,6 +65,12 @@ size_t Schema::bytes() const {
   const size_t copies = mask == nullptr ? 1 : 3;
   return sizeof(Schema) +
          copies * (sizeof(RecordRules) + kOverheadBytes + kBytesPerTextByte * text);
+}
+
+storage::SearchPlan PlanOfStaleItems(std::string lead, uint64_t revision, bool is_listing,
+                                     size_t limit) {
+  return storage::PlanOfMarkedItems(
+      std::move(lead), storage::Clause::LacksMark(RevisionMark(revision)), is_listing, limit);
 }
 
 SchemaPtr SchemaCache::Get(const std::string& name, const CatalogRecord& record,

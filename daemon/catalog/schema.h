@@ -2,6 +2,7 @@
 // for each change, and not by each request.
 #pragma once
 
+#include <atomic>
 #include <cstddef>
 #include <memory>
 #include <optional>
@@ -16,6 +17,7 @@
 #include "storage/query/clause.h"
 #include "storage/query/item_mask.h"
 #include "storage/query/ranking.h"
+#include "storage/query/search_plan.h"
 #include "storage/record/record_rules.h"
 #include "storage/record/veil.h"
 
@@ -24,7 +26,7 @@ namespace trifecta::replication {
 class Schema;
 using SchemaPtr = std::shared_ptr<const Schema>;
 
-// Immutable.
+// Immutable, except for `derived_generation`.
 class Schema {
   const CatalogRecord record_;  // first, because the other members point into it
   const net::ProtocolVersion protocol_;
@@ -64,12 +66,18 @@ class Schema {
   const bool is_wide;                     // the tolerance
   const std::string_view language;        // empty: none
   const std::optional<size_t> key_reach;  // if it is set
+  // The generation in which a search has found no stale item.
+  mutable std::atomic<uint64_t> derived_generation = UINT64_MAX;
 
  private:
   std::shared_ptr<const storage::ItemMask> MakeMask(bool rejects) const;
 
   const bool names_no_text_;
 };
+
+// The search for the items under `lead` that this revision of the fields has not derived.
+storage::SearchPlan PlanOfStaleItems(std::string lead, uint64_t revision, bool is_listing = false,
+                                     size_t limit = 1);
 
 // Keeps the schemas that were used last, within kBytesMax. Thread-safe.
 class SchemaCache {

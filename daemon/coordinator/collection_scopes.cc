@@ -1,4 +1,5 @@
 // Resolves the names of collections to scopes, and searches them.
+#include <chrono>
 #include <exception>
 #include <utility>
 
@@ -181,9 +182,32 @@ void Collections::LoadRules(const std::shared_ptr<PendingSearch>& search, Scope&
 void Collections::SearchScope(const std::shared_ptr<PendingSearch>& search, Scope&& scope) try {
   Result<storage::SearchPlan> plan = search->plan_for(scope);
   if (!plan.ok()) return search->done(plan.status(), {});
-  coordinator_->Search(std::move(*plan), scope.ForRead(search->options),
-                       [this, search, generation = scope.generation, safe_until = scope.safe_until](
-                           const Status& status, SearchResult&& result) {
+  const Schema& schema = *scope.schema;
+  if (plan->count == nullptr || !schema.rules->rederives || schema.mapping.revision == 0 ||
+      schema.derived_generation == scope.generation)
+    return RunPlan(search, scope, std::move(*plan), false);
+  // This search comes first, because the last stale item may vanish during the count. A partial
+  // search waits for a silent replica until its deadline, so half of the time stays for the count.
+  const CallOptions options = scope.ForRead(search->options);
+  coordinator_->Search(replication::PlanOfStaleItems(scope.lead, schema.mapping.revision),
+                       options.ForPart((options.deadline - std::chrono::steady_clock::now()) / 2),
+                       [this, search, scope, plan = std::move(*plan)](
+                           const Status& status, SearchResult&& stale) mutable {
+                         const bool is_derived =
+                             status.ok() && stale.page.empty() && stale.missing.empty();
+                         if (is_derived) scope.schema->derived_generation = scope.generation;
+                         RunPlan(search, scope, std::move(plan), !is_derived);
+                       });
+} catch (const std::exception& exception) {
+  search->done({StatusCode::kInternal, exception.what()}, {});
+}
+
+void Collections::RunPlan(const std::shared_ptr<PendingSearch>& search, const Scope& scope,
+                          storage::SearchPlan plan, bool may_count_stale_items) try {
+  coordinator_->Search(std::move(plan), scope.ForRead(search->options),
+                       [this, search, generation = scope.generation, safe_until = scope.safe_until,
+                        may_count_stale_items](const Status& status, SearchResult&& result) {
+                         result.may_count_stale_items = may_count_stale_items;
                          if (!status.ok() || runtime_->LeaseNow() < safe_until) {
                            return search->done(status, std::move(result));
                          }

@@ -278,6 +278,8 @@ class Collections {
   Result<Scope> ScopeOf(const CollectionRef& collection, Access access,
                         const LeasedRecord& leased) const;
   void SearchScope(const std::shared_ptr<PendingSearch>& search, Scope&& scope);
+  void RunPlan(const std::shared_ptr<PendingSearch>& search, const Scope& scope,
+               storage::SearchPlan plan, bool may_count_stale_items);
   // Gives the scope its lists from this index on, and searches it.
   void LoadRules(const std::shared_ptr<PendingSearch>& search, Scope&& scope, size_t first);
   // By the record that this node saw last, however long ago.

@@ -5,11 +5,11 @@
 #include <utility>
 
 #include "daemon/catalog/dead_generations.h"
+#include "daemon/catalog/schema.h"
 #include "daemon/replication/ballot.h"
 #include "daemon/replication/states_operation.h"
 #include "daemon/update/leader_links.h"
 #include "daemon/update/update.h"
-#include "storage/base/origin.h"
 #include "storage/base/text.h"
 
 namespace trifecta::replication {
@@ -25,9 +25,7 @@ storage::SearchPlan PlanOfPass(std::string_view name, const CatalogRecord& recor
                                bool is_listing, size_t limit) {
   std::string lead = LeadOfWords(name, record.generation);
   if (of_blocks) return {.prefix = LeadOfBlocks(lead), .limit = limit};
-  return storage::PlanOfMarkedItems(
-      std::move(lead), storage::Clause::LacksMark(RevisionMark(record.mapping().revision)),
-      is_listing, limit);
+  return PlanOfStaleItems(std::move(lead), record.mapping().revision, is_listing, limit);
 }
 
 bool IsResponsible(const ClusterView& view, uint32_t partition) {

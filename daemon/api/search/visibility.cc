@@ -124,13 +124,10 @@ Result<Visibility::Clauses> Visibility::ClausesOf(const SearchRequest& request) 
 void Visibility::NoteOmissions(SearchResult* result) {
   const auto* const terms = std::get_if<storage::TermQuery>(&result->plan.query);
   // Only ClausesOf requires a record.
-  if (terms == nullptr || result->page.counts() == nullptr ||
-      std::ranges::count(terms->parsed->clauses().list(), storage::Clause::HasMark(kRecordMark)) ==
+  if (terms != nullptr && result->page.counts() != nullptr &&
+      std::ranges::count(terms->parsed->clauses().list(), storage::Clause::HasMark(kRecordMark)) >
           0)
-    return;
-  const auto counts = std::make_shared<storage::MatchCounts>(*result->page.counts());
-  counts->Limit(storage::MatchCounts::kNothing);
-  result->page.set_counts(counts);
+    result->LimitCounts(storage::MatchCounts::kNothing);
 }
 
 size_t Visibility::StepsFor(const storage::Page& page) const {

@@ -168,6 +168,35 @@ TEST_CASE_METHOD(IndexApi,
   CHECK(Must("GET", "Team-A/task/2") == R"({"status":"published"})");
 }
 
+TEST_CASE_METHOD(IndexApi, "counts that depend on stale items are not exhaustive, on both APIs") {
+  const auto check = [this](uint64_t counted, bool is_exhaustive) {
+    for (const char* more : {"", R"(,"distinct":1)"}) {
+      const JsonValue found =
+          Json(Send("POST", "Team-A/query", StrCat(R"({"facets":["group"])", more, "}")));
+      CHECK(found["nbHits"].number() == 3);
+      CHECK(found["facets"]["group"]["0"].number() == counted);
+      CHECK(found["exhaustiveFacetsCount"].boolean() == is_exhaustive);
+      CHECK(found["exhaustiveNbHits"].boolean());
+    }
+    for (const char* query : {R"("query":"a")", R"("filters":"group:0")", R"("filters":"n>0")"})
+      CHECK(Query(query)["exhaustiveNbHits"].boolean() == is_exhaustive);
+    for (const char* query : {"facet=group", "stats=group", "tag=group=0", "q=a"}) {
+      CHECK(Admin("GET", StrCat("team-a/search?total=true&", query))["exhaustive"].boolean() ==
+            is_exhaustive);
+    }
+    CHECK(Admin("GET", "team-a/search?total=true")["exhaustive"].boolean());
+  };
+  SaveNumbered(3, "a");
+  CHECK(Admin("GET", "team-a/search?q=&facet=group")["exhaustive"].boolean());
+  Must("PUT", "Team-A/settings",
+       R"({"attributesForFaceting":["group"],"attributeForDistinct":"n"})");
+  check(0, false);
+  SaveNumbered(2, "a");
+  check(2, false);
+  SaveNumbered(3, "a");
+  check(3, true);
+}
+
 TEST_CASE_METHOD(IndexApi, "each setting replaces only its own part of the fields") {
   Set(R"x("searchableAttributes":["unordered(title)","a, b"],"customRanking":["desc(s)","asc(p)"],)x"
       R"x("attributesForFaceting":["afterDistinct(searchable(brand))","_tags"],"typoTolerance":false)x");
