@@ -129,10 +129,6 @@ class BatchSearch final : public SearchCall {
     return CompileQuery(&query_, scope);
   }
 
-  bool HasOwnFilters() override {
-    return SearchCall::HasOwnFilters() || !query_.comparisons.empty();
-  }
-
   Result<Hits> ChooseHits(const SearchResult& result) override {
     if (!query_.sorts_by_ties) TRIFECTA_RETURN_IF_ERROR(CheckIsSorted(result));
     if (!query_.is_facet_search) query_.total = TotalOf(query_, result);

@@ -67,10 +67,14 @@ size_t Schema::bytes() const {
          copies * (sizeof(RecordRules) + kOverheadBytes + kBytesPerTextByte * text);
 }
 
+storage::Clause ClauseOfStaleItems(uint64_t revision) {
+  return storage::Clause::LacksMark(RevisionMark(revision));
+}
+
 storage::SearchPlan PlanOfStaleItems(std::string lead, uint64_t revision, bool is_listing,
                                      size_t limit) {
-  return storage::PlanOfMarkedItems(
-      std::move(lead), storage::Clause::LacksMark(RevisionMark(revision)), is_listing, limit);
+  return storage::PlanOfMarkedItems(std::move(lead), ClauseOfStaleItems(revision), is_listing,
+                                    limit);
 }
 
 SchemaPtr SchemaCache::Get(const std::string& name, const CatalogRecord& record,

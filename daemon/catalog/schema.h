@@ -75,7 +75,9 @@ class Schema {
   const bool names_no_text_;
 };
 
-// The search for the items under `lead` that this revision of the fields has not derived.
+// Selects the items that this revision of the fields has not derived.
+storage::Clause ClauseOfStaleItems(uint64_t revision);
+// The search for those items under `lead`.
 storage::SearchPlan PlanOfStaleItems(std::string lead, uint64_t revision, bool is_listing = false,
                                      size_t limit = 1);
 

@@ -1,7 +1,9 @@
 // Resolves the names of collections to scopes, and searches them.
+#include <algorithm>
 #include <chrono>
 #include <exception>
 #include <utility>
+#include <variant>
 
 #include "daemon/catalog/unpublished.h"
 #include "daemon/coordinator/collections.h"
@@ -9,6 +11,29 @@
 #include "storage/base/text.h"
 
 namespace trifecta::daemon {
+namespace {
+
+using storage::Clause;
+using storage::MatchCounts;
+
+// Which of the plan's counts stay exact if some items have the words, tags and numbers of former
+// fields. Ids and records do not depend on the fields.
+MatchCounts::Exact ExactWithStaleItems(const storage::SearchPlan& plan) {
+  const auto* const terms = std::get_if<storage::TermQuery>(&plan.query);
+  if (terms == nullptr || plan.count == nullptr) return MatchCounts::kAll;
+  const auto filters = [](const Clause& clause) {
+    return !clause.has_ids() && !clause.lifts() && clause.kind != Clause::kMask;
+  };
+  const storage::CountRequest& count = *plan.count;
+  if (!terms->parsed->text().empty() ||
+      std::ranges::any_of(terms->parsed->clauses().list(), filters) ||
+      (count.grouping && count.grouping->source != Grouping::kMember))
+    return MatchCounts::kNothing;
+  return count.prefixes.empty() && !count.has_numbers() ? MatchCounts::kAll
+                                                        : MatchCounts::kAllButTags;
+}
+
+}  // namespace
 
 Status Collections::StaleGeneration(std::string_view name) {
   return {
@@ -183,31 +208,32 @@ void Collections::SearchScope(const std::shared_ptr<PendingSearch>& search, Scop
   Result<storage::SearchPlan> plan = search->plan_for(scope);
   if (!plan.ok()) return search->done(plan.status(), {});
   const Schema& schema = *scope.schema;
-  if (plan->count == nullptr || !schema.rules->rederives || schema.mapping.revision == 0 ||
-      schema.derived_generation == scope.generation)
-    return RunPlan(search, scope, std::move(*plan), false);
+  const bool may_be_stale = schema.rules->rederives && schema.mapping.revision != 0 &&
+                            schema.derived_generation != scope.generation;
+  const MatchCounts::Exact most = may_be_stale ? ExactWithStaleItems(*plan) : MatchCounts::kAll;
+  if (most == MatchCounts::kAll) return RunPlan(search, scope, std::move(*plan), most);
   // This search comes first, because the last stale item may vanish during the count. A partial
   // search waits for a silent replica until its deadline, so half of the time stays for the count.
   const CallOptions options = scope.ForRead(search->options);
-  coordinator_->Search(replication::PlanOfStaleItems(scope.lead, schema.mapping.revision),
-                       options.ForPart((options.deadline - std::chrono::steady_clock::now()) / 2),
-                       [this, search, scope, plan = std::move(*plan)](
-                           const Status& status, SearchResult&& stale) mutable {
-                         const bool is_derived =
-                             status.ok() && stale.page.empty() && stale.missing.empty();
-                         if (is_derived) scope.schema->derived_generation = scope.generation;
-                         RunPlan(search, scope, std::move(plan), !is_derived);
-                       });
+  coordinator_->Search(
+      replication::PlanOfStaleItems(scope.lead, schema.mapping.revision),
+      options.ForPart((options.deadline - std::chrono::steady_clock::now()) / 2),
+      [this, search, scope, most, plan = std::move(*plan)](const Status& status,
+                                                           SearchResult&& stale) mutable {
+        const bool is_derived = status.ok() && stale.page.empty() && stale.missing.empty();
+        if (is_derived) scope.schema->derived_generation = scope.generation;
+        RunPlan(search, scope, std::move(plan), is_derived ? MatchCounts::kAll : most);
+      });
 } catch (const std::exception& exception) {
   search->done({StatusCode::kInternal, exception.what()}, {});
 }
 
 void Collections::RunPlan(const std::shared_ptr<PendingSearch>& search, const Scope& scope,
-                          storage::SearchPlan plan, bool may_count_stale_items) try {
+                          storage::SearchPlan plan, MatchCounts::Exact most) try {
   coordinator_->Search(std::move(plan), scope.ForRead(search->options),
                        [this, search, generation = scope.generation, safe_until = scope.safe_until,
-                        may_count_stale_items](const Status& status, SearchResult&& result) {
-                         result.may_count_stale_items = may_count_stale_items;
+                        most](const Status& status, SearchResult&& result) {
+                         result.LimitCounts(most);
                          if (!status.ok() || runtime_->LeaseNow() < safe_until) {
                            return search->done(status, std::move(result));
                          }

@@ -278,8 +278,9 @@ class Collections {
   Result<Scope> ScopeOf(const CollectionRef& collection, Access access,
                         const LeasedRecord& leased) const;
   void SearchScope(const std::shared_ptr<PendingSearch>& search, Scope&& scope);
+  // Lowers the exactness of the counts to `most`.
   void RunPlan(const std::shared_ptr<PendingSearch>& search, const Scope& scope,
-               storage::SearchPlan plan, bool may_count_stale_items);
+               storage::SearchPlan plan, storage::MatchCounts::Exact most);
   // Gives the scope its lists from this index on, and searches it.
   void LoadRules(const std::shared_ptr<PendingSearch>& search, Scope&& scope, size_t first);
   // By the record that this node saw last, however long ago.

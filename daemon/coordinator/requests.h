@@ -122,14 +122,12 @@ struct SearchResult {
   // prefixes. They have no lead.
   std::vector<std::string> missing;
   std::optional<storage::Pinning> pinning{};  // if the plan has pins
-  // The plan counts, and the nodes have yet to derive some items from the current fields.
-  bool may_count_stale_items = false;
 
   // How many pinned items lead the page.
   size_t pinned() const { return pinning ? pinning->places.size() : 0; }
   // See MatchCounts::Limit. It copies the counts, which a cached page may share.
   void LimitCounts(storage::MatchCounts::Exact most) {
-    if (page.counts() == nullptr) return;
+    if (page.counts() == nullptr || most == storage::MatchCounts::kAll) return;
     const auto counts = std::make_shared<storage::MatchCounts>(*page.counts());
     counts->Limit(most);
     page.set_counts(counts);

@@ -15,10 +15,11 @@ class NumberChecks:
     """To keep a step short, each check draws one of its keys and few of its requests."""
 
     def __init__(self, caller: Caller, model: Model, ids: set[str], random: Random,
-                 withholds: bool) -> None:
+                 withholds: bool, is_deriving: bool) -> None:
         """The items with these `ids` follow the present fields. If the collection `withholds`, a
         key may miss others."""
         self.withholds = withholds
+        self.is_deriving = is_deriving  # the tag of a team may then be missing from stale items
         self.caller = caller
         self.model = model
         self.random = random
@@ -87,7 +88,7 @@ class NumberChecks:
         route = native("search?q=&total=true&limit=1")
         least, most = len(self._known_values(key, "price")), len(self._possible_ids(key))
         result = self._ask(route, key)[1]
-        is_marked = result["exhaustive"] or self.withholds
+        is_marked = result["exhaustive"] or self.withholds or self.is_deriving and bool(key.team)
         expect("counted", least <= result["total"] <= most and is_marked,
                f"{key.kind} has {least} to {most} items, but gets {result} from {route}")
 

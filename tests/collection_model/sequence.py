@@ -254,4 +254,5 @@ class Sequence:
         for check in (invariants.check_found, invariants.check_named):
             check(reader, model, ids)
         if model.has_protocol_6:
-            NumberChecks(reader, model, ids, random, snapshot.withholds).run()
+            is_deriving = bool(model.fields.get("rederive")) and not derived_ids
+            NumberChecks(reader, model, ids, random, snapshot.withholds, is_deriving).run()

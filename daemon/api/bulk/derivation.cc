@@ -27,7 +27,7 @@ class DerivationReport {
 
   Result<std::string> Write() {
     using storage::Clause;
-    const Clause stale = Clause::LacksMark(RevisionMark(mapping_.revision)),
+    const Clause stale = replication::ClauseOfStaleItems(mapping_.revision),
                  failed = Clause::HasMark(kFailedMark);
     // Items get no revision from fields that have no use for one.
     const Result<SearchResult> first = mapping_.revision == 0 ? SearchResult() : Find(stale, 1);

@@ -69,7 +69,7 @@ Result<bool> DistinctPage::Collect(SearchResult* result) {
   assert(distinct_ && std::holds_alternative<storage::TermQuery>(result->plan.query));
   const storage::Page& matches = result->page;
   if (!all_) {
-    all_ = {{}, result->plan, result->missing, result->pinning, result->may_count_stale_items};
+    all_ = {{}, result->plan, result->missing, result->pinning};
     if (matches.counts() != nullptr)
       all_->page.set_counts(std::make_shared<storage::MatchCounts>(*matches.counts()));
   }

@@ -71,24 +71,11 @@ void SearchCall::Finish(const Status& status, SearchResult&& result) {
         " MiB, which is this node's limit; ask for fewer results")));
   }
   Visibility::NoteOmissions(&result);
-  NoteStaleItems(&result);
   const Result<Hits> hits = ChooseHits(result);
   if (!hits.ok()) return Respond(hits.status());
   context_.query_log->Observe(std::move(note_), result);
   assert(schema_ != nullptr);
   Respond(Visibility(*schema_, request().viewer).Redact(std::move(result), hits->begin, hits->end));
-}
-
-// A stale item has the words, tags and numbers of former fields. Only the number of all items that
-// the caller may find does not depend on those.
-void SearchCall::NoteStaleItems(SearchResult* result) {
-  if (!result->may_count_stale_items) return;
-  assert(result->plan.count != nullptr);
-  if (!request().text.empty() || HasOwnFilters()) {
-    result->LimitCounts(storage::MatchCounts::kNothing);
-  } else if (!result->plan.count->prefixes.empty() || result->plan.count->has_numbers()) {
-    result->LimitCounts(storage::MatchCounts::kAllButTags);
-  }
 }
 
 Result<VisibleResult> SearchCall::SearchEntry(const SearchRequest& request, const Scope& scope,

@@ -45,8 +45,6 @@ class SearchCall : public std::enable_shared_from_this<SearchCall> {
   const ApiContext& context() const { return context_; }
   // For Compile, which must return the result: starts over in another collection.
   Status Redirect(CollectionRef collection);
-  // Whether the request has filters beyond those that its key has signed.
-  virtual bool HasOwnFilters() { return !request().tags.empty() || !request().clauses.empty(); }
 
  private:
   virtual SearchRequest& request() = 0;
@@ -61,7 +59,6 @@ class SearchCall : public std::enable_shared_from_this<SearchCall> {
   virtual void Respond(const Result<VisibleResult>& result) = 0;
 
   void Finish(const Status& status, SearchResult&& result);
-  void NoteStaleItems(SearchResult* result);
 
   const ApiContext& context_;
   CollectionRef collection_;

@@ -124,9 +124,8 @@ Result<Visibility::Clauses> Visibility::ClausesOf(const SearchRequest& request) 
 void Visibility::NoteOmissions(SearchResult* result) {
   const auto* const terms = std::get_if<storage::TermQuery>(&result->plan.query);
   // Only ClausesOf requires a record.
-  if (terms != nullptr && result->page.counts() != nullptr &&
-      std::ranges::count(terms->parsed->clauses().list(), storage::Clause::HasMark(kRecordMark)) >
-          0)
+  if (terms != nullptr && std::ranges::count(terms->parsed->clauses().list(),
+                                             storage::Clause::HasMark(kRecordMark)) > 0)
     result->LimitCounts(storage::MatchCounts::kNothing);
 }
 

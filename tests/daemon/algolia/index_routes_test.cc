@@ -180,11 +180,25 @@ TEST_CASE_METHOD(IndexApi, "counts that depend on stale items are not exhaustive
     }
     for (const char* query : {R"("query":"a")", R"("filters":"group:0")", R"("filters":"n>0")"})
       CHECK(Query(query)["exhaustiveNbHits"].boolean() == is_exhaustive);
-    for (const char* query : {"facet=group", "stats=group", "tag=group=0", "q=a"}) {
+    for (const char* query :
+         {"facet=group", "stats=group", "tag=group=0", "q=a", "distinct=group", "distinct=true"}) {
       CHECK(Admin("GET", StrCat("team-a/search?total=true&", query))["exhaustive"].boolean() ==
             is_exhaustive);
     }
     CHECK(Admin("GET", "team-a/search?total=true")["exhaustive"].boolean());
+    const auto search_with = [this](std::string key) {
+      std::swap(credential, key);
+      JsonValue found = Json(Send("POST", "Team-A/query"));
+      credential = std::move(key);
+      return found;
+    };
+    CHECK(search_with(SecuredKeyOf("restrictIndices=Team-A"))["exhaustiveNbHits"].boolean());
+    for (const std::string& key : {SecuredKeyOf("restrictIndices=Team-A&filters=group%3A0"),
+                                   SignedKey(R"({"collection":"team-a","tags":["group=0"]})")}) {
+      const JsonValue found = search_with(key);
+      CHECK(found["nbHits"].number() == counted);
+      CHECK(found["exhaustiveNbHits"].boolean() == is_exhaustive);
+    }
   };
   SaveNumbered(3, "a");
   CHECK(Admin("GET", "team-a/search?q=&facet=group")["exhaustive"].boolean());
