@@ -286,7 +286,7 @@ def headlines_of(data: str, typed: str, outputs: Outputs) -> list[Row]:
             ("In the top 5 despite an extra word", quality, "Extra word, in top 5, %", "%"),
             ("In the top 5 by a misspelled author", columns,
              "Misspelled surname, in top 5, %", "%"),
-            ("Results that lack the typed word, among 300 items", sample,
+            ("Results that lack the typed word, in a catalog of 300 items", sample,
              "Present word, rows that lack it, %", "%"),
             ("Server CPU per keystroke", costs, "Mean, µs", " µs"),
             ("Server CPU for the costliest 1% of keystrokes", costs, "Costliest 1%, µs", " µs"),
