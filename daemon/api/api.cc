@@ -90,11 +90,31 @@ bool IsForThisCluster(const ApiContext& context, const net::Request& request,
   return false;
 }
 
+constexpr std::string_view kCliAgent = "trifecta/";
+
+// Its searches and single writes may be steps of a load, which must not slow that load down.
+bool IsFromCli(const net::Request& request) {
+  return request.Header("user-agent").starts_with(kCliAgent);
+}
+
+// The backups of a CLI that is older than the last release would silently omit data.
+Status CheckCliRelease(const net::Request& request) {
+  if (!IsFromCli(request)) return Status::Ok();
+  const std::string_view version = request.Header("user-agent").substr(kCliAgent.size());
+  if (!version.starts_with("0.")) return Status::Ok();
+  // Release 0.N has protocol N.
+  const auto minor = ParseDecimal<uint64_t>(version.substr(2, version.find('.', 2) - 2));
+  if (minor.value_or(net::kProtocolFloor) >= net::kProtocolFloor) return Status::Ok();
+  return InvalidArgument(StrCat("trifecta 0.", *minor,
+                                " is too old for this node; upgrade the CLI to " TRIFECTA_VERSION));
+}
+
 // The gate's second half. Whether the request may reach its handler; if not, `response` says why.
 bool PassesGate(const ApiContext& context, const ApiRoute& route, const net::Request& request,
                 net::Response* response) {
   if (!AdmitKeyRequest(context, request, response)) return false;
-  Status allowed = route.gated && route.needs_ready ? context.readiness->Check() : Status::Ok();
+  Status allowed = CheckCliRelease(request);
+  if (allowed.ok() && route.gated && route.needs_ready) allowed = context.readiness->Check();
   // A node that is ready knows its cluster.
   if (allowed.ok() && !IsForThisCluster(context, request, response)) return false;
   if (allowed.ok() && route.gated && !route.any_parameters) {
@@ -125,11 +145,6 @@ void Handle(const ApiContext& context, const ApiRoute& route, const net::Request
   request.body->SetDeadline(bounded.deadline);
   route.handler(context, bounded, *response);
   if (response->stream) response->stream_deadline = bounded.deadline;
-}
-
-// Its searches and single writes may be steps of a load, which must not slow that load down.
-bool IsFromCli(const net::Request& request) {
-  return request.Header("user-agent").starts_with("trifecta/");
 }
 
 void Serve(const ApiContext& context, const ApiRoute& route, bool serves_visitors,

@@ -8,7 +8,6 @@
 
 #include "daemon/api/audit_log.h"
 #include "daemon/api/collection_request.h"
-#include "daemon/api/older_cli.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/publishing.h"
 #include "net/api/collection_settings.h"
@@ -26,10 +25,8 @@ using net::Response;
 using Names = std::vector<std::string_view>;
 
 // Leaves the object open.
-JsonWriter& BeginCollection(const Request& request, std::string_view name,
-                            const CatalogRecord& record, JsonWriter& json) {
-  net::WriteSettings(OlderCli::SettingsFor(request.Header("user-agent"), record),
-                     json.BeginObject().Key("name").String(name));
+JsonWriter& BeginCollection(std::string_view name, const CatalogRecord& record, JsonWriter& json) {
+  net::WriteSettings(record.Shown(), json.BeginObject().Key("name").String(name));
   if (record.is_log()) json.Key("is_query_log").Bool(true);
   if (record.is_sealed()) json.Key("sealed").Bool(true);
   if (!record.moving_to().empty()) json.Key("moving_to").String(record.moving_to());
@@ -135,9 +132,7 @@ void CreateCollection(const ApiContext& context, const Request& request,
     return;
   }
   JsonWriter json;
-  BeginCollection(request, collection.name, created->record, json)
-      .Key("created")
-      .Bool(created->created);
+  BeginCollection(collection.name, created->record, json).Key("created").Bool(created->created);
   WriteNotes({}, *values, created->record, json);
   response.body = json.EndObject().Take();
 }
@@ -157,7 +152,7 @@ void ChangeCollection(const ApiContext& context, const Request& request,
     return;
   }
   JsonWriter json;
-  BeginCollection(request, collection.name, *record, json);
+  BeginCollection(collection.name, *record, json);
   std::vector<std::string> notes;
   if (before.ok() && record->provenance().shows_details)
     notes.push_back(ShownDetailsNote(before->WithheldDetails(), record->mapping().fields));
@@ -204,7 +199,7 @@ void ShowCollection(const ApiContext& context, const Request& request,
         if (!count.ok()) return count.status();
         tag = scope.record.SettingsTag();
         JsonWriter json;
-        BeginCollection(request, scope.name, scope.record, json).Key("count").Number(*count);
+        BeginCollection(scope.name, scope.record, json).Key("count").Number(*count);
         const std::string reads =
             *former == 0 ? "" : FieldsHistory(scope.record.provenance().history).AllReads();
         if (!reads.empty()) json.Key("former").Raw(reads);
@@ -334,7 +329,7 @@ void ListCollections(const ApiContext& context, const Request& request, Response
   JsonWriter json;
   json.BeginObject().Key("collections").BeginArray();
   for (size_t i = 0; i < shown; ++i) {
-    BeginCollection(request, (*found)[i].name, (*found)[i].record, json).EndObject();
+    BeginCollection((*found)[i].name, (*found)[i].record, json).EndObject();
   }
   json.EndArray().Key("next");
   shown < found->size() ? json.String((*found)[shown - 1].name) : json.Null();

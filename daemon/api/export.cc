@@ -7,7 +7,6 @@
 #include "daemon/api/collection_request.h"
 #include "daemon/api/current_weight.h"
 #include "daemon/api/entry_pages.h"
-#include "daemon/api/older_cli.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/routes.h"
 #include "daemon/coordinator/block_list.h"
@@ -82,33 +81,12 @@ class Export {
         after_(after),
         pager_(context.coordinator, scope_, filter_, after) {}
 
-  // Makes the export fail at the first page that `cli` would misread, or lose a part of. After a
-  // later page the CLI resumes, and then gets the reason.
-  Status LimitTo(const OlderCli& cli, bool names_generation) {
-    cli_ = cli;
-    // Only `backup` names a generation for its first page of entries. Its other requests look like
-    // those of `dump` and `load --sync`, so this one also vouches for the settings and the blocks.
-    may_be_backup_ = names_generation && weights_ && !blocked_;
-    if (!may_be_backup_ || !after_.empty()) return Status::Ok();
-    TRIFECTA_RETURN_IF_ERROR(
-        cli.CheckBackup(&context_.coordinator->collections(), scope_, options_.ForPart(kPageTime)));
-    for (std::string after;;) {
-      Result<storage::Page> blocks =
-          BlockList(context_.coordinator, scope_.lead, options_.ForPart(kPageTime))
-              .List("", after, kEntriesPerPage);
-      if (!blocks.ok() || blocks->empty()) return blocks.status();
-      TRIFECTA_RETURN_IF_ERROR(AdaptToCli(&*blocks));
-      after = TextOf(blocks->word(blocks->size() - 1));
-    }
-  }
-
   Status ReadPage() {
     const CallOptions options = options_.ForPart(kPageTime);
     Result<storage::Page> page =
         blocked_ ? ReadBlocks(options) : pager_.Next(format_ == ExportFormat::kNdjson, options);
     if (!page.ok()) return page.status();
     TRIFECTA_RETURN_IF_ERROR(context_.coordinator->collections().Confirm(&scope_, options));
-    TRIFECTA_RETURN_IF_ERROR(AdaptToCli(&*page));
     page_ = std::move(*page);
     if (!page_.empty()) after_ = TextOf(page_.word(page_.size() - 1));
     return Status::Ok();
@@ -136,16 +114,6 @@ class Export {
   }
 
  private:
-  Status AdaptToCli(storage::Page* page) const {
-    for (size_t i = 0; cli_ && i < page->size(); ++i) {
-      page->state(i).value = cli_->EarlyBody(scope_, page->state(i).value);
-      TRIFECTA_RETURN_IF_ERROR(
-          cli_->CheckEntry(scope_, page->entry(i), records_ || may_be_backup_));
-      if (may_be_backup_) TRIFECTA_RETURN_IF_ERROR(cli_->CheckPolicy(scope_, page->entry(i)));
-    }
-    return Status::Ok();
-  }
-
   // Only an empty page is the last.
   Result<storage::Page> ReadBlocks(const CallOptions& options) const {
     if (!filter_.tags.empty()) return InvalidArgument("blocks have no tags; omit tag or blocked");
@@ -164,8 +132,7 @@ class Export {
     } else {
       const ItemView item(name, entry.value.bytes());
       AppendItemMembers(to, item, raw_weights_ ? entry.weight : CurrentWeight(entry, now));
-      const bool names_ends = OlderCli::NamesEnds(cli_, scope_.protocol);
-      records_ ? AppendRecordMembers(to, item, names_ends) : AppendSearchedOrigin(to, item);
+      records_ ? AppendRecordMembers(to, item) : AppendSearchedOrigin(to, item);
     }
   }
 
@@ -188,8 +155,6 @@ class Export {
   const bool weights_, raw_weights_, blocked_, records_;
   const CallOptions options_;  // the deadline is that of the whole export
   const ExportFormat format_;
-  std::optional<OlderCli> cli_;
-  bool may_be_backup_ = false;  // of cli_
   std::string after_;
   EntryPager pager_;    // unless `blocked_`
   uint64_t count_ = 0;  // words written
@@ -228,8 +193,6 @@ void RunExport(const ApiContext& context, const Request& request, Response& resp
       scope->name.empty() ? "" : replication::GenerationToken(scope->name, scope->generation);
   auto words = std::make_shared<Export>(context, std::move(*scope), *filter, *after, *weights == 1,
                                         *raw == 1, *blocked == 1, *records == 1, *options, *format);
-  const std::optional<OlderCli> cli = OlderCli::Of(request.Header("user-agent"));
-  if (cli && Refuses(&response, words->LimitTo(*cli, collection->generation.has_value()))) return;
   // The first page before the answer begins: what cannot be read at all gets a status that says so.
   if (const Status read = words->ReadPage(); !read.ok()) {
     response = net::ResponseFor(read);

@@ -8,7 +8,6 @@
 #include "daemon/api/collection_request.h"
 #include "daemon/api/current_weight.h"
 #include "daemon/api/entry_write.h"
-#include "daemon/api/older_cli.h"
 #include "daemon/api/parameters.h"
 #include "storage/base/clock.h"
 #include "storage/base/decay.h"
@@ -39,12 +38,12 @@ std::string ItemWritten(const SingleWrite& write, const MutationResult& done) {
 }
 
 std::string StoredItemJson(std::string_view id, const WordState& state, trifecta::Clock* clock,
-                           bool with_record = false, bool names_ends = false) {
+                           bool with_record = false) {
   std::string json = "{";
   const ItemView item(id, state.value.bytes());
   AppendItemMembers(&json, item, CurrentWeight(state, clock->WallMilliseconds()));
   if (with_record) {
-    AppendRecordMembers(&json, item, names_ends);
+    AppendRecordMembers(&json, item);
   } else if (!item.field(kDetailNamesField).empty()) {
     AppendSearchedOrigin(&json, item);  // a client may write the item back
   }
@@ -141,10 +140,7 @@ void GetItem(const ApiContext& context, const Request& request, ItemCall&& call,
     response = EntryNotFound(CollectionType::kItems, call.id, found->blocked);
     return;
   }
-  const auto cli = OlderCli::Of(request.Header("user-agent"));
-  if (cli) found->value = cli->EarlyBody(found->value);
-  const bool names_ends = OlderCli::NamesEnds(cli, context.coordinator->collections().protocol());
-  response.body = StoredItemJson(call.id, *found, context.clock, *records == 1, names_ends);
+  response.body = StoredItemJson(call.id, *found, context.clock, *records == 1);
 }
 
 template <auto handler>

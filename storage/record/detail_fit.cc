@@ -128,16 +128,4 @@ bool FitDetails(size_t room, std::vector<Detail>* details) {
   return has_lost;
 }
 
-bool SetEarlyDetails(std::vector<Detail> details, Item* item) {
-  const bool is_long = BytesOfDetails(details).first > kEarlyDetailsBytesMax + 1;
-  if (is_long)
-    std::stable_partition(details.begin(), details.end(),
-                          [](const Detail& one) { return !one.is_prose(); });
-  std::string joined;
-  for (const Detail& one : details) StrAppend(&joined, joined.empty() ? "" : " ", one.text);
-  if (is_long && IsValidUtf8(joined)) joined = FirstBytesOf(joined, kEarlyDetailsBytesMax);
-  item->Set(kDetailsMember, {std::move(joined)});
-  return is_long;
-}
-
 }  // namespace trifecta

@@ -21,8 +21,4 @@ bool DetailsFit(std::span<const Detail> details, size_t room);
 // private. Returns whether other words were lost too.
 bool FitDetails(size_t room, std::vector<Detail>* details);
 
-// Gives the item the details as protocols before kNeedOfNamedDetails have them: one string, without
-// a name. Returns whether words were lost.
-bool SetEarlyDetails(std::vector<Detail> details, Item* item);
-
 }  // namespace trifecta

@@ -111,11 +111,11 @@ void AppendOriginOf(std::string* to, const auto& item, const Origin& origin, boo
     StrAppend(to, R"(,"origin":)", OriginJson(origin, names, only_ends));
 }
 
-void AppendRecordOf(std::string* to, const auto& item, bool names_ends = true) {
+void AppendRecordOf(std::string* to, const auto& item) {
   const std::string_view record = item.field(kRecordField);
   if (!record.empty()) StrAppend(to, R"(,"record":)", record);
   std::vector<std::string_view> only_ends;
-  VisitNumbers(names_ends ? item.field(kNumbersMember.number) : "", [&](const NamedNumber& one) {
+  VisitNumbers(item.field(kNumbersMember.number), [&](const NamedNumber& one) {
     if (one.has_only_ends) only_ends.push_back(one.name);
   });
   AppendOriginOf(to, item, Origin::Of(item), !record.empty(), only_ends);
@@ -243,9 +243,7 @@ void AppendShownMembers(std::string* to, const ItemView& item, std::optional<uin
   AppendMembersOf(to, item, weight, false);
 }
 
-void AppendRecordMembers(std::string* to, const ItemView& item, bool names_ends) {
-  AppendRecordOf(to, item, names_ends);
-}
+void AppendRecordMembers(std::string* to, const ItemView& item) { AppendRecordOf(to, item); }
 
 void AppendSearchedOrigin(std::string* to, const ItemView& item) {
   if (item.details().empty()) return;

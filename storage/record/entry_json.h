@@ -103,9 +103,8 @@ void AppendWordMembers(std::string* to, const Value& stored);
 void AppendItemMembers(std::string* to, const ItemView& item, std::optional<uint64_t> weight);
 // The same as searches show them, which is without the names of its details.
 void AppendShownMembers(std::string* to, const ItemView& item, std::optional<uint64_t> weight);
-// Appends its record and its origin, each after a comma, if it has them. Without `names_ends`, the
-// origin lacks kOnlyEndsName, which release 0.6.0 refuses.
-void AppendRecordMembers(std::string* to, const ItemView& item, bool names_ends = true);
+// Appends its record and its origin, each after a comma, if it has them.
+void AppendRecordMembers(std::string* to, const ItemView& item);
 // Appends only what the origin says of the details, which keeps them private wherever it is loaded.
 void AppendSearchedOrigin(std::string* to, const ItemView& item);
 

@@ -212,14 +212,6 @@ bool HasInternalNumbers(std::string_view text) {
          std::ranges::count(ListInSetting(text, kNumbersMember.name), kEveryPath) > 0;
 }
 
-std::string WithoutInternalNumbers(std::string_view text) {
-  std::vector<std::string> numbers = ListInSetting(text, kNumbersMember.name);
-  std::string rest = WithMember(text, kGroupName, "");
-  if (std::erase(numbers, kEveryPath) == 0) return rest;
-  return WithMember(rest, kNumbersMember.name,
-                    numbers.empty() ? "" : JsonWriter().Strings(numbers).Take());
-}
-
 bool HasMappingMembers(std::string_view text) {
   const auto has = [text](std::string_view name) { return HasFilledMember(text, name); };
   return std::ranges::any_of(kMappingLists, has) || has(kDecimalName) || Rederives(text) ||

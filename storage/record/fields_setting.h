@@ -60,7 +60,6 @@ std::vector<std::string> KeyFieldsOf(std::string_view text);
 std::string NamingLastingLists(std::string text, std::string_view stored);
 // Whether it has `group`, or "*" among its numbers.
 bool HasInternalNumbers(std::string_view text);
-std::string WithoutInternalNumbers(std::string_view text);
 // Whether it has a member that release 0.4.0 refuses.
 bool HasMappingMembers(std::string_view text);
 

@@ -210,27 +210,6 @@ bool Veil::WasDetailRead(std::string_view name) const {
   });
 }
 
-bool Veil::NeedsHistory(const ItemView& item, uint64_t weight) const {
-  if (!MayHoldFormerRead(item, weight)) return false;
-  const Origin origin = Origin::Of(item);
-  const bool has_record = !RecordOf(item).empty();
-  if (HadWeights() && weight != 0 && (weight != origin.weight || !has_record)) return true;
-  const Item parts = item.ToItem();
-  return std::ranges::any_of(former_->reads, [&](const auto& one) {
-    const std::string& role = one.first;
-    // A record tells which value is foreign to the fields, and `rederive` replaces other parts.
-    const bool is_lasting = role == "id" || role == kExpiresMember.name;
-    if (!MayHoldFormerRead(item, origin, role) ||
-        (has_record && !is_lasting && (role == kValueMember.name || fields_->rederives)))
-      return false;
-    if (role == kTagsMember.name)
-      return std::ranges::any_of(parts.tags, [this](const auto& tag) { return WasTagRead(tag); });
-    if (role == "weight" || role == "order") return weight != 0;
-    const ItemMember* const member = FindItemMember(role);
-    return member == nullptr || !parts.HasSame(*member, Item());
-  });
-}
-
 void Veil::CoverFormerReads(const ItemView& item, const Origin& origin, Item* shown) const {
   if (MayHoldFormerRead(item, origin, "text")) shown->text = shown->id;
   for (const ItemMember& member : kItemMembers) {

@@ -90,8 +90,6 @@ class Veil {
   std::vector<uint64_t> CleanRevisions() const;
   // Whether a part of the item may hold such a path.
   bool MayHoldFormerRead(const ItemView& item, uint64_t weight) const;
-  // Whether it has such a part that a key could read or search in a copy without the history.
-  bool NeedsHistory(const ItemView& item, uint64_t weight) const;
 
  private:
   bool Hides(std::span<const std::string> paths) const;

@@ -33,9 +33,6 @@ if [[ ${2:-} != last ]]; then
   for release in 15d66d4f 48b6db1e 5264c647 8568f730; do
     check absent_member "$release" "$last"
   done
-  for release in "$last" 15d66d4f 48b6db1e 5264c647 8568f730; do
-    check older_cli "$release"
-  done
   check offline_upgrade 7ed675a
   for release in 15d66d4f 48b6db1e 5264c647 8568f730 bcc00388 7ed675a; do
     check stopped_upgrade "$release"

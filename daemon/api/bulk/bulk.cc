@@ -14,7 +14,6 @@
 #include "daemon/api/bulk/upload_reader.h"
 #include "daemon/api/collection_request.h"
 #include "daemon/api/metrics.h"
-#include "daemon/api/older_cli.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/routes.h"
 #include "net/limits.h"
@@ -226,11 +225,7 @@ class Bulk {
       write = CheckLine();  // the lexicon may have changed
     }
     if (!write.ok()) return Reject({reader_.line(), write.status()});
-    if (write->kind == MutationKind::kPatch && doubts_patches_) {
-      writer_.Add(reader_.line(), reader_.word(), OlderCli::WithUnknownSources(record_), *write);
-    } else {
-      writer_.Add(reader_.line(), reader_.word(), record_, *write);
-    }
+    writer_.Add(reader_.line(), reader_.word(), record_, *write);
     if (unlisted_) failure_ = unlisted_->List(reader_.word());
   }
 
@@ -365,8 +360,6 @@ class Bulk {
   std::shared_ptr<const Lexicon> lexicon_;
   net::BodyReader* const body_;
   const Request& request_;
-  const bool doubts_patches_ = OlderCli::Of(request_.Header("user-agent")).has_value() &&
-                               context_.coordinator->CheckProtocol(kNeedOfSources).ok();
   UploadReader upload_;            // with records=true
   std::optional<FileText> table_;  // of a table without that
   BulkReader reader_;

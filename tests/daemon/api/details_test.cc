@@ -306,19 +306,5 @@ TEST_CASE_METHOD(DetailsApi, "items that follow their fields become stale once, 
   }
 }
 
-TEST_CASE_METHOD(DetailsApi, "the CLI of 0.5.0 gets derived details as one string, but no others") {
-  Create(R"("details":["author"],"search":["buyer"])");
-  Load();
-  const auto dump = [this] {
-    Headers headers = AsBearer("full");
-    headers.emplace_back("user-agent", "trifecta/0.5.0");
-    return Call("GET", "/api/v1/collections/team-a/export?weights=true", "", headers);
-  };
-  CHECK_THAT(Streamed(dump()),
-             Contains(R"("details":"J.R.R. Tolkien Marker","origin":{"searched_details":true})"));
-  Patch(R"("named_details":{"note":"signed"})");
-  CHECK_THAT(dump().body, Contains("upgrade the CLI"));
-}
-
 }  // namespace
 }  // namespace trifecta::test

@@ -124,6 +124,26 @@ TEST_CASE("Nodes with a token of their own let no client's token in, and send th
   CHECK(api.Call("GET", "/nodes").status == 200);
 }
 
+TEST_CASE("A CLI that is older than the last release is refused, and asked to upgrade") {
+  Api api;
+  const auto ask = [&api](const char* method, const char* target, std::string agent) {
+    return api.Call(method, target, "", {{"user-agent", std::move(agent)}});
+  };
+  for (unsigned minor = 1; minor < net::kProtocolFloor; ++minor) {
+    const std::string agent = StrCat("trifecta/0.", minor, ".0");
+    for (const net::Response& response :
+         {ask("GET", "/api/v1/export", agent), ask("PUT", "/api/v1/words/a", agent)}) {
+      CHECK(ProblemOf(response) == "400 bad_request");
+      CHECK(Json(response)["detail"].string().ends_with("upgrade the CLI to " TRIFECTA_VERSION));
+    }
+  }
+  CHECK(api.Words().empty());
+  CHECK(ask("GET", "/api/v1/count", StrCat("trifecta/0.", +net::kProtocolFloor, ".0")).status ==
+        200);
+  for (const char* agent : {"trifecta/0.100.0", "trifecta/1.0.0", "trifecta/0.", "curl/0.4.0", ""})
+    CHECK(ask("GET", "/api/v1/count", agent).status == 200);
+}
+
 TEST_CASE("A node that recovers answers probes, and everything else with 503 and the reason") {
   Recovering node;
   CHECK(node.Get("/live").body == "\"OK\"");

@@ -1,6 +1,5 @@
 // Data, keys and requests of release 0.5.0, which the guards and defaults of later releases must
 // not stop.
-#include <algorithm>
 #include <string>
 #include <string_view>
 
@@ -15,29 +14,8 @@ struct OlderProgramsApi : IndexApi {
   static constexpr const char* kDrill =
       R"({"objectID":"1","name":"Drill","supplier":"Acme","sold":5,"cost":"secret"})";
 
-  // A request for the collection team-a by the CLI of 0.5.0.
-  net::Response AsOldCli(std::string_view target) {
-    Headers headers = AsBearer("full");
-    headers.emplace_back("user-agent", "trifecta/0.5.0");
-    return Call("GET", StrCat("/api/v1/collections/team-a", target), "", headers);
-  }
-  // Its lines, or the refusal.
-  std::string OldBackup() {
-    const net::Response blocks = AsOldCli("/export?weights=true&blocked=true");
-    const auto header = std::ranges::find_if(
-        blocks.headers, [](const auto& one) { return one.first == "Trifecta-Generation"; });
-    REQUIRE(header != blocks.headers.end());
-    const net::Response entries =
-        AsOldCli("/export?weights=true&records=true&generation=" + header->second);
-    return entries.status == 200 ? Streamed(entries) : entries.body;
-  }
-  bool OldBackupFails() { return OldBackup().find("upgrade the CLI") != std::string::npos; }
-
   void Create(std::string_view fields) {
     Admin("PUT", "team-a", StrCat(R"({"type":"items","fields":{"id":"objectID",)", fields, "}}"));
-  }
-  void SetFields(std::string_view fields) {
-    Admin("PATCH", "team-a", StrCat(R"({"fields":{"id":"objectID",)", fields, "}}"));
   }
   void Load(std::string_view record = kDrill, std::string_view query = "") {
     Headers headers = AsBearer("full");
@@ -60,47 +38,6 @@ struct OlderProgramsApi : IndexApi {
   }
 };
 
-TEST_CASE_METHOD(OlderProgramsApi, "0.5.0 gets no backup that would reveal a withheld part") {
-  const auto [before, fails] = GENERATE(table<const char*, bool>({
-      {R"("value":"cost","discard":"*")", true},
-      {R"("tags":["cost"],"discard":"*")", true},
-      {R"("aliases":["cost"])", true},
-      {R"("value":"cost")", false},
-  }));
-  CAPTURE(before);
-  Create(StrCat(R"("text":"name",)", before));
-  Load();
-  SetFields(R"("text":"name","hidden":["cost"])");
-  CHECK(OldBackupFails() == fails);
-  CHECK(AsOldCli("/export?weights=true").status == 200);
-  Load();
-  CHECK_FALSE(OldBackupFails());
-}
-
-TEST_CASE_METHOD(OlderProgramsApi, "0.5.0 backs up and gets an index without its implied numbers") {
-  Set(GENERATE(R"x("customRanking":["desc(sold)"])x",
-               R"("attributesForFaceting":["sold"],"paginationLimitedTo":500)"));
-  Save({kDrill});
-  REQUIRE(JsonMember(Native("team-a/items/1"), "numbers") == R"({"sold":5})");
-  for (const std::string& seen : {OldBackup(), AsOldCli("/items/1?records=true").body})
-    CHECK_THAT(seen, Catch::Contains("Drill") && !Catch::Contains("numbers"));
-  CHECK_THAT(AsOldCli("").body, Catch::Contains("sold") && !Catch::Contains("numbers") &&
-                                    !Catch::Contains("key_reach"));
-}
-
-TEST_CASE_METHOD(OlderProgramsApi, "0.5.0 gets no backup without what a user has asked for") {
-  Save({kDrill});
-  REQUIRE_FALSE(OldBackupFails());
-  SECTION("a reach") { Admin("PATCH", "team-a", R"({"key_reach":500})"); }
-  SECTION("a low limit") { Set(R"("paginationLimitedTo":20)"); }
-  SECTION("a sort") { Set(R"x("ranking":["desc(sold)"])x"); }
-  SECTION("numbers in the fields") { SetFields(R"("search":"*","value":"*","numbers":["sold"])"); }
-  SECTION("a number of an item") { Admin("PATCH", "team-a/items/1", R"({"numbers":{"n":1}})"); }
-  CHECK(OldBackupFails());
-  CHECK_THAT(AsOldCli("/items/1?records=true").body,
-             !Catch::Contains("numbers") && !Catch::Contains("#"));
-}
-
 TEST_CASE_METHOD(OlderProgramsApi, "an index of 0.5.0 keeps accepting its collection's name") {
   SetAsRelease5("team-a", {{"ranking", "relevance"},
                            {"fields", std::string(net::kIndexFields)},
@@ -120,7 +57,6 @@ TEST_CASE_METHOD(OlderProgramsApi, "an index of 0.5.0 keeps accepting its collec
   CHECK(Answers("team-a") == "200 200");
   CHECK(Answers("Team-A") == "200 200");
   CHECK(Answers("TEAM-A") == "400 403");
-  CHECK_THAT(AsOldCli("").body, !Catch::Contains("lower_case"));
 }
 
 TEST_CASE_METHOD(OlderProgramsApi, "a later index refuses its collection's name") {
