@@ -18,7 +18,6 @@
 #include "cmd/load/spool.h"
 #include "net/protocol_version.h"
 #include "storage/base/clock.h"
-#include "storage/base/origin.h"
 #include "storage/base/text.h"
 #include "storage/record/entry_json.h"
 
@@ -48,10 +47,6 @@ class Backup {
     }
     if (const Status valid = CheckMetricsFile(); !valid.ok()) return context_.FailUsage(valid);
     if (const auto failed = InspectCluster()) return *failed;
-    if (!FindFormatOfDefault().ok()) return FailRead(0);
-    if (needed_format_ > 1 && protocol_ >= net::kRelevanceProtocol &&
-        !RaiseFormatForCollections().ok())
-      return FailRead(0);
     int status = Attempt();
     while (starts_over()) status = Attempt();
     if (status != kExitDone || !context_.arguments().Has("metrics-file")) return status;
@@ -99,143 +94,53 @@ class Backup {
   std::optional<int> InspectCluster() {
     net::Client& client = context_.client();
     const bool is_whole = context_.settings().collection.empty();
-    const auto document = client.Cluster();
-    head_ = {"", client.options().cluster, Now()};
-    if (!document.ok()) {
-      if (is_whole || client.problem().http_status != 403) return context_.FailCall();
-      // A token for some collections may not read that.
-      const Result<uint64_t> protocol = client.Protocol();
-      if (!protocol.ok()) return context_.FailCall();
-      protocol_ = std::min<uint64_t>(*protocol, net::kProtocolVersion);
-      return std::nullopt;
-    }
-    const auto cluster = ParseCluster(*document);
-    if (!cluster.ok()) return FailAnswer(cluster.status());
-    if (cluster->protocol_version > net::kProtocolVersion) {
-      (void)client.Outdated(StrCat("the cluster has protocol ", cluster->protocol_version,
+    const Result<uint64_t> protocol = client.Protocol();
+    if (!protocol.ok()) return context_.FailCall();
+    if (*protocol > net::kProtocolVersion) {
+      (void)client.Outdated(StrCat("the cluster has protocol ", *protocol,
                                    ", and a backup would lack what is newer than protocol ",
                                    unsigned{net::kProtocolVersion}));
       return FailRead(0);
     }
+    const auto document = client.Cluster();
+    head_ = {"", client.options().cluster, Now()};
+    if (!document.ok()) {
+      // A token for some collections may not read that.
+      if (!is_whole && client.problem().http_status == 403) return std::nullopt;
+      return context_.FailCall();
+    }
+    const auto cluster = ParseCluster(*document);
+    if (!cluster.ok()) return FailAnswer(cluster.status());
     client.LearnNodes();
     head_.cluster = cluster->name;
     words_in_all_ = is_whole ? cluster->words.value_or(0) : 0;
-    protocol_ = cluster->protocol_version;
     return std::nullopt;
   }
 
-  // The lowest format that holds everything is used, so that older releases read it. Only reading
-  // all words shows whether one has a value or an expiry: a file is begun again then, but standard
-  // output cannot be.
-  Status FindFormatOfDefault() {
-    needed_format_ = context_.settings().collection.empty() ? 1 : 2;
-    if (needed_format_ > 1 || protocol_ < net::kCollectionsProtocol) return Status::Ok();
-    net::Client& client = context_.client();
-    const auto page = client.ListCollections("", "", 1);
-    if (!page.ok()) return page.status();
-    if (!page->collections.empty()) needed_format_ = 2;
-    const uint64_t highest =
-        protocol_ >= net::kExpiryProtocol && is_output() ? kExpiryBackupFormat : 2;
-    for (const bool blocked : {true, false}) {
-      if (needed_format_ >= highest || (!blocked && !is_output())) break;
-      const auto look = [&](const WordObject& word) {
-        return RaiseFormat(std::max<uint64_t>(WordFormat(word), blocked ? 2 : 1), highest);
-      };
-      const Status read = client.ExportAll("", false, look, blocked);
-      if (needed_format_ < highest) TRIFECTA_RETURN_IF_ERROR(read);
-    }
-    return Status::Ok();
-  }
-
-  // Cancels an export once it cannot raise the format further.
-  Status RaiseFormat(uint64_t format, uint64_t highest) {
-    needed_format_ = std::max(needed_format_, format);
-    return needed_format_ < highest ? Status::Ok() : Status(StatusCode::kCancelled, "");
-  }
-
-  Status RaiseFormatForCollections() {
-    const std::string& selected = context_.settings().collection;
-    std::string after;
-    do {
-      const auto page = context_.client().ListCollections(selected, after);
-      if (!page.ok()) return page.status();
-      for (const net::CollectionInfo& listed : page->collections) {
-        if (!selected.empty() && listed.name != selected) return Status::Ok();
-        Status read = RaiseFormatFor(listed);
-        for (int attempt = 1; attempt < kCollectionAttemptsMax && !read.ok() &&
-                              context_.client().problem().code == "stale_generation";
-             ++attempt) {
-          const auto shown = context_.client().ShowCollection(listed.name);
-          read = shown.ok() ? RaiseFormatFor(*shown) : shown.status();
-        }
-        if (!read.ok() && !IsCollectionGone(context_.client().problem())) return read;
-      }
-      after = page->next;
-    } while (!after.empty());
-    return Status::Ok();
-  }
-
-  // As with values, only reading all entries shows whether one has a member of a later format.
-  Status RaiseFormatFor(const net::CollectionInfo& listed) {
-    const Result<BackupCollection> collection = WithRules(listed);
-    if (!collection.ok()) return collection.status();
-    needed_format_ = std::max(needed_format_, collection->format());
-    uint64_t highest = protocol_ >= net::kExpiryProtocol ? kExpiryBackupFormat : 2;
-    if (listed.has_items())
-      highest = BackupFormatOf(std::max<uint64_t>(protocol_, kNeedOfOrigins.protocol));
-    if (!is_output() || needed_format_ >= highest) return Status::Ok();
-    const auto look = [&](const WordObject& entry) {
-      return RaiseFormat(WordFormat(entry), highest);
-    };
-    const Status read =
-        ExportCollection(&context_.client(), listed.name, look, false, FormatRaiser());
-    return needed_format_ < highest ? read : Status::Ok();
-  }
-
-  ItemObserver FormatRaiser() {
-    return [this](const Item& item) {
-      needed_format_ = std::max(needed_format_, FormatOfItem(item, protocol_));
-    };
-  }
-
-  // Fails if `format`, or what was read before, needs a later format than the first line names.
-  Status Require(uint64_t format) {
-    needed_format_ = std::max(needed_format_, format);
-    if (!outgrown()) return Status::Ok();
-    return taken_ = {StatusCode::kUnavailable,
-                     StrCat(format == kExpiryBackupFormat ? "the first expiry was written"
-                            : head_.format == 1           ? "the first value or block was written"
-                                                : "items, settings, synonyms or pins changed",
-                            " during the backup; run it again")};
-  }
-  bool outgrown() const { return needed_format_ > head_.format; }
-  bool starts_over() const { return !is_output() && (outgrown() || holds_ != held_at_start_); }
+  bool starts_over() const { return holds_ != held_at_start_; }
 
   Result<BackupCollection> WithRules(const net::CollectionInfo& info) {
     net::PerRuleList<net::RuleGroups> rules;
     for (const net::RuleList& list : net::kRuleLists) {
-      if (!info.has_items() || list.protocol > protocol_) continue;
+      if (!info.has_items()) continue;
       Result<net::RuleGroups> groups = context_.client().Rules(info.name, list);
       if (!groups.ok()) return groups.status();
       rules[list.index] = std::move(*groups);
     }
     // A path may be hidden only after the restore, so the backup has all that items may hold.
     net::SettingValues settings = info.settings;
-    if (!info.fields().empty() && protocol_ >= net::kPolicyProtocol) {
+    if (!info.fields().empty()) {
       const auto shown = context_.client().ShowCollection(info.name, true);
-      if (!shown.ok() && context_.client().problem().http_status != 400) return shown.status();
-      if (shown.ok() && !shown->former.empty()) settings["withheld"] = shown->former;
-      if (shown.ok() && !info.withheld_details.empty()) settings["private_details"] = "true";
+      if (!shown.ok()) return shown.status();
+      if (!shown->former.empty()) settings["withheld"] = shown->former;
+      if (!info.withheld_details.empty()) settings["private_details"] = "true";
     }
-    // Until the cluster has switched protocols, 0.2.0 must be able to restore its backups.
-    const bool is_raw =
-        protocol_ >= net::kRelevanceProtocol && net::HalfLifeSeconds(info.settings) != 0;
+    const bool is_raw = net::HalfLifeSeconds(info.settings) != 0;
     return BackupCollection{info.name, settings, std::move(rules),
                             is_raw ? SystemClock()->WallMilliseconds() : 0};
   }
 
   int Attempt() {
-    head_.format = needed_format_;
     taken_ = Status::Ok();
     held_at_start_ = holds_;
     if (!is_output()) {
@@ -270,7 +175,6 @@ class Backup {
 
   Status WriteEntry(BackupWriter* writer, const WordObject& entry) {
     const bool blocked = entry.blocked.value_or(false);
-    TRIFECTA_RETURN_IF_ERROR(Require(WordFormat(entry)));
     return taken_ = writer->Add(entry.word, entry.weight.value_or(0), entry.value, blocked,
                                 entry.lifetime.expires);
   }
@@ -282,9 +186,7 @@ class Backup {
     if (const std::string& selected = context_.settings().collection; !selected.empty())
       return WriteLatest(writer, selected);
     const auto write = [&](const WordObject& entry) { return WriteEntry(writer, entry); };
-    if (protocol_ < net::kCollectionsProtocol) return client.ExportAll("", true, write);
     TRIFECTA_RETURN_IF_ERROR(ExportCollection(&client, "", write));
-    if (head_.format == 1) return Status::Ok();
     ClientPool pool(&context_, kPrefetchThreads);
     std::string after;
     do {
@@ -305,7 +207,7 @@ class Backup {
 
   // False if a request failed.
   static bool Prefetch(net::Client* client, const net::CollectionInfo& listed, Prefetched* to) {
-    if (listed.settings != net::ShownSettings({})) return true;  // it may need a later format
+    if (listed.settings != net::ShownSettings({})) return true;  // its settings must be read anew
     size_t bytes = 0;
     const Status read = ExportCollection(client, listed.name, [&](const WordObject& entry) {
       to->entries.push_back(entry);
@@ -383,7 +285,6 @@ class Backup {
   Status StreamCollection(BackupWriter* writer, const net::CollectionInfo& info) {
     const Result<BackupCollection> collection = WithRules(info);
     if (!collection.ok()) return collection.status();
-    TRIFECTA_RETURN_IF_ERROR(Require(collection->format()));
     bool begun = false;
     const auto begin = [&] {
       if (std::exchange(begun, true)) return Status::Ok();
@@ -394,8 +295,8 @@ class Backup {
       return WriteEntry(writer, entry);
     };
     if (info.type() == "words" || info.has_items()) {
-      TRIFECTA_RETURN_IF_ERROR(ExportCollection(&context_.client(), info.name, write,
-                                                collection->raw_weights_at != 0, FormatRaiser()));
+      TRIFECTA_RETURN_IF_ERROR(
+          ExportCollection(&context_.client(), info.name, write, collection->raw_weights_at != 0));
     } else if (info.count > 0) {
       return taken_ = {StatusCode::kInternal,
                        StrCat("collection '", info.name, "' has entries of type ", info.type(),
@@ -456,9 +357,7 @@ class Backup {
       json.BeginObject().Key("file").String(Escaped(path_)).Key("cluster").String(head.cluster);
       json.Key("cluster_id").String(head.cluster_id).Key("started").String(head.started);
       json.Key("words").Number(words).Key("bytes").Number(writer.bytes());
-      if (head.format > 1) {
-        json.Key("blocks").Number(writer.blocks()).Key("collections").Number(writer.collections());
-      }
+      json.Key("blocks").Number(writer.blocks()).Key("collections").Number(writer.collections());
       json.Key("seconds").Number(seconds, 3).Key("words_per_second").Number(rate, 0);
       out_.Data(json.EndObject().Take() + "\n");
     } else {
@@ -479,10 +378,8 @@ class Backup {
   BackupHead head_;
   uint64_t words_in_all_ = 0;
   uint64_t words_read_ = 0;          // the most before a collection was taken back
-  uint64_t protocol_ = 0;            // of the cluster
   bool holds_ = is_output();         // each collection back until it is complete; see WriteLatest
   bool held_at_start_ = false;       // of the current attempt
-  uint64_t needed_format_ = 1;       // the lowest that holds all that was read
   std::unique_ptr<WholeFile> file_;  // null: standard output
   Status written_, taken_;           // by the file, and by the writer
 };

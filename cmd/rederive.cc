@@ -124,7 +124,6 @@ std::string NoteOnFields(Context& context, const std::string& name, const std::s
   Output& out = context.out();
   const bool tells = !out.json() && !out.quiet();
   if (!tells && JsonMember(fields, kNumbersMember.name).empty()) return "";
-  // Older nodes have no previews, and would take the whole timeout to say so.
   const auto found = context.client().FindCollection(name);
   if (!found.ok() || !*found) return "";
   if (const auto note = ShownDetailsNote((*found)->withheld_details, fields);

@@ -119,13 +119,11 @@ class Restore {
       json.BeginObject().Key("cluster").String(head_.cluster);
       json.Key("cluster_id").String(head_.cluster_id).Key("started").String(head_.started);
       json.Key("finished").String(end_.finished).Key("words").Number(end_.words);
-      if (head_.format > 1) {
-        json.Key("blocks").Number(end_.blocks).Key("collections").BeginArray();
-        for (const BackupCollection& collection : contents_) {
-          if (!collection.name.empty()) json.String(collection.name);
-        }
-        json.EndArray();
+      json.Key("blocks").Number(end_.blocks).Key("collections").BeginArray();
+      for (const BackupCollection& collection : contents_) {
+        if (!collection.name.empty()) json.String(collection.name);
       }
+      json.EndArray();
       out_.Data(json.EndObject().Take() + "\n");
     } else {
       out_.Data(StrCat(

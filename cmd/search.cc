@@ -70,11 +70,6 @@ std::string ExplainedValue(const JsonValue& value) {
   return (std::ostringstream() << std::setprecision(9) << value.real()).str();
 }
 
-// Release 0.3.0 reports only whole costs.
-std::string ExplainedCost(const JsonValue& of) {
-  return ExplainedValue(of[of["exact_cost"].is_null() ? "cost" : "exact_cost"]);
-}
-
 // Indented lines: one per term, and one for the item.
 std::string Explanation(const JsonValue& explain) {
   std::string text;
@@ -83,9 +78,9 @@ std::string Explanation(const JsonValue& explain) {
     if (!term["text"].string().empty()) StrAppend(&text, " ", Quoted(term["text"].string()));
     if (!term["in"].is_null())
       StrAppend(&text, " in ", ExplainedValue(term[term["field"].is_null() ? "in" : "field"]));
-    StrAppend(&text, ", cost ", ExplainedCost(term), "\n");
+    StrAppend(&text, ", cost ", ExplainedValue(term["exact_cost"]), "\n");
   }
-  StrAppend(&text, "  total cost ", ExplainedCost(explain));
+  StrAppend(&text, "  total cost ", ExplainedValue(explain["exact_cost"]));
   if (!explain["strength"].is_null()) StrAppend(&text, ", ", ExplainedValue(explain["strength"]));
   if (explain["exact_name"].boolean()) text += ", exact name";
   for (const auto& [name, factor] : explain["factors"].object()) {

@@ -5,7 +5,6 @@
 #include "storage/base/crc32c.h"
 #include "storage/base/decay.h"
 #include "storage/base/entry.h"
-#include "storage/base/group_id.h"
 #include "storage/base/key.h"
 #include "storage/base/text.h"
 #include "storage/record/entry_json.h"
@@ -42,19 +41,6 @@ std::string RuleMemberObject(const net::RuleList& list, std::string_view member,
 
 }  // namespace
 
-uint64_t BackupCollection::format() const {
-  uint64_t format = rules[net::kSynonymList.index].empty() ? 2 : 3;
-  if (raw_weights_at != 0) format = 4;
-  if (!rules[net::kPinList.index].empty()) format = kPinsBackupFormat;
-  if (std::ranges::any_of(rules[net::kSynonymList.index], HasId))
-    format = BackupFormatOf(net::kMappingProtocol);
-  for (const net::Setting& setting : net::kSettings) {
-    if (settings.contains(setting.name))
-      format = std::max(format, BackupFormatOf(setting.ProtocolOf(setting.In(settings))));
-  }
-  return format;
-}
-
 uint64_t BackupCollection::WeightAt(uint64_t weight, uint64_t now) const {
   if (raw_weights_at == 0 || weight == 0) return weight;
   const Decay decay(net::HalfLifeSeconds(settings));
@@ -90,10 +76,10 @@ std::string RuleMemberLines(const BackupCollection& collection) {
   return lines;
 }
 
-std::string EndLine(const BackupEnd& end, uint32_t crc, uint64_t format) {
+std::string EndLine(const BackupEnd& end, uint32_t crc) {
   JsonWriter json;
   json.BeginObject().Key("words").Number(end.words);
-  if (format > 1) json.Key("blocks").Number(end.blocks).Key("collections").Number(end.collections);
+  json.Key("blocks").Number(end.blocks).Key("collections").Number(end.collections);
   json.Key("finished").String(end.finished);
   const std::string line = json.Take().append(kBeforeCrc);
   return StrCat(line, Seal(line, crc), "\n");
@@ -105,10 +91,10 @@ Result<BackupHead> ParseHeadLine(std::string_view line) {
     return InvalidArgument("not a Trifecta backup");
   }
   const uint64_t version = (*json)[kVersionKey].number();
-  if (version < 1 || version > kBackupFormatMax) {
+  if (version < 1 || version > kBackupFormat) {
     return InvalidArgument(StrCat("the backup has format ", version,
-                                  ", but this version supports only formats 1 to ",
-                                  kBackupFormatMax, "; restore it with a newer trifecta"));
+                                  ", but this version supports only formats 1 to ", kBackupFormat,
+                                  "; restore it with a newer trifecta"));
   }
   return BackupHead{std::string((*json)["cluster"].string()),
                     std::string((*json)["cluster_id"].string()),
@@ -156,16 +142,6 @@ Result<BackupEnd> ParseEndLine(std::string_view line, uint32_t crc) {
   }
   return BackupEnd{(*json)["words"].number(), std::string((*json)["finished"].string()),
                    (*json)["blocks"].number(), (*json)["collections"].number()};
-}
-
-// In an earlier format, as in an export of an earlier protocol, each list is only the ends of one.
-uint64_t FormatOfItem(const Item& item, uint64_t protocol) {
-  bool needs_lists = false;
-  VisitNumbers(item.field(kNumbersMember.number), [&](const NamedNumber& one) {
-    needs_lists |= one.has_only_ends || !one.inner.empty() ||
-                   (one.is_list() && protocol >= net::kReloadProtocol);
-  });
-  return needs_lists ? BackupFormatOf(net::kReloadProtocol) : ItemFormat(ProtocolNeedOf(item));
 }
 
 std::string ItemField(const Item& item) {

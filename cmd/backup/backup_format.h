@@ -12,22 +12,18 @@
 
 namespace trifecta::cmd {
 
+// The format that is written.
+inline constexpr uint64_t kBackupFormat = 10;
 // The first format with words that expire.
 inline constexpr uint64_t kExpiryBackupFormat = 6;
-inline constexpr uint64_t kPinsBackupFormat = 7;
-inline constexpr uint64_t kBackupFormatMax = 10;
-
-// The first format that holds the settings and item members that came with `protocol`.
-constexpr uint64_t BackupFormatOf(net::ProtocolVersion protocol) {
-  // Protocol 3 brought two formats, and protocol 4 three.
-  return uint64_t{protocol} + (protocol > 3 ? 1 : 0) + (protocol > 4 ? 2 : 0);
-}
+// The first format whose details have names, and the only one whose lists have only their ends.
+inline constexpr uint64_t kDetailsBackupFormat = 9;
 
 struct BackupHead {
   std::string cluster, cluster_id;
   std::string started;  // UTC, as UtcText gives it
   // Format 1 holds only the words and weights of the default collection.
-  uint64_t format = 1;
+  uint64_t format = kBackupFormat;
 };
 
 struct BackupCollection {
@@ -40,8 +36,6 @@ struct BackupCollection {
 
   bool has_items() const { return net::HasItems(settings); }
   net::CollectionInfo info() const { return {name, settings}; }
-  // The lowest format that holds it, apart from its entries.
-  uint64_t format() const;
   // The weight that counts as much at `now` as `weight` did when it was read.
   uint64_t WeightAt(uint64_t weight, uint64_t now) const;
 };
@@ -66,7 +60,7 @@ std::string HeadLine(const BackupHead& head);
 std::string CollectionLine(const BackupCollection& collection);
 // What follows that line: one per member, because a group can exceed the length of a line.
 std::string RuleMemberLines(const BackupCollection& collection);
-std::string EndLine(const BackupEnd& end, uint32_t crc, uint64_t format = 1);
+std::string EndLine(const BackupEnd& end, uint32_t crc);
 
 // Without their newline. kInvalidArgument when `line` does not begin a backup, or is of an unknown
 // version.
@@ -77,20 +71,6 @@ Result<BackupCollection> ParseCollectionLine(std::string_view line, RuleMemberCo
 bool ParseRuleMemberLine(const net::RuleList& list, std::string_view line, net::RuleGroups* groups);
 // kDataDamaged when `line`, or anything before it, is not as it was written.
 Result<BackupEnd> ParseEndLine(std::string_view line, uint32_t crc);
-
-// The lowest format that holds an item with that need. Format 2 has all that release 0.3.0 knows.
-constexpr uint64_t ItemFormat(const ProtocolNeed& need) {
-  return need.protocol < kTaggedFieldsProtocol ? 2 : BackupFormatOf(need.protocol);
-}
-
-// The lowest format that holds an item that a cluster of that protocol has exported.
-uint64_t FormatOfItem(const Item& item, uint64_t protocol);
-
-// The lowest format that holds a word of the default collection.
-inline uint64_t WordFormat(const WordObject& word) {
-  if (word.lifetime.expires != 0) return kExpiryBackupFormat;
-  return word.blocked == true || !word.value.empty() ? 2 : 1;
-}
 
 // An item is an entry with its id as the word and this as the value: its other parts but the
 // weight. Empty for a block that remembers no item.

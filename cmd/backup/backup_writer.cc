@@ -40,10 +40,7 @@ struct BackupWriter::Zstd {
 };
 
 BackupWriter::BackupWriter(const BackupHead& head, Sink sink)
-    : format_(head.format),
-      sink_(std::move(sink)),
-      zstd_(std::make_unique<Zstd>()),
-      text_(HeadLine(head)) {
+    : sink_(std::move(sink)), zstd_(std::make_unique<Zstd>()), text_(HeadLine(head)) {
   for (ZSTD_CCtx* const context : {zstd_->context, zstd_->aside}) {
     if (context == nullptr) throw std::bad_alloc();
     ZSTD_CCtx_setParameter(context, ZSTD_c_compressionLevel, kZstdLevel);
@@ -126,8 +123,7 @@ void BackupWriter::Undo() {
 
 Status BackupWriter::Finish(std::string finished) {
   assert(!held_);
-  text_ +=
-      EndLine({words_, std::move(finished), blocks_, collections_}, Crc32c(text_, crc_), format_);
+  text_ += EndLine({words_, std::move(finished), blocks_, collections_}, Crc32c(text_, crc_));
   return Flush(true);
 }
 

@@ -24,8 +24,7 @@ class BackupWriter {
   ~BackupWriter();
 
   // A collection's words come in byte order, each once, and then its blocks likewise; kInternal
-  // otherwise. Values, blocks and named collections need format 2, and the expiry of a word
-  // format 6.
+  // otherwise.
   Status Add(std::string_view word, uint64_t weight, std::string_view value = {},
              bool blocked = false, uint64_t expiry = 0);
   // The following entries belong to this collection. Names come in byte order.
@@ -62,7 +61,6 @@ class BackupWriter {
   Status Flush(bool end);
   Status Compress(std::string_view text, bool end);
 
-  const uint64_t format_;
   const Sink sink_;
   const std::unique_ptr<Zstd> zstd_;
   std::string text_;  // not compressed yet

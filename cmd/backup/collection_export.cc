@@ -8,8 +8,7 @@
 namespace trifecta::cmd {
 namespace {
 
-WordObject EntryOfItem(const net::ExportedEntry& exported, const ItemObserver& observe) {
-  if (observe) observe(*exported.item);
+WordObject EntryOfItem(const net::ExportedEntry& exported) {
   return {exported.word, exported.weight, {}, ItemField(*exported.item), exported.blocked};
 }
 
@@ -17,18 +16,18 @@ WordObject EntryOfItem(const net::ExportedEntry& exported, const ItemObserver& o
 
 Status ExportCollection(net::Client* client, const std::string& name,
                         const std::function<Status(const WordObject& entry)>& sink,
-                        bool raw_weights, const ItemObserver& observe) {
+                        bool raw_weights) {
   // The blocks are read before and after the words. With either read alone, a word that is blocked
   // or unblocked in between would be in neither list.
   std::map<std::string, WordObject> blocks;
   const auto keep = [&](const net::ExportedEntry& block) {
     WordObject& kept = blocks[block.word];
-    kept = block.item ? EntryOfItem(block, observe) : WordObject(block);
+    kept = block.item ? EntryOfItem(block) : WordObject(block);
     kept.blocked = true;
     return Status::Ok();
   };
   const auto pass = [&](const net::ExportedEntry& entry) {
-    return entry.item ? sink(EntryOfItem(entry, observe)) : sink(entry);
+    return entry.item ? sink(EntryOfItem(entry)) : sink(entry);
   };
   const auto read = [&](const net::ExportSink& take, bool blocked) {
     std::string unknown;
@@ -47,7 +46,7 @@ Status ExportCollection(net::Client* client, const std::string& name,
   client->Use({.collection = name,
                .generation = client->exported_generation(),
                .raw_weights = raw_weights,
-               .records = client->scope().records});
+               .records = true});
   TRIFECTA_RETURN_IF_ERROR(read(pass, false));
   const Status again = read(keep, true);
   if (!again.ok() && !IsCollectionGone(client->problem())) return again;

@@ -10,16 +10,13 @@
 
 namespace trifecta::cmd {
 
-using ItemObserver = std::function<void(const Item& item)>;
-
 // Gives `sink` the words, then the blocks, both in byte order and of one generation. A failure is
 // that of `sink`, or else described by the client's problem(). An empty `name` means the default
 // collection. Changes the client's scope, and keeps the blocks in memory. An item comes as in a
 // backup: see ItemField.
-// `observe`, if there is one, gets each item before `sink` does.
 Status ExportCollection(net::Client* client, const std::string& name,
                         const std::function<Status(const WordObject& entry)>& sink,
-                        bool raw_weights = false, const ItemObserver& observe = nullptr);
+                        bool raw_weights = false);
 
 // Whether a read failed because its collection was dropped or replaced.
 bool IsCollectionGone(const net::Problem& problem);

@@ -67,10 +67,7 @@ class Context {
 
   // Reports why a call of `client` failed, and returns the exit status.
   int Fail(const net::Client& client);
-  int FailCall() {
-    client_->BlameOlderRelease();
-    return Fail(*client_);
-  }
+  int FailCall() { return Fail(*client_); }
   // Reports a usage error, with the command that explains the usage; returns the exit status.
   int FailUsage(const Status& status);
 

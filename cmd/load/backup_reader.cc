@@ -114,10 +114,6 @@ Status BackupReader::ReadCollection(BackupItem* item) {
       if (bytes > net::kRulesJsonBytesMax) return Corrupt(item->line);
     }
   }
-  // The CLI of 0.5.0 copies the member `own` of the setting `algolia` into format 8.
-  const bool is_copied = head_.format == BackupFormatOf(net::kMappingProtocol) &&
-                         !collection->settings.contains(net::kWithheldSetting.name);
-  if (collection->format() > head_.format && !is_copied) return Corrupt(item->line);
   item->kind = BackupItem::Kind::kCollection;
   item->collection = collection_ = std::move(*collection);
   last_.clear();

@@ -10,8 +10,8 @@
 
 namespace trifecta::cmd {
 
-// The items are stored whatever comes of this, and an earlier release lacks the route. Each report
-// asks every node, so the pauses grow with the wait.
+// The items are stored whatever comes of this. Each report asks every node, so the pauses grow with
+// the wait.
 void AwaitIndex(Context* context, std::string_view name) {
   using std::chrono::steady_clock;
   constexpr std::chrono::milliseconds kPause{50}, kPatience{60'000};

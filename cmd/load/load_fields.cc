@@ -89,9 +89,10 @@ std::optional<Error> LoadFields::Choose(const Inputs& inputs) {
 std::optional<RecordRules> LoadFields::InForce() const {
   if (setting().empty()) return std::nullopt;
   const LoadTarget& target = options_.target;
-  return *Mapping{
-      setting(),           target.splits_tags,     false, 0, target.search_gives_aliases,
-      target.gives_leaves, target.has_early_limits}
+  return *Mapping{.fields = setting(),
+                  .splits_tags = target.splits_tags,
+                  .search_gives_aliases = target.search_gives_aliases,
+                  .gives_leaves = target.gives_leaves}
               .Parse();
 }
 

@@ -304,7 +304,6 @@ int RunLoadJob(Context& context, const LoadOptions& options) {
   all.fields.splits_all = all.target.splits_tags;
   all.fields.search_gives_aliases = all.target.search_gives_aliases;
   all.fields.gives_leaves = all.target.gives_leaves;
-  all.fields.has_early_limits = all.target.has_early_limits;
   const bool adds = options.op == net::BulkOp::kAdd;
   all.fields.keeps_records = all.target.keeps_records && (adds || options.fields.patches);
   if (adds && !options.stop) all.fields.leniency = Leniency::kOptional;

@@ -61,19 +61,13 @@ LoadTarget FindLoadTarget(net::Client& client, const std::string& name,
   }
   const RecordRules& flags = options.fields;
   const bool has_tags = history.stored && !history.stored->tags().empty();
-  const Result<uint64_t> protocol = client.Protocol();
-  if (!protocol.ok() || (*protocol < net::kProtocolFloor && !client.CheckRelease().ok()))
-    target.problem = client.problem();
-  const uint64_t spoken = protocol.ok() ? *protocol : net::kProtocolVersion;
-  target.search_gives_aliases = spoken >= net::kReloadProtocol && target.collection &&
-                                !target.collection->settings.contains("ranking");
-  target.notes_edits = spoken >= net::kReloadProtocol && (adds || flags.patches);
+  if (!client.Protocol().ok()) target.problem = client.problem();
+  target.search_gives_aliases =
+      target.collection && !target.collection->settings.contains("ranking");
+  target.notes_edits = adds || flags.patches;
   target.gives_leaves =
-      spoken < net::kReloadProtocol ||
-      (target.collection && target.collection->settings.contains(net::kIndexSetting.name));
-  target.has_early_limits = spoken < net::kReloadProtocol;
+      target.collection && target.collection->settings.contains(net::kIndexSetting.name);
   if (!has_tags) target.splits_tags = false;
-  history.has_styles = spoken >= net::kReloadProtocol;
   history.creates = !target.collection;
   target.keeps_records |= history.creates;
   history.is_first = adds && (is_empty || options.replace);

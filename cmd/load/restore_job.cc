@@ -67,9 +67,8 @@ class RestoreJob {
     BackupReader backup(input_->name(), &lines);
     BackupItem item;
     bool more = backup.Next(&item);
-    has_sections_ = backup.head().format > 1;
-    precedes_names_ = backup.head().format < BackupFormatOf(net::kDetailsProtocol);
-    marks_ends_ = backup.head().format == BackupFormatOf(net::kNumbersProtocol);
+    precedes_names_ = backup.head().format < kDetailsBackupFormat;
+    marks_ends_ = backup.head().format == kDetailsBackupFormat;
     if (backup.status().ok() && !Prepare(contents)) return FailEarly();
     if (!contents && !out_.json()) {
       out_.Note(
@@ -79,7 +78,7 @@ class RestoreJob {
     progress_ = std::make_unique<Progress>(&out_, options_.progress, [this] { return State(); });
     StartSender();
     while (more && Take(item)) more = backup.Next(&item);
-    if (!more && (backup.status().ok() || !has_sections_)) EndCollection();
+    if (!more && backup.status().ok()) EndCollection();
     sender_->Drain();
     reading_ = backup.status();
     if (!problem_) problem_ = sender_->problem();
@@ -115,17 +114,7 @@ class RestoreJob {
   }
 
   bool Prepare(const std::optional<BackupContents>& contents) {
-    if (!has_sections_) {
-      if (!selected_.empty()) refusal_ = NotInBackup(context_);
-      checked_ = true;
-      return !refusal_ && CheckTarget({});
-    }
-    if (!client_.CheckRelease().ok()) return FailCall();
-    if (marks_ends_) {
-      const Result<uint64_t> protocol = client_.Protocol();
-      if (!protocol.ok()) return FailCall();
-      marks_ends_ = *protocol >= net::kReloadProtocol;
-    }
+    if (!client_.Protocol().ok()) return FailCall();
     std::string after;
     do {
       const auto page = client_.ListCollections(selected_, after);
@@ -142,7 +131,7 @@ class RestoreJob {
 
   bool CheckTarget(const BackupCollection& collection) {
     const std::string& name = collection.name;
-    std::string subject = has_sections_ ? "the default collection" : "the cluster";
+    std::string subject = "the default collection";
     uint64_t words = 0;
     if (existing_.contains(name)) {
       subject = StrCat("collection '", name, "'");
@@ -252,7 +241,7 @@ class RestoreJob {
 
   void StartSender() {
     SendOptions send;
-    if (has_sections_) send.parallel = kRestoreSendersMax;
+    send.parallel = kRestoreSendersMax;
     send.patience = context_.settings().timeout * kPatienceTimeouts;
     sender_ = std::make_unique<BatchSender>(
         send,
@@ -287,8 +276,7 @@ class RestoreJob {
     if (!CreateWithSettings()) return false;
     const bool blocked = item.kind == BackupItem::Kind::kBlock;
     const std::string line =
-        has_sections_ ? BulkLineOf(item, collection_.WeightAt(item.weight, begun_at_), marks_ends_)
-                      : std::string(item.line.text);
+        BulkLineOf(item, collection_.WeightAt(item.weight, begun_at_), marks_ends_);
     const bool full = batch_->words + batch_->kept >= options_.batch_lines ||
                       batch_->body.size() + line.size() + 1 >= net::kBulkBatchBytes;
     if (full && !BeginGeneration()) return false;
@@ -384,16 +372,11 @@ class RestoreJob {
   void NewBatch(uint64_t first_line) {
     batch_ = std::make_unique<Batch>();
     batch_->first_line = batch_->end_line = first_line;
-    batch_->ndjson = has_sections_;
+    batch_->ndjson = true;
   }
 
   bool MergeSettings() {
-    const Result<uint64_t> protocol = client_.Protocol();
-    if (!protocol.ok() || !ChangeSettings(&client_, collection_.name,
-                                          *protocol >= net::kReloadProtocol
-                                              ? SettingsToMerge(collection_)
-                                              : SettingsToRestore(collection_, mode_, true)))
-      return false;
+    if (!ChangeSettings(&client_, collection_.name, SettingsToMerge(collection_))) return false;
     const auto merged = client_.FindCollection(collection_.name);
     if (const std::string note = merged.ok() && *merged ? WithheldNote(**merged) : "";
         !note.empty())
@@ -500,9 +483,9 @@ class RestoreJob {
     if (complete) return totals_.rejected > 0 ? kExitPartial : kExitDone;
     if (refusal_) return out_.Fail(*refusal_);
     // With hidden generations, no line number says what is restored.
-    Error error = ExplainLoad({reading_, problem_, {}, has_sections_ ? LoadPosition{} : stored_},
-                              options_, context_.settings().nodes_named);
-    if (has_sections_ && error.code == "input" && stored_.line > 1) {
+    Error error =
+        ExplainLoad({reading_, problem_, {}, {}}, options_, context_.settings().nodes_named);
+    if (error.code == "input" && stored_.line > 1) {
       error.hint = "Part of the backup may be stored; some of that may be corrupt.";
     }
     return out_.Fail(error);
@@ -521,7 +504,6 @@ class RestoreJob {
   std::unique_ptr<Input> input_;
   bool precedes_names_ = false;  // it may be from a release whose details had no names
   bool marks_ends_ = false;      // its lists have only their ends, and the cluster must be told so
-  bool has_sections_ = false;    // the backup has format 2 or later
   bool checked_ = false;         // all target collections were checked in advance
   std::set<std::string> existing_;  // named collections that the cluster is known to have
   std::vector<Pending> pending_;

@@ -23,7 +23,7 @@ net::CollectionInfo SettingsToCreate(const BackupCollection& collection);
 // the caller, unless the mode removes it. While `items_follow`, they derive no items. For a merge,
 // they only add the backup's policy, and tell what its items may hold.
 SettingsFor SettingsToRestore(BackupCollection collection, RestoreMode mode, bool items_follow);
-// That of a merge, but `withheld` spares the present items. It needs net::kReloadProtocol.
+// That of a merge, but `withheld` spares the present items.
 SettingsFor SettingsToMerge(BackupCollection collection);
 
 // The setting `fields` after a merge. Fails if a present role conflicts with a list of the backup.

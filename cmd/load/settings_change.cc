@@ -115,10 +115,7 @@ SizeChange StagedGeneration::Measure(net::Client* client) {
 bool StagedGeneration::Publish(net::Client* client, bool force, std::chrono::milliseconds patience,
                                const std::function<void()>& on_retry) {
   const auto publish = [&](const net::SettingValues& values = {}, std::string_view etag = {}) {
-    // A node of release 0.6.0 would refuse the parameter, so it is sent only if it is needed.
-    auto former = client->Publish(scope_, values, etag, false, patience, on_retry);
-    if (!former.ok() && force && client->problem().code == "too_much_loss")
-      former = client->Publish(scope_, values, etag, true, patience, on_retry);
+    const auto former = client->Publish(scope_, values, etag, force, patience, on_retry);
     if (former.ok() && *former) replaced_ = *former;
     return former.ok();
   };

@@ -116,20 +116,6 @@ Status OtherServer(const HttpReply& reply) {
                  name.empty() ? "" : StrCat("; server: ", name), ")")};
 }
 
-// Release 0.1.0a has no such parameter.
-bool LacksTimeouts(const Problem& problem) {
-  return problem.detail.starts_with("unknown query parameter 'timeout'");
-}
-
-bool RemoveTimeout(HttpCall* call) {
-  const size_t name = call->target.rfind("timeout=");
-  if (name == std::string::npos) return false;
-  const size_t next = call->target.find('&', name);
-  next == std::string::npos ? call->target.erase(name - 1)
-                            : call->target.erase(name, next + 1 - name);
-  return true;
-}
-
 }  // namespace
 
 bool Problem::NeedsUpgrade() const {
@@ -417,7 +403,6 @@ Result<HttpReply> Client::Call(HttpCall call, const Attempts& attempts) {
   for (int round = 0;; ++round) {
     HttpReply reply;
     if (TryNodes(&call, attempts, &reply)) {
-      if (LacksTimeouts(problem_) && RemoveTimeout(&call)) continue;
       if (reply.status >= 400 && !attempts.any_status) return Fail();
       return reply;
     }

@@ -96,14 +96,14 @@ struct CollectionInfo {
   std::string name;
   SettingValues settings{};  // from a node, as ShownSettings
   uint64_t count = 0;
-  std::string etag{};  // only from ShowCollection, and under kPolicyProtocol
+  std::string etag{};  // only from ShowCollection
   bool is_sealed = false;
   std::string moving_to{};
   // Details that searches omit until the fields are set again: see DetailsOnceConcealedBy.
   std::vector<std::string> withheld_details{};
   // These come from ShowCollection with `former`. The first has the paths that earlier fields have
   // read, in the form of the setting `withheld`. The second changes with the settings and with a
-  // publish; release 0.6.0 has none.
+  // publish.
   std::string former{}, basis{};
 
   std::string_view type() const { return kTypeSetting.In(settings); }
@@ -151,7 +151,7 @@ struct SearchRequest {
   bool explain = false;
   // Asks for a quorum unless the options name a level, so that no `max_staleness` applies.
   bool exact = false;
-  // Parameters that came with protocol 4, such as near and facet, with their values.
+  // Further parameters, such as near and facet, with their values.
   std::vector<std::pair<std::string, std::string>> context{};
   bool is_logged = false;  // a person has typed it
   std::string visitor{};
@@ -318,13 +318,9 @@ class Client {
   Result<std::string> Nodes();
   Result<std::string> Ring();
   Result<std::string> Version();
-  // The protocol of the cluster, for any token. For a node before 0.7.0, it is that of its release.
+  // The protocol of the cluster, for any token. Fails with the code "unsupported" below
+  // kProtocolFloor: such nodes ignore unknown parameters, even those that keep paths private.
   Result<uint64_t> Protocol();
-  // Fails with the code "unsupported" if the node is older than `least`. Such a node ignores
-  // parameters that it does not know, even those that keep paths private.
-  Status CheckRelease(ProtocolVersion least = kProtocolFloor);
-  // If the last call was refused as unknown by such a node, makes that its problem.
-  void BlameOlderRelease();
   // The body of /ready whatever its status; `ready` says which it was.
   Result<std::string> Ready(bool* ready);
   // The addresses of the nodes that own a word or prefix.
@@ -383,8 +379,6 @@ class Client {
   // Records a successful response that cannot be understood as the problem.
   Status NotUnderstood(std::string detail);
   Status InvalidResponse(const Status& cause);
-  // Whether the node predates Scope::records, which is then turned off: its cluster keeps none.
-  bool GivesUpRecords();
   bool TryNodes(HttpCall* call, const Attempts& attempts, HttpReply* reply);
   bool TryNode(HttpCall* call, const Attempts& attempts, HttpReply* reply);
   Status Reach(bool once);
@@ -416,7 +410,6 @@ class Client {
   bool unsure_ = false;    // of a write: an attempt of this call may have taken effect
   Problem problem_;
   std::string exported_generation_;
-  std::string recent_node_;  // has passed CheckRelease
 };
 
 }  // namespace trifecta::net

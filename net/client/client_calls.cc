@@ -195,8 +195,7 @@ Result<bool> Client::Add(std::string_view word, uint64_t weight, std::string_vie
 
 Result<bool> Client::AddIfAbsent(std::string_view word, uint64_t weight, std::string_view value,
                                  Lifetime lifetime) {
-  // Release 0.1.0 ignores If-None-Match and would overwrite the word, but it refuses any "value".
-  const WordObject added = AddedWord(word, weight, value.empty() ? "null" : value, lifetime);
+  const WordObject added = AddedWord(word, weight, value, lifetime);
   return WasCreated(PostEntry(added, {.once = true}, RequireAbsent), true);
 }
 
@@ -236,11 +235,6 @@ Result<bool> Client::Delete(std::string_view word) {
   return reply.status();
 }
 
-bool Client::GivesUpRecords() {
-  return problem_.http_status == 400 && problem_.detail.find("records") != std::string::npos &&
-         std::exchange(options_.scope.records, false);
-}
-
 Result<WordLookup> Client::Get(std::string_view word, bool exact) {
   const auto make_call = [&] {
     HttpCall call = MakeEntryCall("GET", word);
@@ -248,7 +242,6 @@ Result<WordLookup> Client::Get(std::string_view word, bool exact) {
     return call;
   };
   const auto reply = CallForEntry(make_call, {});
-  if (!reply.ok() && GivesUpRecords()) return Get(word, exact);
   if (!reply.ok() && IsEntryMissing(problem_)) {
     return WordLookup{.blocked = JsonMember(problem_.body, "blocked") == "true"};
   }
@@ -315,10 +308,6 @@ Result<SearchPage> Client::Search(const SearchRequest& request) {
   const bool is_long =
       call.target.size() > kTargetBytesMax ||
       request.tags.size() + request.context.size() > kQueryParametersMax - kOtherParametersMax;
-  const auto is_recent = [](const auto& one) {
-    return one.first == kIdName || one.first == kOffsetName;
-  };
-  const bool needs_present = std::ranges::any_of(request.context, is_recent);
   std::string form;
   if (is_long) {
     call.method = "POST";
@@ -328,8 +317,6 @@ Result<SearchPage> Client::Search(const SearchRequest& request) {
   }
   auto reply = Call(std::move(call), {});
   if (!reply.ok()) return reply.status();
-  if (!request.context.empty())
-    TRIFECTA_RETURN_IF_ERROR(CheckRelease(needs_present ? kReloadProtocol : kProtocolFloor));
   const std::string_view values = request.values ? JsonMember(reply->body, "values") : "";
   const std::string rest = WithNullFor(reply->body, values);
   const std::string_view items = JsonMember(rest, "items");
@@ -434,8 +421,6 @@ Status Client::Export(std::string_view prefix, std::string_view after, bool weig
   exported_generation_ = head.Header("trifecta-generation");
   if (!taken.ok()) return taken;
   if (whole) return Status::Ok();
-  if (!sent.ok() && !began && GivesUpRecords())
-    return Export(prefix, after, weights, sink, blocked);
   if (sent.ok()) {
     problem_.detail = StrCat(node(), ": the response ended before its last line");
   } else if (!began || problem_.code == "interrupted") {
@@ -486,42 +471,14 @@ Result<std::string> Client::Version() { return Document("/version"); }
 Result<uint64_t> Client::Protocol() {
   const auto reply = Call(MakeCall("GET", "/version", {}), {});
   if (!reply.ok()) return reply.status();
-  if (const auto stated = ParseDecimal<uint64_t>(reply->Header("trifecta-protocol")))
-    return *stated;
-  // Release 0.N has protocol N.
-  const Result<JsonValue> json = ParseJson(reply->body);
-  if (!json.ok()) return NotOurs(json.status());
-  const std::string_view version = (*json)["version"].string();
-  const auto minor = version.starts_with("0.")
-                         ? ParseDecimal<uint64_t>(version.substr(2, version.find('.', 2) - 2))
-                         : std::nullopt;
-  return std::min<uint64_t>(minor.value_or(kProtocolFloor), kProtocolFloor);
-}
-
-Status Client::CheckRelease(ProtocolVersion least) {
-  const std::string asked = node();
-  if (!asked.empty() && asked == recent_node_ && least <= kProtocolFloor) return Status::Ok();
-  const Result<uint64_t> protocol = Protocol();
-  if (!protocol.ok()) return protocol.status();
-  if (!asked.empty() && node() != asked)
-    return InvalidResponse(InvalidArgument(StrCat(asked, " stopped responding; retry")));
-  if (*protocol >= least) {
-    recent_node_ = node();
-    return Status::Ok();
-  }
+  const uint64_t protocol = ParseDecimal<uint64_t>(reply->Header("trifecta-protocol")).value_or(0);
+  if (protocol >= kProtocolFloor) return protocol;
   problem_.http_status = 400;
   problem_.node = node();
   problem_.code = "unsupported";
-  problem_.detail = StrCat("it runs an older release, 0.", *protocol, ", and this command needs 0.",
-                           unsigned{least}, ".0 or later");
+  problem_.detail = StrCat("its cluster runs an older release, and this command needs 0.",
+                           unsigned{kProtocolFloor}, ".0 or later on every node");
   return Fail();
-}
-
-void Client::BlameOlderRelease() {
-  if (problem_.http_status != 405 && problem_.code != "bad_request" && problem_.code != "not_found")
-    return;
-  const Problem refusal = problem_;
-  if (CheckRelease().ok() || problem_.code != "unsupported") problem_ = refusal;
 }
 
 Result<std::string> Client::Ready(bool* ready) {

@@ -144,49 +144,22 @@ TEST_CASE("a batch of items is not sent until earlier batches with one of its id
   CHECK(stored == std::vector{first, last});
 }
 
-TEST_CASE("a node of release 0.1.0 is named as such, and stores no part of a request") {
-  int stored = 0;
-  test::CannedServer node([&](const test::CannedRequest& request) {
-    if (request.target == "/version") return test::Answer(200, R"({"version":"0.1.0"})");
-    if (request.target.starts_with("/api/v1/collections")) return CannedProblem(404, "not_found");
-    for (const std::string name : {"value", "blocked"}) {
-      if (request.body.find(name) == std::string::npos) continue;
-      return CannedProblem(400, "bad_request", "request body: unknown member \"" + name + "\"");
-    }
-    if (request.target.find("blocked=") != std::string::npos) {
-      return CannedProblem(400, "bad_request", "unknown query parameter 'blocked'; known are q");
-    }
-    stored += request.method == "POST" ? 1 : 0;
-    return test::Answer(200, "{}");
-  });
-  const ToolOptions backup{.input = SealedBackup("a\t1\nb\t1\t2\n")};
+TEST_CASE("a load of items, a backup and a restore refuse a cluster below the last release") {
+  const test::CannedAnswer answer = GENERATE(
+      test::CannedAnswer{"HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}"},
+      test::Answer(200, "{}", StrCat("Trifecta-Protocol: ", net::kProtocolFloor - 1, "\r\n")));
+  test::CannedServer node([&answer](const test::CannedRequest&) { return answer; });
   using Line = std::vector<std::string>;
-  for (const Line& line : std::vector<Line>{{"-C", "a", "add", "a"},
-                                            {"collection", "list"},
-                                            {"add", "a", "--if-absent"},
-                                            {"block", "a"},
-                                            {"dump", "--blocked"},
-                                            {"restore", "-"}}) {
-    const ToolResult result = RunAt(node, line, backup);
+  for (const auto& [line, input] :
+       {std::pair(Line{"-C", "c", "load", "--items"}, std::string(R"({"id":1,"name":"a"})")),
+        std::pair(Line{"backup", "-"}, std::string()),
+        std::pair(Line{"restore", "-"}, SealedBackup("a\t1\n"))}) {
+    const ToolResult result = RunAt(node, line, {.input = input});
     CHECK(result.status == 4);
-    CHECK(Mentions(result.error, "it runs an older release"));
+    CHECK(result.output.empty());
+    CHECK(Mentions(result.error, "runs an older release"));
   }
-  CHECK(stored == 0);
-}
-
-TEST_CASE("a cluster of protocol 1 is backed up without any request that it lacks") {
-  test::CannedServer node([](const test::CannedRequest& request) {
-    if (request.target == "/api/v1/cluster") {
-      return test::Answer(200, R"({"health":"healthy","protocol_version":1,"nodes":[]})");
-    }
-    if (request.target != "/api/v1/export?q=&weights=true")
-      return CannedProblem(400, "bad_request");
-    return test::Answer(200, "{\"word\":\"a\",\"weight\":2}\n{\"end\":true,\"count\":1}\n");
-  });
-  const ReadBackup read = ReadPlainBackup(Unpacked(RunAt(node, {"backup", "-"}).output));
-  CHECK(read.status.ok());
-  CHECK(read.head.format == 1);
-  CHECK(read.lines == "a\t2\n");
+  for (const test::CannedRequest& request : node.requests()) CHECK(request.method == "GET");
 }
 
 TEST_CASE("a backup omits a dropped collection, but fails if it cannot read one") {

@@ -206,28 +206,17 @@ TEST_CASE("load --replace of a collection changes everything or nothing, and kee
   CHECK(node.Ok({"dump"}) == "default\n");
 }
 
-TEST_CASE("a backup has format 1 unless there is a value, a block or a collection") {
+TEST_CASE("a backup has the present format, even if it holds only a plain word") {
   LiveNode node;
   Files files;
-  const auto format = [&] {
-    node.Ok({"backup", files.dir.File("backup")});
-    const ReadBackup file = ReadPlainBackup(Unpacked(files.Read("backup")));
-    const ReadBackup piped = ReadPlainBackup(Unpacked(node.Ok({"backup", "-"})));
-    CHECK((file.status.ok() && piped.status.ok()));
-    CHECK(file.lines == piped.lines);
-    CHECK(file.head.format == piped.head.format);
-    return file.head.format;
-  };
   node.Ok({"add", "a"});
-  CHECK(format() == 1);
-  node.Ok({"add", "b", "--value", "v"});
-  CHECK(format() == 2);
-  node.Ok({"block", "b"});
-  CHECK(format() == 2);
-  node.Ok({"add", "b"});
-  CHECK(format() == 1);
-  node.Ok({"collection", "create", "c"});
-  CHECK(format() == 2);
+  node.Ok({"backup", files.dir.File("backup")});
+  for (const std::string& backup : {files.Read("backup"), node.Ok({"backup", "-"})}) {
+    const ReadBackup read = ReadPlainBackup(Unpacked(backup));
+    CHECK(read.status.ok());
+    CHECK(read.head.format == kBackupFormat);
+    CHECK(read.lines == "a\t0\n");
+  }
 }
 
 std::string SectionOf(const std::string& name, const std::string& entries) {

@@ -182,6 +182,24 @@ TEST_CASE("an update of one detail keeps the others, also through a backup") {
                  R"("named_details":{"sku":"DX18","by":"Bolt","color":"red"})"));
 }
 
+TEST_CASE("an empty collection with details and hidden shows its details after a restore") {
+  LiveNode node;
+  node.Ok({"collection", "create", "shop", "--type", "items", "--ranking", "relevance", "--fields",
+           R"({"details":["by"],"hidden":["cost"],"text":"name"})"});
+  const std::string backup = node.Ok({"backup", "-"});
+  node.Ok({"collection", "drop", "shop", "--yes"});
+  node.Ok({"restore", "-"}, backup);
+  node.Ok({"-C", "shop", "load"}, R"({"name":"Dune","by":"Herbert"})");
+  CHECK(Mentions(node.Ok({"-C", "shop", "search", "herbret", "--json"}), "Herbert"));
+}
+
+TEST_CASE("a restored backup without a ranking ranks by weight") {
+  LiveNode node;
+  node.Ok({"restore", "-"}, SealedBackup(CollectionLine({"shop", {{"type", "items"}}}) +
+                                         "1\t0\t{\"text\":\"Dune\"}\n"));
+  CHECK(Mentions(node.Ok({"collection", "show", "shop", "--json"}), R"("ranking":"weight")"));
+}
+
 TEST_CASE("a restored backup of 0.5.0 shows no detail that its release kept private") {
   LiveNode node;
   const BackupCollection shop{

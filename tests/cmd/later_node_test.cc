@@ -16,8 +16,9 @@ test::CannedServer::Handler LaterNodeWith(const std::string& entry,
   return [=](const test::CannedRequest& request) {
     const auto answer = [](const std::string& body) { return test::Answer(200, body); };
     const std::string& target = request.target;
-    if (target == "/api/v1/cluster")
-      return answer(StrCat(R"({"health":"healthy","nodes":[],"protocol_version":)", protocol, '}'));
+    if (target == "/version")
+      return test::Answer(200, "{}", StrCat("Trifecta-Protocol: ", protocol, "\r\n"));
+    if (target == "/api/v1/cluster") return answer(R"({"health":"healthy","nodes":[]})");
     if (Mentions(target, "blocked=true")) return answer("{\"end\":true,\"count\":0}\n");
     if (Mentions(target, "/export")) return answer(entry + "\n{\"end\":true,\"count\":1}\n");
     if (Mentions(target, "/words")) return test::Answer(409, R"({"code":"wrong_collection_type"})");

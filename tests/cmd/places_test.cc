@@ -146,16 +146,5 @@ TEST_CASE("search --facet and tags print counts, commonest first") {
   CHECK(node.Run({"tags", "brand"}).status == 2);
 }
 
-TEST_CASE("search prints nothing from a node that ignores its filter") {
-  test::CannedServer node([](const test::CannedRequest&) {
-    return test::Answer(200, R"({"version":"0.3.0","results":["a"]})");
-  });
-  const ToolResult result =
-      RunTool({"--node", node.address(), "-C", "c", "search", "a", "--not-id=a"}, {});
-  CHECK(result.status != 0);
-  CHECK(result.output.empty());
-  CHECK(Mentions(result.error, "older release"));
-}
-
 }  // namespace
 }  // namespace trifecta::cmd

@@ -199,8 +199,6 @@ TEST_CASE("every setting survives a load, a sync, a replacement, a backup and a 
   CHECK(Mentions(node.Ok({"collection", "list", "--json"}), setting.Json(example)));
   CHECK(Mentions(node.Ok({"collection", "show", "c"}), example));
   const std::string backup = node.Ok({"backup", "-"});
-  // Release 0.3.0 reads up to format 4, and must refuse what it does not know.
-  CHECK((ReadPlainBackup(Unpacked(backup)).head.format > 4) == (setting.protocol > 3));
   for (const bool exists : {false, true}) {
     node.Ok({"collection", "drop", "c", "--yes"});
     if (exists) node.Ok(create);
@@ -209,7 +207,7 @@ TEST_CASE("every setting survives a load, a sync, a replacement, a backup and a 
   }
 }
 
-TEST_CASE("a backup gets a format that 0.3.0 refuses only if an item has a later member") {
+TEST_CASE("a backup has each member of an item") {
   LiveNode node;
   const test::TempDir dir;
   for (const ItemMember& member : kItemMembers) {
@@ -223,22 +221,8 @@ TEST_CASE("a backup gets a format that 0.3.0 refuses only if an item has a later
     for (const std::string& backup : {node.Ok({"-C", name, "backup", "-"}),
                                       std::string(std::istreambuf_iterator<char>(file), {})}) {
       CHECK(Mentions(Unpacked(backup), json));
-      CHECK((ReadPlainBackup(Unpacked(backup)).head.format > 4) == member.is_tagged());
     }
   }
-}
-
-TEST_CASE("a refusal is blamed on the node's release only if that is older than 0.6.0") {
-  const std::string version = GENERATE("0.5.0", "0.6.0");
-  test::CannedServer node([&version](const test::CannedRequest& request) {
-    return request.target == "/version"
-               ? test::Answer(200, StrCat(R"({"version":")", version, "\"}"))
-               : test::Answer(400, R"({"code":"bad_request","detail":"unknown member"})");
-  });
-  const ToolResult result =
-      RunTool({"--node", node.address(), "collection", "set", "c", "clicks", "true"}, {});
-  CHECK(result.status == 4);
-  CHECK(Mentions(result.error, version == "0.5.0" ? "older release, 0.5," : "unknown member"));
 }
 
 TEST_CASE("search passes ranking and match on, and prints an explanation below its item") {

@@ -43,7 +43,9 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string bytes(reinterpret_cast<const char*>(data), size);
   Read(bytes);
   // As the lines of words between a first and a last line that fit them.
-  const std::string text = cmd::HeadLine(cmd::kSomeHead) + bytes;
+  cmd::BackupHead first = cmd::kSomeHead;
+  first.format = 1;
+  const std::string text = cmd::HeadLine(first) + bytes;
   const auto lines = static_cast<uint64_t>(std::count(bytes.begin(), bytes.end(), '\n'));
   Read(text + cmd::EndLine({lines, ""}, Crc32c(text)));
   Read(cmd::SealedBackup(bytes));

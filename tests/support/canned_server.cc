@@ -9,6 +9,8 @@
 #include <deque>
 #include <stdexcept>
 
+#include "net/protocol_version.h"
+
 namespace trifecta::test {
 namespace {
 
@@ -94,7 +96,10 @@ void ResetOnClose(int fd) {
 }  // namespace
 
 CannedAnswer Answer(int status, std::string_view body, std::string_view headers) {
-  return {"HTTP/1.1 " + std::to_string(status) + " Text\r\n" + std::string(headers) +
+  std::string all(headers);
+  if (all.find("Trifecta-Protocol") == std::string::npos)
+    all += "Trifecta-Protocol: " + std::to_string(net::kProtocolVersion) + "\r\n";
+  return {"HTTP/1.1 " + std::to_string(status) + " Text\r\n" + all +
           "Content-Length: " + std::to_string(body.size()) + "\r\n\r\n" + std::string(body)};
 }
 

@@ -27,7 +27,7 @@ struct CannedAnswer {
   bool hang = false;   // send nothing more and wait until the client or the server is gone
 };
 
-// A whole answer with its Content-Length; JSON unless told otherwise.
+// A whole answer with its Content-Length; JSON and of the present protocol unless told otherwise.
 CannedAnswer Answer(int status, std::string_view body,
                     std::string_view headers = "Content-Type: application/json\r\n");
 

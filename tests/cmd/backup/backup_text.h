@@ -120,7 +120,7 @@ inline std::string SealedBackup(std::string_view lines, uint64_t format = 2) {
       end.collections += in_blocks ? 0 : 1;
     }
   }
-  return text + EndLine(end, Crc32c(text), 2);
+  return text + EndLine(end, Crc32c(text));
 }
 
 }  // namespace trifecta::cmd

@@ -36,13 +36,12 @@ std::string LinesOf(const WeightedWords& words) {
   return lines;
 }
 
-// `TRIFECTA_WRITE_GOLDEN=1` writes the file anew: for a change of the format that is meant.
-TEST_CASE("a backup is the text that its format was decided to be") {
-  const std::string path = std::string(TRIFECTA_SOURCE) + "/tests/golden/backup-1";
-  const std::string text = PlainBackup(kOddWords);
-  if (std::getenv("TRIFECTA_WRITE_GOLDEN") != nullptr) std::ofstream(path) << text;
-  std::ifstream file(path);
-  CHECK(text == std::string(std::istreambuf_iterator<char>(file), {}));
+TEST_CASE("the golden backup of format 1 is read without loss") {
+  std::ifstream file(TRIFECTA_SOURCE "/tests/golden/backup-1");
+  const ReadBackup read = ReadPlainBackup(std::string(std::istreambuf_iterator<char>(file), {}));
+  CHECK(read.status.ok());
+  CHECK(read.head.format == 1);
+  CHECK(read.lines == LinesOf(kOddWords));
 }
 
 std::string BackupOfCollections() {
@@ -96,15 +95,12 @@ TEST_CASE("a backup of format 3 is the golden file, and no cut or changed byte o
       {{"type", "items"}, {"half_life", "7d"}, {"ranking", "relevance"}, {"clicks", "true"}},
       {net::RuleGroups{{"sofa", "couch"}, {"5\"", "fünf Zoll"}}}};
   std::string text = HeadLine(head) + CollectionLine(shop) + RuleMemberLines(shop);
-  text += EndLine({0, "", 0, 1}, Crc32c(text), 3);
+  text += EndLine({0, "", 0, 1}, Crc32c(text));
   CheckGoldenBackup("backup-3", text);
   for (size_t i = 0; i + 1 < text.size(); ++i) {
     CHECK_FALSE(ReadPlainBackup(text.substr(0, i)).status.ok());
     CHECK_FALSE(ReadPlainBackup(std::string(text).replace(i, 1, "~")).status.ok());
   }
-  CHECK_FALSE(ReadPlainBackup(SealedBackup(CollectionLine(
-                                  {"a", {{"type", "items"}, {"ranking", "relevance"}}})))
-                  .status.ok());
 }
 
 TEST_CASE(
@@ -116,9 +112,8 @@ TEST_CASE(
                                .raw_weights_at = 1'798'043'400'000};
   std::string text =
       HeadLine(head) + CollectionLine(trend) + "q\t1798043371000000\t{\"text\":\"q\"}\n";
-  text += EndLine({1, "", 0, 1}, Crc32c(text), 4);
+  text += EndLine({1, "", 0, 1}, Crc32c(text));
   CheckGoldenBackup("backup-4", text);
-  CHECK_FALSE(ReadPlainBackup(SealedBackup(CollectionLine(trend))).status.ok());
   CHECK(trend.WeightAt(9'000, trend.raw_weights_at + 5) == 14'000);
   CHECK(trend.WeightAt(9'000, trend.raw_weights_at - 5) == 4'000);
   CHECK(trend.WeightAt(9'000, 0) == 1);
@@ -131,7 +126,7 @@ TEST_CASE("a backup of format 5 is the golden file, and has the lines of the ear
   std::string text = HeadLine(head) +
                      CollectionLine({"shop", {{"type", "items"}, {"clicks", "true"}}}) +
                      "1\t2\t{\"text\":\"q\"}\n";
-  text += EndLine({1, "", 0, 1}, Crc32c(text), 5);
+  text += EndLine({1, "", 0, 1}, Crc32c(text));
   CheckGoldenBackup("backup-5", text);
 }
 
@@ -143,48 +138,38 @@ TEST_CASE("a backup of format 6 is the golden file, and only it has the expiries
   CHECK_FALSE(ReadPlainBackup(SealedBackup("a\t1\t\texpires=soon\n", 6)).status.ok());
 }
 
-TEST_CASE("a backup of format 7 is the golden file, and only it has pins") {
+TEST_CASE("a backup of format 7 with pins is the golden file") {
   const BackupCollection shop{"shop",
                               {{"type", "items"}, {"query_log", "searches"}},
                               {net::RuleGroups{{"sofa", "couch"}, {"tv", "telly"}},
                                net::RuleGroups{{"iphone case", "42", "7"}, {"tv", "1"}}}};
-  const auto text_of = [&](uint64_t format) {
-    BackupHead head = kSomeHead;
-    head.format = format;
-    const std::string text = HeadLine(head) + CollectionLine(shop) + RuleMemberLines(shop);
-    return text + EndLine({0, "", 0, 1}, Crc32c(text), format);
-  };
-  CheckGoldenBackup("backup-7", text_of(7));
-  CHECK_FALSE(ReadPlainBackup(text_of(6)).status.ok());
+  BackupHead head = kSomeHead;
+  head.format = 7;
+  const std::string text = HeadLine(head) + CollectionLine(shop) + RuleMemberLines(shop);
+  CheckGoldenBackup("backup-7", text + EndLine({0, "", 0, 1}, Crc32c(text)));
 }
 
-TEST_CASE("a backup of format 8 is the golden file, and only it has exact tags and whole strings") {
-  BackupCollection docs{"docs",
-                        {{"type", "items"}, {"fields", R"({"tags":"team","text":"exact"})"}}};
-  CHECK(docs.format() == 5);
-  docs.settings["fields"] = R"({"exact":["team"],"split":["l"],"tags":["team","l"],"text":"a"})";
-  CHECK(docs.format() == 8);
-  docs.settings["tag_strings"] = "whole";
-  const auto text_of = [&](uint64_t format) {
-    BackupHead head = kSomeHead;
-    head.format = format;
-    const std::string text = HeadLine(head) + CollectionLine(docs);
-    return text + EndLine({0, "", 0, 1}, Crc32c(text), format);
-  };
-  CheckGoldenBackup("backup-8", text_of(8));
-  CHECK_FALSE(ReadPlainBackup(text_of(7)).status.ok());
+TEST_CASE("a backup of format 8 with exact tags and whole strings is the golden file") {
+  const BackupCollection docs{
+      "docs",
+      {{"type", "items"},
+       {"fields", R"({"exact":["team"],"split":["l"],"tags":["team","l"],"text":"a"})"},
+       {"tag_strings", "whole"}}};
+  BackupHead head = kSomeHead;
+  head.format = 8;
+  const std::string text = HeadLine(head) + CollectionLine(docs);
+  CheckGoldenBackup("backup-8", text + EndLine({0, "", 0, 1}, Crc32c(text)));
 }
 
-TEST_CASE("a backup of an index is the golden file, and the id of a synonym needs format 8") {
+TEST_CASE("a backup of an index with the id of a synonym is the golden file") {
   BackupCollection shop{
       "shop", {{"type", "items"}}, {net::RuleGroups{{"sofa", "couch", "\x1fs1"}}}};
-  CHECK(shop.format() == 8);
   shop.settings["fields"] = R"({"id":"objectID","order":["-sales"],"search":"*","value":"*"})";
   shop.settings["algolia"] = R"x({"name":"Shop","settings":{"customRanking":["desc(sales)"]}})x";
   BackupHead head = kSomeHead;
   head.format = 8;
   const std::string text = HeadLine(head) + CollectionLine(shop) + RuleMemberLines(shop);
-  CheckGoldenBackup("backup-8-index", text + EndLine({0, "", 0, 1}, Crc32c(text), 8));
+  CheckGoldenBackup("backup-8-index", text + EndLine({0, "", 0, 1}, Crc32c(text)));
 }
 
 TEST_CASE("a backup with records is the golden file, and is read without loss") {
@@ -193,34 +178,24 @@ TEST_CASE("a backup with records is the golden file, and is read without loss") 
       {{"type", "items"},
        {"fields", R"({"hidden":["cost"],"id":"sku","rederive":true,"text":"name"})"},
        {"records", "true"}}};
-  CHECK(shop.format() == 8);
   BackupHead head = kSomeHead;
   head.format = 8;
   const std::string text = HeadLine(head) + CollectionLine(shop) + "D1\t97\t" +
                            R"({"text":"Drill","record":{"sku":"D1","name":"Drill","cost":"4"},)"
                            R"("origin":{"row":true,"weight":90,"edited":["+team=red"]}})"
                            "\n";
-  CheckGoldenBackup("backup-8-records", text + EndLine({1, "", 0, 1}, Crc32c(text), 8));
+  CheckGoldenBackup("backup-8-records", text + EndLine({1, "", 0, 1}, Crc32c(text)));
 }
 
-TEST_CASE("a backup of format 9 is the golden file, and only it has withheld and own paths") {
+TEST_CASE("a backup of format 9 with withheld and own paths is the golden file") {
   BackupCollection shop{
       "shop", {{"type", "items"}, {"algolia", R"({"name":"Shop","own":{"hidden":["cost"]}})"}}};
-  CHECK(shop.format() == 9);
-  const auto is_read_as_format_8 = [&shop] {
-    BackupHead older = kSomeHead;
-    older.format = 8;
-    const std::string text = HeadLine(older) + CollectionLine(shop);
-    return ReadPlainBackup(text + EndLine({0, "", 0, 1}, Crc32c(text), 8)).status.ok();
-  };
-  CHECK(is_read_as_format_8());  // as the CLI of 0.5.0 writes it
-  CHECK(BackupCollection{"shop", {{"withheld", R"({"value":["cost"]})"}}}.format() == 9);
+  CHECK(ReadPlainBackup(SealedBackup(CollectionLine(shop), 8)).status.ok());  // as 0.5.0 wrote it
   shop.settings["withheld"] = R"({"value":["cost"]})";
-  CHECK_FALSE(is_read_as_format_8());
   BackupHead head = kSomeHead;
   head.format = 9;
   const std::string text = HeadLine(head) + CollectionLine(shop);
-  CheckGoldenBackup("backup-9", text + EndLine({0, "", 0, 1}, Crc32c(text), 9));
+  CheckGoldenBackup("backup-9", text + EndLine({0, "", 0, 1}, Crc32c(text)));
 }
 
 TEST_CASE("a backup with named details is the golden file, and is read without loss") {
@@ -232,10 +207,10 @@ TEST_CASE("a backup with named details is the golden file, and is read without l
   BackupHead head = kSomeHead;
   head.format = 9;
   const std::string text = HeadLine(head) + lines;
-  CheckGoldenBackup("backup-9-details", text + EndLine({1, "", 0, 1}, Crc32c(text), 9));
+  CheckGoldenBackup("backup-9-details", text + EndLine({1, "", 0, 1}, Crc32c(text)));
 }
 
-TEST_CASE("a backup with numbers and a replica is the golden file, and needs format 9") {
+TEST_CASE("a backup with numbers and a replica is the golden file") {
   const BackupCollection shop{
       "shop",
       {{"type", "items"},
@@ -247,60 +222,44 @@ TEST_CASE("a backup with numbers and a replica is the golden file, and needs for
       {{"type", "items"},
        {"algolia",
         R"*({"name":"shop_asc","primary":"Shop","settings":{"ranking":["asc(price)"]}})*"}}};
-  CHECK(replica.format() == 9);
-  CHECK(BackupCollection{"shop", {{"fields", shop.settings.at("fields")}}}.format() == 9);
   BackupHead head = kSomeHead;
   head.format = 9;
   const std::string text = HeadLine(head) + CollectionLine(shop) + "1\t0\t" +
                            R"({"text":"Boot","numbers":{"price":9.5,"size":[38,44]}})" + "\n" +
                            CollectionLine(replica);
-  CheckGoldenBackup("backup-9-numbers", text + EndLine({1, "", 0, 2}, Crc32c(text), 9));
+  CheckGoldenBackup("backup-9-numbers", text + EndLine({1, "", 0, 2}, Crc32c(text)));
 }
 
-TEST_CASE("a backup with max_loss is the golden file, and needs format 10") {
+TEST_CASE("a backup with max_loss is the golden file") {
   const BackupCollection cities{"cities", {{"type", "words"}, {"max_loss", "0.25"}}};
-  BackupHead head = kSomeHead;
-  head.format = cities.format();
-  const std::string text = HeadLine(head) + CollectionLine(cities) + "Paris\t3\n";
-  CheckGoldenBackup("backup-10", text + EndLine({1, "", 0, 1}, Crc32c(text), 10));
+  const std::string text = HeadLine(kSomeHead) + CollectionLine(cities) + "Paris\t3\n";
+  CheckGoldenBackup("backup-10", text + EndLine({1, "", 0, 1}, Crc32c(text)));
 }
 
-TEST_CASE("a backup with styles of numbers is the golden file, and needs format 10") {
+TEST_CASE("a backup with styles of numbers is the golden file") {
   const BackupCollection shop{
       "shop",
       {{"type", "items"},
        {"fields", R"({"numbers":["price"],"styles":{"price":{"decimal":","}},"text":"name"})"}}};
-  BackupHead head = kSomeHead;
-  head.format = shop.format();
-  const std::string text = HeadLine(head) + CollectionLine(shop) + "1\t0\t" +
+  const std::string text = HeadLine(kSomeHead) + CollectionLine(shop) + "1\t0\t" +
                            R"({"text":"Boot","numbers":{"price":[9.5,12,20]}})" + "\n";
-  CheckGoldenBackup("backup-10-styles", text + EndLine({1, "", 0, 1}, Crc32c(text), 10));
+  CheckGoldenBackup("backup-10-styles", text + EndLine({1, "", 0, 1}, Crc32c(text)));
 }
 
-TEST_CASE("a backup with the ends of a list is the golden file, and needs format 10") {
+TEST_CASE("a backup with the ends of a list is the golden file") {
   const std::string field =
       R"({"text":"Boot","numbers":{"size":[38,44],"width":[1,2]},"origin":{"only_ends":["size"]}})";
-  BackupHead head = kSomeHead;
-  head.format = FormatOfItem(*ParseItemField("1", field), net::kProtocolFloor);
   const std::string text =
-      HeadLine(head) + CollectionLine({"shop", {{"type", "items"}}}) + "1\t0\t" + field + "\n";
-  CheckGoldenBackup("backup-10-ends", text + EndLine({1, "", 0, 1}, Crc32c(text), 10));
+      HeadLine(kSomeHead) + CollectionLine({"shop", {{"type", "items"}}}) + "1\t0\t" + field + "\n";
+  CheckGoldenBackup("backup-10-ends", text + EndLine({1, "", 0, 1}, Crc32c(text)));
 }
 
-TEST_CASE("a backup with a large item is the golden file, and needs format 10") {
+TEST_CASE("a backup with a large item is the golden file") {
   Item item{"1", "Post"};
   while (item.tags.size() < 65) item.tags.push_back(StrCat('t', item.tags.size()));
-  BackupHead head = kSomeHead;
-  head.format = FormatOfItem(item, net::kReloadProtocol);
-  const std::string text = HeadLine(head) + CollectionLine({"shop", {{"type", "items"}}}) +
+  const std::string text = HeadLine(kSomeHead) + CollectionLine({"shop", {{"type", "items"}}}) +
                            "1\t0\t" + ItemField(item) + "\n";
-  CheckGoldenBackup("backup-10-large", text + EndLine({1, "", 0, 1}, Crc32c(text), 10));
-}
-
-TEST_CASE("two values in an export need format 10 only if the cluster keeps whole lists") {
-  const Item item = *ParseItemField("1", R"({"text":"Boot","numbers":{"size":[38,44]}})");
-  CHECK(FormatOfItem(item, net::kProtocolFloor) == 9);
-  CHECK(FormatOfItem(item, net::kReloadProtocol) == 10);
+  CheckGoldenBackup("backup-10-large", text + EndLine({1, "", 0, 1}, Crc32c(text)));
 }
 
 TEST_CASE("a backup refuses an item that is invalid or not as it is written") {

@@ -56,7 +56,7 @@ TEST_CASE_METHOD(PriceLoader, "the ends of a list of 0.6.0 match between them un
   const std::string text =
       HeadLine({.cluster = "words", .cluster_id = "46a7c62a", .started = "", .format = 9}) +
       CollectionLine({"c1", {{"type", "items"}}}) + "1\t0\t" + WithMember(item, "id", "") + '\n';
-  node.Ok({"restore", files.Write("9", text + EndLine({1, "", 0, 1}, Crc32c(text), 9))});
+  node.Ok({"restore", files.Write("9", text + EndLine({1, "", 0, 1}, Crc32c(text)))});
   CHECK(Search({"", "--range", "size=41..41"}) == "Boot\n");
 
   const bool is_dump = GENERATE(false, true);

@@ -207,18 +207,5 @@ TEST_CASE("a restore keeps exact tags, and whether strings are split") {
   CHECK(restored.Contents() == loader.node.Contents());
 }
 
-TEST_CASE("a load of items into a release before 0.6.0 is refused, and sends nothing") {
-  const std::string version = GENERATE("0.5.0", "0.6.0");
-  test::CannedServer node([&version](const test::CannedRequest&) {
-    return test::Answer(200, StrCat(R"({"version":")", version, R"(","lines":1,"added":1})"));
-  });
-  const auto load =
-      RunAt(node, {"-C", "c", "load", "--items", "--no-wait"}, {.input = R"({"id":1,"name":"a"})"});
-  const bool is_refused = version == "0.5.0";
-  CHECK(load.status == (is_refused ? 4 : 0));
-  CHECK(Mentions(load.error, "0.6.0 or later") == is_refused);
-  CHECK((node.requests().back().method == "GET") == is_refused);
-}
-
 }  // namespace
 }  // namespace trifecta::cmd
