@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(trifecta VERSION 0.7.0 LANGUAGES CXX
+project(trifecta VERSION 0.8.0 LANGUAGES CXX
         DESCRIPTION "A masterless, distributed autocomplete database")
 
 set(CMAKE_CXX_STANDARD 20)

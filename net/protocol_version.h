@@ -7,6 +7,7 @@
 // run at the same time must have adjacent versions.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -18,43 +19,28 @@ using ProtocolVersion = uint8_t;  // from 1 on
 
 // That of this program. The first change after a release that nodes of that release could not read
 // raises it.
-inline constexpr ProtocolVersion kProtocolVersion = 7;
+inline constexpr ProtocolVersion kProtocolVersion = 8;
 // That of the previous release. An older ring rises to it without waiting for dead members. Until
-// then, requests follow the rules of this version, and no update or change of the catalog runs.
-inline constexpr ProtocolVersion kProtocolFloor = 6;
+// then, reads follow the rules of this version, and writes are refused.
+inline constexpr ProtocolVersion kProtocolFloor = 7;
 
-// The versions up to the floor describe stored data, backups and older CLIs.
+// How many rows of each table a release knows, or a request needs. The tables only grow, so a row
+// beyond those of the previous release waits for kProtocolVersion without a check of its own.
+struct Vocabulary {
+  size_t settings = 0;        // of kSettings
+  size_t rule_lists = 0;      // of kRuleLists
+  size_t item_members = 0;    // of kItemMembers
+  size_t mutation_kinds = 0;  // of MutationKind
 
-// The first version with named collections, values, blocks, conditional inserts and base files of
-// format 4.
-inline constexpr ProtocolVersion kCollectionsProtocol = 2;
-// The first version with ranking by relevance, settings that change in place, and synonyms.
-inline constexpr ProtocolVersion kRelevanceProtocol = 3;
-// Updates under ballots, their stamps, and partial updates.
-inline constexpr ProtocolVersion kUpdateProtocol = 3;
-// The first version whose rings may have search nodes.
-inline constexpr ProtocolVersion kSearchRoleProtocol = 4;
-// The first version with the setting `fields`, details, and items of up to 64 tags and 16 KiB.
-inline constexpr ProtocolVersion kRecordsProtocol = 4;
-// The first version with entries that expire.
-inline constexpr ProtocolVersion kExpiryProtocol = 4;
-// The first version with the setting `language`, and with signs as synonyms.
-inline constexpr ProtocolVersion kLanguageProtocol = 4;
-// The first version with pins and query logs.
-inline constexpr ProtocolVersion kCurationProtocol = 4;
-// The first version whose `fields` may have the members that release 0.4.0 refuses.
-inline constexpr ProtocolVersion kMappingProtocol = 5;
-// The first version with conditional changes of settings, the provenance of items, and generations
-// that can be abandoned.
-inline constexpr ProtocolVersion kPolicyProtocol = 6;
-// The first version whose details have names and up to 8 KiB, and match as an item's names do.
-inline constexpr ProtocolVersion kDetailsProtocol = 6;
-// The first version with the numbers of items, ranges, sorting, statistics and totals of any size.
-inline constexpr ProtocolVersion kNumbersProtocol = 6;
-
-// The first version with the setting `max_loss` and with masks, and whose nodes report that they
-// are catching up.
-inline constexpr ProtocolVersion kReloadProtocol = 7;
+  constexpr bool Covers(const Vocabulary& other) const {
+    return settings >= other.settings && rule_lists >= other.rule_lists &&
+           item_members >= other.item_members && mutation_kinds >= other.mutation_kinds;
+  }
+};
+inline constexpr Vocabulary kFloorVocabulary{
+    .settings = 15, .rule_lists = 2, .item_members = 7, .mutation_kinds = 15};
+// What a request needs that is new in this release, and has no row in those tables.
+inline constexpr Vocabulary kNewInThisRelease{.settings = SIZE_MAX};
 
 // Whether a node whose version is `node` can read a ring of version `ring` and serve under it.
 constexpr bool Speaks(ProtocolVersion node, ProtocolVersion ring) { return ring <= node; }

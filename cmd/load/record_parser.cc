@@ -154,9 +154,8 @@ Status RecordParser::AddRecordToPatch(ItemObject* patch) const {
     return Status::Ok();
   Result<std::string> record = reader_->ToRecord();
   if (record.ok() && in_force_) record = WithoutPaths(*record, in_force_->discarded_paths());
-  if (const size_t most = options_.fields.limits().record_bytes;
-      record.ok() && record->size() > most)
-    record = InvalidArgument(StrCat("the record has more than ", most, " bytes"));
+  if (record.ok() && record->size() > kRecordBytesMax)
+    record = InvalidArgument(StrCat("the record has more than ", kRecordBytesMax, " bytes"));
   if (!record.ok()) return merges ? record.status() : Status::Ok();
   if (merges) *patch = {{patch->item.id, {}}};
   SetOrigin({.flags = kind_.table ? uint8_t{Origin::kRow} : uint8_t{0}}, *record, &patch->item);
@@ -175,12 +174,7 @@ void RecordParser::MakeRoomForSyncTag(const Line& line, Item* item) {
   const std::string& tag = options_.sync.tag;
   if (tag.empty()) return;
   const NoteSink note = [&](const Finding& found) { Note(line.number, WithAdvice(found)); };
-  ItemLimits limits = options_.fields.limits();
-  if (std::ranges::count(item->tags, tag) == 0) {
-    --limits.tags;
-    limits.all_tag_bytes -= tag.size();
-  }
-  SkipSurplusTags(limits, note, &item->tags);
+  SkipSurplusTags(note, &item->tags, std::ranges::count(item->tags, tag) == 0 ? tag : "");
 }
 
 Status RecordParser::FitToSync(ItemLine* parsed) const {

@@ -199,9 +199,8 @@ void JudgeVersions(const ClusterSnapshot& cluster, ClusterHealth* health) {
   if (cluster.ring->protocol < net::kProtocolFloor) {
     health->healthy = false;
     health->notes.emplace_back(
-        "updates and changes of collections are refused while the cluster uses the protocol of an "
-        "older "
-        "release; it switches once a majority is up and upgraded");
+        "writes are refused while the cluster uses the protocol of an older release; it switches "
+        "once a majority is up and upgraded");
   }
   std::map<std::pair<net::ProtocolVersion, std::string>, size_t> releases;
   for (const NodeSnapshot& node : cluster.nodes) {

@@ -48,9 +48,8 @@ std::string_view WhatWorks(const ClusterSnapshot& cluster, const ClusterHealth& 
                ? "reads work, some writes are refused"
                : "reads work, writes are refused";
   }
-  return cluster.ring->protocol < net::kProtocolFloor
-             ? "reads work, updates are refused, other writes work"
-             : "all data can be read and written";
+  return cluster.ring->protocol < net::kProtocolFloor ? "reads work, writes are refused"
+                                                      : "all data can be read and written";
 }
 
 std::string StateSentence(const ClusterSnapshot& cluster, const ClusterHealth& health) {

@@ -32,7 +32,6 @@ Result<WriteTarget> BatchWriter::Open(std::string_view name) {
     return InvalidArgument(StrCat("a batch has at most ", kIndexesMax, " indexes"));
   Result<Index> index = call_.Authorize(name, net::Permission::kWrite);
   if (!index.ok()) return index.status();
-  TRIFECTA_RETURN_IF_ERROR(call_.context.coordinator->CheckProtocol(kNeedOfRecords));
   Result<std::optional<Scope>> scope = call_.FindWritable(*index);
   if (!scope.ok()) return scope.status();
   if (*scope) TRIFECTA_RETURN_IF_ERROR(Collections::CheckIsNoReplica(**scope));
@@ -121,8 +120,6 @@ Status BatchWriter::DryRun(const Target& target, std::span<const size_t> places,
           MergeRecord({write.record.patch->text}, target.fields, &stored, write.LossSink());
       if (!merged.ok()) return InvalidWrite(i, absent.id, merged);
       item = std::move(stored.item);
-      if (IsLarge(item))
-        TRIFECTA_RETURN_IF_ERROR(call_.context.coordinator->CheckProtocol(kNeedOfLargeItems));
     }
   }
   return Status::Ok();

@@ -51,13 +51,11 @@ class ComparisonResolver {
   }
 
  private:
-  bool has_values() const { return scope_.protocol >= net::kReloadProtocol; }
-
   // The tag price=10.00 equals 10 too. Its number tells that, where the item has one.
   void AddOfFacets(Clause one) {
     const bool excludes = one.kind == storage::Clause::kNoTag;
     std::erase_if(one.equals, [&](const storage::NumberRange& value) {
-      return !has_values() || !scope_.schema->has_fields() || !CheckIsComparable(value).ok() ||
+      return !scope_.schema->has_fields() || !CheckIsComparable(value).ok() ||
              !CheckNumberIsListed(value.name, scope_).ok() ||
              (viewer_ == nullptr ? !excludes && scope_.schema->rules->IsExact(value.name)
                                  : !viewer_->MayUseNumber(value.name));
@@ -81,7 +79,7 @@ class ComparisonResolver {
     storage::Clause& clause =
         of_numbers_.emplace_back(storage::Clause::AnyRange(std::move(one.ranges)));
     if (viewer_ != nullptr) return Status::Ok();
-    if (has_values()) clause.kind = storage::Clause::kAnyValue;
+    clause.kind = storage::Clause::kAnyValue;
     for (storage::NumberRange& range : clause.ranges) ExcludeRoundedEnds(&range);
     return Status::Ok();
   }

@@ -19,21 +19,19 @@
 namespace trifecta::daemon::algolia {
 namespace {
 
-net::SettingValues SettingsOfNewIndex(const Index& index, net::ProtocolVersion protocol) {
+net::SettingValues SettingsOfNewIndex(const Index& index) {
   net::IndexSetting setting{index.name};
-  return {{"ranking", "relevance"},
-          {"fields",
-           protocol < net::kReloadProtocol
-               ? std::string(net::kIndexFields)
-               : net::RenewedFields(net::kIndexFields, net::IndexSetting{index.name}, &setting)},
-          {"tag_strings", "whole"},
-          {"records", "true"},
-          {"algolia", *net::kIndexSetting.Parse(setting.Json())},
-          {std::string(net::kKeyReachSetting.name), StrCat(net::kKeyReachMax)}};
+  return {
+      {"ranking", "relevance"},
+      {"fields", net::RenewedFields(net::kIndexFields, net::IndexSetting{index.name}, &setting)},
+      {"tag_strings", "whole"},
+      {"records", "true"},
+      {"algolia", *net::kIndexSetting.Parse(setting.Json())},
+      {std::string(net::kKeyReachSetting.name), StrCat(net::kKeyReachMax)}};
 }
 
 Status CheckTakesRecords(const Index& index, const Scope& scope) {
-  TRIFECTA_RETURN_IF_ERROR(CheckSpellingIn(scope, index.name));
+  TRIFECTA_RETURN_IF_ERROR(net::CheckIndexSpelling(index.name, scope.schema->index.name));
   const RecordRules* const fields = scope.schema->rules.get();
   if (fields->whole_record && fields->id_parts.empty() &&
       EqualsIgnoringCase(fields->id, kRecordIdName))
@@ -129,7 +127,8 @@ Result<std::optional<Scope>> IndexCall::Find(const Index& which) const {
 Result<std::optional<Scope>> IndexCall::FindForChange(const Index& which) const {
   TRIFECTA_RETURN_IF_ERROR(CheckTakesWords(context));
   Result<std::optional<Scope>> scope = Find(which);
-  if (scope.ok() && *scope) TRIFECTA_RETURN_IF_ERROR(CheckSpellingIn(**scope, which.name));
+  if (scope.ok() && *scope)
+    TRIFECTA_RETURN_IF_ERROR(net::CheckIndexSpelling(which.name, (*scope)->schema->index.name));
   return scope;
 }
 
@@ -160,8 +159,7 @@ Result<CatalogRecord> IndexCall::Establish(const Index& which) const {
   if (!found.ok()) return found.status();
   Result<CatalogRecord> record =
       *found ? collections().ReadRecord(which.collection, Part())
-             : collections().Establish(which.collection,
-                                       SettingsOfNewIndex(which, collections().protocol()), Part());
+             : collections().Establish(which.collection, SettingsOfNewIndex(which), Part());
   if (!record.ok()) return record;
   Scope established;
   established.SetRecord(*record);
@@ -174,7 +172,7 @@ Result<CatalogRecord> IndexCall::Preview(const Index& which) const {
   if (!found.ok()) return found.status();
   Result<CatalogRecord> record = collections().ReadRecord(which.collection, Part());
   const net::ProtocolVersion protocol = collections().protocol();
-  if (record.ok() && !*found) record->Establish(SettingsOfNewIndex(which, protocol), 0, protocol);
+  if (record.ok() && !*found) record->Establish(SettingsOfNewIndex(which), 0, protocol);
   return record;
 }
 

@@ -198,7 +198,7 @@ class IndexCopy {
     assert(progress_.generation > record.generation &&
            progress_.basis == record.mapping().revision);
     record.ChangeForGeneration(progress_.settings, progress_.revision);
-    RecordRules fields = *record.mapping(call_.collections().protocol()).Parse();
+    RecordRules fields = *record.mapping().Parse();
     fields.keeps_records = true;
     BulkWriter writer(context, {destination_.collection, progress_.generation}, {WriteCall::kPatch},
                       QuorumOptions());
@@ -385,7 +385,6 @@ Result<std::string> CopyOrMove(IndexCall& call) {
       (*body)["scope"].is_null() ? std::vector<std::string>() : ParseNameList((*body)["scope"]);
   if (!scope.ok()) return scope.status().WithContext("scope");
   if (is_move && !scope->empty()) return InvalidArgument("scope: it applies only to a copy");
-  TRIFECTA_RETURN_IF_ERROR(call.context.coordinator->CheckProtocol(kNeedOfRecords));
   TRIFECTA_RETURN_IF_ERROR(CheckReplicasStay(call, *destination, is_move));
   TRIFECTA_RETURN_IF_ERROR(
       scope->empty()

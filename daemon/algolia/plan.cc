@@ -95,13 +95,11 @@ Status AddComparisons(const Query& query, const Scope& scope, SearchRequest* sea
 
 // The first few of a sorted index, and then its further criteria that are numbers.
 std::vector<storage::SortName> SortNamesOf(const Query& query, const Scope& scope) {
-  const size_t most =
-      scope.protocol < net::kReloadProtocol ? storage::kUsualSortNamesMax : storage::kSortNamesMax;
   const size_t required = std::min(query.sort.size(), storage::kUsualSortNamesMax);
   std::vector<storage::SortName> names;
   for (const std::string& key : query.criteria) {
     storage::SortName one = storage::SortName::Of(key);
-    if (names.size() == most ||
+    if (names.size() == storage::kSortNamesMax ||
         (names.size() >= required && !scope.schema->rules->Declares(one.name)))
       break;
     names.push_back(std::move(one));
@@ -114,7 +112,7 @@ bool SortsByTies(const Query& query, const SearchRequest& search, const Scope& s
   const bool has_pins =
       search.uses_pins && scope.pins() != nullptr && !scope.pins()->For(search.text).ids.empty();
   return query.may_sort_by_ties && query.sort.empty() && query.criteria.size() > 1 &&
-         scope.protocol >= net::kReloadProtocol && Trim(search.text).empty() && !has_pins &&
+         Trim(search.text).empty() && !has_pins &&
          std::ranges::none_of(search.clauses, &storage::Clause::lifts) &&
          SortNamesOf(query, scope).size() >= std::max<size_t>(scope.schema->rules->order.size(), 2);
 }
@@ -157,7 +155,7 @@ Status ObeySettings(const Scope& scope, Query* query) {
   const net::IndexSetting& index = scope.schema->index;
   SearchRequest& search = query->search;
   const Visibility visibility(*scope.schema, search.viewer);
-  if (!CheckSpellingIn(scope, query->signed_index).ok()) {
+  if (!net::CheckIndexSpelling(query->signed_index, index.name).ok()) {
     return {StatusCode::kPermissionDenied,
             "the key's restrictIndices differs in case from the name that created this index; sign "
             "it with that name"};
@@ -189,21 +187,11 @@ Status ObeySettings(const Scope& scope, Query* query) {
       !path.empty() && query->hits_per_value > 0 && !search.distinct) {
     search.distinct.grouping = GroupingBy(Grouping::kMember, std::string(path),
                                           static_cast<uint32_t>(query->hits_per_value));
-    // Protocol 6 counts no groups. Reading this many makes nbHits exact for searches with few
-    // matches.
-    if (scope.protocol < net::kReloadProtocol) search.distinct.matches_min = kKeyResultsMax;
   }
   return Status::Ok();
 }
 
 }  // namespace
-
-Status CheckSpellingIn(const Scope& scope, std::string_view index) {
-  const Status spelled = net::CheckIndexSpelling(index, scope.schema->index.name);
-  return !spelled.ok() && index == LowerCase(index) && scope.record.TakesLowerCaseName()
-             ? Status::Ok()
-             : spelled;
-}
 
 Result<storage::SearchPlan> CompileQuery(Query* query, const Scope& scope) {
   query->schema = scope.schema;

@@ -1,4 +1,4 @@
-// From a query to its plan: the part that depends on the collection, and on the cluster's protocol.
+// From a query to its plan: the part that depends on the collection.
 #pragma once
 
 #include "daemon/algolia/request.h"
@@ -14,8 +14,5 @@ Result<std::vector<storage::Clause>> FiltersOf(const Query& query, const Scope& 
 // Fails if an empty, unfiltered search shows that no record has the first number of its sort. The
 // result is not redacted yet.
 Status CheckIsSorted(const SearchResult& result);
-
-// net::CheckIndexSpelling for this collection.
-Status CheckSpellingIn(const Scope& scope, std::string_view index);
 
 }  // namespace trifecta::daemon::algolia

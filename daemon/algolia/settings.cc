@@ -41,15 +41,13 @@ Result<net::SettingValues> ChangesOf(const IndexCall& call, const CatalogRecord&
   const net::IndexSetting stored = IndexSettingOf(record);
   net::IndexSetting after{
       stored.name.empty() ? index.name : stored.name, std::move(settings), {}, stored.primary};
-  after.takes_lower_case = stored.takes_lower_case;
   Result<std::vector<std::string>> sorted = SortedPathsOf(call, after);
   if (!sorted.ok()) return sorted.status();
   after.sorted = std::move(*sorted);
   std::get<JsonValue::Object>(fields.value_)["rederive"].value_ = true;
   const auto parse = [&](bool gives_numbers) {
     JsonValue all = net::WithIndexSettings(fields, before, &after, gives_numbers);
-    if (call.collections().protocol() >= net::kReloadProtocol)
-      all = net::WithInternalNumbers(std::move(all), before, gives_numbers ? &after : nullptr);
+    all = net::WithInternalNumbers(std::move(all), before, gives_numbers ? &after : nullptr);
     return net::kFieldsSetting.Parse(Tidied(std::move(all)));
   };
   Result<std::string> text = parse(true);
@@ -60,10 +58,6 @@ Result<net::SettingValues> ChangesOf(const IndexCall& call, const CatalogRecord&
     const Result<std::string> own = net::kIndexSetting.Parse(after.Json());
     if (!own.ok()) return own.status();
     if (*own != record.Get(net::kIndexSetting)) changes.emplace(net::kIndexSetting.name, *own);
-    // A collection that becomes an index now must not pass for one of release 0.5.0.
-    if (stored.name.empty() && index.name != LowerCase(index.name) &&
-        record.Get(net::kKeyReachSetting).empty())
-      changes.emplace(net::kKeyReachSetting.name, StrCat(kKeyResultsMax));
   }
   const std::string_view former = record.Get(net::kFieldsSetting);
   if (WithMember(*text, "rederive", "") != WithMember(former, "rederive", ""))

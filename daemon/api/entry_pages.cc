@@ -32,7 +32,6 @@ Result<storage::Page> EntryPager::Next(bool values, const CallOptions& options, 
     storage::AppendTagClauses(filter_.tags, &filters);
     auto listing = storage::ItemQuery::Listing(filter_.prefix, std::move(filters));
     if (!listing.ok()) return listing.status();
-    TRIFECTA_RETURN_IF_ERROR(coordinator_->CheckProtocol((*listing)->clauses().need()));
     plan.prefix = scope_.lead;
     plan.query = storage::TermQuery{std::move(*listing)};
     plan.values = true;

@@ -49,11 +49,6 @@ net::Response RespondTo(const ApiContext& context, const SingleWrite& write, con
   if (kind == MutationKind::kPatch && !done.existed) {
     return EntryNotFound(CollectionType::kItems, write.record.item.id, done.state.blocked);
   }
-  if (done.problem.bytes() == replication::kAwaitsUpgrade) {
-    const Status behind = context.coordinator->CheckProtocol(kNeedOfLargeItems);
-    return net::ResponseFor(
-        {StatusCode::kUnavailable, (behind.ok() ? done.Rejection() : behind).message()});
-  }
   if (done.is_rejected()) return net::ResponseFor(done.Rejection());
   if (!done.state.blocked || kind == MutationKind::kInsert) {
     const CollectionType type = write.collection.type;
@@ -152,8 +147,7 @@ Status TakeRecord(const ApiContext& context, const Scope& scope, std::string_vie
   if (!checked.ok()) return checked.status();
   write->record = std::move(*entry);
   write->checked = *checked;
-  TRIFECTA_RETURN_IF_ERROR(context.members->lexicon()->Check(write->record.item.text));
-  return context.coordinator->CheckProtocol(checked->need);
+  return context.members->lexicon()->Check(write->record.item.text);
 }
 
 }  // namespace
@@ -161,7 +155,7 @@ Status TakeRecord(const ApiContext& context, const Scope& scope, std::string_vie
 void RunRecordWrite(const ApiContext& context, const net::Request& request, std::string record,
                     SingleWrite&& pending, net::Response& response) {
   const Result<WriteCall> call = WriteCallOf(request, pending);
-  if (Refuses(&response, call.status(), context.coordinator->CheckProtocol(kNeedOfRecords))) return;
+  if (Refuses(&response, call.status())) return;
   pending.clock = context.clock;
   const auto write = std::make_shared<SingleWrite>(std::move(pending));
   response.later = [&context, write, call = *call,
@@ -179,9 +173,7 @@ void RunRecordWrite(const ApiContext& context, const net::Request& request, std:
 void RunSingleWrite(const ApiContext& context, const net::Request& request, SingleWrite&& pending,
                     net::Response& response) {
   const Result<CheckedWrite> checked = CheckSingleWrite(request, pending);
-  if (Refuses(&response, checked.status()) ||
-      Refuses(&response, context.coordinator->CheckProtocol(checked->need)))
-    return;
+  if (Refuses(&response, checked.status())) return;
   pending.checked = *checked;
   pending.clock = context.clock;
   const auto write = std::make_shared<SingleWrite>(std::move(pending));

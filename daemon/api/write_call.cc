@@ -48,21 +48,6 @@ MutationKind KindOfWrite(const ItemObject& record, const WriteCall& call, bool i
   return is_item ? kUnblockItem : kUnblockWord;
 }
 
-// A cluster without a majority cannot reach the floor, and still takes the puts that it did.
-ProtocolNeed NeedOfWrite(const ItemObject& record, MutationKind kind, bool is_item) {
-  if (kind == MutationKind::kDelete) return {};
-  if (record.patch && record.patch->names_sources) return kNeedOfSources;
-  const size_t early_bytes = IsMerge(kind) ? kEarlyItemLimits.record_bytes : kEarlyPatchBytesMax;
-  if ((record.patch && record.patch->text.size() > early_bytes) || IsLarge(record.item))
-    return kNeedOfLargeItems;
-  if (kind != MutationKind::kPut) return {net::kProtocolFloor, "updates"};
-  ProtocolNeed need;
-  if (!record.item.value.empty()) need = {net::kCollectionsProtocol, "values"};
-  if (!record.lifetime().empty()) need = kExpiresMember.needs;
-  if (!is_item) return need;
-  return std::ranges::max(need, ProtocolNeedOf(record.item), {}, &ProtocolNeed::protocol);
-}
-
 // A generation that is not published yet may be published with other fields.
 bool IsPublished(const Scope& scope) { return scope.generation == scope.record.generation; }
 
@@ -97,7 +82,6 @@ Value BodyOf(const Item& item, const Scope& scope, uint64_t* weight) {
 void SetBody(const Item& item, const Scope& scope, Mutation* mutation) {
   uint64_t weight = mutation->weight;
   mutation->value = BodyOf(item, scope, &weight);
-  if (scope.protocol < net::kReloadProtocol) mutation->value = WithEarlyNumbers(mutation->value);
   if (!IsIncrement(mutation->kind)) mutation->weight = weight;
 }
 
@@ -120,12 +104,12 @@ Result<CheckedWrite> CheckWrite(const ItemObject& record, const WriteCall& call,
   const bool needs_text = is_item && (kind == MutationKind::kPut || kind == MutationKind::kInsert ||
                                       (ChangesBlock(kind) && !record.lifetime().empty()));
   if (needs_text && record.item.text.empty()) return MissingItemText();
-  return CheckedWrite{kind, NeedOfWrite(record, kind, is_item), call.raw_weights};
+  return CheckedWrite{kind, call.raw_weights};
 }
 
 void CompileWrite(std::string_view id, const ItemObject& record, const CheckedWrite& write,
                   const Scope& scope, trifecta::Clock* clock, MutationBatch* batch) {
-  assert(scope.schema->IsOf(scope.record, scope.protocol));
+  assert(scope.schema->IsOf(scope.record));
   const uint32_t half_life = scope.settings.half_life_seconds;
   Mutation mutation{.kind = write.kind, .key = id, .patch = record.patch};
   if (IsIncrement(write.kind)) {

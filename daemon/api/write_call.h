@@ -27,11 +27,8 @@ struct WriteCall {
   bool may_create() const { return operation == kAdd || (operation == kIncrement && !existing); }
 };
 
-inline constexpr ProtocolNeed kNeedOfRecords{net::kProtocolFloor, "writes of records"};
-
 struct CheckedWrite {
   MutationKind kind;
-  ProtocolNeed need{};
   bool raw_weight = false;
 };
 

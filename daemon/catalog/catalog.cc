@@ -38,7 +38,7 @@ static_assert(std::ranges::none_of(kOptionSettings, [](const net::Setting& setti
 }));
 constexpr size_t kOwnOptionBytesMax = 3 * kSettingBytesMax;
 constexpr size_t kOptionHeadBytes = 2 * kGenerationBytes + 2;  // what precedes the text
-static_assert(kOptionHeadBytes + kOwnOptionBytesMax <= kEarlyEntryValueBytesMax);
+static_assert(kOptionHeadBytes + kOwnOptionBytesMax <= kSmallValueBytesMax);
 static_assert(std::ranges::all_of(kOptionSettings, &net::Setting::can_change));
 
 constexpr unsigned kGenerationRandomBits = 18;
@@ -53,19 +53,6 @@ bool ParseHex(std::string_view text, Number* number) {
 }
 
 constexpr const net::Setting& kRankingSetting = net::SettingNamed("ranking");
-
-// Lets an index keep accepting its name in lower case when `values` give it a `key_reach`.
-void KeepLowerCaseName(const CatalogRecord& record, net::SettingValues* values) {
-  if (net::kKeyReachSetting.In(*values).empty() ||
-      record.Get(OptionOf(net::kKeyReachSetting)).revision != 0 || !record.TakesLowerCaseName())
-    return;
-  const auto given = values->find(net::kIndexSetting.name);
-  net::IndexSetting index = net::IndexSetting::Of(
-      given == values->end() ? record.Get(net::kIndexSetting) : given->second);
-  index.takes_lower_case = true;
-  if (Result<std::string> text = net::kIndexSetting.Parse(index.Json()); text.ok())
-    values->insert_or_assign(std::string(net::kIndexSetting.name), std::move(*text));
-}
 
 Status MalformedRecord() { return {StatusCode::kDataDamaged, "malformed catalog record"}; }
 
@@ -171,15 +158,12 @@ std::string_view CatalogRecord::Get(const net::Setting& setting) const {
   return setting.choices.empty() ? state.text.bytes() : setting.Choice(state.value);
 }
 
-Mapping CatalogRecord::mapping(net::ProtocolVersion protocol) const {
-  Mapping mapping{
-      .fields = Get(net::kFieldsSetting),
-      .splits_tags = Get(net::kTagStringsSetting) == "split",
-      .gives_leaves = protocol < net::kReloadProtocol || !Get(net::kIndexSetting).empty(),
-      .has_early_limits = protocol < net::kReloadProtocol};
+Mapping CatalogRecord::mapping() const {
+  Mapping mapping{.fields = Get(net::kFieldsSetting),
+                  .splits_tags = Get(net::kTagStringsSetting) == "split",
+                  .gives_leaves = !Get(net::kIndexSetting).empty()};
   if (mapping.fields.empty()) return mapping;
-  mapping.search_gives_aliases =
-      protocol >= net::kReloadProtocol && Get(kRankingSetting) == "weight";
+  mapping.search_gives_aliases = Get(kRankingSetting) == "weight";
   mapping.keeps_records = Get(net::kRecordsSetting) == "true";
   if (!mapping.keeps_records && !Rederives(mapping.fields) && !ConcealsParts(mapping.fields))
     return mapping;
@@ -232,13 +216,11 @@ void CatalogRecord::Change(net::SettingValues values, Generation revision,
     history.Add(reads, mapping_revision());
     return SetHistory(history, revision);
   }
-  if (protocol >= net::kReloadProtocol) KeepLowerCaseName(*this, &values);
   const auto text_of = [&](const net::Setting& setting) {
     return values.contains(setting.name) ? setting.In(values) : Get(setting);
   };
   const std::string_view fields = text_of(net::kFieldsSetting);
-  const bool pairs_ranking = protocol >= net::kReloadProtocol &&
-                             (RederivesSearchedAliases(fields) || RederivesBeyondAscii(fields) ||
+  const bool pairs_ranking = (RederivesSearchedAliases(fields) || RederivesBeyondAscii(fields) ||
                               RederivesIndexedNumbers(fields, text_of(net::kIndexSetting)));
   const bool changes_ranking = pairs_ranking && text_of(kRankingSetting) != Get(kRankingSetting);
   const std::string before(fields_of_items.value_or(Get(net::kFieldsSetting)));
@@ -262,7 +244,7 @@ void CatalogRecord::Change(net::SettingValues values, Generation revision,
   if (mapping_revision() == former && !names_withheld) return;
   history.NoteChange(before, fields_of_items ? mapping_revision() : former,
                      Get(net::kFieldsSetting), mapping_revision());
-  if (protocol >= net::kReloadProtocol && changes_only_fields)
+  if (changes_only_fields)
     history.NoteIfSameTags(before, Get(net::kFieldsSetting), mapping_revision());
   if (names_withheld) history.Add(withheld, mapping_revision());
   SetHistory(history, revision);
@@ -300,12 +282,6 @@ bool CatalogRecord::AwaitsPresentRules() const {
   return Get(OptionOf(kRankingSetting)).revision != mapping_revision() + 1 &&
          ((Get(kRankingSetting) == "weight" && RederivesSearchedAliases(fields)) ||
           RederivesBeyondAscii(fields) || RederivesIndexedNumbers(fields, Get(net::kIndexSetting)));
-}
-
-bool CatalogRecord::TakesLowerCaseName() const {
-  const auto index = net::IndexSetting::Of(Get(net::kIndexSetting));
-  return index.takes_lower_case || (Get(OptionOf(net::kKeyReachSetting)).revision == 0 &&
-                                    index.name != LowerCase(index.name));
 }
 
 std::vector<std::string> CatalogRecord::WithheldDetails() const {
@@ -352,7 +328,7 @@ void CatalogRecord::Establish(const net::SettingValues& values, uint64_t wall_mi
     if (values.contains(setting.name) && Get(setting) == setting.default_text())
       Set(setting, setting.In(values), 0, 0);
   }
-  if (!is_new || protocol < net::kReloadProtocol || !AwaitsPresentRules()) return;
+  if (!is_new || !AwaitsPresentRules()) return;
   // Both revisions stay early, so that a concurrent change of the settings wins.
   OptionState& fields = options[static_cast<size_t>(OptionOf(net::kFieldsSetting))];
   fields.revision = std::max(fields.revision, former_ranking);
@@ -473,7 +449,7 @@ Value EncodeChange(const CatalogRecord& before, const CatalogRecord& after) {
     assert(after.options[i].text.bytes().find('\n') == std::string_view::npos);
     StrAppend(&bytes, '\n', LetterOfOption(i), EncodeOption(after.options[i]).value.bytes());
   }
-  assert(bytes.size() < kEarlyEntryValueBytesMax - kOptionHeadBytes);
+  assert(bytes.size() < kSmallValueBytesMax - kOptionHeadBytes);
   return Value(bytes);
 }
 

@@ -112,8 +112,8 @@ struct CatalogRecord {
   const OptionState& Get(Option option) const;
   // The text that is in effect for one of kOptionSettings.
   std::string_view Get(const net::Setting& setting) const;
-  // Both point into this record. A caller that derives items passes the cluster's protocol.
-  Mapping mapping(net::ProtocolVersion protocol = net::kProtocolVersion) const;
+  // Both point into this record.
+  Mapping mapping() const;
   Provenance provenance() const;
   // That of the mapping, even if items have no use for it.
   Generation mapping_revision() const;
@@ -148,14 +148,10 @@ struct CatalogRecord {
   // Whether its items follow fields that have last changed before details had names, and so are to
   // be derived once more.
   bool AwaitsDetailNames() const;
-  // Whether it is to be derived once more, because kReloadProtocol gives it aliases or numbers, or
+  // Whether it is to be derived once more, because protocol 7 gives it aliases or numbers, or
   // recognizes more of its hidden names. From then on, the ranking gets the revision after that of
   // such fields.
   bool AwaitsPresentRules() const;
-  // Whether it is an index that release 0.5.0 has stored, which also accepts its name in lower
-  // case. Only those lack `key_reach`. When one gets that setting, the setting `algolia` notes its
-  // age.
-  bool TakesLowerCaseName() const;
   // Whether its fields were set by release 0.6.0 or later. If earlier ones conceal anything, their
   // owner has relied on searches omitting all details.
   bool HasFieldsForNames() const { return Get(Option::kHistory).value != 0; }

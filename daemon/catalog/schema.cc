@@ -10,10 +10,9 @@
 
 namespace trifecta::replication {
 
-Schema::Schema(CatalogRecord record, net::ProtocolVersion protocol)
+Schema::Schema(CatalogRecord record)
     : record_(std::move(record)),
-      protocol_(protocol),
-      mapping(record_.mapping(protocol)),
+      mapping(record_.mapping()),
       rules(mapping.Parse()),
       veil_of_tokens(rules, mapping.fields, record_.provenance()),
       veil_of_keys(veil_of_tokens.ForKeys()),
@@ -31,14 +30,13 @@ Schema::Schema(CatalogRecord record, net::ProtocolVersion protocol)
       language(record_.Get(net::SettingNamed("language"))),
       key_reach(ParseDecimal<size_t>(record_.Get(net::kKeyReachSetting))),
       names_no_text_(JsonMember(mapping.fields, "text").empty()) {
-  assert(protocol >= net::kProtocolFloor);
   assert(has_fields() || !veil_of_keys.hides_any());
   assert(veil_of_keys.hides_any() == !rules->hidden.empty());
 }
 
 std::shared_ptr<const storage::ItemMask> Schema::MakeMask(bool rejects) const {
   const Provenance provenance = record_.provenance();
-  if (protocol_ < net::kReloadProtocol || !provenance.withholds) return nullptr;
+  if (!provenance.withholds) return nullptr;
   return std::make_shared<const VeilMask>(mapping, provenance.history, rejects);
 }
 
@@ -47,14 +45,13 @@ std::vector<storage::Clause> Schema::ClausesOfCleanItems() const {
 }
 
 SchemaPtr Schema::None() {
-  static const Schema kNone({}, net::kProtocolVersion);
+  static const Schema kNone{CatalogRecord()};
   return {SchemaPtr(), &kNone};  // its copies touch no shared counter
 }
 
-bool Schema::IsOf(const CatalogRecord& record, net::ProtocolVersion protocol) const {
-  return protocol == protocol_ && record.exists == record_.exists &&
-         record.settings == record_.settings && record.origin == record_.origin &&
-         record.options == record_.options;
+bool Schema::IsOf(const CatalogRecord& record) const {
+  return record.exists == record_.exists && record.settings == record_.settings &&
+         record.origin == record_.origin && record.options == record_.options;
 }
 
 size_t Schema::bytes() const {
@@ -77,12 +74,10 @@ storage::SearchPlan PlanOfStaleItems(std::string lead, uint64_t revision, bool i
                                     limit);
 }
 
-SchemaPtr SchemaCache::Get(const std::string& name, const CatalogRecord& record,
-                           net::ProtocolVersion protocol) {
+SchemaPtr SchemaCache::Get(const std::string& name, const CatalogRecord& record) {
   const auto find = [&](const Half& half) {
     const auto found = half.by_name.find(name);
-    return found != half.by_name.end() && found->second->IsOf(record, protocol) ? found->second
-                                                                                : nullptr;
+    return found != half.by_name.end() && found->second->IsOf(record) ? found->second : nullptr;
   };
   Half evicted;  // freed after the lock
   MutexLock lock(&mutex_);
@@ -90,7 +85,7 @@ SchemaPtr SchemaCache::Get(const std::string& name, const CatalogRecord& record,
   if (schema != nullptr) return schema;
   if ((schema = find(older_)) == nullptr) {
     lock.Unlock();
-    schema = std::make_shared<const Schema>(record, protocol);
+    schema = std::make_shared<const Schema>(record);
     lock.Lock();
   }
   if (newer_.bytes + schema->bytes() > kBytesMax / 2)

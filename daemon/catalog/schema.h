@@ -29,16 +29,14 @@ using SchemaPtr = std::shared_ptr<const Schema>;
 // Immutable, except for `derived_generation`.
 class Schema {
   const CatalogRecord record_;  // first, because the other members point into it
-  const net::ProtocolVersion protocol_;
 
  public:
-  // `protocol` is that of the cluster.
-  Schema(CatalogRecord record, net::ProtocolVersion protocol);
+  explicit Schema(CatalogRecord record);
   // That of a collection without settings.
   static SchemaPtr None();
 
-  // Whether these arguments of the constructor would give the same schema.
-  bool IsOf(const CatalogRecord& record, net::ProtocolVersion protocol) const;
+  // Whether this record would give the same schema.
+  bool IsOf(const CatalogRecord& record) const;
   // An estimate of its memory, which errs on the high side.
   size_t bytes() const;
 
@@ -55,8 +53,7 @@ class Schema {
   const Mapping mapping;
   const std::shared_ptr<const RecordRules> rules;  // never null
   const Veil veil_of_tokens, veil_of_keys;
-  // See VeilMask, without and with rejections. Null unless items may hold a hidden path, and the
-  // cluster has kReloadProtocol.
+  // See VeilMask, without and with rejections. Null unless items may hold a hidden path.
   const std::shared_ptr<const storage::ItemMask> mask, rejecting_mask;
   // Their items have the tags that the fields give now. There is at least one.
   const std::vector<uint64_t> revisions_of_tags;
@@ -86,8 +83,7 @@ class SchemaCache {
  public:
   static constexpr size_t kBytesMax = size_t{16} << 20;
 
-  SchemaPtr Get(const std::string& name, const CatalogRecord& record,
-                net::ProtocolVersion protocol);
+  SchemaPtr Get(const std::string& name, const CatalogRecord& record);
   size_t bytes() const;
 
  private:

@@ -13,7 +13,6 @@
 #include "daemon/repair/entry_write.h"
 #include "daemon/replication/range_reader.h"
 #include "daemon/replication/states_operation.h"
-#include "storage/base/extended_entry.h"
 #include "storage/base/file_names.h"
 #include "storage/base/text.h"
 
@@ -91,7 +90,8 @@ size_t FormerWords::Give(const storage::Store& store, const storage::Page& page,
     lock.Unlock();
     size_t added = 0;
     storage::Page entries;
-    Status given = Translate(store, page, &entries);
+    Status given = parts_.coordinator->CheckCarries();
+    if (given.ok()) given = Translate(store, page, &entries);
     if (given.ok()) given = AddMissing(entries, version, &added);
     lock.Lock();
     if (stopping_ || given.ok()) return added;
@@ -136,12 +136,7 @@ Status FormerWords::ImportSettings(const storage::Store& store, const std::strin
     parts_.logger->Warning(
         StrCat("cannot import the ", what, " of collection '", name, "': ", status.message()));
   };
-  // An index that got `key_reach` after its name would pass for one of release 0.5.0.
-  std::vector<std::pair<std::string, std::string>> ordered(values.begin(), values.end());
-  std::stable_partition(ordered.begin(), ordered.end(), [](const auto& value) {
-    return value.first == net::kKeyReachSetting.name;
-  });
-  for (const auto& value : ordered) {
+  for (const auto& value : values) {
     const Status changed = collections.Change(name, {net::SettingValues{value}}, {}).status();
     if (changed.code() != StatusCode::kConflict && changed.code() != StatusCode::kInvalidCollection)
       TRIFECTA_RETURN_IF_ERROR(changed);
@@ -169,9 +164,6 @@ Status FormerWords::Translate(const storage::Store& store, const storage::Page& 
   for (size_t i = 0; i < page.size(); ++i) {
     const Entry entry = page.entry(i);
     if (entry.tombstone && !entry.blocked) continue;
-    if (storage::IsExtended(entry))
-      TRIFECTA_RETURN_IF_ERROR(
-          parts_.coordinator->CheckProtocol({net::kProtocolFloor, "values and blocks"}));
     if (entry.word.starts_with(kOptionsPrefix) || entry.word.starts_with(kSynonymsLead)) continue;
     if (entry.word.starts_with(kCatalogLead)) {
       TRIFECTA_RETURN_IF_ERROR(ImportSettings(store, std::string(TextOf(entry.word))));

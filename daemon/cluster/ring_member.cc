@@ -175,7 +175,7 @@ replication::StatusReply RingMember::OwnReply() const {
         "backup with 'trifecta restore --merge' or reload the words, then restart this node";
   } else if (status.reads && status.writes && maintenance_.warm_up().IsCatchingUp()) {
     status.catching_up = true;
-    status.message = kCatchingUp;  // release 0.6.0 takes any other text than "up" for a fault
+    status.message = kCatchingUp;
   }
   return status;
 }

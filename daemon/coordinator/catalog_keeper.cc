@@ -87,17 +87,16 @@ void CatalogKeeper::Observe(const std::string& name, const OptionState& state, W
 
 void CatalogKeeper::RenewFields(const std::string& name) {
   const net::ProtocolVersion protocol = collections_->protocol();
-  const auto needs_renewal = [protocol](const CatalogRecord& record) {
+  const auto needs_renewal = [](const CatalogRecord& record) {
     return Rederives(record.Get(net::kFieldsSetting)) &&
            (record.MayMatchHiddenPaths() || record.AwaitsDetailNames() ||
-            (protocol >= net::kReloadProtocol && record.AwaitsPresentRules()));
+            record.AwaitsPresentRules());
   };
   const Result<CatalogRecord> stored = replication::StoredRecord(*store_, name);
   if (!stored.ok() || !needs_renewal(*stored)) return;
   (void)collections_->Commit(name, {}, [&](CatalogRecord* record) {
     if (!needs_renewal(*record)) return Status::Ok();
-    const Result<net::SettingValues> values =
-        protocol >= net::kReloadProtocol ? RenewedIndexSettings(*record) : net::SettingValues();
+    const Result<net::SettingValues> values = RenewedIndexSettings(*record);
     if (values.ok()) {
       const std::string before(record->Get(net::kFieldsSetting));
       record->Change(*values, collections_->NextRevision(*record), protocol, before);

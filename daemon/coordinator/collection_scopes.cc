@@ -64,17 +64,15 @@ Result<Scope> Collections::ScopeOf(const CollectionRef& collection, Access acces
   if (access >= Access::kChangeWords && !collection.generation) {
     TRIFECTA_RETURN_IF_ERROR(CheckOnQuorum(record));
   }
-  const net::ProtocolVersion spoken = protocol();
   Scope scope{.name = collection.name,
               .lead = LeadOfWords(collection.name, generation),
               .generation = generation,
               .settings = record.settings,
               .safe_until = leased.until,
               .exists = record.exists,
-              .schema = schemas_.Get(collection.name, record, spoken),
+              .schema = schemas_.Get(collection.name, record),
               .record = record,
-              .learned_at = collection.generation ? replication::kNever : leased.learned_at,
-              .protocol = spoken};
+              .learned_at = collection.generation ? replication::kNever : leased.learned_at};
   if (access >= Access::kChangeWords) {
     TRIFECTA_RETURN_IF_ERROR(CheckIsNoReplica(scope));
     TRIFECTA_RETURN_IF_ERROR(CheckUnsealed(collection.name, record));
@@ -84,7 +82,7 @@ Result<Scope> Collections::ScopeOf(const CollectionRef& collection, Access acces
   if (unpublished.abandoned.contains(generation)) return AbandonedGeneration(collection.name);
   scope.is_temporary = unpublished.temporary.contains(generation);
   if (CatalogRecord staged = record; unpublished.ApplyStaged(generation, &staged)) {
-    scope.schema = schemas_.Get(scope.lead, staged, scope.protocol);
+    scope.schema = schemas_.Get(scope.lead, staged);
     scope.record = std::move(staged);
   }
   return scope;

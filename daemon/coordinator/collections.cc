@@ -63,13 +63,6 @@ Result<CatalogRecord> Collections::ReadRecord(const std::string& name, const Cal
   return catalog_.Read(name, options);
 }
 
-Status Collections::CheckCanStore(const net::Setting& setting, std::string_view text) const {
-  const net::ProtocolVersion needed = setting.ProtocolOf(text);
-  return runtime_->view()->CheckProtocol(needed, needed > setting.protocol
-                                                     ? StrCat("these ", setting.name)
-                                                     : StrCat("settings such as ", setting.name));
-}
-
 Status Collections::PrepareLog(const std::string& name, const CatalogRecord& record,
                                const net::SettingValues& values, const CallOptions& options) {
   const std::string log(net::kQueryLogSetting.In(values));
@@ -122,10 +115,7 @@ Result<Collections::Creation> Collections::Create(const std::string& name,
     if (latest->exists) return Status::Ok();
     created = true;
     latest->Create(settings, runtime_->WallMilliseconds(), 0);
-    for (const net::Setting& setting : kOptionSettings) {
-      if (values.contains(setting.name) && latest->Get(setting) != setting.In(values))
-        TRIFECTA_RETURN_IF_ERROR(CheckCanStore(setting, setting.In(values)));
-    }
+    TRIFECTA_RETURN_IF_ERROR(runtime_->view()->CheckCarries(net::VocabularyOf(values)));
     latest->Change(values, NextRevision(*latest), protocol());
     return PrepareLog(name, *latest, values, options);
   };
@@ -183,12 +173,10 @@ Status Collections::CheckCanChange(const std::string& name, const CatalogRecord&
 Result<net::SettingValues> Collections::ValuesOf(const std::string& name,
                                                  const SettingsChange& change,
                                                  const CatalogRecord& record) const {
-  bool needs_items = false;
-  for (const net::Setting& setting : kOptionSettings) {
-    if (!change.values.contains(setting.name)) continue;
-    TRIFECTA_RETURN_IF_ERROR(CheckCanStore(setting, setting.In(change.values)));
-    needs_items |= setting.applies_to == net::Setting::kItems;
-  }
+  TRIFECTA_RETURN_IF_ERROR(runtime_->view()->CheckCarries(net::VocabularyOf(change.values)));
+  const bool needs_items = std::ranges::any_of(kOptionSettings, [&](const net::Setting& setting) {
+    return change.values.contains(setting.name) && setting.applies_to == net::Setting::kItems;
+  });
   TRIFECTA_RETURN_IF_ERROR(CheckCanChange(name, record, needs_items));
   if (!MeetsIfMatch(change.if_match, record)) {
     return Status(StatusCode::kPreconditionFailed,
@@ -212,7 +200,7 @@ Result<CatalogRecord> Collections::Change(const std::string& name, const Setting
 
 Result<CatalogRecord> Collections::ChangeBy(const std::string& name, const ValuesFor& values_for,
                                             const CallOptions& options) {
-  const bool has_leases = !catalog_.IsOnlyMember() && protocol() >= net::kReloadProtocol;
+  const bool has_leases = !catalog_.IsOnlyMember();
   std::optional<net::SettingValues> deferred;
   const auto first_step = [&](const CatalogRecord& record) -> Result<net::SettingValues> {
     deferred.reset();
@@ -309,7 +297,7 @@ Status Collections::StoreRules(const std::string& name, const CatalogRecord& rec
                                const net::RuleList& list, const storage::Rules& rules,
                                const CallOptions& options) {
   TRIFECTA_RETURN_IF_ERROR(CheckCanChange(name, record, true));
-  TRIFECTA_RETURN_IF_ERROR(runtime_->view()->CheckFloor(list.name));
+  TRIFECTA_RETURN_IF_ERROR(runtime_->view()->CheckCarries({.rule_lists = list.index + 1}));
   const std::vector<Value> chunks = replication::EncodeChunks(rules);
   const Option option = OptionOf(list);
   CatalogRecord changed = record;

@@ -64,8 +64,6 @@ struct Scope {
   net::PerRuleList<RulesPtr> rules{};  // only in the scope that Collections::Search passes
   // See LeasedRecord. Never, for a generation that the request names: its load may not have ended.
   replication::Millis learned_at = 0;
-  // That of the cluster, except for the default collection.
-  net::ProtocolVersion protocol = net::kProtocolVersion;
   // The generation is hidden, and `record` has the fields that it is to be published with.
   bool is_temporary = false;
 
@@ -79,7 +77,7 @@ struct Scope {
 
   // Also replaces the schema, which it parses.
   void SetRecord(const CatalogRecord& other) {
-    schema = std::make_shared<const Schema>(record = other, protocol);
+    schema = std::make_shared<const Schema>(record = other);
   }
 
   CallOptions ForRead(CallOptions options) const {
@@ -334,7 +332,6 @@ class Collections {
   // The same as UnlessSealed, for a change that has been stored since `record` was read.
   Status ConfirmUnsealed(const std::string& name, const CatalogRecord& record,
                          const CallOptions& options);
-  Status CheckCanStore(const net::Setting& setting, std::string_view text) const;
   Status CheckCanChange(const std::string& name, const CatalogRecord& record,
                         bool needs_items) const;
   Status ReadOptions(std::span<replication::NamedRecord> records, const CallOptions& options);

@@ -16,7 +16,6 @@
 #include "daemon/update/write_route.h"
 #include "net/ring/preference.h"
 #include "storage/base/expiry.h"
-#include "storage/base/item.h"
 #include "storage/query/item_query.h"
 
 namespace trifecta::daemon {
@@ -153,6 +152,8 @@ void Coordinator::Execute(Mutations mutations, const CallOptions& options, const
 std::optional<Status> Coordinator::Start(Mutations mutations, const CallOptions& options,
                                          const OnWritten& done,
                                          std::vector<MutationResult>* written) {
+  if (const auto view = parts_.gate->view(); view->ring->protocol < net::kProtocolVersion)
+    TRIFECTA_RETURN_IF_ERROR(view->CheckCarries(VocabularyOf(mutations)));
   const replication::WriteRoute route = RouteOf(mutations, options.consistency);
   if (route == replication::WriteRoute::kLeader) return Update(mutations, options, written);
   TRIFECTA_RETURN_IF_ERROR(DeleteDue(mutations, options));
@@ -184,7 +185,6 @@ std::optional<Status> Coordinator::ReadAndStartPlain(Mutations mutations,
 std::optional<Status> Coordinator::StartPlain(Mutations mutations, const CallOptions& options,
                                               const OnWritten& done,
                                               std::vector<MutationResult>* written) {
-  TRIFECTA_RETURN_IF_ERROR(CheckSizes(mutations));
   if (const auto alone = parts_.EnterIfAlone()) {
     std::vector<bool> existed;
     TRIFECTA_RETURN_IF_ERROR(parts_.local->Write(mutations, options, &existed));
@@ -207,7 +207,6 @@ std::optional<Status> Coordinator::StartPlain(Mutations mutations, const CallOpt
 
 Status Coordinator::Update(Mutations mutations, const CallOptions& options,
                            std::vector<MutationResult>* written) {
-  TRIFECTA_RETURN_IF_ERROR(CheckSizes(mutations));
   TRIFECTA_RETURN_IF_ERROR(options.CheckWanted());
   const StoreTimer timer(options);
   auto results = updater_.Apply(
@@ -219,18 +218,6 @@ Status Coordinator::Update(Mutations mutations, const CallOptions& options,
   if (options.consistency != Consistency::kAll || std::ranges::none_of(mutations, obeys_all))
     return Status::Ok();
   return AfterPartStored(Spread(KeysOf(mutations), options));
-}
-
-// An item may have grown since its request was checked, by a derivation or in the copy of a block.
-Status Coordinator::CheckSizes(Mutations mutations) const {
-  const auto is_large = [](const Mutation& one) {
-    return MayCreate(one.kind) && !one.patch && one.key.starts_with(kCollectionsLead) &&
-           IsItemBody(one.value.bytes()) && IsLarge(ItemView({}, one.value.bytes()).ToItem());
-  };
-  if (parts_.gate->view()->ring->protocol >= kNeedOfLargeItems.protocol ||
-      std::ranges::none_of(mutations, is_large))
-    return Status::Ok();
-  return CheckProtocol(kNeedOfLargeItems).WithNothingDone();
 }
 
 Status Coordinator::Spread(std::span<const std::string_view> keys, const CallOptions& options) {

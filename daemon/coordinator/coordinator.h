@@ -56,11 +56,7 @@ class Coordinator final : public KeySpace {
 
   // Whether a mutation of this key may follow `last` in a batch that stops at a rejection.
   bool MayFollow(const Mutation& last, std::string_view key) const;
-  // kUnavailable until the cluster has switched to that protocol.
-  Status CheckProtocol(const ProtocolNeed& need) const {
-    return need.protocol == 1 ? Status::Ok()
-                              : parts_.gate->view()->CheckProtocol(need.protocol, need.feature);
-  }
+  Status CheckCarries() const { return parts_.gate->view()->CheckCarries(); }
 
   Collections& collections() { return collections_; }
 
@@ -106,7 +102,6 @@ class Coordinator final : public KeySpace {
                                           std::vector<MutationResult>* written);
   Status Update(Mutations mutations, const CallOptions& options,
                 std::vector<MutationResult>* written);
-  Status CheckSizes(Mutations mutations) const;
   // Before a plain write, which would renew them: deletes those of its entries that are due in this
   // node's store.
   Status DeleteDue(Mutations mutations, const CallOptions& options);

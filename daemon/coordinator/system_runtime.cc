@@ -41,13 +41,13 @@ Result<std::vector<replication::CatalogRecord>> SystemRuntime::ReadRecords(
 
 Status SystemRuntime::WriteRecords(std::span<const replication::NamedRecord> records,
                                    Millis deadline) {
-  TRIFECTA_RETURN_IF_ERROR(view()->CheckFloor("changes of collections"));
+  TRIFECTA_RETURN_IF_ERROR(view()->CheckCarries());
   if (const auto alone = parts_.EnterIfAlone()) return parts_.local->WriteRecords(records);
   return replication::WriteRecords(records, deadline, parts_.stamper, RunOn(parts_.runner));
 }
 
 Status SystemRuntime::WriteEntries(std::span<const Entry> entries, Millis deadline) {
-  TRIFECTA_RETURN_IF_ERROR(view()->CheckFloor("changes of collections"));
+  TRIFECTA_RETURN_IF_ERROR(view()->CheckCarries());
   for (const Entry& entry : entries) parts_.stamper->Observe(entry.version);
   const auto write = std::make_shared<replication::WriteOperation>(entries, Consistency::kQuorum,
                                                                    deadline, parts_.stamper);

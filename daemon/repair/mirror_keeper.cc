@@ -75,7 +75,7 @@ Result<bool> MirrorKeeper::ComparePage() {
   parts_.dead->RemoveFrom(&surplus_);
   for (size_t i = 0; i < surplus_.size(); ++i) {
     // Their versions alone tell whether they are lost.
-    if (surplus_.state(i).value.size() > kEarlyEntryValueBytesMax) surplus_.state(i).value = {};
+    if (surplus_.state(i).value.size() > kSmallValueBytesMax) surplus_.state(i).value = {};
   }
   TRIFECTA_RETURN_IF_ERROR(WriteInBatches(parts_.store, pulled));
   return surplus_.size() < kSurplusMax;

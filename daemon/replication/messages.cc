@@ -58,8 +58,8 @@ storage::RelevanceOptions ReadRelevance(FieldReader* from, uint8_t flags, unsign
   uint64_t rules = from->Number(kCloseSpellings + kCorrectsLess + kPresentRules + kRulesMax,
                                 "unknown rules of relevance");
   options.corrects_less = (rules & kCorrectsLess) != 0;
-  options.has_narrow_rules = (rules & kCloseSpellings) == 0;
-  if ((rules & kPresentRules) == 0) from->Fail("the rules of relevance of release 0.5.0");
+  if ((rules & kPresentRules) == 0 || (rules & kCloseSpellings) == 0)
+    from->Fail("the rules of relevance of an earlier protocol");
   if ((rules %= kPresentRules) > kRulesMax) from->Fail("unknown strength");
   options.match_all = rules % 2 == 1;
   options.strength_min = static_cast<storage::Strength>(rules / 2);

@@ -44,9 +44,9 @@ enum class RequestKind : uint8_t {
   kShards = 7,        // how the words begin that a node holds
   kStatus = 8,        // what cluster-status shows of a node
   kStates = 9,        // the entries of many words
-  kSearch = 14,       // the best entries of some partitions; protocol 3
-  kBallot = 16,       // promise a ballot; protocol 3
-  kUpdate = 17,       // for a leader, not a replica: apply updates; protocol 3
+  kSearch = 14,       // the best entries of some partitions
+  kBallot = 16,       // promise a ballot
+  kUpdate = 17,       // for a leader, not a replica: apply updates
   kRound = 18,        // what has changed (round_messages.h)
   kFreshSearch = 19,  // a kSearch for which the receiver catches up first
 };
@@ -101,7 +101,7 @@ struct StatesReply {
 // named; best first, all that match.
 struct ScanRequest {
   std::vector<PartitionFence> fences;  // of those that this replica is to answer for
-  // In byte order, the limit counts tombstones too. `values` needs protocol 2.
+  // In byte order, the limit counts tombstones too.
   storage::SearchPlan plan{};
   uint64_t budget = 0;  // see peer_budget.h
 };
@@ -150,7 +150,7 @@ struct BallotRequest {
 struct DigestRequest {
   std::vector<PartitionFence> fences;
   std::string_view prefix;
-  bool default_only = false;  // protocol 2: the empty prefix means the default collection alone
+  bool default_only = false;  // the empty prefix means the default collection alone
 };
 // One for each fence, in order: of all that the partition holds, but that `live` counts only words
 // that begin with the prefix.
@@ -184,7 +184,7 @@ struct StatusReply {
   std::string version;                         // of the program
   std::optional<MirrorStats> mirrors{};        // of a search node
   std::vector<std::string> mirror_patterns{};  // sent only with `mirrors`
-  std::optional<ClockReport> clocks{};         // from release 0.5.0 on; without `machine_ahead`
+  std::optional<ClockReport> clocks{};         // without `machine_ahead`
   uint64_t index_lag_ms = 0;                   // see storage::IndexStats; sent only with `clocks`
   std::vector<std::string> sealed{};           // collections, if it holds the catalog
   bool catching_up = false;                    // see WarmUp::IsCatchingUp
@@ -240,7 +240,7 @@ struct ReplyHead {
   Refusal refusal = Refusal::kNone;
   net::Epoch epoch = 0;   // of the replica's ring document
   std::string text;       // a sentence; empty when there is no refusal
-  uint64_t promised = 0;  // protocol 3: Promises::highest() after a write, ballot, digest or scan
+  uint64_t promised = 0;  // Promises::highest() after a write, ballot, digest or scan
 };
 
 std::string EncodeRefusal(const ReplyHead& head);

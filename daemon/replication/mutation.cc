@@ -23,13 +23,28 @@ std::vector<std::string_view> KeysOf(Mutations mutations) {
   return keys;
 }
 
+net::Vocabulary VocabularyOf(Mutations mutations) {
+  net::Vocabulary needed;
+  for (const Mutation& one : mutations) {
+    needed.mutation_kinds = std::max(needed.mutation_kinds, static_cast<size_t>(one.kind) + 1);
+    // The settings that an update brings along have passed the check when they were set.
+    const bool has_body = !one.patch && one.kind != MutationKind::kDerive;
+    const ItemView item({}, has_body ? one.value.bytes() : "");
+    for (const ItemMember& member : kTaggedMembers) {
+      if (one.patch ? one.patch->names[member] : !item.field(member.number).empty())
+        needed.item_members = std::max(needed.item_members, member.number);
+    }
+  }
+  return needed;
+}
+
 Value MergeSettings::Encode() const {
   std::string bytes;
   PutFixed(&bytes, half_life);
   if (!mapping.splits_tags) bytes.push_back(kWholeTagsMark);
   if (mapping.keeps_records) bytes.push_back(kKeptRecordsMark);
   if (is_row) bytes.push_back(kRowMark);
-  bytes.push_back(kNamedDetailsMark);  // without it, release 0.6.0 would join the details
+  bytes.push_back(kNamedDetailsMark);
   if (mapping.search_gives_aliases) bytes.push_back(kSearchedAliasesMark);
   if (!mapping.gives_leaves) bytes.push_back(kNoLeavesMark);
   if (mapping.revision != 0) PutVarint(&bytes.append(1, kRevisionMark), mapping.revision);
@@ -54,9 +69,6 @@ MergeSettings MergeSettings::Decode(const Value& value) {
 }
 
 Status MutationResult::Rejection() const {
-  if (problem.bytes() == kAwaitsUpgrade)
-    return {StatusCode::kUnavailable, StrCat("the patched item is not stored: ", kAwaitsUpgrade,
-                                             "; retry once all nodes are upgraded")};
   return {StatusCode::kInvalidItem, StrCat("the patched item is invalid: ", problem.bytes())};
 }
 

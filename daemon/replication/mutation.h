@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "net/client_link.h"
+#include "net/protocol_version.h"
 #include "storage/base/entry.h"
 #include "storage/record/item_patch.h"
 #include "storage/record/mapping.h"
@@ -31,12 +32,12 @@ enum class MutationKind : uint8_t {
   kIncrementExisting = 6,  // the same, but skips an absent entry
   kInsert = 7,             // stores an entry that is neither live nor blocked
   kPatch = 8,              // of a live item
-  kDelete = 9,             // in messages from protocol 4 on, like all that follow
-  kMerge = 10,             // a partial record (storage/record/rederive.h); creates an absent item
-  kMergeExisting = 11,     // skips an absent item
-  kDerive = 12,            // makes a stale item follow the settings; from protocol 5 on
-  kRemember = 13,          // gives contents to a block that has none of its own; from protocol 6 on
-  kAdvance = 14,           // stores the value if its weight exceeds the entry's; from protocol 6 on
+  kDelete = 9,
+  kMerge = 10,          // a partial record (storage/record/rederive.h); creates an absent item
+  kMergeExisting = 11,  // skips an absent item
+  kDerive = 12,         // makes a stale item follow the settings
+  kRemember = 13,       // gives contents to a block that has none of its own
+  kAdvance = 14,        // stores the value if its weight exceeds the entry's
 };
 
 constexpr bool IsMerge(MutationKind kind) {
@@ -74,7 +75,7 @@ struct Mutation {
   // It gets a version, a ballot or a forwarding only while this client waits. Null: nobody can
   // abandon it.
   const net::ClientLink* client = nullptr;
-  // A block stays, and the mutation changes the item that it remembers. From protocol 6 on.
+  // A block stays, and the mutation changes the item that it remembers.
   bool spares_block = false;
 
   // About its size in a message.
@@ -94,13 +95,11 @@ struct MergeSettings {
   static MergeSettings Decode(const Value& value);
 };
 
-// The problem of a patch or merge whose result the nodes of an older release could not read.
-inline constexpr std::string_view kAwaitsUpgrade =
-    "it exceeds the limits of an older release, whose protocol the cluster still uses";
-
 using Mutations = std::span<const Mutation>;
 
 std::vector<std::string_view> KeysOf(Mutations mutations);
+// What a node must know to store them.
+net::Vocabulary VocabularyOf(Mutations mutations);
 
 // Whether clients have gone. It asks a client once for a run of mutations, since that takes a
 // system call.

@@ -110,11 +110,7 @@ class Batch {
   };
 
   ReplyHead head() const { return {Refusal::kNone, ring_ == nullptr ? 0 : ring_->epoch, {}}; }
-  // A batch under the last ring of protocol 2 may overlap the first ballot.
-  bool HasBallots() const {
-    return parts_.promises != nullptr &&
-           (ring_->protocol >= net::kUpdateProtocol || parts_.promises->in_use());
-  }
+  bool HasBallots() const { return parts_.promises != nullptr; }
   ReplyHead HeadWithPromise() const {
     return {Refusal::kNone, ring_->epoch, {}, HasBallots() ? parts_.promises->highest() : 0};
   }
@@ -300,7 +296,7 @@ bool Batch::Concern(const List& list, std::span<const PartitionFence> fences, Wo
 
 Result<QuorumSet> Batch::SetUnder(const Ballot& ballot,
                                   std::span<const PartitionFence> fences) const {
-  if (!HasBallots()) return Status(StatusCode::kStaleGeneration, "ballots need protocol 3");
+  if (!HasBallots()) return Status(StatusCode::kStaleGeneration, "this replica has no ballots");
   if (std::ranges::max(fences, {}, &PartitionFence::changed).changed > ballot.epoch) {
     return Status(StatusCode::kConflict, "the partition has changed since the ballot");
   }
@@ -329,8 +325,7 @@ void Batch::Vote(size_t index, const BallotRequest& request) {
 void Batch::Write(size_t index, const WriteRequest& request) {
   if (!Admits(index, request.fences)) return;
   if (request.lifetime != 0)
-    return Refuse(index,
-                  Refused(Refusal::kFailed, "this replica serves updates only under protocol 3"));
+    return Refuse(index, Refused(Refusal::kFailed, "a write has no lifetime"));
   if (request.session != 0 && (!ring_->change || ring_->change->session != request.session)) {
     return Refuse(index, Refused(Refusal::kClosed, StrCat("the topology change of epoch ",
                                                           request.session, " is not in progress")));
@@ -467,16 +462,12 @@ void Batch::Search(size_t index, const SearchRequest& request) {
   SearchRequest timed = request;
   PeerBudget budget(request.budget, memory_);
   timed.plan.deadline = budget.Until(deadline_);
-  const bool may_cut = ring_->protocol >= net::kReloadProtocol;
-  if (may_cut) timed.plan.bytes_max = parts_.store->PageBytes();
+  timed.plan.bytes_max = parts_.store->PageBytes();
   SearchReply reply;
   const Status status = budget.Explain(SearchPartitions(*ring_, *parts_.store, timed, &reply));
   reply.spent = budget.spent();
   if (budget.is_exhausted()) return Refuse(index, OverBudget());
   if (!status.ok()) return Refuse(index, Refused(status));
-  if (!may_cut && reply.page.bytes() > kPageBytesMax) {
-    return Refuse(index, Refused(Refusal::kFailed, "the page is too large for one message"));
-  }
   if (KnowsAll(index, nullptr, {})) replies_[index] = Encode(head(), reply);
 }
 

@@ -17,7 +17,7 @@ struct SearchShare {
 };
 
 // This node's share comes first. Empty if a partition has no live replica besides the `excluded`
-// peers, or the ring's protocol rules the cover out.
+// peers.
 std::vector<SearchShare> CoverBySets(const ClusterView& view, std::vector<uint32_t> partitions,
                                      std::span<const NodeNumber> excluded);
 

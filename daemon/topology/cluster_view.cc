@@ -66,22 +66,22 @@ std::string ClusterView::CutOffAdvice() const {
                 "mirror, but may be stale");
 }
 
-Status ClusterView::CheckProtocol(net::ProtocolVersion needed, std::string_view features) const {
-  if (ring->protocol >= needed) return Status::Ok();
+Status ClusterView::CheckCarries(const net::Vocabulary& needed) const {
+  const bool is_new = !of_floor.Covers(needed);
+  if (ring->protocol >= (is_new ? net::kProtocolVersion : net::kProtocolFloor)) return Status::Ok();
   std::vector<std::string> behind;
   for (const NodeView& node : nodes) {
-    if (node.number == self || (node.live ? node.protocol >= std::max<net::ProtocolVersion>(
-                                                                 needed, net::kProtocolFloor + 1)
-                                          : node.is_search_node))
+    if (node.number == self ||
+        (node.live ? node.protocol > net::kProtocolFloor : node.is_search_node))
       continue;
     behind.push_back(node.live ? node.address : StrCat(node.address, " (down)"));
   }
-  const bool switches = behind.empty() || (needed <= net::kProtocolFloor && IsAboutToReachFloor());
+  const bool switches = behind.empty() || (!is_new && IsAboutToReachFloor());
   const std::string remedy = switches
                                  ? "the cluster is about to switch; retry"
                                  : StrCat("upgrade and start these nodes: ", StrJoin(behind, ", "));
   return Status(StatusCode::kUnavailable,
-                StrCat(features,
+                StrCat(is_new ? "the features that came with " TRIFECTA_VERSION : "writes",
                        " are unavailable while the cluster uses the protocol of an older release; ",
                        remedy))
       .WithNothingDone();

@@ -59,12 +59,10 @@ struct ClusterView {
 
   // The version whose rules requests follow. Every live node speaks it.
   net::ProtocolVersion protocol() const { return std::max(ring->protocol, net::kProtocolFloor); }
-  // If the ring is below `needed`, kUnavailable says that `features` (a plural) are unavailable,
-  // and names the nodes that hold the protocol back.
-  Status CheckProtocol(net::ProtocolVersion needed, std::string_view features) const;
-  Status CheckFloor(std::string_view features) const {
-    return CheckProtocol(net::kProtocolFloor, features);
-  }
+  // The one check before a write: kUnavailable below the floor, and until the switch if the
+  // previous release lacks what is `needed`. It names the nodes that hold the protocol back.
+  Status CheckCarries(const net::Vocabulary& needed = {}) const;
+  net::Vocabulary of_floor = net::kFloorVocabulary;
   // Whether the ring is below the floor, and will rise without an operator's help: a majority of
   // the voters is live, and one of them has a later release than the floor's.
   bool IsAboutToReachFloor() const;

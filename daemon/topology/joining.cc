@@ -122,13 +122,6 @@ void Joining::AskMember(Millis now) {
     return;
   }
   join_due_ = now + std::max<Millis>(1, options.interval / kAsksToJoin);
-  // Older releases do not know the request.
-  if (options.is_search_node() && ring_protocol_ < net::kSearchRoleProtocol) {
-    last_answer_ =
-        "it uses the protocol of an older release, which has no search nodes; upgrade and start "
-        "all its nodes";
-    return;
-  }
   // The nodes that answered a hello, but for the dead, and those of which the membership has told.
   std::map<NodeId, Address> askable = search_.contacts();
   for (const net::KnownNode& node : parts_.members->nodes()) {
@@ -147,8 +140,6 @@ void Joining::AskMember(Millis now) {
 
 void Joining::OnHello(const NodeId& from, const TopologyMessage& message, Millis now) {
   search_.OnHello(from, message, now);
-  if (message.cluster == cluster())
-    ring_protocol_ = std::max(ring_protocol_, message.ring_protocol);
   // The others wait for what this node has just learned of its group.
   if (search_.Group(now) != told_group_) {
     search_due_ = std::min(search_due_, now + parts_.options->interval / kAsksToJoin);

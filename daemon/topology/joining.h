@@ -73,8 +73,7 @@ class Joining {
   Millis join_due_ = net::FailureDetector::kNever;  // not before a member is known
   size_t next_member_ = 0;
   size_t turn_ = 0;
-  std::string last_answer_;                 // of the last member that was asked
-  net::ProtocolVersion ring_protocol_ = 0;  // the highest that a member of cluster() has reported
+  std::string last_answer_;  // of the last member that was asked
   bool founding_ = false;
   std::string failure_;
 };

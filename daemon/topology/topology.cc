@@ -191,13 +191,6 @@ void Topology::AnswerHello(const NodeId& from, const TopologyMessage& hello, Mil
   reply.standing = others_.standing();
   reply.epoch = register_.epoch();
   reply.ring_protocol = register_.ring() ? register_.ring()->protocol : 0;
-  // Releases before 0.3.0 ignore a peer's own version, and their members check a ring's version
-  // only if that ring is newer. This is the one reply that makes them exit.
-  if (ring_ && hello.protocol + 1 < options_.protocol &&
-      net::Speaks(hello.protocol, reply.ring_protocol)) {
-    reply.ring_protocol = options_.protocol - 1;
-    if (IsInRing(from)) ++reply.epoch;
-  }
   reply.incarnation = detector_.self().incarnation;
   reply.stops = detector_.self().liveness == net::Liveness::kLeft;
   reply.mark = marks().Of(from);

@@ -135,7 +135,7 @@ bool DerivationSweeper::Advance(Pass* pass) {
   if (!records.ok() || !records->front().on_quorum) return false;
   const CatalogRecord& record = records->front();
   const ViewPtr view = parts_.view();
-  const Mapping mapping = record.mapping(view->protocol());
+  const Mapping mapping = record.mapping();
   if (!Rederives(mapping.fields)) return false;
   if (record.generation != pass->record.generation ||
       mapping.revision != pass->record.mapping().revision)

@@ -108,7 +108,7 @@ struct Leader::Round {
     const auto is_read = [&](size_t i) {
       return own_places[i] >= finished && own_places[i] < finished + states.size();
     };
-    const bool may_end = request.stops || (request.with_values && protocol >= net::kReloadProtocol);
+    const bool may_end = request.stops || request.with_values;
     if (may_end && !is_read(0)) return;
     std::vector<MutationResult>& results = job->reply.results;
     results.resize(request.updates.size());
@@ -122,8 +122,7 @@ struct Leader::Round {
       if (ExpireIfDue(request.updates[i].key, reached, &states[key]))
         (*must_write)[key] = is_relied_on[key] = true;
       if (request.updates[i].kind != MutationKind::kDerive) is_relied_on[key] = true;
-      if (ApplyUpdate(request.updates[i], request.now, &states[key], &results[i], protocol,
-                      &rules)) {
+      if (ApplyUpdate(request.updates[i], request.now, &states[key], &results[i], &rules)) {
         (*must_write)[key] = true;
       }
       if ((*must_write)[key]) StampResult(stamp, FloorOf(stamp.ballot()), &results[i].state);
@@ -138,7 +137,6 @@ struct Leader::Round {
   std::vector<std::string_view> keys;  // distinct
   std::vector<size_t> places;          // in `keys`, of each update of each job
   size_t finished = 0;                 // keys
-  net::ProtocolVersion protocol = 0;   // of the ring
   uint64_t horizon = 0;                // of the ring
   std::vector<bool> is_relied_on;      // by key while Apply runs, and then by entry
   uint64_t reached = 0;                // the time by which entries are due
@@ -201,7 +199,6 @@ uint64_t Leader::TimelyBallot() const {
 
 Status Leader::Lead(Round* round) {
   const ViewPtr view = runtime_.view();
-  round->protocol = view->ring->protocol;
   round->horizon = view->ring->horizon;
   std::vector<bool> checked(view->ring->partitions.size());
   for (const std::string_view key : round->keys) {

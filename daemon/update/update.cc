@@ -123,24 +123,23 @@ Result<StoredItem> PatchedItem(const Mutation& update, const Lookup& state, Carr
   return stored;
 }
 
-bool PatchEntry(const Mutation& update, uint64_t now, net::ProtocolVersion protocol,
-                CarriedRules* rules, Lookup* state, MutationResult* result) {
+bool PatchEntry(const Mutation& update, uint64_t now, CarriedRules* rules, Lookup* state,
+                MutationResult* result) {
   if (!state->live()) return false;
   const uint32_t half_life = HalfLifeOf(state->value.bytes());
   std::optional<uint64_t> merged_weight;
   Result<StoredItem> stored = PatchedItem(update, *state, rules, &merged_weight);
   if (stored.ok() && update.patch->ttl != 0)
     stored->item.set_expiry(ExpiryAfter(update.patch->ttl, now));
-  if (!stored.ok() || ProtocolNeedOf(stored->item).protocol > protocol) {
-    result->problem = stored.ok() ? Value(kAwaitsUpgrade) : Value(stored.status().message());
+  if (!stored.ok()) {
+    result->problem = Value(stored.status().message());
     return false;
   }
   if (update.weight != kNoWeight && half_life == 0 && !RecordOf(stored->item).empty())
     NoteGivenWeight(update.weight, &stored->item);
   const RecordRules* const fields = update.value.empty() ? nullptr : &rules->Of(update);
-  if (protocol >= kNeedOfSources.protocol)
-    TraceEdits(*update.patch, update.weight != kNoWeight, fields,
-               Origin::Of(ItemView({}, state->value.bytes())), &stored->item);
+  TraceEdits(*update.patch, update.weight != kNoWeight, fields,
+             Origin::Of(ItemView({}, state->value.bytes())), &stored->item);
   MakeLive(std::move(*stored), fields,
            merged_weight ? Decay(half_life).WeightOf(*merged_weight, now) : update.weight,
            half_life, state);
@@ -154,8 +153,8 @@ bool MergeIntoEntry(const Mutation& update, CarriedRules* rules, Lookup* state,
   StoredItem stored = StoredItemOf(update, *state);
   const Status merged =
       MergeRecord({update.patch->text, settings.is_row}, rules->Of(update), &stored);
-  if (!merged.ok() || (rules->has_early_limits && IsLarge(stored.item))) {
-    result->problem = merged.ok() ? Value(kAwaitsUpgrade) : Value(merged.message());
+  if (!merged.ok()) {
+    result->problem = Value(merged.message());
     return false;
   }
   MakeLive(std::move(stored), &rules->Of(update), update.weight, settings.half_life, state);
@@ -180,20 +179,15 @@ bool DeriveEntry(const Mutation& update, CarriedRules* rules, Lookup* state) {
   return true;
 }
 
-bool ChangeEntry(const Mutation& update, uint64_t now, net::ProtocolVersion protocol,
-                 CarriedRules* rules, Lookup* state, MutationResult* result) {
+bool ChangeEntry(const Mutation& update, uint64_t now, CarriedRules* rules, Lookup* state,
+                 MutationResult* result) {
   if (state->blocked && (update.spares_block || update.kind == MutationKind::kDerive)) {
     Lookup contents = RememberedBy(*state);
     if (contents.value.empty()) contents = {};  // it was absent
-    if (!ChangeEntry(update, now, protocol, rules, &contents, result)) return false;
+    if (!ChangeEntry(update, now, rules, &contents, result)) return false;
     state->value = Remember(contents);
     return true;
   }
-  const auto fit_to_protocol = [&](bool is_changed) {
-    if (is_changed && protocol < net::kReloadProtocol)
-      state->value = WithEarlyNumbers(state->value);
-    return is_changed;
-  };
   switch (update.kind) {
     case MutationKind::kSettle:
       break;
@@ -217,12 +211,12 @@ bool ChangeEntry(const Mutation& update, uint64_t now, net::ProtocolVersion prot
       *state = Lookup(WordState(state->version, true));
       return true;
     case MutationKind::kPatch:
-      return fit_to_protocol(PatchEntry(update, now, protocol, rules, state, result));
+      return PatchEntry(update, now, rules, state, result);
     case MutationKind::kMerge:
     case MutationKind::kMergeExisting:
-      return fit_to_protocol(MergeIntoEntry(update, rules, state, result));
+      return MergeIntoEntry(update, rules, state, result);
     case MutationKind::kDerive:
-      return fit_to_protocol(DeriveEntry(update, rules, state));
+      return DeriveEntry(update, rules, state);
     case MutationKind::kRemember:
       if (!state->blocked || !state->value.empty()) break;
       BlockEntry(update, state);
@@ -238,23 +232,19 @@ bool ChangeEntry(const Mutation& update, uint64_t now, net::ProtocolVersion prot
 }  // namespace
 
 const RecordRules& CarriedRules::Of(const Mutation& update) {
-  if (rules_ == nullptr || update.value != settings_) {
-    Mapping mapping = MergeSettings::Decode(settings_ = update.value).mapping;
-    mapping.has_early_limits = has_early_limits;
-    rules_ = mapping.Parse();
-  }
+  if (rules_ == nullptr || update.value != settings_)
+    rules_ = MergeSettings::Decode(settings_ = update.value).mapping.Parse();
   return *rules_;
 }
 
 bool ApplyUpdate(const Mutation& update, uint64_t now, Lookup* state, MutationResult* result,
-                 net::ProtocolVersion protocol, CarriedRules* rules) {
+                 CarriedRules* rules) {
   CarriedRules own;
   if (rules == nullptr) rules = &own;
-  rules->has_early_limits = protocol < kNeedOfLargeItems.protocol;
   *result = {.existed = state->live()};
   [[maybe_unused]] const bool was_blocked = state->blocked;
   [[maybe_unused]] const Version version = state->version;
-  const bool changed = ChangeEntry(update, now, protocol, rules, state, result);
+  const bool changed = ChangeEntry(update, now, rules, state, result);
   assert(state->version == version);  // only the stamp orders a result
   assert(!(changed && result->is_rejected()));
   assert(!state->blocked || state->tombstone);

@@ -5,7 +5,6 @@
 #include <memory>
 
 #include "daemon/replication/mutation.h"
-#include "net/protocol_version.h"
 
 namespace trifecta::replication {
 
@@ -15,18 +14,15 @@ class CarriedRules {
   // Valid until the next call.
   const RecordRules& Of(const Mutation& update);
 
-  bool has_early_limits = false;  // the same for all calls
-
  private:
   Value settings_;
   std::shared_ptr<const RecordRules> rules_;
 };
 
 // Applies `update` to `state`, and returns whether that must be stored. The caller stamps it. `now`
-// is the wall clock in milliseconds, for weights that decay and for the ttl of a patch. A patch is
-// rejected if its result needs a later `protocol`. `rules` may be null.
+// is the wall clock in milliseconds, for weights that decay and for the ttl of a patch.
+// `rules` may be null.
 bool ApplyUpdate(const Mutation& update, uint64_t now, Lookup* state, MutationResult* result,
-                 net::ProtocolVersion protocol = net::kProtocolVersion,
                  CarriedRules* rules = nullptr);
 
 // Whether the entry is an item from before this revision of the fields, or a block that remembers

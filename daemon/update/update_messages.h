@@ -31,15 +31,15 @@ struct UpdateRequest {
   // The ballots that may apply it. A repetition lies above the request that it replaces, so that
   // this one is void however late it arrives.
   uint64_t ballot_min = 0, ballot_max = kBallotMax;
-  // From protocol 4 on, a time on the leader's process clock (leader_links.h). Before it, the
+  // A time on the leader's process clock (leader_links.h). Before it, the
   // request must be in the leader's queue, and the leader must have its ballot.
   std::optional<uint64_t> valid_until{};
   net::NodeNumber suspect = net::kNoNodeNumber;  // a leader that has failed the coordinator
-  // From protocol 5 on: its clients still waited this many milliseconds before `valid_until`. The
+  // Its clients still waited this many milliseconds before `valid_until`. The
   // leader refuses it if they may have repeated it since (recent_updates.h). 0: it does not look.
   uint64_t lifetime = 0;
 
-  // Whether it has the form of protocol 4, with a kind for each update.
+  // Whether its message has a kind for each update.
   bool is_mixed() const;
 };
 

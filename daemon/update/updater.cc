@@ -114,7 +114,7 @@ Status Updater::PauseUntil(Millis time) const {
 }
 
 Result<std::vector<MutationResult>> Updater::Apply(const UpdateRequest& request, Millis deadline) {
-  TRIFECTA_RETURN_IF_ERROR(runtime_.view()->CheckFloor("updates"));
+  TRIFECTA_RETURN_IF_ERROR(runtime_.view()->CheckCarries());
   std::vector<MutationResult> results(request.updates.size());
   bool may_be_applied = false;
   Attempts attempts{deadline};
@@ -246,7 +246,7 @@ std::string Updater::Serve(std::string_view bytes, Millis deadline) {
   const ViewPtr view = runtime_.view();
   UpdateRequest request;
   Status status = Decode(bytes, &request);
-  if (status.ok()) status = view->CheckFloor("updates");
+  if (status.ok()) status = view->CheckCarries();
   if (view->IsSearchNode()) status = InvalidArgument("a search node leads no updates");
   if (!status.ok()) return EncodeRefusal({Refusal::kFailed, view->ring->epoch, status.message()});
   UpdateQueue& queue = RouteOf(*view, request.updates[0].key).queue;

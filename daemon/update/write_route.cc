@@ -42,9 +42,7 @@ AppliedBatch ApplyToStates(Mutations mutations, std::span<const Lookup> states, 
     const Mutation& given = mutations[i];
     Lookup& state = latest.try_emplace(given.key, states[i]).first->second;
     const uint64_t weight_read = state.weight;
-    if (!ApplyUpdate(given, now, &state, &applied.results.emplace_back(), net::kProtocolVersion,
-                     &rules))
-      continue;
+    if (!ApplyUpdate(given, now, &state, &applied.results.emplace_back(), &rules)) continue;
     Mutation write{state.blocked ? kBlock : kDelete, given.key};
     if (state.live()) {
       write = {kPut, given.key, given.weight, state.value};

@@ -156,12 +156,8 @@ Status CheckSetting(std::string_view name, const JsonValue& value) {
 IndexSetting IndexSetting::Of(std::string_view text) {
   const Result<JsonValue> json = ParseJson(text);
   if (!json.ok()) return {};
-  return {std::string((*json)["name"].string()),
-          (*json)["settings"],
-          (*json)["own"].object(),
-          std::string((*json)["primary"].string()),
-          NamesInSetting((*json)["sorted"]),
-          (*json)["lower_case"].boolean()};
+  return {std::string((*json)["name"].string()), (*json)["settings"], (*json)["own"].object(),
+          std::string((*json)["primary"].string()), NamesInSetting((*json)["sorted"])};
 }
 
 JsonValue IndexSetting::Json() const {
@@ -169,7 +165,6 @@ JsonValue IndexSetting::Json() const {
   if (!settings.is_null()) members.emplace("settings", settings);
   if (!own.empty()) members.emplace("own", JsonValue{own});
   if (!primary.empty()) members.emplace("primary", JsonValue{primary});
-  if (takes_lower_case) members.emplace("lower_case", JsonValue{true});
   JsonValue::Array paths;
   for (const std::string& path : sorted) paths.push_back({path});
   if (!paths.empty()) members.emplace("sorted", JsonValue{std::move(paths)});
@@ -285,8 +280,10 @@ Status CheckIndexSetting(std::string_view json) {
   if (!given.ok()) return given.status();
   const JsonValue& settings = (*given)["settings"];
   const IndexSetting index = IndexSetting::Of(json);
+  // Stored settings and backups may have "lower_case", which has no effect.
   if (!CollectionOfIndex(index.name).ok() ||
-      given->object().size() != index.Json().object().size() ||
+      given->object().size() - given->object().count("lower_case") !=
+          index.Json().object().size() ||
       (!index.primary.empty() && !CollectionOfIndex(index.primary).ok()))
     return InvalidArgument(R"(expected the "name" of an index, and optional "settings")");
   return settings.is_null() ? Status::Ok() : IndexSetting().Merge(settings);

@@ -39,7 +39,6 @@ struct IndexSetting {
   JsonValue::Object own{};
   std::string primary{};
   std::vector<std::string> sorted{};
-  bool takes_lower_case = false;  // "lower_case": see CatalogRecord::TakesLowerCaseName
 
   // Of a result of Setting::Parse, or "".
   static IndexSetting Of(std::string_view text);
@@ -67,7 +66,7 @@ struct IndexSetting {
   // Their names, without virtual().
   std::vector<std::string> Replicas() const;
   bool ListsReplica(std::string_view collection) const;
-  // Whether it needs kNumbersProtocol.
+  // Whether it sorts, or has or is a replica.
   bool HasSorts() const;
 };
 
@@ -78,7 +77,7 @@ Status CheckIndexSetting(std::string_view json);
 // `after` give, and sets `after->own`. All other parts stay.
 JsonValue WithIndexSettings(JsonValue fields, const IndexSetting& before, IndexSetting* after,
                             bool gives_numbers = true);
-// The same for what they give from kReloadProtocol on: `group`, and "*" among the numbers of an
+// The same for their internal numbers: `group`, and "*" among the numbers of an
 // index whose fields name no text. A null `after` gives neither.
 JsonValue WithInternalNumbers(JsonValue fields, const IndexSetting& before,
                               const IndexSetting* after);

@@ -142,21 +142,6 @@ std::string_view Setting::In(const SettingValues& values) const {
   return found == values.end() ? default_text() : found->second;
 }
 
-ProtocolVersion Setting::ProtocolOf(std::string_view text) const {
-  if (this == &kIndexSetting && IndexSetting::Of(text).takes_lower_case) return kReloadProtocol;
-  if (this == &kWithheldSetting && !JsonMember(text, kEditsName).empty()) return kReloadProtocol;
-  if (this == &kFieldsSetting && (!JsonMember(text, "styles").empty() || HasInternalNumbers(text)))
-    return kReloadProtocol;
-  if (this == &kIndexSetting && !JsonMember(text, "own").empty()) return kPolicyProtocol;
-  if (this == &kIndexSetting
-          ? IndexSetting::Of(text).HasSorts()
-          : this == &kFieldsSetting && !JsonMember(text, kNumbersMember.name).empty())
-    return kNumbersProtocol;
-  if (this == &kFieldsSetting && !JsonMember(text, kNumberRepeatsName).empty())
-    return kPolicyProtocol;
-  return this == &kFieldsSetting && HasMappingMembers(text) ? kMappingProtocol : protocol;
-}
-
 Result<std::string> Setting::Parse(const JsonValue& json) const {
   if (json.is_null()) return std::string(default_text());
   std::optional<std::string> text = SettingText(type, json);
@@ -276,6 +261,18 @@ JsonWriter& WriteSettings(const SettingValues& values, JsonWriter& json) {
     if (values.contains(setting.name)) json.Key(setting.name).Raw(setting.Json(setting.In(values)));
   }
   return json;
+}
+
+Vocabulary VocabularyOf(const SettingValues& values) {
+  Vocabulary needed;
+  for (size_t row = 0; row < std::size(kSettings); ++row) {
+    if (values.contains(kSettings[row].name)) needed.settings = row + 1;
+  }
+  for (const ItemMember& member : kItemMembers) {
+    if (!JsonMember(kFieldsSetting.In(values), member.name).empty())
+      needed.item_members = member.number;
+  }
+  return needed;
 }
 
 SettingValues ShownSettings(const SettingValues& values) {

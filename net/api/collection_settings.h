@@ -39,8 +39,7 @@ struct Setting {
   Type type;
   std::string_view choices;  // "a|b": the only texts, the default first. Empty: the default is ""
   Collections applies_to;
-  ProtocolVersion protocol;  // the first under which it can be stored
-  std::string_view usage;    // its option of `trifecta collection create`
+  std::string_view usage;  // its option of `trifecta collection create`
   std::string_view help;
   std::string_view example;  // a text other than the default, for messages and tests
   Status (*check)(std::string_view text) = nullptr;  // further rules for a text other than ""
@@ -61,9 +60,6 @@ struct Setting {
   // Its text in `values`, or the default.
   std::string_view In(const SettingValues& values) const;
 
-  // The first protocol under which that text can be stored.
-  ProtocolVersion ProtocolOf(std::string_view text) const;
-
   // The one text of all equal values; null stands for the default. Fails with kInvalidCollection.
   Result<std::string> Parse(const JsonValue& json) const;
   // Whether Json can take `text`. Parse may still refuse the result.
@@ -79,42 +75,42 @@ inline constexpr size_t kKeyReachMax = 1'000;
 Status CheckKeyReach(std::string_view text);
 Status CheckMaxLoss(std::string_view text);
 
-// DO NOT CHANGE letters or the order of choices, which are stored. Backups store the order of rows.
+// DO NOT CHANGE letters or the order of choices, which are stored. Backups store the order of rows,
+// so a new one goes last.
 inline constexpr Setting kSettings[] = {
-    {"type", Setting::kFixed, Setting::kString, "words|items", Setting::kAll, kCollectionsProtocol,
-     "--type TYPE", "words (default), found by prefix, or items, found by any term", "items"},
-    {"half_life", Setting::kFixed, Setting::kDuration, "", Setting::kItems, kCollectionsProtocol,
-     "--half-life TIME", "with --type items: half-life of weights, such as 7d", "7d"},
-    {"ranking", 'r', Setting::kString, "weight|relevance", Setting::kItems, kRelevanceProtocol,
-     "--ranking RANKING", "with --type items: weight (default) or relevance", "relevance"},
-    {"clicks", 'c', Setting::kBoolean, "false|true", Setting::kItems, kRelevanceProtocol,
-     "--clicks BOOL", "with --type items: true to count clicks (default: false)", "true"},
-    {"fields", 'f', Setting::kObject, "", Setting::kItems, kRecordsProtocol, "--fields JSON",
+    {"type", Setting::kFixed, Setting::kString, "words|items", Setting::kAll, "--type TYPE",
+     "words (default), found by prefix, or items, found by any term", "items"},
+    {"half_life", Setting::kFixed, Setting::kDuration, "", Setting::kItems, "--half-life TIME",
+     "with --type items: half-life of weights, such as 7d", "7d"},
+    {"ranking", 'r', Setting::kString, "weight|relevance", Setting::kItems, "--ranking RANKING",
+     "with --type items: weight (default) or relevance", "relevance"},
+    {"clicks", 'c', Setting::kBoolean, "false|true", Setting::kItems, "--clicks BOOL",
+     "with --type items: true to count clicks (default: false)", "true"},
+    {"fields", 'f', Setting::kObject, "", Setting::kItems, "--fields JSON",
      "with --type items: how a record becomes an item", R"({"text":"name"})", CheckFieldsSetting},
-    {"language", 'l', Setting::kString, "", Setting::kItems, kLanguageProtocol, "--language CODE",
+    {"language", 'l', Setting::kString, "", Setting::kItems, "--language CODE",
      "with --type items: an ISO 639-1 code, such as de", "de", CheckLanguageSetting, LanguageCodes},
-    {"query_log", 'q', Setting::kString, "", Setting::kAll, kCurationProtocol, "--query-log NAME",
+    {"query_log", 'q', Setting::kString, "", Setting::kAll, "--query-log NAME",
      "the collection that counts what visitors search for", "searches", ValidateCollectionName},
-    {"tag_strings", 't', Setting::kString, "split|whole", Setting::kItems, kMappingProtocol,
-     "--tag-strings HOW", "with --fields: whole, or split to read JSON strings like cells",
-     "whole"},
-    {"records", 'k', Setting::kBoolean, "false|true", Setting::kItems, kMappingProtocol,
-     "--records BOOL", "with --type items: whether items keep their records (default: true)",
-     "true", nullptr, nullptr, "true"},
-    {"algolia", 'a', Setting::kObject, "", Setting::kItems, kMappingProtocol, "--algolia JSON",
+    {"tag_strings", 't', Setting::kString, "split|whole", Setting::kItems, "--tag-strings HOW",
+     "with --fields: whole, or split to read JSON strings like cells", "whole"},
+    {"records", 'k', Setting::kBoolean, "false|true", Setting::kItems, "--records BOOL",
+     "with --type items: whether items keep their records (default: true)", "true", nullptr,
+     nullptr, "true"},
+    {"algolia", 'a', Setting::kObject, "", Setting::kItems, "--algolia JSON",
      "with --type items: what Algolia's routes remember of the index", R"({"name":"Shop"})",
      CheckIndexSetting},
-    {"tolerance", 'o', Setting::kString, "wide|normal", Setting::kItems, kMappingProtocol,
-     "--tolerance HOW", "with --type items: normal (default), or wide to fill pages with guesses",
-     "normal", nullptr, nullptr, "normal"},
-    {"withheld", 'w', Setting::kObject, "", Setting::kItems, kPolicyProtocol, "--withheld JSON",
+    {"tolerance", 'o', Setting::kString, "wide|normal", Setting::kItems, "--tolerance HOW",
+     "with --type items: normal (default), or wide to fill pages with guesses", "normal", nullptr,
+     nullptr, "normal"},
+    {"withheld", 'w', Setting::kObject, "", Setting::kItems, "--withheld JSON",
      "with --fields: hidden paths that older items may hold, by role", R"({"value":["cost"]})",
      CheckWithheldSetting},
-    {"private_details", 'd', Setting::kBoolean, "false|true", Setting::kItems, kDetailsProtocol,
+    {"private_details", 'd', Setting::kBoolean, "false|true", Setting::kItems,
      "--private-details BOOL", "with --type items: true if searches show no details", "true"},
-    {"key_reach", 'e', Setting::kInteger, "", Setting::kAll, kDetailsProtocol, "--key-reach N",
+    {"key_reach", 'e', Setting::kInteger, "", Setting::kAll, "--key-reach N",
      "the results of a search that a search key can get (default: 100)", "500", CheckKeyReach},
-    {"max_loss", 'x', Setting::kNumber, "", Setting::kAll, kReloadProtocol, "--max-loss SHARE",
+    {"max_loss", 'x', Setting::kNumber, "", Setting::kAll, "--max-loss SHARE",
      "the share of the entries, from 0 to 1, that a replacement or a sync may remove", "0.2",
      CheckMaxLoss},
 };
@@ -163,6 +159,8 @@ Result<SettingValues> WithImpliedSettings(SettingValues given, const SettingValu
 SettingValues SettingsOfJson(const JsonValue& object);
 // Appends them to an open object.
 JsonWriter& WriteSettings(const SettingValues& values, JsonWriter& json);
+// What a node must know to store them.
+Vocabulary VocabularyOf(const SettingValues& values);
 // What describes a collection: its type, and the other values that are not the default.
 SettingValues ShownSettings(const SettingValues& values);
 // The same with the defaults that apply to its type.

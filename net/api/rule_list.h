@@ -9,7 +9,6 @@
 #include <string_view>
 #include <vector>
 
-#include "net/protocol_version.h"
 #include "storage/json/json.h"
 
 namespace trifecta::net {
@@ -26,7 +25,6 @@ struct RuleList {
   std::string_view group_noun;  // by which errors count
   char letter;                  // ends the key of its catalog entry
   char chunk_mark;              // follows the collection's name in the keys of its chunks
-  ProtocolVersion protocol;     // the first under which it can be stored
   std::string_view example;
 
   constexpr bool operator==(const RuleList& other) const { return index == other.index; }
@@ -39,15 +37,14 @@ struct RuleList {
 
 // DO NOT CHANGE names, letters, marks or the order, which are stored.
 inline constexpr RuleList kSynonymList{
-    0,   "synonyms", "synonym",          "synonym group",
-    's', '/',        kRelevanceProtocol, R"([["sofa","couch"]])"};
+    0, "synonyms", "synonym", "synonym group", 's', '/', R"([["sofa","couch"]])"};
 inline constexpr RuleList kPinList{1,
                                    "pins",
                                    "pin",
                                    "pin",
                                    'n',
                                    ':',
-                                   kCurationProtocol,
+
                                    R"([{"query":"iphone case","ids":["42"]}])"};
 inline constexpr std::array kRuleLists = {kSynonymList, kPinList};
 

@@ -18,7 +18,7 @@ std::string Named(const Member& member) {
   return StrCat("member ", member.number, " (", member.id.ToString(), ")");
 }
 
-Status CheckMember(const Member& member, ProtocolVersion protocol) {
+Status CheckMember(const Member& member) {
   const char* wrong = nullptr;
   if (member.number == kNoNodeNumber) wrong = "has no number";
   if (member.id.is_zero()) wrong = "has no ID";
@@ -28,19 +28,17 @@ Status CheckMember(const Member& member, ProtocolVersion protocol) {
   if (left && !(member.address.empty() && member.zone.empty()))
     wrong = "has left but still has an address or zone";
   if (!left && member.address.empty()) wrong = "has no address";
-  if (member.is_search_node()) {
-    if (!left && member.state != MemberState::kActive) wrong = "is a search node, but moves data";
-    if (protocol < kSearchRoleProtocol) wrong = "is a search node, but the protocol has none";
-  }
+  if (member.is_search_node() && !left && member.state != MemberState::kActive)
+    wrong = "is a search node, but moves data";
   return wrong == nullptr ? Status::Ok() : InvalidArgument(StrCat(Named(member), " ", wrong));
 }
 
-Status CheckMembers(const std::vector<Member>& members, ProtocolVersion protocol) {
+Status CheckMembers(const std::vector<Member>& members) {
   size_t live = 0;
   std::vector<NodeId> ids;
   ids.reserve(members.size());
   for (size_t i = 0; i < members.size(); ++i) {
-    TRIFECTA_RETURN_IF_ERROR(CheckMember(members[i], protocol));
+    TRIFECTA_RETURN_IF_ERROR(CheckMember(members[i]));
     if (i > 0 && members[i - 1].number >= members[i].number) {
       return InvalidArgument(StrCat(Named(members[i]), " is out of order"));
     }
@@ -78,7 +76,7 @@ Status CheckPartition(const Ring& ring, size_t i) {
   const auto wrong = [&](const char* part, const char* text) {
     return InvalidArgument(StrCat("partition ", i, ": ", part, " ", text));
   };
-  if (!IsValidBorder(partition.begin, ring.protocol)) {
+  if (!IsValidBorder(partition.begin)) {
     return wrong("its lower bound", "is not a valid boundary");
   }
   if (const char* text = WrongOwners(ring, partition.owners))
@@ -237,8 +235,7 @@ std::vector<uint32_t> Ring::Within(const WordRange& range) const {
           order.begin() + static_cast<ptrdiff_t>(std::max(first, last))};
 }
 
-bool IsValidBorder(std::string_view border, ProtocolVersion protocol) {
-  if (HasLead(border) && protocol < kCollectionsProtocol) return false;
+bool IsValidBorder(std::string_view border) {
   if (border.starts_with(kSynonymsLead)) return false;  // older releases would refuse the ring
   return TextOf(border).size() <= kBorderBytesMax && ValidateKeyPrefix(border).ok();
 }
@@ -283,7 +280,7 @@ Status CheckLexicon(std::string_view lexicon) {
 
 Status CheckRing(const Ring& ring) {
   TRIFECTA_RETURN_IF_ERROR(CheckConstants(ring));
-  TRIFECTA_RETURN_IF_ERROR(CheckMembers(ring.members, ring.protocol));
+  TRIFECTA_RETURN_IF_ERROR(CheckMembers(ring.members));
   TRIFECTA_RETURN_IF_ERROR(CheckChange(ring));
   const Member* to_replace = ring.Find(ring.to_replace);
   if (ring.to_replace != kNoNodeNumber &&

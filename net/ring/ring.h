@@ -194,8 +194,8 @@ inline bool TakesOut(RingChangeKind kind) {
   return kind == RingChangeKind::kLeave || kind == RingChangeKind::kRemove;
 }
 
-// Whether a partition may begin at `border` in a ring of this protocol version.
-bool IsValidBorder(std::string_view border, ProtocolVersion protocol = kProtocolVersion);
+// Whether a partition may begin at `border`.
+bool IsValidBorder(std::string_view border);
 
 // Takes part in the agreement on the next document.
 inline bool Votes(const Member& member) {

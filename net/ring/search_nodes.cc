@@ -35,9 +35,6 @@ Result<Ring> AsSuccessorOf(const Ring& ring, Ring next) {
 }  // namespace
 
 Result<Ring> AddSearchNode(const Ring& ring, const NewMember& node, NodeNumber number) {
-  if (ring.protocol < kSearchRoleProtocol) {
-    return Status(StatusCode::kAlreadyInUse, "the cluster uses the protocol of an older release");
-  }
   if (number == kNoNodeNumber) number = FreeSearchNumber(ring);
   if (number < kFirstSearchNumber || ring.Find(number) != nullptr) {
     return InvalidArgument(StrCat("member number ", number, " is not free for a search node"));

@@ -12,7 +12,6 @@ namespace trifecta::net {
 inline constexpr NodeNumber kFirstSearchNumber = 32'768;
 
 // A node that was dropped asks for its former `number`, and fails if another node has it by now.
-// kAlreadyInUse if the ring's protocol is too old.
 Result<Ring> AddSearchNode(const Ring& ring, const NewMember& node,
                            NodeNumber number = kNoNodeNumber);
 

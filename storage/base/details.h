@@ -19,9 +19,8 @@ namespace trifecta {
 // A longer detail is prose.
 inline constexpr size_t kShortDetailBytesMax = 64;
 inline constexpr size_t kDetailNamesBytesMax = 4096;  // of the field
-// What protocols before kNeedOfNamedDetails allow.
-inline constexpr size_t kEarlyDetailsBytesMax = 2048;
-inline constexpr ProtocolNeed kNeedOfNamedDetails{6, "named or long details"};
+// The details get this much room, however large the other members and the record are.
+inline constexpr size_t kAssuredDetailsBytes = 2048;
 
 template <typename String>
 struct BasicDetail {

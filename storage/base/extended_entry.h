@@ -41,9 +41,9 @@ inline bool HoldsExpiry(std::string_view value) { return ExpiryOf(InnerValue(val
 
 // Likewise. It is longer than the early formats allow, or has more tags.
 inline bool IsLargeValue(std::string_view value) {
-  constexpr size_t kTagsMax = kEarlyItemLimits.tags;
+  constexpr size_t kTagsMax = 64;
   const std::string_view inner = InnerValue(value);
-  return value.size() > kEarlyEntryValueBytesMax ||
+  return value.size() > kSmallValueBytesMax ||
          (inner.size() > 2 * kTagsMax && inner.starts_with(kTaggedBodyMark) &&
           ItemView({}, inner).tags().size() > kTagsMax);
 }

@@ -15,22 +15,20 @@
 namespace trifecta {
 namespace {
 
-// An item fits if it has all members at their limits, and details as early protocols allow. It has
+// An item fits if it has all members at their limits, and the assured bytes of details. It has
 // the mark, the half-life, two counts, a length of at most two bytes per string, five bytes before
 // the details, the expiry and the location.
 static_assert(9 + 2 * (1 + kItemAliasesMax) + kItemTextBytesMax + 2 * kItemTagsMax +
-                  kItemTagBytesMax + 5 + kEarlyDetailsBytesMax + 8 + 2 + Location::kBytes +
+                  kItemTagBytesMax + 5 + kAssuredDetailsBytes + 8 + 2 + Location::kBytes +
                   kItemValueBytesMax <=
               kItemBodyBytesMax);
 
-// The limit of protocol 3 that the item exceeds, as a ProtocolNeed::feature; empty if there is
-// none.
-std::string_view ExcessOverProtocol3(const Item& item) {
-  if (item.value.size() > kValueBytesMax) return "values of more than 4096 bytes";
-  if (item.tags.size() > 16) return "items with more than 16 tags";
+// Whether an untagged body, whose limits are those of protocol 3, cannot hold the item.
+bool ExceedsProtocol3(const Item& item) {
+  if (item.value.size() > kValueBytesMax || item.tags.size() > 16) return true;
   size_t bytes = 0;
   for (const std::string& tag : item.tags) bytes += tag.size();
-  return bytes > 1024 ? "items with more than 1024 bytes of tags" : "";
+  return bytes > 1024;
 }
 
 Status InvalidItem(std::string message) { return {StatusCode::kInvalidItem, std::move(message)}; }
@@ -254,58 +252,9 @@ Status ValidateItem(const Item& item) {
                     item.id);
 }
 
-bool IsLarge(const Item& item) {
-  constexpr const ItemLimits& kEarly = kEarlyItemLimits;
-  size_t tag_bytes = 0, numbers = 0;
-  for (const std::string& tag : item.tags) {
-    if (tag.size() > kEarly.tag_bytes) return true;
-    tag_bytes += tag.size();
-  }
-  if (item.tags.size() > kEarly.tags || tag_bytes > kEarly.all_tag_bytes ||
-      item.value.size() > kEarly.record_bytes)
-    return true;
-  if (item.fields.size() > 10 * kEarly.numbers)
-    VisitNumbers(item.field(kNumbersMember.number), [&numbers](const NamedNumber&) { ++numbers; });
-  if (numbers > kEarly.numbers) return true;
-  if (item.fields.size() > kEarlyEditBytesMax &&
-      (item.field(kRecordField).size() > kEarly.record_bytes ||
-       StrJoin(Origin::Of(item).edited, "").size() > kEarlyEditBytesMax))
-    return true;
-  return BodyBytesOf(item) > kEarly.body_bytes &&
-         EncodeItem(item, UINT32_MAX).size() > kEarly.body_bytes;
-}
-
-ProtocolNeed ProtocolNeedOf(const Item& item) {
-  if (IsLarge(item)) return kNeedOfLargeItems;
-  const Origin origin = Origin::Of(item);
-  if (origin.sources) return kNeedOfSources;
-  if (!item.field(kNumbersMember.number).empty()) return kNumbersMember.needs;
-  if (!item.field(kDetailNamesField).empty() ||
-      item.field(kDetailsMember.number).size() > kEarlyDetailsBytesMax)
-    return kNeedOfNamedDetails;
-  if (std::ranges::any_of(origin.edited, [](std::string_view edit) {
-        return edit.starts_with('#') || edit == kNumbersMember.name;
-      }))
-    return kNumbersMember.needs;
-  if (origin.Has(Origin::kCutDetails) ||
-      (origin.HasEditedDetails() && !origin.IsEdited(kDetailsMember.name)))
-    return kNeedOfNamedDetails;
-  if (!item.field(kOriginField).empty() || !item.field(kRecordField).empty()) return kNeedOfOrigins;
-  ProtocolNeed need{1, ExcessOverProtocol3(item)};
-  if (!need.feature.empty()) need.protocol = kTaggedFieldsProtocol;
-  for (const ItemMember& member : kItemMembers) {
-    if (member.needs.protocol <= need.protocol) continue;
-    item.ForEach(member, [&](std::string_view string) {
-      if (string.size() > member.needs_above_bytes) need = member.needs;
-    });
-  }
-  if (item.fields.empty() || need.protocol >= kTaggedFieldsProtocol) return need;
-  return {kTaggedFieldsProtocol, "items with further members"};
-}
-
 Value EncodeItem(const Item& item, uint32_t half_life_seconds) {
   thread_local std::string body;  // keeps its memory
-  const bool is_tagged = !item.fields.empty() || !ExcessOverProtocol3(item).empty();
+  const bool is_tagged = !item.fields.empty() || ExceedsProtocol3(item);
   body.assign(1, is_tagged ? kTaggedBodyMark : kItemBodyMark);
   PutVarint(&body, half_life_seconds);
   PutBytes(&body, item.text == item.id ? std::string_view() : item.text);
@@ -366,17 +315,6 @@ ItemView::ItemView(std::string_view id, std::string_view body) : id_(id) {
   if (body[0] == kTaggedBodyMark) [[unlikely]]
     fields_ = from.LengthPrefixed();
   value_ = from.rest();
-}
-
-Value WithEarlyNumbers(const Value& body) {
-  if (!body.bytes().starts_with(kTaggedBodyMark)) return body;
-  const ItemView stored({}, body.bytes());
-  const std::string early = WithoutInnerValues(stored.numbers());
-  if (early == stored.numbers() && stored.field(kInternalNumbersField).empty()) return body;
-  Item item = stored.ToItem();
-  item.set_field(kInternalNumbersField, "");
-  item.set_field(kNumbersMember.number, early);
-  return EncodeItem(item, HalfLifeOf(body.bytes()));
 }
 
 bool AreIndexedAlike(std::string_view a, std::string_view b) {

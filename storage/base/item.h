@@ -89,7 +89,8 @@ struct Item {
   bool operator==(const Item&) const = default;
 };
 
-inline constexpr size_t kItemBodyBytesMax = kItemLimits.body_bytes;
+// A block that remembers a body adds 9 bytes.
+inline constexpr size_t kItemBodyBytesMax = kEntryValueBytesMax - 9;
 // The size of the item's body, at most.
 size_t BodyBytesOf(const Item& item);
 
@@ -101,12 +102,6 @@ Status ValidateTag(std::string_view tag);
 Status ValidateItem(const Item& item);
 // For the parts that a patch sets, which need not include a text.
 Status ValidateItemParts(const Item& item);
-
-// Whether the item exceeds kEarlyItemLimits.
-bool IsLarge(const Item& item);
-inline constexpr ProtocolNeed kNeedOfLargeItems{7, "items of this size"};
-// What the members of the item and their sizes need, beyond what every item does.
-ProtocolNeed ProtocolNeedOf(const Item& item);
 
 // The body of a valid item. With a half-life, the entry's weight is that of Decay.
 Value EncodeItem(const Item& item, uint32_t half_life_seconds = 0);
@@ -132,10 +127,6 @@ uint32_t TextLengthOf(std::string_view id, std::string_view body);
 
 // The size of a body without the record that it keeps, which no search reads.
 size_t SearchedBytesOf(std::string_view body);
-
-// What an entry stores while some node has protocol 6, which keeps only the ends of a list of
-// numbers, and no internal ones.
-Value WithEarlyNumbers(const Value& body);
 
 // Whether two bodies of items are the same apart from their values, which no index holds.
 bool AreIndexedAlike(std::string_view a, std::string_view b);
@@ -191,7 +182,7 @@ class ItemView {
     std::array<std::string_view, 1 + kItemAliasesMax> texts_;
   };
   union {
-    std::array<std::string_view, kEarlyItemLimits.tags> tags_;
+    std::array<std::string_view, 64> tags_;
   };
   std::vector<std::string_view> many_tags_;  // if those have no room
 };

@@ -5,7 +5,7 @@
 // A new row is all that bodies, JSON, patches, OpenAPI, the loader and the CLI need. For example:
 //
 //   {.number = 8, .name = "note", .type = ItemMember::kString, .one = "the note", .bytes_max = 100,
-//    .needs{6, "notes"}, .option{"--note", "TEXT", "note on the item"},
+//    .option{"--note", "TEXT", "note on the item"},
 //    .load_option{"--note-field", "COLUMN", "column or member with the note"}},
 #pragma once
 
@@ -27,24 +27,6 @@ inline constexpr size_t kItemTagsMax = 1000;
 inline constexpr size_t kTagBytesMax = 1024;
 inline constexpr size_t kItemTagBytesMax = 32 << 10;  // of the tags together
 
-// The limits to which a record is fitted. While the cluster has protocol 6 they are the early ones,
-// so that a load which skipped some parts before an upgrade still works during it.
-struct ItemLimits {
-  size_t record_bytes, tags, tag_bytes, all_tag_bytes, numbers;
-  size_t body_bytes;  // a block that remembers a body adds 9 bytes
-};
-inline constexpr ItemLimits kItemLimits{kItemValueBytesMax, kItemTagsMax,
-                                        kTagBytesMax,       kItemTagBytesMax,
-                                        kItemNumbersMax,    kEntryValueBytesMax - 9};
-inline constexpr ItemLimits kEarlyItemLimits{16 << 10, 64, 256,
-                                             4096,     32, kEarlyEntryValueBytesMax - 9};
-
-// The first protocol (net/protocol_version.h) under which something may be written.
-struct ProtocolNeed {
-  uint8_t protocol = 1;
-  std::string_view feature{};  // a plural, for the error under an earlier protocol
-};
-
 struct ItemMember {
   // The string of a time is a result of FormatUtcTime, and is stored as a number. Likewise for
   // a location and Location::ToString. Each value of a number is NAME=VALUE, by FormatNumber.
@@ -62,9 +44,7 @@ struct ItemMember {
   size_t count_max = 1;
   size_t bytes_max;  // of all its strings together
   size_t string_bytes_max = bytes_max;
-  ProtocolNeed needs{};
-  size_t needs_above_bytes = 0;  // only a longer string has that need
-  Option option, load_option;    // of `trifecta add` and of `trifecta load`
+  Option option, load_option;  // of `trifecta add` and of `trifecta load`
   // The columns that `load --items` reads without a flag, best first. A new row has none, so that
   // existing files keep their meaning.
   std::array<std::string_view, 2> usual_columns{};
@@ -85,7 +65,6 @@ inline constexpr ItemMember kItemMembers[] = {
      .usual_columns{"aliases"}},
     {.number = 2, .name = "tags", .type = ItemMember::kStrings, .one = "a tag",
      .count_max = kItemTagsMax, .bytes_max = kItemTagBytesMax, .string_bytes_max = kTagBytesMax,
-     .needs{3, "tags of more than 64 bytes"}, .needs_above_bytes = 64,
      .option{"--tag", "TAG", "NAME=VALUE by which searches can filter the item; may be repeated"},
      .load_option{"--tag-field", "[NAME=]COLUMN",
                   "column or member with a tag of an item; may be repeated"},
@@ -96,23 +75,22 @@ inline constexpr ItemMember kItemMembers[] = {
      .load_option{"--value-field", "COLUMN",
                   "column or member with the value; repeat it for an object"}},
     {.number = 4, .name = "details", .type = ItemMember::kString, .one = "the details",
-     .bytes_max = 8192, .needs{4, "details of items"},
+     .bytes_max = 8192,
      .option{"--details", "TEXT", "brand, SKU or keywords, which rank below the text"},
      .load_option{"--detail-field", "COLUMN",
                   "column or member with details of an item; may be repeated"}},
     {.number = 5, .name = "expires", .type = ItemMember::kTime, .one = "the expiry",
-     .bytes_max = 20, .needs{4, "entries that expire"},
+     .bytes_max = 20,
      .option{"--expires", "TIME", "delete the entry at this time, such as 2027-01-31T00:00:00Z"},
      .load_option{"--expires-field", "COLUMN",
                   "column or member with the time at which an entry is deleted"}},
     {.number = 6, .name = "location", .type = ItemMember::kLocation, .one = "the location",
-     .bytes_max = 24, .needs{4, "locations of items"},
+     .bytes_max = 24,
      .option{"--location", "LAT,LON", "where the item is, in degrees, such as 48.14,11.58"},
      .load_option{"--location-field", "COLUMN",
                   "column or member with the location; twice for latitude and longitude"}},
     {.number = 7, .name = "numbers", .type = ItemMember::kNumbers, .one = "a number",
      .count_max = kItemNumbersMax, .bytes_max = kNumberNameBytesMax,
-     .needs{6, "numbers of items"},
      .option{"--number", "NAME=VALUE", "a number or date for ranges and sorting; may be repeated"},
      .load_option{"--number-field", "COLUMN",
                   "column or member with a number or date of an item; may be repeated"}},
@@ -146,10 +124,8 @@ inline constexpr ItemMember kWordValueMember = [] {
   return member;
 }();
 
-inline constexpr uint8_t kTaggedFieldsProtocol = 4;
 static_assert(std::ranges::all_of(kItemMembers, [](const ItemMember& member) {
-  return &member == &kItemMembers[member.number - 1] &&
-         (!member.is_tagged() || member.needs.protocol >= kTaggedFieldsProtocol);
+  return &member == &kItemMembers[member.number - 1];
 }));
 
 // Null if there is none of that name.

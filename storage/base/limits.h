@@ -21,8 +21,8 @@ inline constexpr size_t kItemValueBytesMax = 100 << 10;
 // The value of an entry: a JSON value, or the body of an item (storage/base/item.h). Fifty of
 // them exceed a message between nodes, so pages are bounded by bytes as well as by entries.
 inline constexpr size_t kEntryValueBytesMax = 192 << 10;
-// The same in the formats before protocol 7.
-inline constexpr size_t kEarlyEntryValueBytesMax = 25'600;
+// The same for the entries of the catalog. Hundreds of them fit a message.
+inline constexpr size_t kSmallValueBytesMax = 25'600;
 
 // Words of one Store::Write call: one log frame. Keeps a frame below kLogFrameBytesMax and the time
 // that other writers wait for it below some 20 ms.

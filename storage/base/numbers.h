@@ -136,7 +136,7 @@ std::vector<NamedNumber> NumbersIn(std::string_view field);
 NamedNumber FindNumber(std::string_view field, std::string_view name);
 // Joins the values of each name. The names are valid, and each has a value.
 std::string EncodeNumbers(std::vector<NamedNumber> numbers);
-// The field as protocol 6 stores it, with only the ends of each list.
+// The field as release 0.6.0 has stored it, with only the ends of each list.
 std::string WithoutInnerValues(std::string_view field);
 
 // kInvalidArgument.

@@ -41,8 +41,8 @@ void NoteDetailEdits(const Item& from, const Item& to, Origin* origin) {
   const bool has_new_unnamed = !unnamed[1].empty() && unnamed[0] != unnamed[1];
   size_t bytes = BytesOfEdits(*origin);
   for (const auto& [name, sides] : by_name) bytes += sides[0] == sides[1] ? 0 : 1 + name.size();
-  if (to.field(kDetailsMember.number).empty() || has_new_unnamed ||
-      bytes > kEarlyEditBytesMax / 2 || origin->IsEdited(kDetailsMember.name))
+  if (to.field(kDetailsMember.number).empty() || has_new_unnamed || bytes > kSingleEditBytesMax ||
+      origin->IsEdited(kDetailsMember.name))
     return origin->JoinDetailEdits();
   for (const auto& [name, sides] : by_name) {
     if (!name.empty() && sides[0] != sides[1]) origin->AddEdit(StrCat('=', name));
@@ -56,7 +56,7 @@ void NoteNumberEdits(const Item& from, const Item& to, Origin* origin) {
   for (const std::string_view field : {before, after}) {
     VisitNumbers(field, [&](const NamedNumber& one) {
       if (FindNumber(before, one.name) == FindNumber(after, one.name)) return;
-      const bool has_room = BytesOfEdits(*origin) + one.name.size() < kEarlyEditBytesMax / 2;
+      const bool has_room = BytesOfEdits(*origin) + one.name.size() < kSingleEditBytesMax;
       origin->AddEdit(has_room ? StrCat('#', one.name) : std::string(kNumbersMember.name));
     });
   }
@@ -136,10 +136,10 @@ void SetOrigin(Origin origin, std::string_view record, Item* item) {
   item->set_field(kOriginField, origin.Encode());
 }
 
-bool DropOversizedRecord(Item* item, const ItemLimits& limits) {
+bool DropOversizedRecord(Item* item) {
   if (item->field(kOriginField).empty() && item->field(kRecordField).empty()) return false;
-  if (item->field(kRecordField).size() <= limits.record_bytes &&
-      BodyBytesOf(*item) + kOriginSlackBytes <= limits.body_bytes)
+  if (item->field(kRecordField).size() <= kRecordBytesMax &&
+      BodyBytesOf(*item) + kOriginSlackBytes <= kItemBodyBytesMax)
     return false;
   SetOrigin(Origin::Of(*item), "", item);
   return true;

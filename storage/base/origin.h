@@ -18,16 +18,15 @@ namespace trifecta {
 inline constexpr size_t kRecordField = 64, kOriginField = 65;
 inline constexpr size_t kRecordBytesMax = kItemValueBytesMax;
 // Of Origin::edited: enough to have added every tag of an item.
-inline constexpr size_t kEditBytesMax = kItemTagBytesMax + 512,
-                        kEarlyEditBytesMax = kEarlyItemLimits.all_tag_bytes + 512;
+inline constexpr size_t kEditBytesMax = kItemTagBytesMax + 512;
+// Beyond this, the edits of single details or numbers become one edit of their member.
+inline constexpr size_t kSingleEditBytesMax = 2304;
 // The roles and the size of Origin::sources.
 inline constexpr std::string_view kSourceRoles[] = {
     "text", "aliases", "details", "tags", "value", "location", "weight", "order", "numbers"};
 inline constexpr size_t kSourceBytesMax = 1024;
 // What a body leaves free for a revision, an expiry and the names of all parts.
 inline constexpr size_t kOriginSlackBytes = 256;
-inline constexpr ProtocolNeed kNeedOfOrigins{5, "kept records"};
-inline constexpr ProtocolNeed kNeedOfSources{7, "the sources of edits"};
 
 struct Origin {
   // DO NOT CHANGE.
@@ -83,7 +82,7 @@ void SetOrigin(Origin origin, std::string_view record, Item* item);
 
 // Drops the record if it is too large, or leaves the body no room for a longer origin. Returns
 // whether it has.
-bool DropOversizedRecord(Item* item, const ItemLimits& limits = kItemLimits);
+bool DropOversizedRecord(Item* item);
 
 // Notes in the origin of `to`, which keeps a record, how it differs from `from`, apart from the
 // weight and the expiry. If the value is the record, a change of it changes the record, and makes

@@ -150,7 +150,7 @@ class FieldChooser : FieldDraft {
       if (fields_.IsExact(tag)) choice.fields.members[kTagsMember].push_back(tag);
     }
     choice.fields.exact = fields_.exact;
-    if (stored_ != nullptr && history_.has_styles) CheckMergedNumbers(sample_, *stored_, &choice);
+    if (stored_ != nullptr) CheckMergedNumbers(sample_, *stored_, &choice);
     if (fields_.numbers_repeats) choice.doubt = choice_.doubt;
     if (fields_.id.empty()) choice.doubt = UpdateWithoutIds();
     return choice;

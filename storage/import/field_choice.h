@@ -26,7 +26,6 @@ struct LoadHistory {
   bool replaces = false;     // all items, so its columns keep their roles even if it does not fit
   bool creates = false;      // the collection, so the rule of public_columns.h may apply
   bool may_be_part = false;  // it has items, and nothing says that the input has them all
-  bool has_styles = true;    // every node has protocol 7
   Fields first{};            // as chosen for this load's first input
   // Whether the collection has an item with that id. May be null.
   std::function<bool(std::string_view id)> is_stored{};

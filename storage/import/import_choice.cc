@@ -170,7 +170,6 @@ ImportOptions ImportOptions::Following(const RecordRules& stored, TableUse use, 
   given.revision = stored.revision;
   given.search_gives_aliases = stored.search_gives_aliases;
   given.gives_leaves = stored.gives_leaves;
-  given.has_early_limits = stored.has_early_limits;
   // No usual name adds to what the fields would derive again.
   if (stored.has_records()) options.history.stored->only_named.fill(true);
   if (stored.has_records() && stored.weight.empty())

@@ -54,7 +54,6 @@ NumberStyle StyleOfColumn(const RecordSample& sample, const std::string& path,
 
 void ChooseNumberStyles(const RecordSample& sample, const LoadHistory& history,
                         FieldChoice* choice) {
-  if (!history.has_styles) return;
   RecordRules& fields = choice->fields;
   const Fields stored = history.stored.value_or(Fields());
   const NumberStyles given = fields.styles;

@@ -98,7 +98,7 @@ void TableReader::GatherVariants() {
       bytes += keys_[i].size() + Cell(i).size() + 3;
   }
   // An item can do without its record, unless that is its value.
-  const size_t most = plan_.fields.limits().record_bytes, room = most - std::min(bytes, most),
+  const size_t most = kItemValueBytesMax, room = most - std::min(bytes, most),
                read_room = plan_.fields.whole_record ? room : std::max(room, most / 2);
   Note({"the rows of this product's variants are gathered into its item, like any others"});
   if (!variants_.Fit(room, read_room, keys_)) {

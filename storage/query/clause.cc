@@ -157,20 +157,6 @@ bool Clauses::only_require_tags() const {
   return std::ranges::count(list_, Clause::kAnyTag, &Clause::kind) == std::ssize(list_);
 }
 
-ProtocolNeed Clauses::need() const {
-  constexpr size_t kEarlyStringsMax = 512, kEarlyRangesMax = 64;
-  if (selected_ids() != nullptr) return {7, "filters by id"};
-  if (strings_ > kEarlyStringsMax || ranges_ > kEarlyRangesMax) return {7, "so many filters"};
-  const auto is_long = [](const std::string& tag) {
-    return tag.size() > kEarlyItemLimits.tag_bytes;
-  };
-  for (const Clause& clause : list_) {
-    if (!clause.has_ids() && std::ranges::any_of(clause.strings, is_long))
-      return {7, "tags of this length"};
-  }
-  return {};
-}
-
 bool Clauses::HasCaselessTag(const ItemView& item) const {
   return std::ranges::any_of(item.tags(), [this](std::string_view tag) {
     const std::string_view name = NameOfTag(tag);

@@ -136,10 +136,8 @@ class Clauses {
   // The strings of each are sorted.
   const std::vector<Clause>& list() const { return list_; }
   bool lifts() const { return is_near_ || !boosts_.empty(); }
-  // Whether protocol 3 can express them.
+  // Whether their message needs no kinds.
   bool only_require_tags() const;
-  // What nodes of protocol 6 would refuse.
-  ProtocolNeed need() const;
   // The fewest ids among which all items that pass are; null if no clause selects ids.
   const std::vector<std::string>* selected_ids() const {
     return selecting_ < list_.size() ? &list_[selecting_].strings : nullptr;

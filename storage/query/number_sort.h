@@ -15,7 +15,7 @@
 
 namespace trifecta::storage {
 
-// Of an index's criteria; and of the parameter `sort`, and all that protocol 6 carries.
+// Of an index's criteria; and of the parameter `sort`.
 inline constexpr size_t kSortNamesMax = 8, kUsualSortNamesMax = 3;
 
 struct SortName {

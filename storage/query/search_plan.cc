@@ -69,8 +69,7 @@ unsigned TermQuery::ClassOf(const SortKey& key) const {
 unsigned TermQuery::ClassOfCost(unsigned cost) const {
   if (parsed->relevance() == nullptr) return cost;
   if (cost < kCostUnit) return 0;
-  // Under protocol 6, each cost is a class.
-  return parsed->relevance()->options().has_narrow_rules ? cost : std::min(cost | 1, kCostMax);
+  return std::min(cost | 1, kCostMax);
 }
 
 Order SearchPlan::order() const {
@@ -200,10 +199,9 @@ void SearchPlan::Encode(std::string* to) const {
   PutClauses(terms->parsed->clauses().list(), has_kinds, to);
   if (relevance == nullptr) return;
   const RelevanceOptions& options = relevance->options();
-  PutFixed(to, static_cast<uint8_t>((options.match_all ? 1 : 0) +
-                                    2 * static_cast<unsigned>(options.strength_min) +
-                                    kPresentRules + (options.corrects_less ? kCorrectsLess : 0) +
-                                    (options.keeps_close_spellings() ? kCloseSpellings : 0)));
+  PutFixed(to, static_cast<uint8_t>(
+                   (options.match_all ? 1 : 0) + 2 * static_cast<unsigned>(options.strength_min) +
+                   kPresentRules + (options.corrects_less ? kCorrectsLess : 0) + kCloseSpellings));
   PutVarint(to, options.half_life_seconds);
   PutVarint(to, options.synonyms.size());
   for (const auto& [first, end, text, cost] : options.synonyms) {

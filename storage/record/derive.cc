@@ -31,7 +31,7 @@ std::string_view WithoutDiscarded(std::string_view json, const RecordRules& fiel
 size_t KeptBytesOf(RecordText record, const RecordRules& fields) {
   if (fields.whole_record || fields.discards_all()) return 0;
   const size_t bytes = CompactJson(WithoutJsonSpace(record.json)).size();
-  return bytes <= fields.limits().record_bytes ? bytes : 0;
+  return bytes <= kRecordBytesMax ? bytes : 0;
 }
 
 // Adds the strings of `search` to the details, and fits them all beside the record. Returns the
@@ -39,10 +39,9 @@ size_t KeptBytesOf(RecordText record, const RecordRules& fields) {
 uint8_t CompleteDetails(RecordText record, const std::vector<MemberText>& members,
                         const RecordRules& fields, const NoteSink& note, ItemObject* entry) {
   Item& item = entry->item;
-  const ItemLimits& limits = fields.limits();
   if (fields.search.empty() && entry->unfitted_details.empty() &&
       BodyBytesOf(item) + record.json.size() + kDetailNamesBytesMax + 2 * kOriginSlackBytes <=
-          limits.body_bytes)
+          kItemBodyBytesMax)
     return 0;
   const bool was_fitted = entry->unfitted_details.empty();
   std::vector<Detail> details =
@@ -50,9 +49,9 @@ uint8_t CompleteDetails(RecordText record, const std::vector<MemberText>& member
   uint8_t flags = AddSearchedStrings(members, fields, &item, &details);
   item.Set(kDetailsMember, {});
   // Most records need not be measured exactly.
-  size_t room = RoomForDetails(item, details, limits);
+  size_t room = RoomForDetails(item, details);
   if (room < record.json.size() || !DetailsFit(details, room - record.json.size()))
-    room = RoomForDetails(item, details, limits, KeptBytesOf(record, fields));
+    room = RoomForDetails(item, details, KeptBytesOf(record, fields));
   if (FitDetails(room, &details)) {
     flags |= Origin::kCutDetails;
     if (was_fitted) {
@@ -89,9 +88,9 @@ void SetOriginOf(RecordText record, uint8_t flags, const RecordRules& fields, co
     compact = CompactJson(WithoutJsonSpace(record.json));
   SetOrigin(std::move(origin), fields.has_records() && fields.whole_record ? item.value : compact,
             &item);
-  if (DropOversizedRecord(&item, fields.limits())) {
-    note({StrCat("a record of more than ", fields.limits().record_bytes >> 10,
-                 " KiB, or of more than ", fields.limits().body_bytes,
+  if (DropOversizedRecord(&item)) {
+    note({StrCat("a record of more than ", kRecordBytesMax >> 10, " KiB, or of more than ",
+                 kItemBodyBytesMax,
                  " bytes together with its item, is not kept, so the item cannot follow other "
                  "fields; list its large members in \"discard\""),
           Finding::kOversizedRecord, "discard"});

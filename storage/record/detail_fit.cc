@@ -77,15 +77,14 @@ std::pair<size_t, size_t> BytesOfDetails(std::span<const Detail> details) {
 
 }  // namespace
 
-size_t RoomForDetails(const Item& item, std::span<const Detail> details, const ItemLimits& limits,
-                      size_t record_bytes) {
+size_t RoomForDetails(const Item& item, std::span<const Detail> details, size_t record_bytes) {
   assert(item.field(kDetailsMember.number).empty());
   // The numbers and lengths of the fields, and a location that is set later.
   constexpr size_t kFramingBytes = 32;
   const size_t location = item.field(kLocationMember.number).size();
   const size_t taken = BodyBytesOf(item) - location + kFramingBytes + kOriginSlackBytes;
-  const size_t room = limits.body_bytes - std::min(taken, limits.body_bytes);
-  const size_t least = std::min(BytesOfDetails(details).first, kEarlyDetailsBytesMax);
+  const size_t room = kItemBodyBytesMax - std::min(taken, kItemBodyBytesMax);
+  const size_t least = std::min(BytesOfDetails(details).first, kAssuredDetailsBytes);
   return room >= record_bytes + least ? room - record_bytes : room;
 }
 

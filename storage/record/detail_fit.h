@@ -10,9 +10,8 @@
 namespace trifecta {
 
 // The bytes that details may take in the body of `item`, which has none yet. The item's record gets
-// its `record_bytes` first, unless that would leave them less than earlier releases gave them.
-size_t RoomForDetails(const Item& item, std::span<const Detail> details, const ItemLimits& limits,
-                      size_t record_bytes = 0);
+// its `record_bytes` first, unless that would leave them less than kAssuredDetailsBytes.
+size_t RoomForDetails(const Item& item, std::span<const Detail> details, size_t record_bytes = 0);
 
 // Whether they need no change to fit.
 bool DetailsFit(std::span<const Detail> details, size_t room);

@@ -16,7 +16,7 @@
 namespace trifecta {
 namespace {
 
-// The members that came with kMappingProtocol. An empty or false one is never stored.
+// An empty or false one of these members is never stored.
 constexpr std::string_view kMappingLists[] = {"exact",  "split",   "search",
                                               "hidden", "discard", "order"};
 constexpr std::string_view kDecimalName = "decimal", kRederiveName = "rederive";
@@ -207,17 +207,6 @@ std::vector<std::string> LiftedPaths(std::string_view stored, std::string_view n
   return lifted;
 }
 
-bool HasInternalNumbers(std::string_view text) {
-  return HasFilledMember(text, kGroupName) ||
-         std::ranges::count(ListInSetting(text, kNumbersMember.name), kEveryPath) > 0;
-}
-
-bool HasMappingMembers(std::string_view text) {
-  const auto has = [text](std::string_view name) { return HasFilledMember(text, name); };
-  return std::ranges::any_of(kMappingLists, has) || has(kDecimalName) || Rederives(text) ||
-         JsonMember(text, "id").starts_with('[');
-}
-
 JsonValue ReplacedFields(const JsonValue& stored, JsonValue given) {
   auto& members = std::get<JsonValue::Object>(given.value_);
   if (members.try_emplace("exact", stored["exact"]).second) {
@@ -238,7 +227,6 @@ JsonValue ReplacedFields(const JsonValue& stored, JsonValue given) {
   for (const std::string_view name : kMappingLists) {
     if (NamesInSetting(given[name]).empty()) members.erase(std::string(name));
   }
-  // Releases before protocol 6 refuse even an empty list.
   if (NamesInSetting(given[kNumbersMember.name]).empty())
     members.erase(std::string(kNumbersMember.name));
   JsonValue& styles =

@@ -58,10 +58,6 @@ std::vector<std::string> LiftedPaths(std::string_view stored, std::string_view n
 std::vector<std::string> KeyFieldsOf(std::string_view text);
 // The setting that replaces `stored` without inheriting from it.
 std::string NamingLastingLists(std::string text, std::string_view stored);
-// Whether it has `group`, or "*" among its numbers.
-bool HasInternalNumbers(std::string_view text);
-// Whether it has a member that release 0.4.0 refuses.
-bool HasMappingMembers(std::string_view text);
 
 // Whether it has `exact`, `hidden` or `discard`.
 bool HasLastingLists(std::string_view text);

@@ -11,7 +11,7 @@
 namespace trifecta {
 
 // Enough to replace every member of the largest item, even with escapes.
-inline constexpr size_t kPatchBytesMax = 512 << 10, kEarlyPatchBytesMax = 48 << 10;
+inline constexpr size_t kPatchBytesMax = 512 << 10;
 
 // What a patch does to the body of an item. For {"aliases":null,"value":{"a":1}}, `names` has the
 // aliases and the value, and `parts` has only the value.

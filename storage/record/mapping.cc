@@ -13,7 +13,6 @@ std::shared_ptr<const RecordRules> Mapping::Parse() const {
   parsed.revision = revision;
   parsed.search_gives_aliases = search_gives_aliases;
   parsed.gives_leaves = gives_leaves;
-  parsed.has_early_limits = has_early_limits;
   return std::make_shared<const RecordRules>(std::move(parsed));
 }
 

@@ -17,7 +17,6 @@ struct Mapping {
   uint64_t revision = 0;
   bool search_gives_aliases = false;
   bool gives_leaves = true;
-  bool has_early_limits = false;  // updates do not carry it, since their leader knows the protocol
 
   // Requests take the result from their collection's Schema instead.
   std::shared_ptr<const RecordRules> Parse() const;

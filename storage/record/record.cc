@@ -305,7 +305,7 @@ class RecordConverter {
             {std::string(IsValidUtf8(field.name) ? field.name : ""), std::move(text)});
       }
     }
-    const size_t room = RoomForDetails(item_, details, fields_.limits());
+    const size_t room = RoomForDetails(item_, details);
     if (!DetailsFit(details, room)) unfitted_details_ = details;
     const bool is_cut = FitDetails(room, &details);
     SetDetails(std::move(details), &item_);
@@ -383,7 +383,7 @@ class RecordConverter {
     for (std::string& tag : *tags) {
       if (is_named) tag = StrCat(*field.tag_name, "=", tag);
       if (fields_.items) tag = InNfc(std::move(tag));
-      if (record_.leniency != Leniency::kNone && tag.size() <= fields_.limits().tag_bytes &&
+      if (record_.leniency != Leniency::kNone && tag.size() <= kTagBytesMax &&
           !ValidateTag(tag).ok()) {
         faults_.push_back({kTagsMember.name, Invalid(field, ValidateTag(tag).message()), false,
                            std::string(field.tag_name.value_or(""))});

@@ -103,7 +103,7 @@ class RecordNumbers {
     if (std::find(names_.rbegin(), names_.rend(), name_) == names_.rend()) {
       if (const Status valid = ValidateNumberName(name_); !valid.ok())
         return NoteLoss(valid.message() + "; other numbers are skipped");
-      if (names_.size() == fields_.limits().numbers) {
+      if (names_.size() == kItemNumbersMax) {
         return NoteLoss(
             StrCat("an item has at most ", names_.size(), " numbers; further ones are skipped"));
       }

@@ -42,14 +42,11 @@ struct RecordRules : Fields {
   bool splits_all = false;     // the strings of all tags are read like cells
   bool keeps_records = false;  // see also discards_all()
   uint64_t revision = 0;       // that items get, see Origin
-  // For a collection that ranks by weight, which searches no details; from kReloadProtocol on.
+  // For a collection that ranks by weight, which searches no details.
   bool search_gives_aliases = false;
-  // An object in an exact tag gives a tag for each member, as Algolia's facets do. From
-  // kReloadProtocol on, only in an index.
+  // An object in an exact tag gives a tag for each member, as the facets of an index need.
   bool gives_leaves = true;
-  bool has_early_limits = false;
 
-  const ItemLimits& limits() const { return has_early_limits ? kEarlyItemLimits : kItemLimits; }
   // Whether a new item keeps its record.
   bool has_records() const { return keeps_records && (whole_record || !discards_all()); }
   // Whether the path lies below a facet, and so is a number where a record has one there.

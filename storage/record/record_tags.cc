@@ -91,14 +91,6 @@ Status AppendExactTags(const std::string& name, std::string_view json, unsigned 
   return Status::Ok();
 }
 
-const ItemLimits& LimitsOfTags(std::span<const std::string> tags, const RecordRules& fields) {
-  if (!fields.has_early_limits) return kItemLimits;
-  Item exact;
-  std::ranges::copy_if(tags, std::back_inserter(exact.tags),
-                       [&](const std::string& tag) { return fields.IsExact(tag); });
-  return IsLarge(exact) ? kItemLimits : kEarlyItemLimits;
-}
-
 Result<std::vector<std::string>> MergeTags(std::vector<TagsOfField> parts,
                                            const RecordRules& fields,
                                            std::span<const std::string> present,
@@ -107,23 +99,20 @@ Result<std::vector<std::string>> MergeTags(std::vector<TagsOfField> parts,
   std::map<std::string_view, size_t> counts;
   std::set<std::string_view> seen;
   size_t bytes = 0;
-  std::vector<std::string> copies;
   for (TagsOfField& part : parts) {
     for (std::string& tag : part.tags) {
       if (!seen.insert(tag).second) continue;
       turns.emplace_back(fields.IsExact(tag) ? 0 : ++counts[part.name], &tag);
       bytes += tag.size();
-      if (fields.has_early_limits) copies.push_back(tag);
     }
   }
-  const ItemLimits& limits = LimitsOfTags(copies, fields);
-  if (turns.size() > limits.tags || bytes > limits.all_tag_bytes) {
+  if (turns.size() > kItemTagsMax || bytes > kItemTagBytesMax) {
     for (auto& [turn, tag] : turns) {
       if (turn > 0 && std::ranges::count(present, *tag) == 0) turn += turns.size();
     }
   }
   // A sync may need the room of the last tags for its own.
-  if (turns.size() >= limits.tags || bytes + limits.tag_bytes > limits.all_tag_bytes) {
+  if (turns.size() >= kItemTagsMax || bytes + kTagBytesMax > kItemTagBytesMax) {
     std::stable_sort(turns.begin(), turns.end(),
                      [](const auto& a, const auto& b) { return a.first < b.first; });
   }
@@ -135,7 +124,7 @@ Result<std::vector<std::string>> MergeTags(std::vector<TagsOfField> parts,
   };
   const auto exact = count_exact();
   const size_t all = tags.size();
-  SkipSurplusTags(limits, note, &tags);
+  SkipSurplusTags(note, &tags);
   if (count_exact() == exact) return tags;
   return Status(
       StatusCode::kInvalidItem,
@@ -144,20 +133,20 @@ Result<std::vector<std::string>> MergeTags(std::vector<TagsOfField> parts,
              " tags, of ", kTagBytesMax, " bytes each and ", kItemTagBytesMax, " together"));
 }
 
-void SkipSurplusTags(const ItemLimits& limits, const NoteSink& note,
-                     std::vector<std::string>* tags) {
-  size_t count = 0, bytes = 0;
+void SkipSurplusTags(const NoteSink& note, std::vector<std::string>* tags,
+                     std::string_view reserved) {
+  const size_t count_max = kItemTagsMax - (reserved.empty() ? 0 : 1);
+  size_t count = 0, bytes = reserved.size();
   for (std::string& tag : *tags) {
-    if (count == limits.tags ||
-        tag.size() > std::min(limits.tag_bytes, limits.all_tag_bytes - bytes))
+    if (count == count_max || tag.size() > std::min(kTagBytesMax, kItemTagBytesMax - bytes))
       continue;
     bytes += tag.size();
     tag.swap((*tags)[count++]);
   }
   if (count == tags->size()) return;
   tags->resize(count);
-  note({StrCat("an item has at most ", limits.tags, " tags, of ", limits.tag_bytes,
-               " bytes each and ", limits.all_tag_bytes, " together; further tags are skipped"),
+  note({StrCat("an item has at most ", kItemTagsMax, " tags, of ", kTagBytesMax, " bytes each and ",
+               kItemTagBytesMax, " together; further tags are skipped"),
         Finding::kLoss, kTagsMember.name});
 }
 

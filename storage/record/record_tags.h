@@ -39,15 +39,11 @@ Result<std::vector<std::string>> MergeTags(std::vector<TagsOfField> parts,
                                            std::span<const std::string> present,
                                            const NoteSink& note);
 
-// Keeps the first tags that fit these limits.
-void SkipSurplusTags(const ItemLimits& limits, const NoteSink& note,
-                     std::vector<std::string>* tags);
+// Keeps the first tags that fit an item, beside the tag `reserved` unless that is empty.
+void SkipSurplusTags(const NoteSink& note, std::vector<std::string>* tags,
+                     std::string_view reserved = {});
 
 // The one spelling of a number in an exact tag, such as 5 for 5.0. Nothing for other text.
 std::optional<std::string> TagOfNumber(std::string_view text);
-
-// Those of the fields, unless the exact tags exceed them. Such tags are never skipped, so their
-// item waits for the present limits.
-const ItemLimits& LimitsOfTags(std::span<const std::string> tags, const RecordRules& fields);
 
 }  // namespace trifecta

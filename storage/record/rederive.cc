@@ -242,7 +242,7 @@ class Rederivation {
       const uint8_t former_flags = origin_.flags;
       Item wanted = Wanted(*derived);
       Finish(keeps, &wanted);
-      if (CheckFits(wanted).ok()) {
+      if (ValidateItem(wanted).ok()) {
         item_ = std::move(wanted);
         return std::move(faults_);
       }
@@ -255,13 +255,6 @@ class Rederivation {
 
  private:
   RecordText record() const { return {record_, origin_.Has(Origin::kRow)}; }
-
-  // Nobody could retry a derivation after the upgrade, so it keeps to the limits in force.
-  Status CheckFits(const Item& item) const {
-    if (!fields_.has_early_limits || !IsLarge(item)) return ValidateItem(item);
-    return {StatusCode::kInvalidItem,
-            "it exceeds the limits of protocol 6, which the cluster still uses"};
-  }
 
   // Clicks cannot be told from the weight that an edit has given, so they go with it.
   void ForgetPrivateEdits() {
@@ -352,9 +345,8 @@ class Rederivation {
       if (edit.starts_with('+')) add(TagOfEdit(edit));
       if (edit.starts_with('-')) std::erase(tags, TagOfEdit(edit));
     }
-    const ItemLimits& limits = LimitsOfTags(tags, fields_);
     std::vector<std::string> fitting = tags;
-    SkipSurplusTags(limits, IgnoreNote, &fitting);
+    SkipSurplusTags(IgnoreNote, &fitting);
     if (fitting.size() == tags.size()) return tags;
     std::ranges::stable_sort(tags, {}, [this](const std::string& tag) {
       return fields_.IsExact(tag)                      ? 0
@@ -365,7 +357,7 @@ class Rederivation {
     const NoteSink fail = [this](const Finding& cause) {
       faults_.push_back({kTagsMember.name, {StatusCode::kInvalidItem, cause.sentence}, true});
     };
-    SkipSurplusTags(limits, fail, &tags);
+    SkipSurplusTags(fail, &tags);
     return tags;
   }
 
@@ -377,8 +369,8 @@ class Rederivation {
       Item trial = item_;
       change(&trial);
       Finish(keeps_record, &trial);
-      Status valid = CheckFits(trial);
-      if (valid.ok() && BodyBytesOf(trial) + kOriginSlackBytes / 2 > fields_.limits().body_bytes)
+      Status valid = ValidateItem(trial);
+      if (valid.ok() && BodyBytesOf(trial) + kOriginSlackBytes / 2 > kItemBodyBytesMax)
         valid = {StatusCode::kInvalidItem, "the item has no room for it beside its record"};
       if (valid.ok()) return void(item_ = std::move(trial));
       faults_.push_back({part, std::move(valid)});

@@ -23,7 +23,7 @@ struct Provenance {
   bool shows_details = true;   // otherwise all of them are private
 };
 
-// The details of the setting `fields` that no search showed before kDetailsProtocol, although they
+// The details of the setting `fields` that no search showed before release 0.6.0, although they
 // are not hidden.
 std::vector<std::string> DetailsOnceConcealedBy(std::string_view fields);
 // Tells the owner which of those `paths` searches show now that there are these `fields`. It is

@@ -173,8 +173,7 @@ class ReadingLister {
     if (term().has_digits() || list_.is_code) return AddTypoBesideDigits();
     // Two typos in a shorter term are hardly ever close.
     constexpr size_t kCloseLettersMin = 6;
-    const bool may_have_two =
-        !options_.corrects_less || (options_.keeps_close_spellings() && length >= kCloseLettersMin);
+    const bool may_have_two = !options_.corrects_less || length >= kCloseLettersMin;
     const unsigned most = std::min(TyposWorthTrying(letters), may_have_two ? 2U : 1U);
     for (unsigned typos = 1; typos <= most; ++typos)
       Add(kTypo, typos * kCostUnit).typos.emplace(TyposOf(letters, typos));
@@ -182,7 +181,7 @@ class ReadingLister {
 
   // A similar number means another part, but a word beside it may be mistyped like any other.
   void AddTypoBesideDigits() {
-    if (!options_.keeps_close_spellings() || term().follows_point) return;
+    if (term().follows_point) return;
     const std::vector<QueryWord> runs = term().has_digits() ? RunsOf(term()) : std::vector{term()};
     const auto word = std::ranges::find_if(runs, IsWord);
     if (word == runs.end()) return;

@@ -47,18 +47,12 @@ struct RelevanceOptions {
   // it matches partially only if that is close. Beside other terms, it then needs all its triples
   // of letters, which Laufschuhe has for "schuhe".
   bool corrects_less = false;
-  // Those of protocol 6, which all nodes must apply alike while a cluster is upgraded. No code and
-  // no term with digits gets a typo. With `corrects_less`, no term gets two typos, and even a
-  // single term needs all its triples. A code in the details is no exact name. Each cost is a
-  // class of its own.
-  bool has_narrow_rules = false;
 
   Strictness strictness() const { return {strength_min, corrects_less}; }
   void set_strictness(const Strictness& strictness) {
     strength_min = strictness.strength_min;
     corrects_less = strictness.corrects_less;
   }
-  bool keeps_close_spellings() const { return !has_narrow_rules; }
   bool is_wide() const { return strength_min == Strength::kFaint; }
 };
 

@@ -57,8 +57,7 @@ RelevanceQuery::RelevanceQuery(std::string_view text, RelevanceOptions options)
       terms_ == 1 && terms()[0].has_digits() && !terms()[0].unspaced &&
       identity_.size() >= kCodeBytesMin &&
       (!IsAsciiDigit(identity_[0]) || std::ranges::all_of(identity_, IsAsciiDigit));
-  puts_code_first_ =
-      (is_code_ || is_one_code) && puts_identity_first() && !options_.has_narrow_rules;
+  puts_code_first_ = (is_code_ || is_one_code) && puts_identity_first();
 }
 
 void RelevanceQuery::SetReadings(std::vector<Reading> readings) {
@@ -72,7 +71,7 @@ void RelevanceQuery::SetReadings(std::vector<Reading> readings) {
       const QueryWord& term = words_[reading.first];
       reading.is_of_code = term.has_digits();
       if (options_.corrects_less && !term.has_digits() && !term.unspaced) {
-        reading.must_be_close = options_.keeps_close_spellings() && terms_ == 1;
+        reading.must_be_close = terms_ == 1;
         reading.needs_all_triples = !reading.must_be_close;
       }
       continue;

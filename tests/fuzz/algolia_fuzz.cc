@@ -32,7 +32,7 @@ void CheckHit(daemon::algolia::Query query, std::string_view value, storage::Ran
         {{"ranking", "relevance"}, {"fields", R"({"id":"objectID","text":"name","value":"*"})"}}, 1,
         net::kProtocolVersion);
   }
-  scope.schema = std::make_shared<daemon::Schema>(scope.record, net::kProtocolVersion);
+  scope.schema = std::make_shared<daemon::Schema>(scope.record);
   const auto plan = daemon::algolia::CompileQuery(&query, scope);
   if (!plan.ok()) return;
   if (plan->limit > daemon::algolia::kHitsMax + 1) std::abort();

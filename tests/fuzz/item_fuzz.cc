@@ -62,13 +62,12 @@ void CheckMarks(std::string_view text, ItemMatcher* matcher) {
 }
 
 // The index never underrates a match. Returns the item's sort key.
-SortKey CheckRelevance(const IndexedItem& item, std::string_view typed, bool has_narrow_rules) {
+SortKey CheckRelevance(const IndexedItem& item, std::string_view typed) {
   const auto query = *ItemQuery::Parse(
       typed, {},
       RelevanceOptions{.language = kLanguageRows[typed.size() % kLanguageRows.size()],
                        .strength_min = static_cast<Strength>(item.body.size() % 3),
-                       .corrects_less = item.body.size() % 2 == 0,
-                       .has_narrow_rules = has_narrow_rules});
+                       .corrects_less = item.body.size() % 2 == 0});
   ItemMatcher matcher(query.get(), 2);
   const SortKey key = matcher.KeyOf(item.key, item.weight, item.body);
   if (!key.matches()) return key;
@@ -108,8 +107,8 @@ void CheckValidItem(const Item& item, std::string_view lead, ItemMatcher* matche
   TRIFECTA_CHECK(found == errors);
   CheckHighlight(view, matcher);
   CheckMarks(item.text, matcher);
-  CheckRelevance(indexed, matcher->query().text(), indexed.body.size() % 5 == 0);
-  TRIFECTA_CHECK(CheckRelevance(indexed, item.text, false).tier <= 1);
+  CheckRelevance(indexed, matcher->query().text());
+  TRIFECTA_CHECK(CheckRelevance(indexed, item.text).tier <= 1);
 
   // An item is found by its own text.
   if (const auto own = ItemQuery::Parse(item.text); own.ok()) {

@@ -71,11 +71,10 @@ TEST_CASE("One key of an order tells all integers below 2^45 apart") {
   }
 }
 
-TEST_CASE("An order excludes a weight, a half-life and clicks, and awaits protocol 5") {
+TEST_CASE("An order excludes a weight, a half-life and clicks") {
   const auto fields = [](std::string_view more) { return StrCat(R"({"text":"t",)", more, '}'); };
   const std::string ordered = fields(R"("order":["-a"])");
   CHECK(CheckFieldsSetting(ordered).ok());
-  CHECK(HasMappingMembers(ordered));
   for (const char* bad : {R"("order":["a"],"weight":"w")", R"("order":["a","b","c","d"])",
                           R"("order":["-"])", R"("order":["-a"],"discard":["a"])"})
     CHECK_FALSE(CheckFieldsSetting(fields(bad)).ok());

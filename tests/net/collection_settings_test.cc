@@ -27,7 +27,6 @@ TEST_CASE("every setting has a name and a letter of its own, and a valid example
     CHECK(names.insert(setting.name).second);
     if (setting.can_change()) CHECK(letters.insert(setting.letter).second);
     if (setting.type == Setting::kBoolean) CHECK(setting.Choices().size() == 2);
-    CHECK(setting.protocol <= kProtocolVersion);
     CHECK(setting.example != setting.default_text());
     CHECK(ParsedSetting(setting, setting.Json(setting.example)) == setting.example);
     CHECK(ParsedSetting(setting, "null") == setting.default_text());

@@ -75,27 +75,12 @@ TEST_CASE("Every item member needs a text, and is refused by name if it is too l
   }
 }
 
-TEST_CASE("An item needs the protocol of its newest member") {
-  for (const ItemMember& member : kItemMembers) {
-    CAPTURE(member.name);
-    CHECK(member.needs.protocol <= net::kProtocolVersion);
-    Item item{"7", "a"};
-    item.Set(member, {test::MemberText(member, std::string(member.needs_above_bytes + 1, '1'))});
-    CHECK(ProtocolNeedOf(item).feature == member.needs.feature);
-  }
-  CHECK(ProtocolNeedOf(Item{"7", "a", {}, {std::string(64, 't')}}).protocol == 1);
-  CHECK(ProtocolNeedOf(Item{"7", "a", {}, {std::string(65, 't')}}).protocol == 3);
-  CHECK(ProtocolNeedOf(ItemWithUnknownFields()).protocol == 4);
-}
-
-TEST_CASE("An item needs protocol 4 and a tagged body only beyond the limits of release 0.3.0") {
+TEST_CASE("An item has a tagged body only beyond the limits of release 0.3.0") {
   Item item{"7", "a", {}, std::vector(16, std::string(64, 't')), std::string(4096, '1')};
-  CHECK(ProtocolNeedOf(item).protocol == 1);
   CHECK(EncodeItem(item).bytes()[0] == kItemBodyMark);
   SECTION("more tags") { item.tags.assign(17, "t"); }
   SECTION("longer tags") { item.tags[0] += 't'; }
   SECTION("a longer value") { item.value += '1'; }
-  CHECK(ProtocolNeedOf(item).protocol == 4);
   CHECK(EncodeItem(item).bytes()[0] == kTaggedBodyMark);
   CHECK(ItemView("7", EncodeItem(item).bytes()).ToItem() == item);
 }
@@ -132,7 +117,6 @@ TEST_CASE("A body with the sources of its edits has the golden bytes, and they a
       R"("origin":{"edited":["+c=4"],"sources":["tags=c=cost"]})";
   const auto object = ParseItemObject('{' + members + '}');
   REQUIRE(object.ok());
-  CHECK(ProtocolNeedOf(object->item).protocol == 7);
   std::ifstream file(TRIFECTA_SOURCE "/tests/golden/item-body-3-sources", std::ios::binary);
   const std::string golden(std::istreambuf_iterator<char>(file), {});
   CHECK(EncodeItem(object->item).bytes() == golden);

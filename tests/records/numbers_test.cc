@@ -44,11 +44,12 @@ TEST_CASE("A body with numbers has the golden bytes, and they are read") {
   const auto object =
       ParseItemObject(R"({"id":7,"text":"Boot","numbers": { "size":[44,40,38], "price":9.50}})");
   REQUIRE(object.ok());
-  CHECK(WithEarlyNumbers(EncodeItem(object->item)).bytes() == golden);
+  Item early = object->item;
+  early.set_field(kNumbersMember.number, WithoutInnerValues(early.field(kNumbersMember.number)));
+  CHECK(EncodeItem(early).bytes() == golden);
   std::string written;
   AppendItemMembers(&written, {"7", golden}, std::nullopt);
   CHECK(written == R"("id":"7","text":"Boot","numbers":{"price":9.5,"size":[38,44]})");
-  CHECK(ProtocolNeedOf(object->item).protocol == 6);
 }
 
 TEST_CASE("A body with lists of numbers has the golden bytes, and they are read") {

@@ -87,22 +87,6 @@ TEST_CASE("a search node joins while partitions are moving") {
   world.Settle();
 }
 
-TEST_CASE("a search node waits until its cluster has switched protocols") {
-  SearchNodeWorld world(1, 3, net::kSearchRoleProtocol - 1);
-  for (const NodeIndex node : UpTo(3)) world.Crash(node);
-  for (const NodeIndex node : UpTo(2)) {
-    world.SetProtocol(node, net::kProtocolFloor);
-    world.Start(node);
-  }
-  const NodeIndex search = world.StartSearchNode();
-  world.network().RunFor(10'000);
-  CHECK(world.topology(search).Waiting().find("older release") != std::string::npos);
-  world.Crash(1);
-  world.SetProtocol(1, net::kProtocolVersion);
-  world.Start(1);
-  CHECK(world.Within(60'000, [&] { return world.ready(search); }));
-}
-
 TEST_CASE("an unreachable search node holds back no restart, upgrade or join") {
   SearchNodeWorld world(1, 1);
   const NodeIndex search = world.JoinSearchNode();

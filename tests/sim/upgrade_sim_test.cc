@@ -66,13 +66,13 @@ TEST_CASE("a cluster speaks the next version once all nodes can, and not before"
   }
 }
 
-TEST_CASE("the ring that brings collections renews the fence of every partition") {
+TEST_CASE("a switch of the protocol renews the fence of every partition") {
   TopologyWorld world(1, kQuick);
-  StartAt(&world, net::kCollectionsProtocol - 1);
+  StartAt(&world, net::kProtocolVersion - 1);
   const net::RingPtr before = world.Newest();
-  REQUIRE(before->protocol < net::kCollectionsProtocol);
-  for (const NodeIndex node : UpTo(3)) Restart(&world, node, net::kCollectionsProtocol);
-  REQUIRE(RunUntilSpoken(&world, net::kCollectionsProtocol));
+  REQUIRE(before->protocol < net::kProtocolVersion);
+  for (const NodeIndex node : UpTo(3)) Restart(&world, node, net::kProtocolVersion);
+  REQUIRE(RunUntilSpoken(&world, net::kProtocolVersion));
   for (const net::Partition& partition : world.Newest()->partitions) {
     CHECK(partition.changed > before->epoch);
   }
@@ -140,7 +140,7 @@ TEST_CASE("a stopped cluster skips releases, and switches once its dead node is 
 }
 
 TEST_CASE("an old ring reaches the floor before its nodes are ready, though a member is dead") {
-  const auto old = GENERATE(as<net::ProtocolVersion>(), 1, 2, 3, 4, 5);
+  const auto old = GENERATE(as<net::ProtocolVersion>(), 1, 2, 3, 4, 5, 6);
   TopologyWorld world(GENERATE(as<uint64_t>(), 1, 2, 3), kQuick);
   StartAt(&world, old);
   world.Crash(0);
@@ -174,7 +174,7 @@ TEST_CASE("one upgraded node raises an old ring to the floor, also beside the pr
 }
 
 TEST_CASE("an upgraded minority is ready, and keeps its old ring until it is recovered") {
-  const auto old = GENERATE(as<net::ProtocolVersion>(), 1, 2, 3, 4, 5);
+  const auto old = GENERATE(as<net::ProtocolVersion>(), 1, 2, 3, 4, 5, 6);
   TopologyWorld world(1, kQuick);
   StartAt(&world, old);
   for (const NodeIndex node : {0, 1}) world.Crash(node);
@@ -188,7 +188,7 @@ TEST_CASE("an upgraded minority is ready, and keeps its old ring until it is rec
 
 TEST_CASE("a member that was cut off with an old release counts as down until it is upgraded") {
   TopologyWorld world(1, kQuick);
-  StartAt(&world, GENERATE(as<net::ProtocolVersion>(), 2, 5));
+  StartAt(&world, GENERATE(as<net::ProtocolVersion>(), 2, 6));
   world.network().Partition({{1, 2}});
   UpgradeTogether(&world, {1, 2});
   REQUIRE(RunUntilSpoken(&world, net::kProtocolFloor));
@@ -207,7 +207,7 @@ TEST_CASE("a member that was cut off with an old release counts as down until it
 TEST_CASE("an old ring reaches the floor without waiting for a join, which then completes") {
   using enum net::MoveStep;
   TopologyWorld world(GENERATE(as<uint64_t>(), 1, 2, 3), kQuick);
-  const auto old = GENERATE(as<net::ProtocolVersion>(), 2, 5);
+  const auto old = GENERATE(as<net::ProtocolVersion>(), 2, 6);
   StartAt(&world, old);
   world.SetProtocol(world.Add({0, 1, 2}), old);
   world.Start(3);

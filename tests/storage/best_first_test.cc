@@ -527,8 +527,7 @@ TEST_CASE("Partial matches are found alike in all rows of a large part, and in a
   }
   ScannedTexts texts(titles);
   texts.MaybeBeLazy(&random);
-  const RelevanceOptions options{.corrects_less = GENERATE(false, true),
-                                 .has_narrow_rules = GENERATE(false, true)};
+  const RelevanceOptions options{.corrects_less = GENERATE(false, true)};
   CHECK(CheckBounds(&texts, titles, "rare schuhe", options) > 0);
   CHECK(CheckBounds(&texts, titles, "handschuhe", options) > 0);
 }

@@ -305,7 +305,6 @@ class ItemModel {
       options.language = kLanguageRows[test::Below(&random_, kLanguageRows.size())];
     options.strength_min = static_cast<Strength>(test::Below(&random_, 3));
     options.corrects_less = test::Below(&random_, 3) == 0;
-    options.has_narrow_rules = test::Below(&random_, 4) == 0;
     return options;
   }
 

@@ -607,20 +607,6 @@ TEST_CASE("an item is a result if its strongest term is strong enough") {
   }
 }
 
-TEST_CASE("under protocol 6, a query that is corrected less keeps one typo, and few pieces") {
-  const auto [typed, text, is_kept] = GENERATE(table<const char*, const char*, bool>({
-      {"morelia", "Morella", true},
-      {"morelia", "Moralla", false},
-      {"schuhe", "Laufschuhe", true},
-      {"handschuhe", "Schuhe zur Hand", false},
-      {"\u7121\u7dda\u8033\u6a5f", "\u8033\u6a5f", true},
-  }));
-  RelevanceCatalog catalog{{text}};
-  CHECK_FALSE(catalog.Find(typed).empty());
-  catalog.options->corrects_less = catalog.options->has_narrow_rules = true;
-  CHECK(catalog.Find(typed).empty() != is_kept);
-}
-
 TEST_CASE("a query that is corrected less keeps its close corrections") {
   const auto [typed, text, is_kept] = GENERATE(table<const char*, const char*, bool>({
       {"mohammed", "Muhammad", true},
@@ -657,8 +643,6 @@ TEST_CASE("a word beside digits may have a typo, but the digits may not") {
       {"wdbgh-10", ""},
   }));
   CHECK(catalog.Find(typed) == found);
-  catalog.options->has_narrow_rules = true;
-  CHECK(catalog.Find(typed).empty());
 }
 
 TEST_CASE("with the normal tolerance, an item that lacks a term must be close") {

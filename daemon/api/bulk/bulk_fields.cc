@@ -13,7 +13,6 @@ Status BulkFields::Adopt(bool has_items, bool is_new) {
   if (has_items) TRIFECTA_RETURN_IF_ERROR(FollowFields());
   const std::string_view setting = given_.empty() ? FieldsSettingOf(writer_.scope()) : given_;
   if (!call_.records && (type_ != BodyType::kTable || setting.empty())) return Status::Ok();
-  TRIFECTA_RETURN_IF_ERROR(context_.coordinator->CheckProtocol(kNeedOfRecords));
   if (setting.empty()) {
     return {is_new      ? StatusCode::kCollectionNotFound
             : has_items ? StatusCode::kInvalidArgument
@@ -30,7 +29,6 @@ Status BulkFields::Adopt(bool has_items, bool is_new) {
   }
   TRIFECTA_RETURN_IF_ERROR(CheckNumberedIdsStay());
   reader_.ReadRecords();
-  reader_.has_styles = writer_.scope().protocol >= net::kReloadProtocol;
   reader_.is_stored = [this](std::string_view id) {
     const Result<Lookup> stored = FindStored(id);
     return !stored.ok() || stored->live();
@@ -74,7 +72,6 @@ void BulkFields::TakeStoredFields() {
 
 // The items get no revision, as those that a client has derived.
 Status BulkFields::TakeGivenFields() {
-  TRIFECTA_RETURN_IF_ERROR(context_.coordinator->CheckProtocol(kNeedOfRecords));
   const Scope& scope = writer_.scope();
   Result<std::string> setting = SettingIn(scope, call_.fields);
   if (!setting.ok()) return InvalidArgument(StrCat("fields: ", setting.status().message()));

@@ -56,7 +56,6 @@ Result<bool> BulkReader::Begin(FileText* text, BodyType type, TableUse use, bool
   if (has_records_) {
     auto options = ImportOptions::Following(*fields_, use, has_patches_, leniency_);
     options.history.is_stored = is_stored;
-    options.history.has_styles = has_styles;
     options.form = FormOf(type);
     Result<ChosenImport> chosen = ChooseImport(text, options);
     if (!chosen.ok()) return chosen.status();

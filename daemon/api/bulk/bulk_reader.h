@@ -53,7 +53,6 @@ class BulkReader {
   std::function<Status(size_t bytes)> reserve;
   // See LoadHistory. The first may be null.
   std::function<bool(std::string_view id)> is_stored;
-  bool has_styles = true;
 
   // One of these two comes before Next. They return false if the body is said to be an array, and
   // is none. A status says that the body broke off; problem() says why a table has no entries.

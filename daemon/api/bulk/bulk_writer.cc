@@ -56,7 +56,6 @@ void BulkWriter::RereadSettings() {
   if (!current.ok() || !current->record.has_items()) return;
   scope_.record = current->record;
   scope_.schema = current->schema;
-  scope_.protocol = current->protocol;
 }
 
 CallOptions BulkWriter::QuorumOptions() const {
@@ -79,7 +78,6 @@ bool BulkWriter::Takes(std::string_view id) const {
 
 void BulkWriter::Add(uint64_t line, std::string_view id, const ItemObject& record,
                      const CheckedWrite& write) {
-  if (write.need.protocol > need_.protocol) need_ = write.need;
   if (next_.empty()) next_revision_ = scope_.schema->mapping.revision;
   if (record.patch) next_lines_.push_back(line);
   // A batch of this size is part of a load. Growing step by step would touch twice the memory.
@@ -90,7 +88,6 @@ void BulkWriter::Add(uint64_t line, std::string_view id, const ItemObject& recor
 
 Result<size_t> BulkWriter::Prepare() {
   if (next_.empty()) return 0;
-  TRIFECTA_RETURN_IF_ERROR(coordinator_->CheckProtocol(need_));
   const CallOptions options = options_.ForPart(batch_time_);
   if (!is_resolved_) {
     Result<Scope> scope = coordinator_->collections().ResolveAndWait(collection_, access_, options);

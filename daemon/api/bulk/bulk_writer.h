@@ -105,7 +105,6 @@ class BulkWriter {
   std::vector<HeldBatch> held_;
   std::vector<uint64_t> next_lines_, storing_lines_;  // of patches, which a leader may reject
   uint64_t next_revision_ = 0;           // of the fields when `next_` got its first line
-  ProtocolNeed need_;                    // of all lines so far
   bool is_stopped_ = false;              // by CallOptions::stops_at_rejection
   std::future<Result<Totals>> outcome_;  // of `storing_`; invalid if nothing is being stored
   Totals totals_;

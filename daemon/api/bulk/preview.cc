@@ -42,7 +42,7 @@ class Preview {
       : context_(context),
         request_(request),
         scope_(scope),
-        stored_(scope.record.mapping(context.coordinator->collections().protocol())),
+        stored_(scope.record.mapping()),
         given_(given),
         changes_(std::move(changes)) {}
 
@@ -98,8 +98,7 @@ class Preview {
     TRIFECTA_RETURN_IF_ERROR(
         ApplyRoleChanges(changes_, *sample_, stored_.fields, &setting_, held_));
     if (!Adopt()) return Status::Ok();
-    if (!items.empty() && HasStyles() && AddStyles(Origin::Of(items[0].item).Has(Origin::kRow)) &&
-        !Adopt())
+    if (!items.empty() && AddStyles(Origin::Of(items[0].item).Has(Origin::kRow)) && !Adopt())
       return Status::Ok();
     NoteAbsentPaths();
     NoteUnreadNumbers(items);
@@ -175,10 +174,6 @@ class Preview {
     }
   }
 
-  bool HasStyles() const {
-    return context_.coordinator->collections().protocol() >= net::kReloadProtocol;
-  }
-
   // Returns whether the stored records have given the setting a further style.
   bool AddStyles(bool are_rows) {
     Fields styled = *fields_;
@@ -213,14 +208,12 @@ class Preview {
   RecordRules Given() const {
     RecordRules given = *Mapping{given_, WouldSplitTags(scope_)}.Parse();
     given.gives_leaves = stored_.gives_leaves;
-    given.has_early_limits = stored_.has_early_limits;
     given.keeps_records = !scope_.exists || stored_.keeps_records || stored_.fields.empty();
     return given;
   }
 
   LoadHistory History() const {
     LoadHistory history{.starts_over = CheckFieldsSetting(given_).ok(), .creates = !scope_.exists};
-    history.has_styles = HasStyles();
     if (!stored_.fields.empty()) history.stored = FieldsOfSetting(stored_.fields);
     history.replaces = replaces_ && history.stored && !history.starts_over;
     history.must_fit = !replaces_ && history.stored && !history.starts_over;
@@ -249,7 +242,6 @@ class Preview {
             "value", path});
     Mapping mapping{setting_, WouldSplitTags(scope_), true, stored_.revision + 1};
     mapping.gives_leaves = stored_.gives_leaves;
-    mapping.has_early_limits = stored_.has_early_limits;
     fields_ = mapping.Parse();
     veil_ = Veil(mapping, true);
     return true;
@@ -274,7 +266,6 @@ class Preview {
   Status DeriveFile(FileText* text) {
     BulkReader reader;
     reader.reserve = [this](size_t bytes) { return request_.Reserve(bytes); };
-    reader.has_styles = HasStyles();
     reader.ReadItems();
     reader.ReadRecords();
     reader.SetFields(fields_);

@@ -14,10 +14,6 @@
 namespace trifecta::daemon {
 namespace {
 
-bool HasUndeclaredNumbers(const Scope& scope) {
-  return scope.schema->rules->all_numbers && scope.protocol >= net::kReloadProtocol;
-}
-
 // Clients of 0.6.0 may send any text after a day, so that text must not fail a search.
 std::optional<double> NumberOfEnd(std::string_view text) {
   constexpr size_t kDayBytes = 10;
@@ -80,11 +76,11 @@ Status CheckNumberIsListed(std::string_view name, const Scope& scope) {
 }
 
 Status CheckNumberHasRanges(std::string_view name, const Scope& scope) {
-  return HasUndeclaredNumbers(scope) ? Status::Ok() : CheckNumberIsListed(name, scope);
+  return scope.schema->rules->all_numbers ? Status::Ok() : CheckNumberIsListed(name, scope);
 }
 
 void UseStoredNames(const Scope& scope, std::vector<storage::Clause>* clauses) {
-  if (!HasUndeclaredNumbers(scope)) return;
+  if (!scope.schema->rules->all_numbers) return;
   size_t ranges = 0;
   for (const storage::Clause& clause : *clauses) ranges += clause.ranges.size();
   // An item of earlier fields may have a number under its other name, until it is derived again.

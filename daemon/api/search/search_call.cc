@@ -28,16 +28,13 @@ void SearchCall::Run() {
         if (!plan.ok()) return plan;
         note_.SetScope(request(), scope);
         // Rounds of different contents or policies would not join up.
-        if (distinct_ &&
-            (scope.generation != generation_ || !schema_->IsOf(scope.record, scope.protocol)))
+        if (distinct_ && (scope.generation != generation_ || !schema_->IsOf(scope.record)))
           return Result<storage::SearchPlan>(Redirect(collection_));
         generation_ = scope.generation;
         schema_ = scope.schema;
-        const auto* const terms = std::get_if<storage::TermQuery>(&plan->query);
-        if (terms == nullptr) return plan;
-        plan->bytes_max = ResultBytesMax(context_);
-        const Status spoken = context_.coordinator->CheckProtocol(terms->parsed->clauses().need());
-        return spoken.ok() ? std::move(plan) : spoken;
+        if (std::holds_alternative<storage::TermQuery>(plan->query))
+          plan->bytes_max = ResultBytesMax(context_);
+        return plan;
       },
       options_,
       [self = shared_from_this()](const Status& status, SearchResult&& result) {

@@ -165,7 +165,6 @@ std::optional<storage::RelevanceOptions> RelevanceOf(const SearchRequest& reques
   if (scope.synonyms() != nullptr) options.synonyms = scope.synonyms()->For(request.text);
   options.language = storage::LanguageOf(scope.schema->language);
   options.set_strictness(StrictnessOf(request, scope, after));
-  options.has_narrow_rules = scope.protocol < net::kReloadProtocol;
   return options;
 }
 
@@ -195,7 +194,7 @@ std::shared_ptr<storage::CountRequest> CountOf(const SearchRequest& request, con
   auto count = std::make_shared<CountRequest>(
       is_first_round ? *request.count : CountRequest{.sort = request.count->sort});
   if (!count->value_text) count->matches_max = CountRequest::kAllMatches;
-  if (is_first_round && scope.protocol >= net::kReloadProtocol) count->grouping = distinct.grouping;
+  if (is_first_round) count->grouping = distinct.grouping;
   return count;
 }
 
@@ -253,8 +252,7 @@ Status CompileForItems(const SearchRequest& request, const Scope& scope,
   const bool is_pin_declined = !request.is_sorted() && TakeDeclinedPin(&after);
   const std::optional<storage::RelevanceOptions> relevance = RelevanceOf(request, scope, after);
 
-  const bool is_counted = scope.protocol >= net::kReloadProtocol &&
-                          (cost || (request.count != nullptr && !request.is_drop_down));
+  const bool is_counted = cost || (request.count != nullptr && !request.is_drop_down);
   std::vector<storage::Clause>& clauses = allowed->narrowing;
   const bool needs_scope = is_counted && !cost && !clauses.empty() && !request.text.empty();
   clauses.insert(clauses.begin(), allowed->scope.begin(), allowed->scope.end());
@@ -365,7 +363,7 @@ Result<SearchRequest> ParseTagCompletion(const net::Request& request) {
 }
 
 Result<storage::SearchPlan> CompileSearch(const SearchRequest& request, const Scope& scope) {
-  assert(scope.schema->IsOf(scope.record, scope.protocol));
+  assert(scope.schema->IsOf(scope.record));
   // One result beyond the limit shows whether there is a next page.
   storage::SearchPlan plan{.prefix = scope.lead,
                            .limit = request.format.limit + (request.format.paged ? 1 : 0)};

@@ -112,7 +112,7 @@ Result<Visibility::Clauses> Visibility::ClausesOf(const SearchRequest& request) 
   const bool filters = veil_.FiltersByFormerRead(uses_locations, uses_tag);
   const bool matches = veil_.MatchesFormerRead();
   assert(viewer_.has_key_ || !(filters || matches));
-  // Nodes of an earlier protocol know no masks, and `distinct` compares the stored texts.
+  // `distinct` compares the stored texts.
   const bool can_mask = schema_.mask != nullptr && !distinct.is_by(Grouping::kText);
   if (filters || veil_.RanksByFormerRead() || (matches && !can_mask))
     std::ranges::move(schema_.ClausesOfCleanItems(), std::back_inserter(clauses));

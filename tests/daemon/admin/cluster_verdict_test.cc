@@ -58,7 +58,7 @@ TEST_CASE("a cluster is degraded until its recovery ends, since reads need every
   CHECK(VerdictOn(cluster).spare == "tolerates no node failure");
 }
 
-TEST_CASE("a cluster is degraded while its protocol is too old for updates") {
+TEST_CASE("a cluster is degraded while its protocol is too old for writes") {
   net::Ring ring = RingOf(3, 3);
   ring.protocol = net::kProtocolFloor;
   CHECK(HealthOf(SnapshotOf(ring)).healthy);
@@ -202,15 +202,15 @@ TEST_CASE("the verdict names the node whose disk is full where the others take a
   CHECK(VerdictOn(cluster).next_step.starts_with("free space on the disk of 10.0.0.3:8000;"));
 }
 
-TEST_CASE("under protocol 2 the verdict says that updates are refused") {
+TEST_CASE("below the floor the verdict says that writes are refused") {
   net::Ring ring = RingOf(3, 3);
-  ring.protocol = net::kCollectionsProtocol;
+  ring.protocol = net::kProtocolFloor - 1;
   ClusterSnapshot cluster = SnapshotOf(ring);
   for (NodeSnapshot& node : cluster.nodes) node.self = false;
   const size_t first = ring.partitions[0].owners.front() - 1U;
   SECTION("it is down") { TakeDown(&cluster, first); }
   SECTION("its disk is full") { cluster.nodes[first].status->writes = false; }
-  CHECK(VerdictOn(cluster).state.ends_with("updates are refused, other writes work"));
+  CHECK(VerdictOn(cluster).state.ends_with("reads work, writes are refused"));
 }
 
 TEST_CASE("the verdict says that full disks stop only the writes of their partitions") {

@@ -134,39 +134,5 @@ TEST_CASE_METHOD(LargeRecordsApi, "large records make pages shorter or fail, but
   CHECK(Ids().empty());
 }
 
-TEST_CASE_METHOD(IndexApi,
-                 "under protocol 6 a large record gets 503, and nothing of it is stored") {
-  UseProtocol(6);
-  Set(R"("attributesForFaceting":["topics"])");
-  Save({PostOfSize(16'000)});
-  const std::string many = StrCat(R"({"name":"a","topics":)", ListOfTopics(65), '}');
-  for (const auto& [method, path, body] :
-       {std::tuple("PUT", "Team-A/2", PostOfSize(17'000, "2")),
-        {"PUT", "Team-A/2", many},
-        {"POST", "Team-A/1/partial", many},
-        {"POST", "Team-A/1/partial", StrCat(R"({"more":")", std::string(1'000, 'm'), "\"}")}}) {
-    CHECK(Send(method, path, body).status == 503);
-    CHECK(Ids() == "1");
-    CHECK(Must("GET", "Team-A/1").size() == 16'000);
-  }
-  UseProtocol(7);
-  Must("PUT", "Team-A/2", many);
-  CHECK(Ids(R"("filters":"topics:64")") == "2");
-}
-
-TEST_CASE_METHOD(LargeRecordsApi, "under protocol 6 the fields skip what they skipped in 0.6.0") {
-  const unsigned protocol = GENERATE(6, 7);
-  UseProtocol(static_cast<net::ProtocolVersion>(protocol));
-  Admin("PUT", "team-b",
-        R"({"type":"items","records":true,"fields":{"id":"id","text":"name","tags":["topics"]}})");
-  const net::Response written = Own("PUT", "team-b/items/1?records=true",
-                                    StrCat(R"({"name":"a","body":")", std::string(20'000, 'b'),
-                                           R"(","topics":)", ListOfTopics(70), '}'));
-  CHECK(written.status == 200);
-  const JsonValue item = *ParseJson(Native("team-b/items/1?records=true"));
-  CHECK(item["tags"].array().size() == (protocol == 6 ? 64 : 70));
-  CHECK(item["record"].is_null() == (protocol == 6));
-}
-
 }  // namespace
 }  // namespace trifecta::test

@@ -17,16 +17,6 @@ struct CollectionsApi : Api {
   void Load(std::string_view name, std::string_view lines, std::string_view query = {}) {
     REQUIRE(In("POST", StrCat("/", name, "/bulk", query), lines).status == 200);
   }
-  // The node "old:1" keeps the cluster at `protocol`.
-  void AddOldNode(net::ProtocolVersion protocol) {
-    replication::ClusterView view = *ViewOfLoneNode();
-    net::Ring ring = *view.ring;
-    ring.protocol = protocol;
-    ring.epoch = 2;
-    view.ring = std::make_shared<const net::Ring>(ring);
-    view.nodes.push_back({2, {}, "old:1", "", protocol >= net::kProtocolFloor, 0, protocol});
-    gate.Install(std::make_shared<const replication::ClusterView>(view));
-  }
   std::string NewGeneration(std::string_view name) {
     return std::string(Json(In("POST", StrCat("/", name, "/generations")))["generation"].string());
   }
@@ -125,25 +115,6 @@ TEST_CASE("Every option is created, shown, changed, published and dropped where 
   CHECK(shows(api.In("GET", "")));
   REQUIRE(api.In("DELETE", "/c").status == 200);
   CHECK(shows(api.In("PUT", "/c", plain)) == (setting.for_new == setting.example));
-}
-
-TEST_CASE("Before its protocol, every option names the old nodes and stores nothing") {
-  for (const net::Setting& setting : replication::kOptionSettings) {
-    INFO(setting.name);
-    CollectionsApi api;
-    REQUIRE(api.In("PUT", "/c", BodyWith(setting, setting.default_text(), "items")).status == 200);
-    api.AddOldNode(setting.protocol - 1);
-    const std::string catalog = api.Words(kCatalogLead);
-    for (const net::Response& response :
-         {api.In("PUT", "/d", BodyWith(setting, setting.example, "items")),
-          api.In("PATCH", "/c", BodyWith(setting, setting.example)),
-          api.In("PATCH", "/c", BodyWith(setting, ""))}) {
-      CHECK(ProblemOf(response) == "503 unavailable");
-      CHECK(Json(response)["detail"].string().ends_with(
-          setting.protocol > net::kProtocolFloor ? "old:1" : "old:1 (down)"));
-    }
-    CHECK(api.Words(kCatalogLead) == catalog);
-  }
 }
 
 TEST_CASE("Synonyms are replaced whole up to their limit, and leave no chunks behind") {
@@ -351,31 +322,6 @@ TEST_CASE("A search key allows the search of its own collection and nothing else
   CHECK(ProblemOf(api.In("GET", "/shop1/search?key=" + SignedKey("{}"))) ==
         "403 search_key_forbidden");
   CHECK(ProblemOf(api.In("GET", "/search?key=" + SignedKey("{}"))) == "403 search_key_forbidden");
-}
-
-TEST_CASE("Until the protocol rises, new features name the old nodes and store nothing") {
-  CollectionsApi api;
-  replication::ClusterView view = *ViewOfLoneNode();
-  net::Ring ring = *view.ring;
-  ring.protocol = 1;
-  ring.epoch = 2;
-  view.ring = std::make_shared<const net::Ring>(ring);
-  view.nodes.push_back({2, {}, "old:1", "", false, 0, 1});
-  view.nodes.push_back({3, {}, "new:1", "", true, 0, net::kProtocolVersion});
-  api.gate.Install(std::make_shared<const replication::ClusterView>(view));
-  const Headers ndjson = {{"content-type", "application/x-ndjson"}};
-  for (const net::Response& response :
-       {api.In("PUT", "/shop"), api.In("DELETE", "/shop"), api.In("PUT", "/shop/words/a"),
-        api.In("POST", "/shop/items", R"({"text":"a"})"), api.In("POST", "/shop/bulk", "a\n"),
-        api.Call("PUT", "/api/v1/words/a", R"({"value":1})"),
-        api.Call("PUT", "/api/v1/words/a", R"({"blocked":true})"),
-        api.Call("PUT", "/api/v1/words/a", "", {{"if-none-match", "*"}}),
-        api.Call("POST", "/api/v1/bulk", R"({"word":"a","value":1})", ndjson)}) {
-    CHECK(ProblemOf(response) == "503 unavailable");
-    CHECK(Json(response)["detail"].string().ends_with("these nodes: old:1 (down)"));
-  }
-  CHECK(api.Words().empty());
-  CHECK(api.Call("POST", "/api/v1/bulk", "a\n").status == 200);
 }
 
 }  // namespace

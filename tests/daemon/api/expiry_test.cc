@@ -128,7 +128,7 @@ TEST_CASE_METHOD(ExpiryApi, "an unblock with a ttl restores the value of a word"
   CHECK(Stored("value") == 7);
 }
 
-TEST_CASE_METHOD(ExpiryApi, "a bad expiry is refused by name, and any awaits protocol 4") {
+TEST_CASE_METHOD(ExpiryApi, "a bad expiry is refused by name") {
   UseItems(GENERATE(false, true));
   for (const std::string member :
        {R"("ttl":0,)", R"("ttl":-1,)", R"("ttl":1.5,)", R"("ttl":"7d",)", R"("ttl":1e12,)",
@@ -138,12 +138,6 @@ TEST_CASE_METHOD(ExpiryApi, "a bad expiry is refused by name, and any awaits pro
     CHECK(refused.status == 400);
     CHECK(test::Json(refused)["detail"].string().find(member.substr(0, 5)) != std::string::npos);
   }
-  REQUIRE(Put("").status == 200);
-  UseProtocol(net::kExpiryProtocol - 1);
-  CHECK(Put(R"("weight":1,)").status == 200);
-  CHECK(Put(R"("weight":1,"ttl":5,)").status == 503);
-  CHECK(Send("PUT", R"({"increment":1,"expires":"2027-01-31T00:00:00Z"})").status == 503);
-  if (is_item) CHECK(Send("PATCH", R"({"ttl":5})").status == 503);
 }
 
 }  // namespace

@@ -137,14 +137,6 @@ TEST_CASE_METHOD(FormerApi, "withheld clears once the item is written again") {
   CHECK(Found("q=lamp", "results") == R"(["Lamp"])");
 }
 
-TEST_CASE_METHOD(FormerApi, "under protocol 6, a key finds no item that may match a hidden path") {
-  UseProtocol(6);
-  Create(R"("aliases":["maker.email"])");
-  SetRoles(hidden);
-  CHECK(Found("q=lamp", "results") == "[]");
-  CHECK(Found("q=lamp&total=true", "exhaustive") == "false");
-}
-
 TEST_CASE_METHOD(FormerApi, "a former role is remembered after any number of changes") {
   Create(R"("value":"cost")", "false");
   for (int i = 0; i < 40; ++i) SetRoles(StrCat(R"("value":")", std::string(300, 'v'), i, '"'));
@@ -351,9 +343,9 @@ TEST_CASE_METHOD(
     FormerApi,
     "an edit of protocol 6, which has no sources, is withheld if it repeats a hidden member") {
   Create(hidden);
-  UseProtocol(6);
-  Admin("PATCH", "team-a/items/1", R"({"value":{"a":"marker@x"},"aliases":["Torch"]})");
-  UseProtocol(7);
+  Admin("PATCH", "team-a/items/1",
+        R"({"value":{"a":"marker@x"},"aliases":["Torch"],"origin":{"sources":null}})");
+  REQUIRE_THAT(Native("team-a/items/1?records=true"), !Catch::Contains("sources"));
   Admin("PATCH", "team-a/items/1", R"({"add_tags":["sale"]})");
   CHECK_THAT(Found("q=lamp"), Catch::Contains("Torch") && !Catch::Contains("marker"));
 }
@@ -446,15 +438,14 @@ TEST_CASE_METHOD(FormerApi,
   CheckShowsNoSecret();
 }
 
-TEST_CASE_METHOD(FormerApi, "the sources of edits await protocol 7, and must name a role") {
+TEST_CASE_METHOD(FormerApi, "the sources of edits must name a role") {
   Create(hidden);
   const auto post = [this](std::string_view item) {
     return Call("POST", "/api/v1/collections/team-a/items", item, AsBearer("full")).status;
   };
   for (const char* sources : {R"(["id=a"])", R"(["text="])", R"(["text"])", "[1]", "{}"})
     CHECK(post(WithMember(kLampOfFlags, "origin", StrCat(R"({"sources":)", sources, '}'))) == 422);
-  UseProtocol(6);
-  CHECK(post(kLampOfFlags) == 503);
+  CHECK(post(kLampOfFlags) == 200);
 }
 
 TEST_CASE_METHOD(FormerApi, "a preview counts a column as shown while stored items show it") {

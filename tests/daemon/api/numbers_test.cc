@@ -203,16 +203,16 @@ TEST_CASE_METHOD(ListsApi, "a key and a deletion select a list only by one of it
   CHECK(LeftByDeletionOf("u=7") == "a");
 }
 
-TEST_CASE_METHOD(ListsApi, "under protocol 6 a list keeps its ends, and a key trusts only those") {
-  UseProtocol(6);
+TEST_CASE_METHOD(ListsApi, "a key trusts only the ends of a list that 0.6.0 has stored") {
   Admin("PUT", "other",
         R"({"type":"items","fields":{"id":"objectID","search":"*","value":"*","numbers":["u"]}})");
   const auto write = [this](std::string_view id) {
     Must("PUT", StrCat("other/", id), R"({"u":[1,5,9]})");
     return std::string(JsonMember(Native(StrCat("other/items/", id)), "numbers"));
   };
-  CHECK(write("a") == R"({"u":[1,9]})");
-  UseProtocol(7);
+  Admin("POST", "other/items",
+        R"({"id":"a","text":"a","value":{"objectID":"a"},"numbers":{"u":[1,9]},)"
+        R"("origin":{"only_ends":["u"]}})");
   CHECK(write("b") == R"({"u":[1,5,9]})");
   CHECK(Ids(R"("filters":"u=7")", "other") == "a");
   credential = SecuredKeyOf("restrictIndices=other&filters=u%3D7%20OR%20u%3D5");
@@ -256,10 +256,9 @@ TEST_CASE_METHOD(ListsApi, "the leaves of a facet are numbers, and a name ends a
   CHECK(Ids(R"("numericFilters":["Unit Price>=2"])") == "b");
 }
 
-TEST_CASE_METHOD(IndexApi, "more boolean facets than an item has numbers fail no write") {
-  UseProtocol(GENERATE(net::kProtocolFloor, net::kProtocolVersion));
+TEST_CASE_METHOD(IndexApi, "more than 32 boolean facets fail no write") {
   std::string facets = R"("f")", record = R"({"objectID":"a","f":true)";
-  for (size_t i = 10; i < 10 + kEarlyItemLimits.numbers; ++i) {
+  for (size_t i = 10; i < 42; ++i) {
     StrAppend(&facets, R"(,"f)", i, '"');
     StrAppend(&record, R"(,"f)", i, R"(":true)");
   }

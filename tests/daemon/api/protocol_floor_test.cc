@@ -1,4 +1,4 @@
-// A node whose cluster has no majority, and so still has the ring of an older release.
+// What a node serves while its ring has the protocol of an older release.
 #include <string>
 
 #include "tests/daemon/api/index_fixture.h"
@@ -6,13 +6,12 @@
 namespace trifecta::test {
 namespace {
 
-struct BelowFloor : IndexApi {
-  BelowFloor() {
+struct OlderRing : IndexApi {
+  OlderRing() {
     Admin("PUT", "team-a",
           R"({"type":"items","fields":{"id":"id","text":"name","numbers":["price"]}})");
     Admin("POST", "team-a/items", R"({"id":"1","text":"Lamp","tags":["a=b"],"weight":1})");
     generation = Admin("POST", "team-a/generations")["generation"].string();
-    UseProtocol(static_cast<net::ProtocolVersion>(GENERATE(range(2, int{net::kProtocolFloor}))));
   }
   net::Response Ask(std::string_view method, std::string_view target, std::string_view body = {}) {
     Headers headers = AsBearer("full");
@@ -20,11 +19,38 @@ struct BelowFloor : IndexApi {
     return Call(method, StrCat("/api/v1/collections/", target), body, headers);
   }
   std::string Stored() {
-    return Words(kCatalogLead) + Words(kCollectionsLead) + Words(kSynonymsLead) + Native("team-a") +
-           Native("team-a/items/1");
+    return Words() + Words(kCatalogLead) + Words(kCollectionsLead) + Words(kSynonymsLead) +
+           Native("team-a") + Native("team-a/items/1");
   }
 
   std::string generation;
+};
+
+struct BelowFloor : OlderRing {
+  BelowFloor() {
+    UseProtocol(static_cast<net::ProtocolVersion>(GENERATE(range(1, int{net::kProtocolFloor}))));
+  }
+};
+
+struct BeforeSwitch : OlderRing {
+  // The node "old:1" runs a previous release that knows only this much.
+  void AddOldNode(const net::Vocabulary& known) {
+    UseProtocol(net::kProtocolFloor);
+    replication::ClusterView view = *gate.view();
+    view.nodes.push_back({2, {}, "old:1", "", true, 0, net::kProtocolFloor});
+    view.of_floor = known;
+    gate.Install(std::make_shared<const replication::ClusterView>(view));
+  }
+  void CheckAwaitsSwitch(std::string_view method, std::string_view target, std::string_view body) {
+    CAPTURE(method, target, body);
+    const std::string stored = Stored();
+    const net::Response refused = Ask(method, target, body);
+    CHECK(ProblemOf(refused) == "503 unavailable");
+    CHECK(Json(refused)["detail"].string().ends_with("these nodes: old:1"));
+    CHECK(Stored() == stored);
+  }
+
+  net::Vocabulary known = net::kFloorVocabulary;
 };
 
 TEST_CASE_METHOD(BelowFloor, "below the floor, every read is served") {
@@ -36,18 +62,13 @@ TEST_CASE_METHOD(BelowFloor, "below the floor, every read is served") {
   CHECK(Json(found)["total"].number() == 1);
 }
 
-TEST_CASE_METHOD(BelowFloor,
-                 "below the floor, a put is served if the ring's protocol can store it") {
-  CHECK(Ask("POST", "team-a/items", R"({"id":"2","text":"Desk","weight":1})").status == 200);
-  CHECK(Ask("DELETE", "team-a/items/2").status == 200);
-  CHECK(Ask("POST", "team-a/items", R"({"text":"Desk","weight":1,"numbers":{"n":1}})").status ==
-        503);
-}
-
-TEST_CASE_METHOD(BelowFloor, "below the floor, updates and changes of collections store nothing") {
+TEST_CASE_METHOD(BelowFloor, "below the floor, every write is refused, and stores nothing") {
   const std::string stored = Stored();
   for (const net::Response& response :
-       {Ask("PATCH", "team-a/items/1", R"({"text":"Desk"})"),
+       {Call("PUT", "/api/v1/words/a", "", AsBearer("full")),
+        Call("POST", "/api/v1/bulk", "a\n", AsBearer("full")),
+        Ask("POST", "team-a/items", R"({"id":"2","text":"Desk","weight":1})"),
+        Ask("DELETE", "team-a/items/1"), Ask("PATCH", "team-a/items/1", R"({"text":"Desk"})"),
         Ask("POST", "team-a/items", R"({"id":"1","increment":1})"),
         Ask("POST", "team-a/bulk?records=true", R"([{"id":"1","name":"Desk"}])"),
         Ask("PATCH", "team-a", R"({"clicks":true})"), Ask("PUT", "team-b"), Ask("DELETE", "team-a"),
@@ -57,6 +78,40 @@ TEST_CASE_METHOD(BelowFloor, "below the floor, updates and changes of collection
     CHECK(ProblemOf(response) == "503 unavailable");
   CHECK(Send("POST", "New", "{}").status == 503);
   CHECK(Stored() == stored);
+}
+
+TEST_CASE_METHOD(BeforeSwitch, "a setting that the previous release lacks awaits the switch") {
+  known.settings = static_cast<size_t>(&net::kMaxLossSetting - net::kSettings);
+  AddOldNode(known);
+  CheckAwaitsSwitch("PATCH", "team-a", R"({"max_loss":0.5})");
+  CheckAwaitsSwitch("PUT", "team-b", R"({"max_loss":0.5})");
+  CheckAwaitsSwitch("POST", "team-a/generations?temporary=true", R"({"max_loss":0.5})");
+  CheckAwaitsSwitch("POST", "team-a/publish",
+                    StrCat(R"({"max_loss":0.5,"generation":")", generation, R"("})"));
+  CHECK(Ask("PATCH", "team-a", R"({"key_reach":5})").status == 200);
+  UseProtocol(net::kProtocolVersion);
+  CHECK(Ask("PATCH", "team-a", R"({"max_loss":0.5})").status == 200);
+}
+
+TEST_CASE_METHOD(BeforeSwitch, "a member that the previous release lacks awaits the switch") {
+  known.item_members = kNumbersMember.number - 1;
+  AddOldNode(known);
+  constexpr std::string_view kDesk = R"({"id":"2","text":"Desk","weight":1,"numbers":{"n":1}})";
+  CheckAwaitsSwitch("POST", "team-a/items", kDesk);
+  CheckAwaitsSwitch("PATCH", "team-a/items/1", R"({"numbers":{"n":1}})");
+  CheckAwaitsSwitch("PUT", "team-b", R"({"type":"items","fields":{"text":"a","numbers":["n"]}})");
+  CHECK(Ask("PATCH", "team-a/items/1", R"({"location":{"lat":1,"lon":2}})").status == 200);
+  UseProtocol(net::kProtocolVersion);
+  CHECK(Ask("POST", "team-a/items", kDesk).status == 200);
+}
+
+TEST_CASE_METHOD(BeforeSwitch, "a list of rules or a kind of write that it lacks awaits it too") {
+  known.rule_lists = net::kPinList.index;
+  known.mutation_kinds = static_cast<size_t>(replication::MutationKind::kDelete);
+  AddOldNode(known);
+  CheckAwaitsSwitch("PUT", "team-a/pins", R"({"pins":[{"query":"a","ids":["1"]}]})");
+  CheckAwaitsSwitch("DELETE", "team-a/items/1", "");
+  CHECK(Ask("PATCH", "team-a/items/1", R"({"text":"Desk"})").status == 200);
 }
 
 }  // namespace

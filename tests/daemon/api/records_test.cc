@@ -86,8 +86,7 @@ TEST_CASE_METHOD(RecordsApi, "bulk records create no collection, and await the f
   CHECK(Send("POST", "absent/bulk?records=true", StrCat('[', kDrill, ']')).status == 404);
   CHECK(Send("GET", "absent").status == 404);
   UseProtocol(net::kProtocolFloor - 1);
-  CHECK(Send("POST", "r/bulk?records=true", "[]").status == 503);
-  CHECK(Batch({}).status == 503);
+  CHECK(Send("POST", "r/bulk?records=true", StrCat('[', kDrill, ']')).status == 503);
   CHECK(Send("PATCH", "r", R"({"fields":{"text":"a"}})").status == 503);
 }
 

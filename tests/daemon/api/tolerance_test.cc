@@ -49,9 +49,8 @@ TEST_CASE_METHOD(LightingShop,
   CHECK(Ids(query) == "afgh");
 }
 
-TEST_CASE_METHOD(
-    LightingShop,
-    "After a result as typed, a close match with two typos stays from protocol 7, on any page") {
+TEST_CASE_METHOD(LightingShop,
+                 "After a result as typed, a close match with two typos stays, on any page") {
   AddProduct(R"({"id":"f","text":"Lanterns","weight":9,"tags":["use=in"]})");
   AddProduct(R"({"id":"g","text":"Lanturns","tags":["use=out"]})");
   AddProduct(R"({"id":"h","text":"Stormlanterns","tags":["use=out"]})");
@@ -59,14 +58,10 @@ TEST_CASE_METHOD(
   const std::string query =
       StrCat(GENERATE("lantern", "lanterns"), "&limit=", GENERATE(range(1, 5)));
   CHECK(Ids(query) == "fghi");
-  UseProtocol(6);
-  CHECK(Ids(query) == "fgh");
   CHECK_THAT(Ids(query + "&tolerance=wide"), Catch::Contains("i"));
   CHECK_THAT(Ids("lanterns&tag=use=out"), Catch::Contains("i"));
   Admin("PUT", "shop/pins",
         R"({"pins":[{"query":"lantern","ids":["a"]},{"query":"lanterns","ids":["a"]}]})");
-  CHECK(Ids(query) == "afgh");
-  UseProtocol(7);
   CHECK(Ids(query) == "afghi");
 }
 

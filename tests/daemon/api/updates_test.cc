@@ -78,8 +78,6 @@ TEST_CASE_METHOD(LampShop, "a block that only the index remembers still lifts") 
 }
 
 TEST_CASE_METHOD(LampShop, "bulk increments of two shapes share one sync") {
-  const net::ProtocolVersion protocol = GENERATE(net::kProtocolFloor, net::kProtocolVersion);
-  UseProtocol(protocol);
   std::string lines = "{\"id\":\"none\"}\n";
   for (int i = 0; i < 20; ++i)
     lines += "{\"id\":\"b\",\"text\":\"b\"}\n{\"id\":\"a\",\"increment\":5}\n";
@@ -90,8 +88,6 @@ TEST_CASE_METHOD(LampShop, "bulk increments of two shapes share one sync") {
 }
 
 TEST_CASE_METHOD(LampShop, "bulk lines that add, block and unblock take effect in order") {
-  const net::ProtocolVersion protocol = GENERATE(net::kProtocolFloor, net::kProtocolVersion);
-  UseProtocol(protocol);
   CHECK(Load(GENERATE(as<std::string>(), "consistency=one", "consistency=quorum"),
              R"({"id":"a","blocked":true}
 {"id":"a","text":"first","weight":1}
@@ -107,12 +103,9 @@ TEST_CASE_METHOD(LampShop, "bulk lines that add, block and unblock take effect i
 }
 
 TEST_CASE_METHOD(LampShop, "bulk patches that stop at an error share one sync") {
-  const net::ProtocolVersion protocol = GENERATE(net::kProtocolFloor, net::kProtocolVersion);
-  UseProtocol(protocol);
-  const ItemLimits& limits = protocol < net::kReloadProtocol ? kEarlyItemLimits : kItemLimits;
   std::string lines;
   for (int line = 1; line <= 30; ++line) {
-    const std::string note(line == 21 ? limits.record_bytes - 16 : 1, 'x');
+    const std::string note(line == 21 ? kItemValueBytesMax - 16 : 1, 'x');
     StrAppend(&lines, R"({"id":"a","weight":)", line, R"(,"value":{"note":")", note, "\"}}\n");
   }
   const JsonValue summary = *ParseJson(Load("op=update&on_error=stop", lines));

@@ -24,7 +24,7 @@ const net::SettingValues kHidingSettings = {
 TEST_CASE("A schema has the settings of its record, and outlives it") {
   net::SettingValues values = kHidingSettings;
   values.insert({{"ranking", "relevance"}, {"language", "de"}, {"key_reach", "7"}});
-  const Schema schema(RecordWithSettings(values), net::kProtocolVersion);
+  const Schema schema(RecordWithSettings(values));
   CHECK(schema.rules->hidden == std::vector<std::string>{"cost"});
   CHECK(schema.mapping.fields == values["fields"]);
   CHECK(schema.ranking == storage::Ranking::kRelevance);
@@ -35,27 +35,26 @@ TEST_CASE("A schema has the settings of its record, and outlives it") {
   CHECK_FALSE(schema.is_index());
 }
 
-TEST_CASE("Settings are parsed again only after they or the protocol have changed") {
+TEST_CASE("Settings are parsed again only after they have changed") {
   SchemaCache cache;
   CatalogRecord record = RecordWithSettings(kHidingSettings);
-  const SchemaPtr first = cache.Get("a", record, net::kProtocolVersion);
-  CHECK(cache.Get("b", RecordWithSettings({}), net::kProtocolVersion) != first);
+  const SchemaPtr first = cache.Get("a", record);
+  CHECK(cache.Get("b", RecordWithSettings({})) != first);
   ++record.generation;
-  CHECK(cache.Get("a", record, net::kProtocolVersion) == first);
-  CHECK(cache.Get("a", record, net::kProtocolVersion - 1) != first);
+  CHECK(cache.Get("a", record) == first);
   record.Change({{"fields", R"({"hidden":["sold"],"id":"sku","text":"name"})"}},
                 record.last_revision() + 1, net::kProtocolVersion);
-  CHECK(cache.Get("a", record, net::kProtocolVersion)->rules->hidden[0] == "sold");
+  CHECK(cache.Get("a", record)->rules->hidden[0] == "sold");
   CHECK(first->rules->hidden[0] == "cost");
 }
 
 TEST_CASE("The schemas of 10,000 collections stay within their bound, and one in use stays") {
   SchemaCache cache;
   const CatalogRecord record = RecordWithSettings(kHidingSettings);
-  const SchemaPtr busy = cache.Get("busy", record, net::kProtocolVersion);
+  const SchemaPtr busy = cache.Get("busy", record);
   for (int i = 0; i < 10'000; ++i) {
-    cache.Get(StrCat("tenant", i), record, net::kProtocolVersion);
-    if (i % 100 == 0) REQUIRE(cache.Get("busy", record, net::kProtocolVersion) == busy);
+    cache.Get(StrCat("tenant", i), record);
+    if (i % 100 == 0) REQUIRE(cache.Get("busy", record) == busy);
   }
   CHECK(cache.bytes() > SchemaCache::kBytesMax / 2);
   CHECK(cache.bytes() <= SchemaCache::kBytesMax);

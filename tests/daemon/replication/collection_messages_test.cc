@@ -251,40 +251,34 @@ TEST_CASE("The bytes of a search by relevance are fixed") {
   CheckGolden(
       scan,
       "01 03 01 fd01 ac02 020173 00 0a 1e 00 00 02 02596f 02 ac02 00 29 3c 01 00 01 024869 01");
-  options.has_narrow_rules = true;
-  scan.plan.query = storage::TermQuery{*storage::ItemQuery::Parse("Yo", {}, options), {2}, 1};
-  CheckGolden(
-      scan,
-      "01 03 01 fd01 ac02 020173 00 0a 1e 00 00 02 02596f 02 ac02 00 09 3c 01 00 01 024869 01");
-  // Those of release 0.5.0 lack the flag 8.
+  // Those of protocol 5 lack the flag 8, and those of protocol 6 the flag 32.
   std::string former = Encode(scan);
-  former[former.find("\x09\x3c")] = 1;
+  former[former.find("\x29\x3c")] = GENERATE('\x01', '\x09');
   CHECK_FALSE(Decode(former, &scan).ok());
 }
 
 TEST_CASE("The bytes of a search for close results are fixed") {
   ScanRequest scan = ItemScanRequest();
-  const storage::RelevanceOptions options{
-      .match_all = true, .strength_min = storage::Strength::kClose, .has_narrow_rules = true};
+  const storage::RelevanceOptions options{.match_all = true,
+                                          .strength_min = storage::Strength::kClose};
   scan.plan.query = storage::TermQuery{*storage::ItemQuery::Parse("Yo", {}, options), {2}, 1};
-  CheckGolden(scan, "01 03 01 fd01 ac02 020173 00 0a 1e 00 00 02 02596f 02 ac02 00 0d 00 00 01");
+  CheckGolden(scan, "01 03 01 fd01 ac02 020173 00 0a 1e 00 00 02 02596f 02 ac02 00 2d 00 00 01");
 }
 
 TEST_CASE("The bytes of a search that is corrected less are fixed") {
   ScanRequest scan = ItemScanRequest();
-  const storage::RelevanceOptions options{
-      .strength_min = storage::Strength::kWeak, .corrects_less = true, .has_narrow_rules = true};
+  const storage::RelevanceOptions options{.strength_min = storage::Strength::kWeak,
+                                          .corrects_less = true};
   scan.plan.query = storage::TermQuery{*storage::ItemQuery::Parse("Yo", {}, options), {2}, 1};
-  CheckGolden(scan, "01 03 01 fd01 ac02 020173 00 0a 1e 00 00 02 02596f 02 ac02 00 1a 00 00 01");
+  CheckGolden(scan, "01 03 01 fd01 ac02 020173 00 0a 1e 00 00 02 02596f 02 ac02 00 3a 00 00 01");
 }
 
 TEST_CASE("The bytes of a language and of a synonym's cost are fixed") {
   ScanRequest scan = ItemScanRequest();
   storage::RelevanceOptions options{true, 60, {{0, 1, "Hi", 5}}, storage::LanguageOf("ru")};
-  options.has_narrow_rules = true;
   scan.plan.query = storage::TermQuery{*storage::ItemQuery::Parse("Yo", {}, options), {2}, 1};
   CheckGolden(scan,
-              "01 03 01 fd01 ac02 020173 00 0a 5e 00 00 02 02596f 02 ac02 00 09 3c 01 00 01 024869 "
+              "01 03 01 fd01 ac02 020173 00 0a 5e 00 00 02 02596f 02 ac02 00 29 3c 01 00 01 024869 "
               "01 027275 05");
 }
 

@@ -125,9 +125,9 @@ TEST_CASE("A states reply that ends early for its values yields a prefix, and is
 TEST_CASE("After the protocol rises, a node with the older ring must fetch the new one") {
   MiniCluster cluster;
   net::Ring old_ring = *cluster.node(1).ring;
-  old_ring.protocol = net::kCollectionsProtocol - 1;
+  old_ring.protocol = net::kProtocolFloor - 1;
   cluster.InstallEverywhere(old_ring);
-  CHECK(cluster.ViewOf(1)->CheckFloor("updates").code() == StatusCode::kUnavailable);
+  CHECK(cluster.ViewOf(1)->CheckCarries().code() == StatusCode::kUnavailable);
   const Result<net::Ring> raised = net::RaiseProtocol(old_ring);
   REQUIRE(raised.ok());
   for (const NodeNumber node : Nodes{2, 3}) cluster.Install(node, *raised);
@@ -142,7 +142,7 @@ TEST_CASE("After the protocol rises, a node with the older ring must fetch the n
   cluster.Run(&count, 1);
   REQUIRE(count.status().ok());
   CHECK(count.count() == 1);
-  CHECK(cluster.ViewOf(1)->ring->protocol == net::kCollectionsProtocol);
+  CHECK(cluster.ViewOf(1)->ring->protocol == net::kProtocolFloor);
 }
 
 }  // namespace

@@ -361,7 +361,7 @@ TEST_CASE("Clauses and counts have the bytes that the wire protocol describes") 
       "q",
       {Clause::AnyTag({"t"}), Clause::NoTag({"u"}), Clause::NoId({"i"}), Clause::Boost("v", 2),
        Clause::Near(center), Clause::Within(center, 300)},
-      storage::RelevanceOptions{.has_narrow_rules = true});
+      storage::RelevanceOptions());
   SearchRequest request{{{0, 1}}, {"", storage::TermQuery{*query}, {}, 3, true}, true};
   request.plan.count =
       std::make_shared<storage::CountRequest>(storage::CountRequest{{"n="}, 100, 5, "x", 8});
@@ -371,7 +371,7 @@ TEST_CASE("Clauses and counts have the bytes that the wire protocol describes") 
                                    "\x06\0\x01\x01t\x01\x01\x01u\x02\x01\x01i"s,
                                    "\x03\x01\x01v\x80\x80\x80\x80\x80\x80\x80\x80\x40", "\x04\0"s,
                                    place, "\x05\0"s, place, "\xac\x02",
-                                   "\x08\0\0\x10"s,  // relevance
+                                   "\x28\0\0\x10"s,  // relevance
                                    "\x01\x02n=\x64\x05\x09\x01\x01x");
   CHECK(Encode(request) == bytes);
   SearchRequest decoded;

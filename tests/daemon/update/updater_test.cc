@@ -352,7 +352,7 @@ TEST_CASE_METHOD(Updaters, "a replica refuses the sums that an increment of prot
   const std::string_view requests[] = {sum};
   std::vector<std::string> replies;
   node(1).replica->Answer(node(1).ring, 1, requests, &replies);
-  CHECK(replies.at(0).ends_with("only under protocol 3"));
+  CHECK(replies.at(0).ends_with("a write has no lifetime"));
   CHECK_FALSE(Held(1, kKey).known);
 }
 

@@ -24,7 +24,7 @@ Result<Ring> WithoutSample(const Ring& ring, uint16_t n) {
 
 TEST_CASE("a ring file with search nodes has the golden bytes of format 2") {
   Ring ring = SampleFounding(2);
-  ring.protocol = kSearchRoleProtocol;
+  ring.protocol = 4;
   RingState state;
   state.committed = std::make_shared<const Ring>(ring);
   CHECK(EncodeRingState(state)[0] == 1);
@@ -40,13 +40,12 @@ TEST_CASE("a ring file with search nodes has the golden bytes of format 2") {
   CHECK((read.ok() && *read == state));
 }
 
-TEST_CASE("a ring is invalid if a search node has a partition, moves, or predates its protocol") {
+TEST_CASE("a ring is invalid if a search node has a partition, or moves") {
   const Ring valid = *AddSearchNode(SampleRing(2), SampleMember(9));
-  std::vector<Ring> rings(4, valid);
+  std::vector<Ring> rings(3, valid);
   rings[0].partitions[0].owners.push_back(valid.members.back().number);
   rings[1].members.back().state = MemberState::kJoining;
-  rings[2].protocol = kSearchRoleProtocol - 1;
-  rings[3].to_replace = valid.members.back().number;
+  rings[2].to_replace = valid.members.back().number;
   for (const Ring& ring : rings) CHECK_FALSE(DecodeRing(EncodeRing(ring)).ok());
 }
 

@@ -243,7 +243,7 @@ TEST_CASE(
     "a change has one step if it hides nothing, or only paths that whole records have shown") {
   const auto has_two_steps = [](const std::string& present, std::string_view next) {
     daemon::CatalogRecord record;
-    record.Establish({{"records", "true"}, {"fields", present}}, 0, net::kReloadProtocol);
+    record.Establish({{"records", "true"}, {"fields", present}}, 0, net::kProtocolVersion);
     return replication::PrecautionsFor(record, next).has_value();
   };
   const std::string next = R"({"hidden":["cost"],"tags":["cost"],"text":"name","value":"*"})";

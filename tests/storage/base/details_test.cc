@@ -27,7 +27,6 @@ TEST_CASE("details are stored as one string, and read back with their names") {
   const Item item = WithDetails({{"genre", "epic"}, {"by", "J. Tolkien"}, {"genre", "saga"}});
   CHECK(item.field(kDetailsMember.number) == "epic saga J. Tolkien");
   CHECK(Listed(item) == "genre=epic|genre=saga|by=J. Tolkien");
-  CHECK(ProtocolNeedOf(item).protocol == 6);
 }
 
 TEST_CASE("one private detail makes all of its name private, even if it is empty") {
@@ -38,9 +37,6 @@ TEST_CASE("one detail without a name is stored as earlier releases store it") {
   Item earlier{"id", "text"};
   earlier.Set(kDetailsMember, {"Acme TS-100"});
   CHECK(WithDetails({{"", "Acme TS-100"}}) == earlier);
-  CHECK(ProtocolNeedOf(earlier).protocol == 4);
-  earlier.Set(kDetailsMember, {std::string(kEarlyDetailsBytesMax + 1, 'd')});
-  CHECK(ProtocolNeedOf(earlier).protocol == 6);
 }
 
 TEST_CASE("setting the details as one string removes their names") {

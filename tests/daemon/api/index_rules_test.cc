@@ -1,5 +1,4 @@
-// Data, keys and requests of release 0.5.0, which the guards and defaults of later releases must
-// not stop.
+// The names of indexes, the aliases of `search`, and requests that guards must not stop.
 #include <string>
 #include <string_view>
 
@@ -10,7 +9,7 @@
 namespace trifecta::test {
 namespace {
 
-struct OlderProgramsApi : IndexApi {
+struct IndexRulesApi : IndexApi {
   static constexpr const char* kDrill =
       R"({"objectID":"1","name":"Drill","supplier":"Acme","sold":5,"cost":"secret"})";
 
@@ -38,28 +37,20 @@ struct OlderProgramsApi : IndexApi {
   }
 };
 
-TEST_CASE_METHOD(OlderProgramsApi, "an index of 0.5.0 keeps accepting its collection's name") {
-  SetAsRelease5("team-a", {{"ranking", "relevance"},
-                           {"fields", std::string(net::kIndexFields)},
-                           {"tag_strings", "whole"},
-                           {"algolia", R"({"name":"Team-A"})"}});
-  Save({kDrill});
-  SECTION("as it is") {}
-  SECTION("after its settings are sent again") {
-    Set(R"("paginationLimitedTo":1000)", "team-a");
-    Set(R"("hitsPerPage":5)");
-  }
-  SECTION("after it has got a reach") { Admin("PATCH", "team-a", R"({"key_reach":300})"); }
-  SECTION("after a move") {
-    Set(R"("paginationLimitedTo":1000)", "tmp");
-    Must("POST", "tmp/operation", R"({"operation":"move","destination":"team-a"})");
-  }
-  CHECK(Answers("team-a") == "200 200");
+TEST_CASE_METHOD(IndexRulesApi, "a stored index takes writes and secured keys only by its name") {
+  SetAsRelease5(
+      "team-a",
+      {{"ranking", "relevance"},
+       {"fields", std::string(net::kIndexFields)},
+       {"tag_strings", "whole"},
+       {"algolia", GENERATE(R"({"name":"Team-A"})", R"({"lower_case":true,"name":"Team-A"})")}});
   CHECK(Answers("Team-A") == "200 200");
-  CHECK(Answers("TEAM-A") == "400 403");
+  CHECK(Answers("team-a") == "400 403");
+  Admin("PATCH", "team-a", R"({"algolia":{"lower_case":true,"name":"team-a"}})");
+  CHECK(Answers("team-a") == "200 200");
 }
 
-TEST_CASE_METHOD(OlderProgramsApi, "a later index refuses its collection's name") {
+TEST_CASE_METHOD(IndexRulesApi, "an index with capitals refuses its collection's name") {
   SECTION("if a write has created it") { Save({kDrill}); }
   SECTION("if its reach is reset") {
     Save({kDrill});
@@ -76,12 +67,8 @@ TEST_CASE_METHOD(OlderProgramsApi, "a later index refuses its collection's name"
   CHECK(Answers("team-a") == "400 403");
 }
 
-TEST_CASE_METHOD(OlderProgramsApi, "by weight, search gives aliases that the value shows") {
+TEST_CASE_METHOD(IndexRulesApi, "by weight, search gives aliases that the value shows") {
   Create(R"("search":["name","supplier","cost"],"value":"*","hidden":["cost"])");
-  UseProtocol(6);
-  Load();
-  CHECK(Found("acme") == "[]");
-  UseProtocol(7);
   Load();
   CHECK(Found("acme") == R"(["Drill"])");
   CHECK(JsonMember(Native("team-a/items/1"), "aliases") == R"(["Acme"])");
@@ -93,18 +80,17 @@ TEST_CASE_METHOD(OlderProgramsApi, "by weight, search gives aliases that the val
   CHECK(JsonMember(Native("team-a/items/1"), "aliases").empty());
 }
 
-TEST_CASE_METHOD(OlderProgramsApi, "an item that a client has derived without aliases gets them") {
+TEST_CASE_METHOD(IndexRulesApi, "an item that a client has derived without aliases gets them") {
   Create(R"("search":["name","supplier"],"value":"*","hidden":["cost"])");
-  UseProtocol(6);
+  Admin("PATCH", "team-a", R"({"ranking":"relevance"})");
   Load();
   const std::string item = Native("team-a/items/1?records=true");
-  UseProtocol(7);
+  Admin("PATCH", "team-a", R"({"ranking":"weight"})");
   Admin("POST", "team-a/items", item);
   CHECK(Found("acme") == R"(["Drill"])");
 }
 
-TEST_CASE_METHOD(OlderProgramsApi,
-                 "the items of an index become stale once to follow its ranking") {
+TEST_CASE_METHOD(IndexRulesApi, "the items of an index become stale once to follow its ranking") {
   replication::Millis now = 0;
   daemon::CatalogKeeper keeper{&store, coordinator.get(), &coordinator->collections(),
                                [&now] { return now += 700'000; }};
@@ -112,13 +98,9 @@ TEST_CASE_METHOD(OlderProgramsApi,
     for (int step = 0; step < 4; ++step) keeper.Step();
     return Stale();
   };
-  const net::ProtocolVersion changed_under = GENERATE(6, 7);
-  UseProtocol(changed_under);
   Set(R"("searchableAttributes":["name","supplier"])");
   Save({kDrill});
   Admin("PATCH", "team-a", R"({"ranking":"weight"})");
-  CHECK(stale_after_survey() == (changed_under == 7 ? 1 : 0));
-  UseProtocol(7);
   CHECK(stale_after_survey() == 1);
   Save({kDrill});
   CHECK(stale_after_survey() == 0);
@@ -130,7 +112,7 @@ TEST_CASE_METHOD(OlderProgramsApi,
   CHECK(Stale() == 1);
 }
 
-TEST_CASE_METHOD(OlderProgramsApi, "a secured key may have no comparisons beside a filter") {
+TEST_CASE_METHOD(IndexRulesApi, "a secured key may have no comparisons beside a filter") {
   Set(R"("attributesForFaceting":["n"])");
   SaveNumbered(3, "a");
   for (const char* filters : {"filters=n:1&numericFilters=[]", "numericFilters=&filters=n:1"}) {
@@ -144,7 +126,7 @@ TEST_CASE_METHOD(OlderProgramsApi, "a secured key may have no comparisons beside
   }
 }
 
-TEST_CASE_METHOD(OlderProgramsApi, "null removes fields that merely keep no records") {
+TEST_CASE_METHOD(IndexRulesApi, "null removes fields that merely keep no records") {
   const auto [lists, status] = GENERATE(table<const char*, int>({
       {R"("discard":"*")", 200},
       {R"("discard":["*"])", 200},
@@ -157,15 +139,12 @@ TEST_CASE_METHOD(OlderProgramsApi, "null removes fields that merely keep no reco
       status);
 }
 
-TEST_CASE_METHOD(OlderProgramsApi,
-                 "from protocol 7, close spellings and words with digits are found") {
+TEST_CASE_METHOD(IndexRulesApi, "close spellings and words with digits are found") {
   Admin("PUT", "team-a", R"({"type":"items","ranking":"relevance"})");
   for (const char* text : {"Mohammed", "Muhammad", "iPhone 15", "COVID-19"})
     Admin("POST", "team-a/items", StrCat(R"({"id":")", text, R"(","text":")", text, R"("})"));
   CHECK(Found("mohammed") == R"(["Mohammed","Muhammad"])");
   CHECK(Found("iphoen15") + Found("covdi-19") == R"(["iPhone 15"]["COVID-19"])");
-  UseProtocol(6);
-  CHECK(Found("mohammed") + Found("iphoen15") + Found("covdi-19") == R"(["Mohammed"][][])");
 }
 
 }  // namespace
