@@ -110,26 +110,19 @@ class Search {
     request_.weights = arguments.Has("weights");
     request_.values = arguments.Has("values");
     terminator_ = arguments.Has("null") ? '\0' : '\n';
-    // A bare word continues in byte order, which --fold and --typos do not support.
-    const bool exact = !request_.fold && (request_.typos.empty() || request_.typos == "0");
-    order_implied_ = exact && request_.order.empty() && !request_.after.empty() &&
-                     !WordOfRankedCursor(request_.after);
   }
 
   int Run() {
     const auto is_pasted_space = [](char c) { return c >= '\t' && c <= '\r'; };
     std::string_view after = WordOfRankedCursor(request_.after).value_or(request_.after);
-    if (order_implied_ || !ValidatePrefix(after).ok() ||
-        std::ranges::any_of(request_.prefix, is_pasted_space)) {
+    if (!ValidatePrefix(after).ok() || std::ranges::any_of(request_.prefix, is_pasted_space)) {
       const Result<bool> items = context_.HoldsItems();
       if (!items.ok()) return context_.FailCall();
       if (*items) {  // their cursors are opaque
         after = {};
         std::ranges::replace_if(request_.prefix, is_pasted_space, ' ');
-        order_implied_ = false;
       }
     }
-    if (order_implied_) request_.order = "asc";
     for (const std::string_view text : {std::string_view(request_.prefix), after}) {
       if (Status valid = ValidatePrefix(text); !valid.ok()) {
         return out_.Fail(
@@ -277,9 +270,7 @@ class Search {
       out_.Data(StrCat(end, ",\"complete\":", complete_ ? "true" : "false", "}\n"));
     } else if (more_) {
       out_.Flush();
-      const bool ambiguous = order_implied_ && WordOfRankedCursor(request_.after);
-      out_.Note(StrCat("more results: use --all, -n N, or ", ambiguous ? "--order asc " : "",
-                       "--after ", ShellWord(request_.after)));
+      out_.Note(StrCat("more results: use --all, -n N, or --after ", ShellWord(request_.after)));
     }
   }
 
@@ -289,7 +280,6 @@ class Search {
   net::SearchPage counted_;  // the first page, if it has counts
   uint64_t left_;
   char terminator_ = '\n';
-  bool order_implied_ = false;  // by --after
   bool ids_ = false, of_items_ = false;
   std::string items_, weights_, values_;  // for JSON, which has them behind the words
   bool more_ = true, complete_ = true, any_ = false, begun_ = false;

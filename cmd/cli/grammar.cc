@@ -113,7 +113,7 @@ constexpr OptionSpec kOwnSearchOptions[] = {
      "weight|asc|desc"},
     {"--desc", "", "same as --order desc", ""},
     {"--after", "NEXT",
-     "continue from the cursor of the previous page; a bare word implies --order asc", ""},
+     "continue from the cursor of the previous page, or with --order from a word", ""},
     {"-i,--fold", "", "ignore case and accents", ""},
     {"--typos", "N",
      "typos to allow: 0, 1, 2, or auto: only if nothing else matches (default: 0 for words, auto "

@@ -7,12 +7,12 @@
 
 namespace trifecta::daemon {
 
-// kLocal waited for nothing, and kDigest for a round. No search takes kAgreement; its label stays.
-enum class SearchRoute { kLocal, kDigest, kSets, kAgreement, kMerge };
+// kLocal waited for nothing, and kDigest for a round.
+enum class SearchRoute { kLocal, kDigest, kSets, kMerge };
 
 // Both are indexed by SearchRoute.
-inline constexpr std::array<std::string_view, 5> kSearchRouteNames = {"local", "digest", "sets",
-                                                                      "agreement", "merge"};
+inline constexpr std::array<std::string_view, 4> kSearchRouteNames = {"local", "digest", "sets",
+                                                                      "merge"};
 using SearchCounts = std::array<uint64_t, kSearchRouteNames.size()>;
 
 }  // namespace trifecta::daemon

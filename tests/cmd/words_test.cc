@@ -339,7 +339,7 @@ TEST_CASE("a dump that cannot go on ends with 5, and says how far it came") {
       result.error.starts_with("trifecta: the dump is incomplete after 2 words: " + cut.address()));
 }
 
-TEST_CASE("search --desc is --order desc, and a bare word in --after implies byte order") {
+TEST_CASE("search --desc is --order desc, and --after implies no order") {
   test::CannedServer server([](const test::CannedRequest&) {
     return test::Answer(200, R"({"results":["12:30"],"next":"12:30"})");
   });
@@ -350,16 +350,12 @@ TEST_CASE("search --desc is --order desc, and a bare word in --after implies byt
   };
   CHECK(query({"--desc"}) == "&order=desc");
   CHECK(query({"--desc", "--after", "trial"}) == "&after=trial&order=desc");
-  CHECK(query({"--after", "trial"}) == "&after=trial&order=asc");
-  CHECK(query({"--after", "http://a"}) == "&after=http%3A%2F%2Fa&order=asc");
+  CHECK(query({"--after", "trial"}) == "&after=trial");
   CHECK(query({"--after", "7:trial"}) == "&after=7%3Atrial");
   CHECK(query({"--after", "7:" + std::string(1024, 'a')}).starts_with("&after=7%3Aaaa"));
   CHECK(query({"--after", ""}).empty());
   CHECK(query({"--after", "trial", "--fold"}) == "&after=trial&fold=true");
   CHECK(RunAt(server, {"search", "", "--desc", "--order", "asc"}).status == 2);
-  // The next cursor would be taken for a ranked one.
-  CHECK(RunAt(server, {"search", "", "-n", "1", "--after", "1"})
-            .error.ends_with(" --order asc --after 12:30\n"));
 }
 
 TEST_CASE("an increment that a proxy fails is sent once, and ends with status 6") {

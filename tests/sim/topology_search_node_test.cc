@@ -10,11 +10,9 @@ namespace {
 class SearchNodeWorld : public TopologyWorld {
  public:
   // The first nodes are settled replicas.
-  SearchNodeWorld(uint64_t seed, NodeIndex replicas,
-                  net::ProtocolVersion protocol = net::kProtocolVersion)
-      : TopologyWorld(seed, kQuick) {
+  SearchNodeWorld(uint64_t seed, NodeIndex replicas) : TopologyWorld(seed, kQuick) {
     for (const NodeIndex node : UpTo(replicas)) {
-      SetProtocol(Add({0}), protocol);
+      Add({0});
       Start(node);
       Settle();
     }

@@ -14,16 +14,13 @@
 namespace trifecta::daemon {
 namespace {
 
-// Clients of 0.6.0 may send any text after a day, so that text must not fail a search.
 std::optional<double> NumberOfEnd(std::string_view text) {
-  constexpr size_t kDayBytes = 10;
   if (const std::optional<double> number = NumberOfText(text)) return number;
-  const std::optional<WrittenDate> day = WrittenDate::Of(text.substr(0, kDayBytes));
-  if (!day || !day->is_iso) return std::nullopt;
   // In a URL, a zone's plus sign becomes a space unless it is escaped.
   std::string zoned(text);
   if (const size_t space = zoned.rfind(' '); space != std::string::npos) zoned[space] = '+';
-  return WrittenDate::Of(zoned).value_or(*day).seconds;
+  const std::optional<WrittenDate> time = WrittenDate::Of(zoned);
+  return time && time->is_iso ? std::optional<double>(time->seconds) : std::nullopt;
 }
 
 }  // namespace

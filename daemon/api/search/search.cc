@@ -25,26 +25,6 @@ namespace {
 using net::Request;
 using net::Response;
 
-// Whether `after`, in a search without `order`, is a plain word rather than a WEIGHT:WORD cursor.
-// A word such as "12:30" has the form of a cursor; if the prefix allows both readings, it counts as
-// a word only if it is stored and the entry that the cursor would name is not.
-bool IsPlainWord(const ApiContext& context, const CollectionRef& collection,
-                 const SearchRequest& search, const CallOptions& options) {
-  const std::string& after = search.after;
-  if (after.empty() || search.order || !search.is_literal()) return false;
-  storage::Cursor cursor;
-  if (!ParseWordCursor(after, true, &cursor).ok()) return true;
-  if (!after.starts_with(search.text) || !ValidateWord(after).ok()) return false;
-  if (!cursor.key.starts_with(search.text)) return true;
-  // A lookup could spend the whole timeout on a replica that a partial search would skip.
-  if (search.partial) return false;
-  const Result<Lookup> word = FindWord(context, collection, after, options);
-  if (!word.ok() || !word->live()) return false;
-  if (cursor.empty()) return true;
-  const Result<Lookup> named = FindWord(context, collection, cursor.key, options);
-  return named.ok() && !(named->live() && named->weight == cursor.score);
-}
-
 // Keeps the first few names, in order.
 void NoteIgnored(std::string_view name, std::vector<std::string>* names) {
   constexpr size_t kNamesMax = 16;
@@ -108,7 +88,6 @@ void StartSearch(const ApiContext& context, const Request& request, Result<Searc
   options = ForClientRead(request, *options);
   options->partial = search->partial;
   search->viewer = Viewer(*request.grant);
-  search->after_is_word = IsPlainWord(context, *collection, *search, *options);
   search->budget = NewSearchBudget(context, request, 1);
   if (collection->name.empty() || collection->generation) search->may_be_logged = false;
   const bool is_query = search->after.empty() && search->format.offset == 0 &&

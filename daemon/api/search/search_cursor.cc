@@ -132,7 +132,8 @@ Status ParseWordCursor(std::string_view text, bool ranked, storage::Cursor* curs
   if (colon == std::string_view::npos || !weight.ok()) {
     return InvalidArgument(
         StrCat("after=", Shown(text),
-               ": a ranked search expects the \"next\" value of the previous page"));
+               ": a ranked search expects the \"next\" value of the previous page; to continue "
+               "after a word, add order=asc"));
   }
   cursor->score = *weight;
   return Status::Ok();

@@ -22,6 +22,17 @@ Status ParseSearchFlag(const net::Request& from, std::string_view name, bool* fl
   return choice.status();
 }
 
+// An empty value, as a form sends it for no choice, leaves `*to` as it is.
+template <typename T>
+Status ParseEither(const net::Request& from, std::string_view name,
+                   std::pair<std::string_view, std::type_identity_t<T>> first,
+                   std::pair<std::string_view, std::type_identity_t<T>> second, T* to) {
+  if (from.Query(name).value_or("").empty()) return Status::Ok();
+  const Result<size_t> choice = ChoiceParameter(from, name, {first.first, second.first});
+  if (choice.ok()) *to = *choice == 0 ? first.second : second.second;
+  return choice.status();
+}
+
 Status ParseSearchLimit(const net::Request& from, std::string_view name, SearchRequest* to) {
   const Result<uint64_t> limit = NumberParameter(from, name, 1, kSearchLimitMax, to->format.limit);
   if (limit.ok()) to->format.limit = *limit;
@@ -54,7 +65,7 @@ constexpr SearchParameter kSearchParameters[] = {
       "Maximum number of results."},
      ParseSearchLimit},
     {{"after", kString,
-      "Continue after the previous page's \"next\", or after a word in byte order."},
+      "Continue after the previous page's \"next\", or after a word with order=asc or desc."},
      ParseSearchAfter},
     {{"order", R"({"type":"string","enum":["weight","asc","desc"],"default":"weight"})",
       "Rank by weight, or sort in ascending or descending byte order."},
@@ -74,37 +85,30 @@ constexpr SearchParameter kSearchParameters[] = {
      ParseSearchTypos},
     {{"partial", kFlag, "Skip unavailable partitions instead of failing."},
      [](auto& from, auto name, auto* to) { return ParseSearchFlag(from, name, &to->partial); }},
-    // Release 0.2.0 ignores the following, so unknown values are no error.
     {{"ranking", R"({"type":"string","enum":["weight","relevance"]})",
       "For items: overrides the collection's ranking."},
      [](auto& from, auto name, auto* to) {
-       if (from.Query(name) == "weight") to->ranking = storage::Ranking::kWeight;
-       if (from.Query(name) == "relevance") to->ranking = storage::Ranking::kRelevance;
-       return Status::Ok();
+       using enum storage::Ranking;
+       return ParseEither(from, name, {"weight", kWeight}, {"relevance", kRelevance}, &to->ranking);
      }},
     {{"match", R"({"type":"string","enum":["most","all"],"default":"most"})",
       "With relevance: whether an item may lack some of the terms."},
      [](auto& from, auto name, auto* to) {
-       to->match_all = from.Query(name) == "all";
-       return Status::Ok();
+       return ParseEither(from, name, {"most", false}, {"all", true}, &to->match_all);
      }},
     {{"tolerance", R"({"type":"string","enum":["normal","wide"]})",
       "With relevance: overrides the collection's tolerance."},
      [](auto& from, auto name, auto* to) {
-       if (from.Query(name) == "normal") to->is_wide = false;
-       if (from.Query(name) == "wide") to->is_wide = true;
-       return Status::Ok();
+       return ParseEither(from, name, {"normal", false}, {"wide", true}, &to->is_wide);
      }},
     {{"explain", kFlag, "Say why each result ranks where it does."},
      [](auto& from, auto name, auto* to) {
-       to->format.explain = from.Query(name) == "true";
-       return Status::Ok();
+       return ParseEither(from, name, {"false", false}, {"true", true}, &to->format.explain);
      }},
     {{"value_name", kFlag,
       "Name the column that is the whole value of each item, if there is one."},
      [](auto& from, auto name, auto* to) {
-       to->format.names_value = from.Query(name) == "true";
-       return Status::Ok();
+       return ParseEither(from, name, {"false", false}, {"true", true}, &to->format.names_value);
      }},
     {{"log", R"({"type":"boolean","default":true})",
       "Whether the collection's query log may count this search."},
@@ -133,12 +137,12 @@ Status CompileForWords(const SearchRequest& request, const Scope& scope,
     return InvalidArgument(
         "near, within, boost, and_tag, not_tag, not_id, facet, range, sort and stats apply to "
         "items, and this collection has words");
-  if (request.count != nullptr && (!request.is_ranked() || request.after_is_word))
+  if (request.count != nullptr && !request.is_ranked())
     return InvalidArgument("total: it needs ranked order; omit order, or use the route count");
   TRIFECTA_RETURN_IF_ERROR(request.as_prefix);
   plan->prefix += request.text;
   plan->values = request.format.values;
-  if (request.is_ranked() && !request.after_is_word) {
+  if (request.is_ranked()) {
     plan->query = storage::PrefixQuery{request.fold, request.typos.value_or(storage::TypoLimit())};
   } else {
     plan->query = storage::ByteRange{.descending = request.order == storage::Order::kDescending};

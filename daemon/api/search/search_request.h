@@ -36,7 +36,6 @@ struct SearchRequest {
   std::string text, after;
   Status as_prefix;  // an error if `text` was sent with white space that only items allow
   std::optional<storage::Order> order;
-  bool after_is_word = false;  // rather than a cursor, which implies ascending order
   bool fold = false;
   std::optional<storage::TypoLimit> typos;
   std::optional<storage::Ranking> ranking;

@@ -159,9 +159,9 @@ export function listIn(box, name) {
 /**
  * The details that matched, each after its label, with dots between them.
  * @param {Element} box
- * @param {Item} item A node of release 0.5.0 has only `matched_details`.
+ * @param {Item} item
  */
-function matchedFields(box, { matched_details: joined, matched_fields: fields = joined ? [{ matched: joined }] : [] }) {
+function matchedFields(box, { matched_fields: fields = [] }) {
   const labels = labelsIn(box), texts = new Set();
   // A list and one of its elements often stand in two columns.
   const distinct = fields.filter(({ matched }) => texts.size < texts.add(matched.join('')).size);

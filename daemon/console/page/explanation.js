@@ -13,8 +13,8 @@ const WORD_MATCHES = ['equals the query', 'equals the query, ignoring case, acce
  * @param {number} weight
  * @param {boolean} decays
  */
-function relevanceReasons({ cost, exact_cost = cost, strength, exact_name, terms, factors }, weight, decays) {
-  const matches = terms.map(({ term, match, text, in: part, field: member = part, cost, exact_cost = cost }) =>
+function relevanceReasons({ exact_cost, strength, exact_name, terms, factors }, weight, decays) {
+  const matches = terms.map(({ term, match, text, in: part, field: member = part, cost, exact_cost }) =>
     `${quoted(term)}${text ? ' \u2192 ' + text : ''} (${match}${member ? ' in ' + member : ''}${cost ? ' +' + exact_cost : ''})`);
   const product = Object.values(factors).reduce((a, b) => a * b, 1);
   const named = Object.entries(factors).map(([name, factor]) => ` \u00d7\u00a0${+factor.toFixed(3)}\u00a0${name}`).join('');
@@ -30,9 +30,8 @@ function relevanceReasons({ cost, exact_cost = cost, strength, exact_name, terms
  * @param {Item} item
  * @param {Collection} collection
  */
-export function explanationOf({ explain, tier, pinned, weight = 0 }, { type, half_life }) {
-  // A node of an older release reports no tier.
-  const match = tier === undefined ? '' : `Match: ${type === 'items' ? several(tier, 'typo') : WORD_MATCHES[tier]}. `;
+export function explanationOf({ explain, tier = 0, pinned, weight = 0 }, { type, half_life }) {
+  const match = `Match: ${type === 'items' ? several(tier, 'typo') : WORD_MATCHES[tier]}. `;
   const reasons = pinned ? ['A pin puts it here, whatever its score']
     : explain ? relevanceReasons(explain, weight, Boolean(half_life)) : [`${match}Weight ${number(weight)}`];
   return make('span', { class: 'reasons' }, ...reasons.map(reason => make('span', {}, reason)));

@@ -457,7 +457,6 @@ void AddTaggedTowns(ItemsApi* api) {
 TEST_CASE("A search obeys the collection's ranking and synonyms, unless it names a known ranking") {
   ItemsApi api;
   api.AddTexts("Bath\t1\nBathurst\t9000\nTub\t1\n");
-  CHECK(api.Find("bath", "&ranking=best&match=some&explain=1") == "Bathurst|Bath");
   CHECK(api.Find("bath", "&ranking=relevance") == "Bath|Bathurst");
   REQUIRE(api.In("PATCH", "", R"({"ranking":"relevance"})").status == 200);
   REQUIRE(api.In("PUT", "/synonyms", R"({"synonyms":[["tub","bath"]]})").status == 200);

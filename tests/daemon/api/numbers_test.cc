@@ -273,9 +273,8 @@ TEST_CASE_METHOD(NumbersApi, "a range's end keeps its zone, even if the plus is 
   CHECK(Found(StrCat("range=added=..2020-01-02T01:30:00", plus, "01:00")) == "a");
 }
 
-TEST_CASE_METHOD(NumbersApi, "a range's end with an unreadable time is the start of its day") {
-  CHECK(Found("range=added=..2020-01-01T23:30:00+CST").empty());
-  CHECK(Found("range=added=..2020-01-02T00:30:00+CST") == "a");
+TEST_CASE_METHOD(NumbersApi, "a range's end with an unreadable time or day is refused") {
+  CHECK_THAT(Found("range=added=..2020-01-01T23:30:00+CST"), Says("400", "no date"));
   CHECK_THAT(Found("range=added=..2020-02-30T00:30:00"), Says("400", "no date"));
 }
 

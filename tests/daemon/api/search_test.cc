@@ -260,13 +260,12 @@ TEST_CASE("typos=auto allows errors only where no word begins as typed, fewer fi
         R"({"results":["triathlon"],"next":null})");
 }
 
-TEST_CASE("A plain word as after, without order, continues in ascending byte order") {
+TEST_CASE("Only order selects the order, and a plain word as after is refused without it") {
   Api api;
   api.Call("POST", "/api/v1/bulk", "trial\t1\ntribe\t2\ntrick\t3\ntrio\t4\n");
-  CHECK(api.Call("GET", "/search?q=tri&limit=2&after=trial").body ==
-        R"({"results":["tribe","trick"],"next":"trick"})");
-  CHECK(api.Call("GET", "/search?q=tri&limit=2&after=trick").body ==
-        R"({"results":["trio"],"next":null})");
+  const net::Response refused = api.Call("GET", "/search?q=tri&limit=2&after=trial");
+  CHECK(ProblemOf(refused) == "400 bad_request");
+  CHECK(Json(refused)["detail"].string().ends_with("add order=asc"));
   CHECK(Results(api, "q=tri&after=3:trick") == "tribe trial");
 }
 
@@ -282,6 +281,24 @@ TEST_CASE("explain gives the tiers of words, and of items that are ranked by wei
   CHECK(Json(api.Call("GET", search + "&ranking=relevance"))["tiers"].is_null());
 }
 
+TEST_CASE("An unknown value of a search's choice is refused, and an empty one is no choice") {
+  Api api;
+  api.Call("POST", "/api/v1/collections/c/items", R"({"text":"Drill"})");
+  const auto [name, value, meant] = GENERATE(table<const char*, const char*, const char*>({
+      {"ranking", "relevence", "relevance"},
+      {"match", "al", "all"},
+      {"tolerance", "wid", "wide"},
+      {"explain", "1", "true"},
+      {"value_name", "yes", "true"},
+  }));
+  const std::string search = StrCat("/api/v1/collections/c/search?q=dr&", name, '=');
+  const net::Response refused = api.Call("GET", search + value);
+  CHECK(ProblemOf(refused) == "400 bad_request");
+  CHECK_THAT(refused.body, Catch::Contains(name) && Catch::Contains(meant));
+  for (const char* valid : {"", meant})
+    CHECK(Json(api.Call("GET", search + valid))["results"].array().size() == 1);
+}
+
 TEST_CASE("Paging by last word and by cursor both reach every word, even words with colons") {
   Api api;
   const std::string all = "10:15 10:30 12: 12:12 9:00 a:b tri";
@@ -291,8 +308,8 @@ TEST_CASE("Paging by last word and by cursor both reach every word, even words w
        {std::pair<std::string, std::string>{"", all}, {"1", "10:15 10:30 12: 12:12"}}) {
     std::string words, after;
     for (int page = 0; page < 10; ++page) {
-      const auto json =
-          Json(api.Call("GET", StrCat("/search?limit=1&q=", prefix, "&after=", after)));
+      const auto json = Json(api.Call("GET", StrCat("/search?limit=1&q=", prefix, "&after=", after,
+                                                    by_cursor ? "" : "&order=asc")));
       const std::string_view word = json["results"].array().at(0).string();
       words.append(words.empty() ? "" : " ").append(word);
       if (json["next"].is_null()) break;
