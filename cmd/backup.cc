@@ -133,7 +133,7 @@ class Backup {
       const auto shown = context_.client().ShowCollection(info.name, true);
       if (!shown.ok()) return shown.status();
       if (!shown->former.empty()) settings["withheld"] = shown->former;
-      if (!info.withheld_details.empty()) settings["private_details"] = "true";
+      if (info.withholds_details) settings["private_details"] = "true";
     }
     const bool is_raw = net::HalfLifeSeconds(info.settings) != 0;
     return BackupCollection{info.name, settings, std::move(rules),

@@ -126,9 +126,6 @@ std::string NoteOnFields(Context& context, const std::string& name, const std::s
   if (!tells && JsonMember(fields, kNumbersMember.name).empty()) return "";
   const auto found = context.client().FindCollection(name);
   if (!found.ok() || !*found) return "";
-  if (const auto note = ShownDetailsNote((*found)->withheld_details, fields);
-      tells && !note.empty())
-    out.Note("note: " + Escaped(note));
   if (net::kRecordsSetting.In((*found)->settings) != "true" &&
       LiftedPaths((*found)->fields(), "").empty())
     return "";

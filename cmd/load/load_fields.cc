@@ -71,10 +71,6 @@ std::optional<Error> LoadFields::Choose(const Inputs& inputs) {
   const Result<std::string> text = CheckedFields(SettingOver(stored_));
   if (text.ok()) {
     if (*text != stored_) chosen_ = *text;
-    if (const auto& present = options_.target.collection; present && !chosen_.empty()) {
-      const std::string note = ShownDetailsNote(present->withheld_details, chosen_);
-      if (!note.empty()) note_(Escaped(note));
-    }
   } else if (has_policy) {
     return Error{kExitUsage, "usage",
                  "the collection cannot take these fields: " + Escaped(text.status().message()),

@@ -30,22 +30,18 @@ JsonWriter& BeginCollection(std::string_view name, const CatalogRecord& record, 
   if (record.is_log()) json.Key("is_query_log").Bool(true);
   if (record.is_sealed()) json.Key("sealed").Bool(true);
   if (!record.moving_to().empty()) json.Key("moving_to").String(record.moving_to());
-  if (const auto paths = record.WithheldDetails(); !paths.empty())
-    json.Key("withheld_details").Strings(paths);
   return json;
 }
 
-// Adds the one for a request that has set the fields.
-void WriteNotes(std::vector<std::string> notes, const net::SettingValues& given,
-                const CatalogRecord& record, JsonWriter& json) {
-  const std::string_view fields = net::kFieldsSetting.In(given);
-  if (record.Get(net::SettingNamed("ranking")) == "weight" &&
-      !FieldsOfSetting(fields).members[kDetailsMember].empty()) {
-    notes.emplace_back(R"(this collection ranks by weight, which searches no details; to search )"
-                       R"(them, set "ranking":"relevance")");
-  }
-  std::erase(notes, "");
-  if (!notes.empty()) json.Key("notes").Strings(notes);
+// For a request that has set the fields.
+void WriteNotes(const net::SettingValues& given, const CatalogRecord& record, JsonWriter& json) {
+  if (record.Get(net::kRankingSetting) != "weight" ||
+      FieldsOfSetting(net::kFieldsSetting.In(given)).members[kDetailsMember].empty())
+    return;
+  json.Key("notes").BeginArray();
+  json.String(R"(this collection ranks by weight, which searches no details; to search them, set )"
+              R"("ranking":"relevance")");
+  json.EndArray();
 }
 
 std::string GenerationBody(std::string_view name, Generation generation,
@@ -133,7 +129,7 @@ void CreateCollection(const ApiContext& context, const Request& request,
   }
   JsonWriter json;
   BeginCollection(collection.name, created->record, json).Key("created").Bool(created->created);
-  WriteNotes({}, *values, created->record, json);
+  WriteNotes(*values, created->record, json);
   response.body = json.EndObject().Take();
 }
 
@@ -142,21 +138,15 @@ void ChangeCollection(const ApiContext& context, const Request& request,
                       Response& response) {
   const auto values = ReadSettings(request, false, &response);
   if (!values || Refuses(&response, CheckTakesWords(context))) return;
-  Collections& collections = context.coordinator->collections();
-  const Result<CatalogRecord> before = values->contains(net::kFieldsSetting.name)
-                                           ? collections.ReadRecord(collection.name, options)
-                                           : CatalogRecord();
-  const auto record = collections.Change(collection.name, {*values, IfMatchOf(request)}, options);
+  const auto record = context.coordinator->collections().Change(
+      collection.name, {*values, IfMatchOf(request)}, options);
   if (!record.ok()) {
     response = WriteProblem(record.status(), false);
     return;
   }
   JsonWriter json;
   BeginCollection(collection.name, *record, json);
-  std::vector<std::string> notes;
-  if (before.ok() && record->provenance().shows_details)
-    notes.push_back(ShownDetailsNote(before->WithheldDetails(), record->mapping().fields));
-  WriteNotes(std::move(notes), *values, *record, json);
+  WriteNotes(*values, *record, json);
   RespondAfterLeases(context, json.EndObject().Take(), response);
 }
 

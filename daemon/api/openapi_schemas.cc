@@ -102,7 +102,6 @@ std::vector<Property> WithSettings(std::vector<Property> properties) {
   properties.emplace_back("is_query_log", "boolean", false);
   properties.emplace_back("sealed", "boolean", false);
   properties.emplace_back("moving_to", "string", false);
-  properties.emplace_back("withheld_details", "string[]", false);
   properties.emplace_back("notes", "string[]", false);
   return properties;
 }

@@ -41,7 +41,7 @@ inline std::string_view FieldsSettingOf(const Scope& scope) {
   return scope.record.Get(net::kFieldsSetting);
 }
 inline std::string_view RankingSettingOf(const Scope& scope) {
-  return scope.record.Get(net::SettingNamed("ranking"));
+  return scope.record.Get(net::kRankingSetting);
 }
 
 // Appends the mutation of the word or item `id`, and after an unblock perhaps a kDerive. `clock` is

@@ -19,12 +19,6 @@
 namespace trifecta::replication {
 namespace {
 
-// Protocol 6 kept only the ends of lists, no leaves of facets, and no internal numbers. Keys can
-// read an index's records anyway, so the further values tell them nothing.
-bool RederivesIndexedNumbers(std::string_view fields, std::string_view index) {
-  return !index.empty() && Rederives(fields);
-}
-
 constexpr Version kRecordVersion{1, 0};
 constexpr size_t kHalfLifeDigits = 8;
 constexpr char kOriginMark = '+';  // sorts before the digits of a half-life
@@ -51,8 +45,6 @@ bool ParseHex(std::string_view text, Number* number) {
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), *number, 16);
   return error == std::errc() && end == text.data() + text.size();
 }
-
-constexpr const net::Setting& kRankingSetting = net::SettingNamed("ranking");
 
 Status MalformedRecord() { return {StatusCode::kDataDamaged, "malformed catalog record"}; }
 
@@ -82,8 +74,10 @@ char LetterOfOption(size_t option) {
 }
 
 bool IsInRange(size_t option, const OptionState& state) {
+  const bool is_history = option == static_cast<size_t>(Option::kHistory);
   if (option >= static_cast<size_t>(Option::kSeal))
-    return state.value <= 1 && state.text.size() <= kOwnOptionBytesMax;
+    return state.value <= (is_history ? kFieldsVersion : 1) &&
+           state.text.size() <= kOwnOptionBytesMax;
   if (option >= kOptionSettings.size()) return state.value <= kRuleChunksMax && state.text.empty();
   const net::Setting& setting = kOptionSettings[option];
   return setting.choices.empty() ? state.value == 0 && state.text.size() <= kSettingBytesMax
@@ -163,7 +157,7 @@ Mapping CatalogRecord::mapping() const {
                   .splits_tags = Get(net::kTagStringsSetting) == "split",
                   .gives_leaves = !Get(net::kIndexSetting).empty()};
   if (mapping.fields.empty()) return mapping;
-  mapping.search_gives_aliases = Get(kRankingSetting) == "weight";
+  mapping.search_gives_aliases = Get(net::kRankingSetting) == "weight";
   mapping.keeps_records = Get(net::kRecordsSetting) == "true";
   if (!mapping.keeps_records && !Rederives(mapping.fields) && !ConcealsParts(mapping.fields))
     return mapping;
@@ -171,10 +165,12 @@ Mapping CatalogRecord::mapping() const {
   return mapping;
 }
 
+// The owner of fields of version 0 that conceal anything has relied on searches omitting all
+// details.
 Provenance CatalogRecord::provenance() const {
   return {Get(Option::kHistory).text.bytes(), !Get(net::kWithheldSetting).empty(),
           Get(net::kPrivateDetailsSetting) == "false" &&
-              (HasFieldsForNames() || !ConcealsParts(Get(net::kFieldsSetting)))};
+              (fields_version() > 0 || !ConcealsParts(Get(net::kFieldsSetting)))};
 }
 
 Generation CatalogRecord::mapping_revision() const {
@@ -220,27 +216,20 @@ void CatalogRecord::Change(net::SettingValues values, Generation revision,
     return values.contains(setting.name) ? setting.In(values) : Get(setting);
   };
   const std::string_view fields = text_of(net::kFieldsSetting);
-  const bool pairs_ranking = (RederivesSearchedAliases(fields) || RederivesBeyondAscii(fields) ||
-                              RederivesIndexedNumbers(fields, text_of(net::kIndexSetting)));
-  const bool changes_ranking = pairs_ranking && text_of(kRankingSetting) != Get(kRankingSetting);
+  const bool changes_ranking = RederivesSearchedAliases(fields) &&
+                               text_of(net::kRankingSetting) != Get(net::kRankingSetting);
   const std::string before(fields_of_items.value_or(Get(net::kFieldsSetting)));
   const std::string_view withheld = net::kWithheldSetting.In(values);
   const bool names_withheld =
       values.contains(net::kWithheldSetting.name) && withheld != Get(net::kWithheldSetting);
-  const bool sets_fields = values.contains(net::kFieldsSetting.name);
-  const bool awaited_names = sets_fields && AwaitsDetailNames();
-  const bool changes_only_fields = !fields_of_items && !awaited_names && !names_withheld &&
+  const bool changes_only_fields = !fields_of_items && !names_withheld &&
                                    text_of(net::kTagStringsSetting) == Get(net::kTagStringsSetting);
-  if (sets_fields) ShowDetails(revision);
+  if (Get(net::kFieldsSetting).empty() && !fields.empty()) SetFieldsVersion(protocol, revision);
   FieldsHistory history(provenance().history);
   if (names_withheld) history.Release(Get(net::kFieldsSetting));
   // What `withheld` names is in all present items, so they must become stale.
-  SetValues(
-      values, revision,
-      fields_of_items || awaited_names || changes_ranking || (names_withheld && !withheld.empty()));
-  if (pairs_ranking && mapping_revision() != former && AwaitsPresentRules())
-    SetAt(OptionOf(kRankingSetting), Get(OptionOf(kRankingSetting)).value, "",
-          mapping_revision() + 1);
+  SetValues(values, revision,
+            fields_of_items || changes_ranking || (names_withheld && !withheld.empty()));
   if (mapping_revision() == former && !names_withheld) return;
   history.NoteChange(before, fields_of_items ? mapping_revision() : former,
                      Get(net::kFieldsSetting), mapping_revision());
@@ -267,39 +256,14 @@ void CatalogRecord::SetValues(const net::SettingValues& values, Generation revis
   }
 }
 
-bool CatalogRecord::MayMatchHiddenPaths() const {
-  return provenance().history.empty() && SearchesAllButHidden(Get(net::kFieldsSetting));
+void CatalogRecord::SetFieldsVersion(net::ProtocolVersion protocol, Generation revision) {
+  if (const uint8_t version = FieldsVersionUnder(protocol); fields_version() < version)
+    SetAt(Option::kHistory, version, std::string(provenance().history), revision);
 }
 
-bool CatalogRecord::AwaitsDetailNames() const {
-  if (Get(Option::kHistory).revision != 0 || !Rederives(Get(net::kFieldsSetting))) return false;
-  const auto fields = mapping().Parse();
-  return !fields->search.empty() || !fields->members[kDetailsMember].empty();
-}
-
-bool CatalogRecord::AwaitsPresentRules() const {
-  const std::string_view fields = Get(net::kFieldsSetting);
-  return Get(OptionOf(kRankingSetting)).revision != mapping_revision() + 1 &&
-         ((Get(kRankingSetting) == "weight" && RederivesSearchedAliases(fields)) ||
-          RederivesBeyondAscii(fields) || RederivesIndexedNumbers(fields, Get(net::kIndexSetting)));
-}
-
-std::vector<std::string> CatalogRecord::WithheldDetails() const {
-  if (HasFieldsForNames()) return {};
-  return DetailsOnceConcealedBy(Get(net::kFieldsSetting));
-}
-
-void CatalogRecord::ShowDetails(Generation revision) {
-  if (!HasFieldsForNames()) SetAt(Option::kHistory, 1, std::string(provenance().history), revision);
-}
-
-void CatalogRecord::SetHistory(FieldsHistory history, Generation revision) {
-  if (const std::string_view fields = Get(net::kFieldsSetting);
-      history.Text().empty() && SearchesAllButHidden(fields))
-    history.NoteChange(fields, revision, fields, revision);
+void CatalogRecord::SetHistory(const FieldsHistory& history, Generation revision) {
   const std::string text = history.Text();
-  if (text != provenance().history)
-    SetAt(Option::kHistory, Get(Option::kHistory).value, text, revision);
+  if (text != provenance().history) SetAt(Option::kHistory, fields_version(), text, revision);
   // Without fields, nothing tells yet which paths will be hidden.
   if (Get(net::kFieldsSetting).empty()) return;
   const std::string withheld = FieldsHistory(text).ReadsHiddenBy(Get(net::kFieldsSetting)).Text();
@@ -319,21 +283,13 @@ void CatalogRecord::Create(const CollectionSettings& fixed, uint64_t wall_millis
 
 void CatalogRecord::Establish(const net::SettingValues& values, uint64_t wall_milliseconds,
                               net::ProtocolVersion protocol) {
-  const bool is_new = !exists;
-  OptionState& ranking = options[static_cast<size_t>(OptionOf(kRankingSetting))];
-  const Generation former_ranking = ranking.revision;
-  if (is_new) Create({CollectionType::kItems}, wall_milliseconds, 0);
+  if (!exists) Create({CollectionType::kItems}, wall_milliseconds, 0);
   if (!has_items() || !mapping().fields.empty()) return;
   for (const net::Setting& setting : kOptionSettings) {
     if (values.contains(setting.name) && Get(setting) == setting.default_text())
       Set(setting, setting.In(values), 0, 0);
   }
-  if (!is_new || !AwaitsPresentRules()) return;
-  // Both revisions stay early, so that a concurrent change of the settings wins.
-  OptionState& fields = options[static_cast<size_t>(OptionOf(net::kFieldsSetting))];
-  fields.revision = std::max(fields.revision, former_ranking);
-  ranking.revision = mapping_revision() + 1;
-  assert(ranking.revision > former_ranking && !AwaitsPresentRules());
+  if (!mapping().fields.empty()) SetFieldsVersion(protocol, 0);
 }
 
 net::SettingValues CatalogRecord::Shown() const {
@@ -343,6 +299,8 @@ net::SettingValues CatalogRecord::Shown() const {
     values.emplace(net::kHalfLifeSetting.name, net::HalfLifeText(settings.half_life_seconds));
   }
   for (const net::Setting& setting : kOptionSettings) values.emplace(setting.name, Get(setting));
+  // Also before the record is upgraded, so that a backup keeps those details private.
+  if (!provenance().shows_details) values[std::string(net::kPrivateDetailsSetting.name)] = "true";
   return net::ShownSettings(values);
 }
 

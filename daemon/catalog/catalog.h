@@ -53,7 +53,7 @@ inline constexpr auto kOptionSettings = std::span(net::kSettings).subspan<2>();
 enum class Option : uint8_t {
   kIsLog = kOptionSettings.size() + net::kRuleLists.size(),  // the collection is a query log
   kSeal,         // of a move's source; its text is an id, and then the destination
-  kHistory,      // see FieldsHistory; its value is HasFieldsForNames
+  kHistory,      // see FieldsHistory; its value is the version of the fields
   kUnpublished,  // see Unpublished
 };
 inline constexpr size_t kOptionCount = static_cast<size_t>(Option::kUnpublished) + 1;
@@ -64,6 +64,14 @@ constexpr Option OptionOf(const net::RuleList& list) {
   return static_cast<Option>(kOptionSettings.size() + list.index);
 }
 inline constexpr uint8_t kRuleChunksMax = 32;
+
+// The version of a collection's fields says which rules its items have followed: 0 those of
+// releases before 0.6.0, and 1 those of 0.6.0 or later. See record_upgrade.h. Protocol 7 carries at
+// most 1.
+inline constexpr uint8_t kFieldsVersion = 2;
+constexpr uint8_t FieldsVersionUnder(net::ProtocolVersion protocol) {
+  return protocol < 8 ? 1 : kFieldsVersion;
+}
 
 // Merges to the greater one.
 struct OptionState {
@@ -141,24 +149,9 @@ struct CatalogRecord {
   // Only stores them. With `renews_fields`, the fields get the revision even if they stay.
   void SetValues(const net::SettingValues& values, Generation revision, bool renews_fields);
   // Also updates the setting `withheld`.
-  void SetHistory(FieldsHistory history, Generation revision);
-  // Before there were histories, "search":"*" also read hidden paths. Such fields have a history
-  // from their first change on.
-  bool MayMatchHiddenPaths() const;
-  // Whether its items follow fields that have last changed before details had names, and so are to
-  // be derived once more.
-  bool AwaitsDetailNames() const;
-  // Whether it is to be derived once more, because protocol 7 gives it aliases or numbers, or
-  // recognizes more of its hidden names. From then on, the ranking gets the revision after that of
-  // such fields.
-  bool AwaitsPresentRules() const;
-  // Whether its fields were set by release 0.6.0 or later. If earlier ones conceal anything, their
-  // owner has relied on searches omitting all details.
-  bool HasFieldsForNames() const { return Get(Option::kHistory).value != 0; }
-  // The paths of the details that searches omit only until the fields are set again.
-  std::vector<std::string> WithheldDetails() const;
-  // Ends that.
-  void ShowDetails(Generation revision);
+  void SetHistory(const FieldsHistory& history, Generation revision);
+  uint8_t fields_version() const { return Get(Option::kHistory).value; }
+  void SetFieldsVersion(net::ProtocolVersion protocol, Generation revision);
   // Makes it exist, with what a new collection gets.
   void Create(const CollectionSettings& fixed, uint64_t wall_milliseconds, uint64_t random);
   // Makes it a collection of items, unless it exists. If that has no fields, it gets `values` in

@@ -24,8 +24,7 @@ Schema::Schema(CatalogRecord record)
       index_sort(index.Sort()),
       index_criteria(index.Criteria()),
       filter_only(index.FilterOnly()),
-      ranking(
-          static_cast<storage::Ranking>(record_.Get(OptionOf(net::SettingNamed("ranking"))).value)),
+      ranking(static_cast<storage::Ranking>(record_.Get(OptionOf(net::kRankingSetting)).value)),
       is_wide(record_.Get(net::SettingNamed("tolerance")) == "wide"),
       language(record_.Get(net::SettingNamed("language"))),
       key_reach(ParseDecimal<size_t>(record_.Get(net::kKeyReachSetting))),

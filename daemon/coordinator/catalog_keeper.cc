@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "daemon/catalog/record_upgrade.h"
 #include "storage/base/item.h"
 #include "storage/record/veil.h"
 
@@ -55,7 +56,7 @@ Status CatalogKeeper::Survey() {
       const std::string name(key.substr(begin, key.rfind('/') - begin));
       if (key == Collections::DecisionKey(name) && !page.state(i).value.empty())
         (void)collections_->Commit(name, {}, [](CatalogRecord*) { return Status::Ok(); });
-      if (key == OptionKey(name, replication::OptionOf(net::kFieldsSetting))) RenewFields(name);
+      if (key == OptionKey(name, replication::OptionOf(net::kFieldsSetting))) Upgrade(name);
       const bool is_seal = key == OptionKey(name, Option::kSeal);
       if (!is_seal && key != OptionKey(name, kWithheldOption)) continue;
       const Result<CatalogRecord> record = replication::StoredRecord(*store_, name);
@@ -85,42 +86,18 @@ void CatalogKeeper::Observe(const std::string& name, const OptionState& state, W
   next->emplace(name, stays ? known->second : Watch{state, now_() + kSealPatience, kSealPatience});
 }
 
-void CatalogKeeper::RenewFields(const std::string& name) {
+void CatalogKeeper::Upgrade(const std::string& name) {
   const net::ProtocolVersion protocol = collections_->protocol();
-  const auto needs_renewal = [](const CatalogRecord& record) {
-    return Rederives(record.Get(net::kFieldsSetting)) &&
-           (record.MayMatchHiddenPaths() || record.AwaitsDetailNames() ||
-            record.AwaitsPresentRules());
-  };
   const Result<CatalogRecord> stored = replication::StoredRecord(*store_, name);
-  if (!stored.ok() || !needs_renewal(*stored)) return;
+  if (!stored.ok() || !AwaitsUpgrade(*stored, protocol)) return;
+  const auto read_index = [this](const std::string& replica) -> Result<net::IndexSetting> {
+    const Result<CatalogRecord> record = collections_->ReadRecord(replica, {});
+    if (!record.ok()) return record.status();
+    return net::IndexSetting::Of(record->Get(net::kIndexSetting));
+  };
   (void)collections_->Commit(name, {}, [&](CatalogRecord* record) {
-    if (!needs_renewal(*record)) return Status::Ok();
-    const Result<net::SettingValues> values = RenewedIndexSettings(*record);
-    if (values.ok()) {
-      const std::string before(record->Get(net::kFieldsSetting));
-      record->Change(*values, collections_->NextRevision(*record), protocol, before);
-    }
-    return values.status();
+    return UpgradeRecord(protocol, collections_->NextRevision(*record), read_index, record);
   });
-}
-
-Result<net::SettingValues> CatalogKeeper::RenewedIndexSettings(const CatalogRecord& record) const {
-  const auto before = net::IndexSetting::Of(record.Get(net::kIndexSetting));
-  net::IndexSetting after = before;
-  Result<std::vector<std::string>> sorted =
-      before.SortedPaths([this](const std::string& name) -> Result<net::IndexSetting> {
-        const Result<CatalogRecord> replica = collections_->ReadRecord(name, {});
-        if (!replica.ok()) return replica.status();
-        return net::IndexSetting::Of(replica->Get(net::kIndexSetting));
-      });
-  if (!sorted.ok()) return sorted.status();
-  after.sorted = std::move(*sorted);
-  const std::string fields = net::RenewedFields(record.Get(net::kFieldsSetting), before, &after);
-  const Result<std::string> index = net::kIndexSetting.Parse(after.Json());
-  if (fields.empty() || !index.ok()) return net::SettingValues();
-  return net::SettingValues{{std::string(net::kFieldsSetting.name), fields},
-                            {std::string(net::kIndexSetting.name), *index}};
 }
 
 void CatalogKeeper::LiftSeal(const std::string& name, const Watch& watch) {

@@ -1,6 +1,7 @@
 // Ends what requests have left behind in the catalog. It stores the changes that a failed node has
-// decided, lifts the seals that no move renews, and clears the setting `withheld` once no item
-// needs it. Each replica of the catalog runs one; any number of them may do the same at once.
+// decided, lifts the seals that no move renews, clears the setting `withheld` once no item needs
+// it, and upgrades the records of earlier releases. Each replica of the catalog runs one; any
+// number of them may do the same at once.
 #pragma once
 
 #include <functional>
@@ -41,11 +42,7 @@ class CatalogKeeper {
   Status Survey();
   // Moves the collection's watch from `former` to `next`, or begins one if `state` is new.
   void Observe(const std::string& name, const OptionState& state, Watches* former, Watches* next);
-  // Makes the items stale that may match hidden paths or lack the names of their details or their
-  // searched aliases, if the nodes then derive them again.
-  void RenewFields(const std::string& name);
-  // What an index's settings would change if they were sent again; nothing for another collection.
-  Result<net::SettingValues> RenewedIndexSettings(const CatalogRecord& record) const;
+  void Upgrade(const std::string& name);
   void LiftSeal(const std::string& name, const Watch& watch);
   // Looks at one page of items. Returns whether the next page follows at once.
   bool CheckWithheld(const std::string& name, Watch* watch);

@@ -149,9 +149,7 @@ Result<CatalogRecord> Collections::Establish(const std::string& name,
                                              const net::SettingValues& values,
                                              const CallOptions& options) {
   const auto establish = [&](CatalogRecord* latest) {
-    const bool had_fields = !latest->mapping().fields.empty();
     latest->Establish(values, runtime_->WallMilliseconds(), protocol());
-    if (!had_fields && !latest->mapping().fields.empty()) latest->ShowDetails(0);
     return Status::Ok();
   };
   Result<CatalogRecord> record = ReadRecord(name, options);

@@ -134,6 +134,7 @@ inline constexpr const Setting& kRecordsSetting = SettingNamed("records");
 inline constexpr const Setting& kIndexSetting = SettingNamed("algolia");
 // The node maintains this one, see storage/record/fields_history.h.
 inline constexpr const Setting& kWithheldSetting = SettingNamed("withheld");
+inline constexpr const Setting& kRankingSetting = SettingNamed("ranking");
 inline constexpr const Setting& kPrivateDetailsSetting = SettingNamed("private_details");
 inline constexpr const Setting& kKeyReachSetting = SettingNamed("key_reach");
 inline constexpr const Setting& kMaxLossSetting = SettingNamed("max_loss");

@@ -99,8 +99,7 @@ struct CollectionInfo {
   std::string etag{};  // only from ShowCollection
   bool is_sealed = false;
   std::string moving_to{};
-  // Details that searches omit until the fields are set again: see DetailsOnceConcealedBy.
-  std::vector<std::string> withheld_details{};
+  bool withholds_details = false;  // a node of 0.7.0 may say that in place of `private_details`
   // These come from ShowCollection with `former`. The first has the paths that earlier fields have
   // read, in the form of the setting `withheld`. The second changes with the settings and with a
   // publish.

@@ -19,7 +19,7 @@ CollectionInfo CollectionOfJson(const JsonValue& json) {
           "",
           json["sealed"].boolean(),
           std::string(json["moving_to"].string()),
-          NamesInSetting(json["withheld_details"])};
+          !json["withheld_details"].is_null()};
 }
 
 // For a call that changes a collection.

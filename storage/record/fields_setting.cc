@@ -187,14 +187,6 @@ bool RederivesSearchedAliases(std::string_view text) {
                              [](const std::string& path) { return path != kEveryPath; });
 }
 
-bool RederivesBeyondAscii(std::string_view text) {
-  const auto is_ascii = [text](std::string_view list) {
-    return std::ranges::all_of(JsonMember(text, list),
-                               [](char byte) { return static_cast<uint8_t>(byte) < 0x80; });
-  };
-  return Rederives(text) && !(is_ascii("hidden") && is_ascii("discard"));
-}
-
 std::vector<std::string> LiftedPaths(std::string_view stored, std::string_view next) {
   const auto private_paths = [](std::string_view text) {
     std::vector<std::string> paths = ListInSetting(text, "discard");

@@ -49,9 +49,6 @@ bool DiscardsPaths(std::string_view text);
 bool SearchesAllButHidden(std::string_view text);
 // Whether it has `rederive`, and `search` names a path that can become an alias.
 bool RederivesSearchedAliases(std::string_view text);
-// Whether it has `rederive`, and hides or discards a name that release 0.6.0 may not have
-// recognized in another letter case.
-bool RederivesBeyondAscii(std::string_view text);
 // The paths that `stored` hides or discards, and `next` neither.
 std::vector<std::string> LiftedPaths(std::string_view stored, std::string_view next);
 // The fields that make the id.

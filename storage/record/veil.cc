@@ -34,17 +34,6 @@ std::vector<std::string> DetailsOnceConcealedBy(std::string_view fields) {
   return paths;
 }
 
-std::string ShownDetailsNote(std::vector<std::string> paths, std::string_view fields) {
-  const Fields roles = FieldsOfSetting(fields);
-  std::erase_if(paths, [&roles](const std::string& path) {
-    return AnyOverlaps(roles.hidden, path) || roles.OnlySearches(path);
-  });
-  if (paths.empty()) return "";
-  return StrCat("search results now show '", StrJoin(paths, "', '"),
-                "' where a query matches it, also to visitors; to keep such a detail private, add "
-                "it to \"hidden\"");
-}
-
 Veil::Veil(const std::shared_ptr<const RecordRules>& rules, std::string_view fields,
            const Provenance& provenance)
     : fields_(rules->hidden.empty() && !rules->reads_any_member() ? nullptr : rules),

@@ -26,9 +26,6 @@ struct Provenance {
 // The details of the setting `fields` that no search showed before release 0.6.0, although they
 // are not hidden.
 std::vector<std::string> DetailsOnceConcealedBy(std::string_view fields);
-// Tells the owner which of those `paths` searches show now that there are these `fields`. It is
-// empty if they show none.
-std::string ShownDetailsNote(std::vector<std::string> paths, std::string_view fields);
 
 // Immutable.
 class Veil {

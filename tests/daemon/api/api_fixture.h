@@ -267,6 +267,16 @@ class Api {
     REQUIRE(collections.Commit(name, {}, set).ok());
   }
 
+  // Notes that the items follow the rules of release 0.7.0, as that did.
+  void MarkAsRelease7(const std::string& name) {
+    const auto mark = [](replication::CatalogRecord* record) {
+      const replication::Option ranking = replication::OptionOf(net::kRankingSetting);
+      record->SetAt(ranking, record->Get(ranking).value, "", record->mapping_revision() + 1);
+      return Status::Ok();
+    };
+    REQUIRE(coordinator->collections().Commit(name, {}, mark).ok());
+  }
+
   // The words of the store that begin with `prefix`, joined by blanks.
   std::string Words(std::string_view prefix = "") const {
     storage::Page page;

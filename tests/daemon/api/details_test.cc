@@ -276,24 +276,32 @@ TEST_CASE_METHOD(DetailsApi, "on Algolia's routes, a later attribute ranks below
         "<em>canvas</em>");
 }
 
-TEST_CASE_METHOD(DetailsApi, "details that were private before an upgrade wait for new fields") {
+TEST_CASE_METHOD(DetailsApi, "details that 0.5.0 kept private stay so until their owner says") {
   const std::string_view roles = R"("details":["author"],"hidden":["buyer"])";
-  UseProtocol(6);
+  UseProtocol(GENERATE(net::kProtocolFloor, net::kProtocolVersion));
   CreateAsRelease5(roles);
   Load();
-  CheckFindsUnseen("tolkein", "author", "Tolkien");
-  CHECK(JsonMember(Native("team-a"), "withheld_details") == R"(["author"])");
-  CHECK_THAT(std::string(SetRoles(roles)["notes"].array().at(0).string()),
-             Contains("now show 'author'"));
+  const auto check_private = [this] {
+    CheckFindsUnseen("tolkein", "author", "Tolkien");
+    CHECK(JsonMember(Native("team-a"), "private_details") == "true");
+  };
+  check_private();
+  if (GENERATE(false, true)) SetRoles(roles);
+  daemon::CatalogKeeper(&store, coordinator.get(), &coordinator->collections(), [] {
+    return 0;
+  }).Step();
+  check_private();
+  SetRoles(roles);
+  check_private();
+  Admin("PATCH", "team-a", R"({"private_details":false})");
   CHECK(MatchedFields("tolkein") == kByTolkien);
-  CHECK(SetRoles(roles)["notes"].is_null());
 }
 
 TEST_CASE_METHOD(DetailsApi, "items that follow their fields become stale once, to get names") {
-  const net::ProtocolVersion created_under = GENERATE(5, 6);
+  const bool is_of_release_5 = GENERATE(true, false);
   const std::string_view roles = R"("details":["author"],"rederive":true)";
-  UseProtocol(6);
-  created_under == 5 ? CreateAsRelease5(roles) : Create(roles);
+  UseProtocol(GENERATE(net::kProtocolFloor, net::kProtocolVersion));
+  is_of_release_5 ? CreateAsRelease5(roles) : Create(roles);
   Load();
   replication::Millis now = 0;
   daemon::CatalogKeeper keeper{&store, coordinator.get(), &coordinator->collections(),
@@ -301,7 +309,7 @@ TEST_CASE_METHOD(DetailsApi, "items that follow their fields become stale once, 
   for (int round = 0; round < 2; ++round) {
     for (int step = 0; step < 4; ++step) keeper.Step();
     CHECK(Admin("GET", "team-a/derivation")["stale"].number() ==
-          (created_under == 5 && round == 0 ? 1 : 0));
+          (is_of_release_5 && round == 0 ? 1 : 0));
     Load();
   }
 }

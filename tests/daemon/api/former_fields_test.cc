@@ -297,10 +297,10 @@ TEST_CASE_METHOD(FormerApi, "without a history, an item shows only what its reco
 
 TEST_CASE_METHOD(FormerApi,
                  "items that may match hidden paths become stale once, after an upgrade") {
-  const net::ProtocolVersion created_under = GENERATE(5, 6);
+  const bool is_of_release_5 = GENERATE(true, false);
   const std::string roles = StrCat(R"("search":"*","rederive":true,)", hidden);
-  UseProtocol(6);
-  created_under == 5 ? SetRolesAsRelease5(roles) : Create(roles);
+  UseProtocol(GENERATE(net::kProtocolFloor, net::kProtocolVersion));
+  is_of_release_5 ? SetRolesAsRelease5(roles) : Create(roles);
   Load();
   const auto revision = [this] {
     return coordinator->collections().ReadRecord("team-a", {})->mapping_revision();
@@ -308,7 +308,7 @@ TEST_CASE_METHOD(FormerApi,
   const Generation first = revision();
   Keep();
   const Generation second = revision();
-  CHECK((second > first) == (created_under == 5));
+  CHECK((second > first) == is_of_release_5);
   const std::string generation(
       Admin("POST", "team-a/generations?temporary=true")["generation"].string());
   Load("&generation=" + generation);
@@ -318,17 +318,20 @@ TEST_CASE_METHOD(FormerApi,
   CHECK_THAT(Found("q=lamp"), Catch::Contains(R"("id":"1")"));
 }
 
-TEST_CASE_METHOD(FormerApi, "items of protocol 6 become stale once if a hidden name is not ASCII") {
-  const net::ProtocolVersion created_under = GENERATE(6, 7);
+TEST_CASE_METHOD(FormerApi, "items of 0.6.0 become stale once if a hidden name is not ASCII") {
+  const int release = GENERATE(6, 7, 8);
   const bool is_ascii = GENERATE(false, true);
-  UseProtocol(created_under);
+  UseProtocol(release == 8 ? 8 : 7);
   Create(
       StrCat(R"("search":"*","rederive":true,"hidden":[")", is_ascii ? "cost" : "giá vốn", "\"]"));
-  UseProtocol(7);
+  if (release == 7) MarkAsRelease7("team-a");
+  Keep();
+  CHECK(Admin("GET", "team-a/derivation")["stale"].number() == 0);
+  UseProtocol(net::kProtocolVersion);
   for (const bool is_first : {true, false}) {
     Keep();
     CHECK(Admin("GET", "team-a/derivation")["stale"].number() ==
-          (is_first && created_under == 6 && !is_ascii ? 1 : 0));
+          (is_first && release == 6 && !is_ascii ? 1 : 0));
     Load();
   }
 }

@@ -136,20 +136,20 @@ TEST_CASE_METHOD(IndexApi, "with the setting advancedSyntax, an excluded word is
   CHECK(Ids(R"("query":"charger -car","advancedSyntax":false,"hitsPerPage":1)") == "car");
 }
 
-TEST_CASE_METHOD(IndexApi,
-                 "an index of protocol 6 gets its internal numbers once, after the switch") {
+TEST_CASE_METHOD(IndexApi, "an index of 0.6.0 gets its internal numbers once, after the switch") {
   replication::Millis now = 0;
   daemon::CatalogKeeper keeper{&store, coordinator.get(), &coordinator->collections(),
                                [&now] { return now += 700'000; }};
-  UseProtocol(6);
-  Set(R"("attributeForDistinct":"group","distinct":true)");
+  UseProtocol(net::kProtocolFloor);
+  Admin("PUT", "team-a",
+        StrCat(R"({"type":"items","ranking":"relevance","fields":)", net::kIndexFields,
+               R"(,"algolia":{"name":"Team-A",)",
+               R"("settings":{"attributeForDistinct":"group","distinct":true}}})"));
   SaveNumbered(10, "a");
   keeper.Step();
   CHECK_THAT(Fields(), !Contains("group") && !Contains("numbers"));
   CHECK(Query("")["nbHits"].number() == 2);
-  CHECK_THAT(Refusal("POST", "Team-A/query", R"({"filters":"objectID:1000"})"),
-             Says("503", "filters by id"));
-  UseProtocol(7);
+  UseProtocol(net::kProtocolVersion);
   keeper.Step();
   CHECK_THAT(Fields(), Contains(R"("group":"group")") && Contains(R"("numbers":["*"])"));
   CHECK_THAT(Native("team-a/derivation"), Contains(R"("stale":10)"));

@@ -225,11 +225,21 @@ TEST_CASE_METHOD(SettingsApi, "a replacement ends an idle temporary generation, 
   CHECK(Write(staged) == 200);
 }
 
+TEST_CASE("New fields have version 2 from protocol 8 on, with the golden bytes") {
+  const replication::CatalogRecord before{2, true, {daemon::CollectionType::kItems}};
+  replication::CatalogRecord after = before;
+  after.Change({{"fields", R"({"text":"a"})"}}, 3, 8);
+  const auto golden = PosixFileSystem()->ReadAll(TRIFECTA_SOURCE "/tests/golden/catalog-fields-2");
+  REQUIRE(golden.ok());
+  CHECK(EncodeChange(before, after).bytes() == *golden);
+  CHECK(replication::DecodeChange(*golden)->fields_version() == 2);
+}
+
 TEST_CASE("A decided change, a history and the list of generations have their documented bytes") {
   replication::CatalogRecord before{2, true, {daemon::CollectionType::kItems}};
-  before.Change({{"fields", R"({"text":"a"})"}}, 3, net::kProtocolFloor);
+  before.Change({{"fields", R"({"text":"a"})"}}, 3, 7);
   replication::CatalogRecord after = before;
-  after.Change({{"fields", R"({"id":"a","text":"b"})"}}, 4, net::kProtocolFloor);
+  after.Change({{"fields", R"({"id":"a","text":"b"})"}}, 4, 7);
   replication::Unpublished{{5}, {6}, 6, {{"records", "true"}}}.StoreIn(&after, 7);
   const Value change = EncodeChange(before, after);
   CHECK(change.bytes() ==
