@@ -198,7 +198,7 @@ Status StoreFiles::Publish(const TabletMap& tablets, uint64_t covered,
   for (const TabletPtr& tablet : tablets.tablets()) next.tablets.push_back(tablet->record);
   for (const WordRange& range : lost) AddRange(&next.lost, range);
   if (!marks.empty()) next.marks = std::move(marks);
-  // A store without deltas replays quickly, and may have to open in an earlier release.
+  // A store without deltas replays quickly.
   if (tablets.delta_files() == 0 || !HasMarkAbove(next, covered)) next.marks.clear();
 
   // The names of new files first, then the manifest that names them.

@@ -81,16 +81,15 @@ void HintQueue::Recover(uint64_t number) {
   }
 }
 
-Status HintQueue::BeginSegment(uint32_t version, Random* salts) {
+Status HintQueue::BeginSegment(Random* salts) {
   Segment segment;
-  segment.version = version;
   segment.number = next_number_;
   segment.salt = salts->Next();
   Result<std::unique_ptr<WritableFile>> file = file_system_->Create(PathOf(segment.number));
   if (!file.ok()) return file.status();
   ++next_number_;
-  TRIFECTA_RETURN_IF_ERROR(
-      (*file)->WriteAt(0, storage::EncodeSegmentHeader({version, segment.salt, segment.number})));
+  TRIFECTA_RETURN_IF_ERROR((*file)->WriteAt(
+      0, storage::EncodeSegmentHeader({storage::kLogFormatVersion, segment.salt, segment.number})));
   file_ = std::move(*file);
   segments_.push_back(segment);
   return Status::Ok();
@@ -102,9 +101,8 @@ Status HintQueue::Append(std::span<const Entry> entries, uint64_t wall, Random* 
     const std::span<const Entry> some = FirstHintFrame(entries);
     entries = entries.subspan(some.size());
     TRIFECTA_RETURN_IF_ERROR(encoder_.Encode({&some, 1}));
-    if (file_ == nullptr || segments_.back().size >= kHintSegmentBytes ||
-        segments_.back().version < encoder_.version()) {
-      TRIFECTA_RETURN_IF_ERROR(BeginSegment(encoder_.version(), salts));
+    if (file_ == nullptr || segments_.back().size >= kHintSegmentBytes) {
+      TRIFECTA_RETURN_IF_ERROR(BeginSegment(salts));
     }
     Segment& segment = segments_.back();
     // What a failed write left behind is not a frame, and is written over.

@@ -78,7 +78,6 @@ class HintQueue {
   struct Segment {
     uint64_t number = 0;
     uint64_t salt = 0;
-    uint32_t version = storage::kLogFormatVersion;
     uint64_t size = storage::kSegmentHeaderBytes;  // where its frames end
     uint64_t read = storage::kSegmentHeaderBytes;  // up to here they are gone
     uint64_t hints = 0;                            // behind `read`
@@ -86,7 +85,7 @@ class HintQueue {
   };
 
   std::string PathOf(uint64_t segment) const;
-  Status BeginSegment(uint32_t version, Random* salts);
+  Status BeginSegment(Random* salts);
   // The bytes of the oldest segment; false when they cannot be read.
   bool LoadFront();
   // Reads on in the oldest segment; false when nothing of use is left there.

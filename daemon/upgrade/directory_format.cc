@@ -35,7 +35,7 @@ std::optional<FileFormat> FormatOf(std::string_view name) {
     return {{ManifestVersion, storage::kMarkedManifestFormat, false}};
   if (file->kind == FileKind::kBase) return {{BaseFileVersion, storage::kLargeBaseFormat, true}};
   if (file->kind != FileKind::kLog) return std::nullopt;
-  return {{LogVersion, storage::kLargeLogFormatVersion, true}};
+  return {{LogVersion, storage::kLogFormatVersion, true}};
 }
 
 // Empty if the file cannot be read; its real reader says why.

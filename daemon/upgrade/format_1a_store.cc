@@ -112,7 +112,7 @@ std::optional<storage::Manifest> DecodeManifest1a(std::string_view bytes) {
 std::optional<std::string> TranslateLogHeader(std::string_view segment) {
   std::optional<storage::SegmentHeader> header = storage::DecodeSegmentHeader(segment);
   if (!header || header->version != kReusedLogVersion) return std::nullopt;
-  header->version = storage::kLogFormatVersion;
+  header->version = storage::kFirstLogFormatVersion;
   return storage::EncodeSegmentHeader(*header);
 }
 
@@ -169,7 +169,7 @@ RebuiltTablet RebuildTablet(const std::string& path, const storage::TabletRecord
   RebuiltTablet rebuilt;
   const std::span<const Entry> entries = list.Entries();
   if (!entries.empty()) {
-    rebuilt.file = storage::BuildBaseFile(file_number, entries, storage::Encoding::kCompatible);
+    rebuilt.file = storage::BuildBaseFile(file_number, entries);
   }
   if (has_gap || !list.in_order() || entries.size() != record.live + record.tombstones) {
     rebuilt.corruption = (*file)->CheckAgain();

@@ -83,7 +83,6 @@ Status Log::Append(std::span<const std::span<const Entry>> groups, uint64_t* seq
   WritableFile* file = nullptr;
   uint64_t offset = 0, salt = 0, number = 0;
   bool extends = false;
-  uint32_t version = 0;
   {
     MutexLock lock(&mutex_);
     TRIFECTA_RETURN_IF_ERROR(failure_);
@@ -109,13 +108,13 @@ Status Log::Append(std::span<const std::span<const Entry>> groups, uint64_t* seq
     offset = active_->end;
     salt = active_->salt;
     number = active_->number;
-    extends = encoder_.version() > active_->durable_version;
-    version = std::max(encoder_.version(), active_->found_version);
+    extends = !active_->is_extended;
   }
 
   // Before the frame: an older release must never find it under a header that it accepts.
   if (extends) {
-    if (const Status status = ExtendLogSegment(file, {version, salt, number}); !status.ok())
+    if (const Status status = ExtendLogSegment(file, {kLogFormatVersion, salt, number});
+        !status.ok())
       return Die(status);
     written_bytes_.fetch_add(kSegmentHeaderBytes, std::memory_order_relaxed);
   }
@@ -131,7 +130,7 @@ Status Log::Append(std::span<const std::span<const Entry>> groups, uint64_t* seq
   TRIFECTA_CHECK(active_->end == offset);
   active_->end += bytes;
   active_->last = next;
-  if (extends) active_->durable_version = version;
+  active_->is_extended = true;
   last_sequence_.store(next, std::memory_order_release);
   *sequence = next;
   return Status::Ok();

@@ -5,7 +5,6 @@
 
 #include "storage/base/coding.h"
 #include "storage/base/crc32c.h"
-#include "storage/base/extended_entry.h"
 #include "storage/base/text.h"
 #include "storage/base/word_head.h"
 
@@ -136,23 +135,12 @@ void FrameEncoder::Reserve(size_t bytes) {
 Status FrameEncoder::Encode(std::span<const std::span<const Entry>> groups) {
   size_t bound = kFrameHeaderBytes + kFrameAlignment;
   size_t count = 0;
-  version_ = kLogFormatVersion;
   for (const auto group : groups) {
     for (const Entry& entry : group) {
       bound += kRecordOverheadMax + entry.word.size();
       if (MayHaveWeight(entry)) bound += kWeightBytesMax;
-      if (!entry.stamp.empty()) {
-        version_ = std::max(version_, kStampedLogFormatVersion);
-        bound += sizeof(UpdateStamp);
-      }
-      if (IsExtended(entry)) {
-        const bool is_wide = IsWide(entry.word, entry.value.bytes());
-        version_ = std::max(version_, is_wide ? kWideLogFormatVersion : kExtendedLogFormatVersion);
-        if (is_wide && HoldsExpiry(entry.value.bytes()))
-          version_ = std::max(version_, kExpiryLogFormatVersion);
-        if (is_wide && IsLargeValue(entry.value.bytes())) version_ = kLargeLogFormatVersion;
-        bound += kValueLengthBytesMax + entry.value.size();
-      }
+      if (!entry.stamp.empty()) bound += sizeof(UpdateStamp);
+      if (!entry.value.empty()) bound += kValueLengthBytesMax + entry.value.size();
     }
     count += group.size();
   }

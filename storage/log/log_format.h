@@ -2,8 +2,7 @@
 // docs/internals/disk-format.md, "Log", has the layout; numbers here are on disk: DO NOT CHANGE. No
 // I/O.
 //
-// Each version is a superset of the last, so one decoder reads all. A writer must put a frame only
-// into a segment of at least FrameEncoder::version(). Hint files are segments too.
+// Each version is a superset of the last, so one decoder reads all. Hint files are segments too.
 #pragma once
 
 #include <cstddef>
@@ -21,22 +20,15 @@
 
 namespace trifecta::storage {
 
-inline constexpr uint32_t kLogFormatVersion = 1;
-// Of a segment that may hold extended entries (storage/base/extended_entry.h). Release 7ed675a used
-// the number 2.
-inline constexpr uint32_t kExtendedLogFormatVersion = 3;
-// Of a segment that may also hold update stamps.
-inline constexpr uint32_t kStampedLogFormatVersion = 4;
-// Of a segment that may also hold wide entries.
-inline constexpr uint32_t kWideLogFormatVersion = 5;
-// Of a segment that may also hold expiries.
-inline constexpr uint32_t kExpiryLogFormatVersion = 6;
-// Of a segment that may also hold large entries.
-inline constexpr uint32_t kLargeLogFormatVersion = 7;
+// Of a segment that this program has put a frame into.
+inline constexpr uint32_t kLogFormatVersion = 7;
+// Also that of a segment without frames, so that a node which is refused at startup leaves nothing
+// that its former release cannot read.
+inline constexpr uint32_t kFirstLogFormatVersion = 1;
 
+// Release 7ed675a used the number 2.
 inline bool IsKnownLogVersion(uint32_t version) {
-  return version == kLogFormatVersion ||
-         (version >= kExtendedLogFormatVersion && version <= kLargeLogFormatVersion);
+  return version >= kFirstLogFormatVersion && version <= kLogFormatVersion && version != 2;
 }
 
 // magic 8 | version 4 | crc 4 | salt 8 | segment number 8
@@ -51,7 +43,7 @@ inline constexpr size_t kFrameAlignment = 8;
 inline constexpr uint8_t kSameVersion = 0x80;
 
 struct SegmentHeader {
-  uint32_t version = kLogFormatVersion;
+  uint32_t version = kFirstLogFormatVersion;
   uint64_t salt = 0;
   uint64_t number = 0;
 };
@@ -68,8 +60,6 @@ class FrameEncoder {
   Status Encode(std::span<const std::span<const Entry>> groups);
   // Bytes of the frame, padding included.
   size_t bytes() const { return bytes_; }
-  // The lowest version of a segment that may hold the frame.
-  uint32_t version() const { return version_; }
   // Completes the frame for a place in the log. The view is valid until the next Encode.
   std::string_view Seal(uint64_t sequence, uint64_t salt);
 
@@ -79,7 +69,6 @@ class FrameEncoder {
   std::unique_ptr<char[]> buffer_;
   size_t capacity_ = 0;
   size_t bytes_ = 0;
-  uint32_t version_ = kLogFormatVersion;
 };
 
 // A frame found in a segment, its checksum verified.

@@ -34,13 +34,11 @@ class LogReader {
     if (!IsKnownLogVersion(header->version)) {
       return UnknownFormat(segment.path, 8,
                            StrCat("log format version ", header->version,
-                                  "; this program reads versions ", kLogFormatVersion, " and ",
-                                  kExtendedLogFormatVersion, " to ", kLargeLogFormatVersion));
+                                  "; this program reads versions 1 and 3 to ", kLogFormatVersion));
     }
     if (header->number != segment.number) {
       return Damaged(segment.path, 24, "the segment number does not match the file name");
     }
-    segment.found_version = header->version;
     segment.salt = header->salt;
     segment.bytes = bytes.size();
     TRIFECTA_RETURN_IF_ERROR(ReadFrames(bytes, &segment));

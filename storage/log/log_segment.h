@@ -24,10 +24,9 @@ struct LogSegment {
   std::unique_ptr<WritableFile> file =
       {};  // open in the segment that is written and the one prepared
 
-  // The header's version as a start has read it, and as this process has made it durable. The
-  // former may not be durable: a failed fdatasync may have left it only in the page cache.
-  uint32_t found_version = kLogFormatVersion;
-  uint32_t durable_version = kLogFormatVersion;
+  // Whether this process has made kLogFormatVersion durable in the header. What a start has read
+  // there does not count: a failed fdatasync may have left it only in the page cache.
+  bool is_extended = false;
 
   bool empty() const { return last == 0; }
   uint64_t room() const { return end < bytes ? bytes - end : 0; }

@@ -15,12 +15,12 @@
 namespace trifecta::storage {
 namespace {
 
-SymbolEncoder TrainSymbolsOf(const EntryBuffer& entries, Encoding encoding) {
-  const size_t step = SampleStepFor(entries.suffix_bytes(), encoding);
+SymbolEncoder TrainSymbolsOf(const EntryBuffer& entries) {
+  const size_t step = SampleStepFor(entries.suffix_bytes());
   std::vector<std::string_view> sample;
   sample.reserve(entries.size() / step + 1);
   for (size_t i = 0; i < entries.size(); i += step) sample.push_back(entries.suffix(i));
-  return SymbolEncoder(TrainSymbols(sample, step, encoding));
+  return SymbolEncoder(TrainSymbols(sample, step));
 }
 
 EntryHeads TrainHeadsOf(const EntryBuffer& entries, std::span<const BucketRange> buckets) {
@@ -120,39 +120,22 @@ void AppendSections(const EntryBuffer& entries, const TrieBuilder& trie,
   }
 }
 
-uint32_t FormatOf(const EntryBuffer& entries, Encoding encoding, bool is_layered) {
-  if (entries.large()) return kLargeBaseFormat;
-  if (entries.holds_expiry()) return kExpiryBaseFormat;
-  if (entries.wide()) return kWideBaseFormat;
-  if (is_layered) return kLayeredBaseFormat;
-  if (entries.stamped()) return kStampedBaseFormat;
-  if (entries.has_items()) return kItemBaseFormat;
-  if (encoding == Encoding::kCompact) return kCompactBaseFormat;
-  return entries.extended() ? kExtendedBaseFormat : kBaseFormat;
-}
-
 }  // namespace
 
 Codebook::Codebook(const BaseFile& file)
     : symbols(SymbolList::Of(file.symbols())), heads(file.entry_heads()) {}
 
-BuiltBaseFile BuildBaseFile(uint64_t file_number, EntryBuffer* buffer, Encoding encoding,
-                            const Codebook* codebook, bool is_delta) {
-  const bool is_layered = is_delta || !buffer->dictionary().bytes.empty();
-  // Only the compact formats can hold these.
-  if (is_layered || buffer->wide() || buffer->stamped() || buffer->has_items())
-    encoding = Encoding::kCompact;
+BuiltBaseFile BuildBaseFile(uint64_t file_number, EntryBuffer* buffer, const Codebook* codebook,
+                            bool is_delta) {
   buffer->Finish();
   const EntryBuffer& entries = *buffer;
-  const bool compact = encoding == Encoding::kCompact, trains = codebook == nullptr;
-  const SymbolEncoder trained =
-      trains ? TrainSymbolsOf(entries, encoding) : SymbolEncoder(SymbolList());
+  const bool trains = codebook == nullptr;
+  const SymbolEncoder trained = trains ? TrainSymbolsOf(entries) : SymbolEncoder(SymbolList());
   const SymbolEncoder& symbols = trains ? trained : codebook->symbols;
   buffer->Encode(symbols, !trains);
-  TrieBuilder trie(entries, symbols, encoding);
+  TrieBuilder trie(entries, symbols);
   const EntryWriter heads =
-      !trains ? codebook->heads
-              : EntryWriter(compact ? TrainHeadsOf(entries, trie.buckets()) : kFixedEntryHeads);
+      !trains ? codebook->heads : EntryWriter(TrainHeadsOf(entries, trie.buckets()));
 
   std::string file;
   file.reserve(2 * kBasePageBytes + 5 * entries.size() + entries.suffix_bytes() / 2);
@@ -161,11 +144,11 @@ BuiltBaseFile BuildBaseFile(uint64_t file_number, EntryBuffer* buffer, Encoding 
   for (const BucketRange& bucket : trie.buckets()) trie.SetOffset(bucket, buckets.Write(bucket));
   BaseHeader header{};
   header.sections[kEntries] = EndSection(kBasePageBytes, &file);
-  AppendSections(entries, trie, buckets, symbols.Serialize(encoding), is_delta, &header, &file);
+  AppendSections(entries, trie, buckets, symbols.Serialize(), is_delta, &header, &file);
 
   header.magic = kBaseMagic;
-  header.format = FormatOf(entries, encoding, is_layered);
-  header.has_items = header.format >= kStampedBaseFormat && entries.has_items() ? 1 : 0;
+  header.format = kLargeBaseFormat;
+  header.has_items = entries.has_items() ? 1 : 0;
   header.file_number = file_number;
   header.live = entries.live();
   header.tombstones = entries.size() - entries.live();
@@ -176,19 +159,16 @@ BuiltBaseFile BuildBaseFile(uint64_t file_number, EntryBuffer* buffer, Encoding 
   header.root = trie.root().raw();
   header.has_weights = entries.has_weights() ? 1 : 0;
   header.weight_max = entries.weight_max();
-  if (compact) {
-    header.trained_entries = trains ? entries.size() : codebook->trained_entries;
-    StoreFixed(file.data() + kEntryHeadsOffset, heads.heads());
-  }
+  header.trained_entries = trains ? entries.size() : codebook->trained_entries;
+  StoreFixed(file.data() + kEntryHeadsOffset, heads.heads());
   Seal(&header, &file);
   return {std::move(file), header.header_crc, header.live, header.tombstones, header.format};
 }
 
-BuiltBaseFile BuildBaseFile(uint64_t file_number, std::span<const Entry> entries,
-                            Encoding encoding) {
+BuiltBaseFile BuildBaseFile(uint64_t file_number, std::span<const Entry> entries) {
   EntryBuffer buffer;
   for (const Entry& entry : entries) buffer.Add(entry.word, entry, entry.value.bytes());
-  return BuildBaseFile(file_number, &buffer, encoding);
+  return BuildBaseFile(file_number, &buffer);
 }
 
 }  // namespace trifecta::storage

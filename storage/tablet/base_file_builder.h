@@ -33,14 +33,13 @@ struct Codebook {
   uint64_t trained_entries = 0;  // for the header of the new file
 };
 
-// `buffer` is not empty, and takes no more entries afterwards. With a `codebook`, which requires
-// Encoding::kCompact, the stored codes of the entries must be its own, and are copied. Otherwise a
+// `buffer` is not empty, and takes no more entries afterwards. With a `codebook`,
+// the stored codes of the entries must be its own, and are copied. Otherwise a
 // codebook is trained, and the same entries always give the same bytes.
-BuiltBaseFile BuildBaseFile(uint64_t file_number, EntryBuffer* buffer, Encoding encoding,
+BuiltBaseFile BuildBaseFile(uint64_t file_number, EntryBuffer* buffer,
                             const Codebook* codebook = nullptr, bool is_delta = false);
 
 // The same for entries in strictly ascending order of their words.
-BuiltBaseFile BuildBaseFile(uint64_t file_number, std::span<const Entry> entries,
-                            Encoding encoding = Encoding::kCompact);
+BuiltBaseFile BuildBaseFile(uint64_t file_number, std::span<const Entry> entries);
 
 }  // namespace trifecta::storage

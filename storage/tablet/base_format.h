@@ -28,7 +28,7 @@ inline constexpr uint32_t kLayeredBaseFormat = 7;
 inline constexpr uint32_t kWideBaseFormat = 8;
 // Of a file that holds expiries: format 8 with an expiry list.
 inline constexpr uint32_t kExpiryBaseFormat = 9;
-// Of a file that holds large entries. A superset of format 9.
+// Of a file that may hold large entries, and of every new file. A superset of format 9.
 inline constexpr uint32_t kLargeBaseFormat = 10;
 constexpr bool IsKnownBaseFormat(uint32_t format) {
   return format >= kBaseFormat && format <= kLargeBaseFormat;
@@ -126,11 +126,8 @@ inline constexpr uint8_t kBucketCountMask = 0x1f;   // entries, less one
 inline constexpr unsigned kBucketVersionShift = 5;  // two bits: VersionMode
 inline constexpr uint8_t kBucketHasFlags = 0x80;    // each entry has a flags byte
 
-inline constexpr size_t kBucketEntriesMax = 32;
 // A subtrie of at most this many words is written as one bucket.
-constexpr size_t BucketEntriesOf(Encoding encoding) {
-  return encoding == Encoding::kCompact ? kBucketEntriesMax : 24;
-}
+inline constexpr size_t kBucketEntriesMax = 32;
 
 // The bits of a bucket's depth field from this one on give the width of its values' lengths: 1 to
 // 3, or 0 if it has no value block. So buckets without values pay neither a byte nor a branch.

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "storage/base/coding.h"
-#include "storage/base/extended_entry.h"
+#include "storage/base/expiry.h"
 #include "storage/base/item.h"
 #include "storage/base/word_head.h"
 
@@ -47,17 +47,11 @@ void EntryBuffer::AddStored(std::string_view word, const WordState& state, Store
   has_items_ =
       has_items_ || (!value.compressed && IsItemBody(value.bytes) && IsItem(word, value.bytes));
   versions_.Add(state);
-  extended_ |= IsExtended(word, !value.bytes.empty(), state.blocked);
-  if (!value.bytes.empty() && !value.compressed && IsWide(word, value.bytes)) {
-    wide_ = true;
-    large_ = large_ || IsLargeValue(value.bytes);
-    NoteExpiry(value.bytes);
-  }
+  if (!value.bytes.empty() && !value.compressed) NoteExpiry(value.bytes);
   AddWeightAndValue(state, value.bytes);
 }
 
 void EntryBuffer::NoteExpiry(std::string_view plain_value) {
-  holds_expiry_ = holds_expiry_ || HoldsExpiry(plain_value);
   const std::string_view key(last_, last_length_);
   const uint64_t expiry = DueTimeOf(key, plain_value);
   if (expiry == 0) return;
@@ -78,7 +72,6 @@ inline void EntryBuffer::AddWeightAndValue(const WordState& state, std::string_v
   if (!state.stamp.empty()) {
     PutFixed(&values_, state.stamp.bits);
     flags_.back() |= kHasStamp;
-    stamped_ = true;
   }
   value_ends_.push_back(static_cast<uint32_t>(values_.size()));
 }
@@ -136,7 +129,7 @@ void EntryBuffer::Clear() {
   values_.clear();
   expiries_.clear();
   suffix_bytes_ = expiry_bytes_ = weight_max_ = last_length_ = 0;
-  extended_ = wide_ = large_ = holds_expiry_ = stamped_ = has_items_ = false;
+  has_items_ = false;
   live_ = replacing_ = 0;
   dictionary_ = {};
 }

@@ -108,14 +108,8 @@ class EntryBuffer {
   bool has_weights() const { return !weights_.empty(); }
   // Of the live words.
   uint64_t weight_max() const { return weight_max_; }
-  // Whether an entry is extended (storage/base/extended_entry.h).
-  bool extended() const { return extended_; }
-  bool stamped() const { return stamped_; }
-  // These two are judged by the values that came uncompressed.
-  bool wide() const { return wide_; }
-  bool large() const { return large_; }
+  // Judged by the values that came uncompressed.
   bool has_items() const { return has_items_; }
-  bool holds_expiry() const { return holds_expiry_; }
   // The due time and the index of each entry that has one, in ascending order.
   const std::vector<std::pair<uint64_t, size_t>>& expiries() const { return expiries_; }
   // About the size of their list.
@@ -166,8 +160,7 @@ class EntryBuffer {
   std::vector<std::pair<uint64_t, size_t>> expiries_;
   size_t suffix_bytes_ = 0, expiry_bytes_ = 0;
   uint64_t weight_max_ = 0;
-  bool extended_ = false, wide_ = false, large_ = false, holds_expiry_ = false;
-  bool stamped_ = false, has_items_ = false;
+  bool has_items_ = false;
   uint64_t live_ = 0, replacing_ = 0;
   ValueDictionary dictionary_;
   WordRoom last_ = {};

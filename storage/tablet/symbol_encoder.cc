@@ -25,11 +25,11 @@ SymbolEncoder::SymbolEncoder(const SymbolList& list)
   for (const size_t size : group_sizes_) add_group(first++, size);
 }
 
-std::string SymbolEncoder::Serialize(Encoding encoding) const {
+std::string SymbolEncoder::Serialize() const {
   const std::span<const Symbol> symbols = parser_.symbols();
   std::string bytes;
   PutFixed(&bytes, static_cast<uint8_t>(short_codes_));
-  if (encoding == Encoding::kCompact) PutFixed(&bytes, static_cast<uint8_t>(group_sizes_.size()));
+  PutFixed(&bytes, static_cast<uint8_t>(group_sizes_.size()));
   size_t next = 0;
   for (; next < short_codes_; ++next) PutFixed(&bytes, symbols[next].length);
   for (const size_t size : group_sizes_) {

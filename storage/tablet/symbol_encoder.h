@@ -28,8 +28,8 @@ class SymbolEncoder {
   explicit SymbolEncoder(const SymbolList& list);
 
   const SymbolParser& parser() const { return parser_; }
-  // The symbols section of a base file. Encoding::kCompatible requires that there are no groups.
-  std::string Serialize(Encoding encoding) const;
+  // The symbols section of a base file.
+  std::string Serialize() const;
 
   // Writes two bytes per token at most, and returns the end of the codes.
   uint8_t* WriteCodes(std::span<const Token> tokens, uint8_t* to) const;

@@ -119,18 +119,6 @@ std::vector<Symbol> BestSymbols(const SymbolParser& parser, const TokenCounts& c
   return FirstSymbols(std::move(ranked), count);
 }
 
-// FSST has room for one symbol per hash of the first three bytes. With the same rule, a file of an
-// earlier format has exactly the bytes that release 0.1.0 gives it.
-void KeepOnePerSlot(std::vector<Symbol>* symbols) {
-  std::array<bool, 2'048> taken{};
-  std::vector<Symbol> kept;
-  for (const Symbol& symbol : *symbols) {
-    const size_t slot = (symbol.words[0] & 0xffffff) * 0x9e3779b97f4a7c15 >> 53;
-    if (symbol.length < 3 || !std::exchange(taken[slot], true)) kept.push_back(symbol);
-  }
-  *symbols = std::move(kept);
-}
-
 // For each symbol, about the bytes of codes that its text would take without it: those of the text
 // without its last byte, or one more if that byte would be left over after a single token.
 std::vector<uint8_t> CodeBytesWithout(const SymbolParser& parser,
@@ -202,33 +190,26 @@ SymbolList AssignCodes(std::vector<Symbol> symbols) {
 
 }  // namespace
 
-size_t SampleStepFor(size_t bytes, Encoding encoding) {
+size_t SampleStepFor(size_t bytes) {
   // A symbol pays from about eight occurrences on, and training must see two of them.
   constexpr size_t kStep = 4;
   constexpr size_t kSampleBytesMax = size_t{4} << 20;
   const size_t step = std::max<size_t>(1, bytes / kRoundBytesMin);
-  if (encoding == Encoding::kCompatible) return step;
   return std::max(std::min(step, kStep), bytes / kSampleBytesMax);
 }
 
-SymbolList TrainSymbols(std::span<const std::string_view> sample, size_t step, Encoding encoding) {
+SymbolList TrainSymbols(std::span<const std::string_view> sample, size_t step) {
   constexpr size_t kTextBytesPerSymbol = 256;
-  const bool compact = encoding == Encoding::kCompact;
   size_t bytes = 0;
   for (const std::string_view text : sample) bytes += text.size();
-  const size_t count = std::clamp<size_t>(bytes * step / kTextBytesPerSymbol, kEscape,
-                                          compact ? kSymbolsMax : kEscape);
-  const size_t symbol_bytes = compact ? kSymbolBytesMax : kCompatibleSymbolBytesMax;
+  const size_t count = std::clamp<size_t>(bytes * step / kTextBytesPerSymbol, kEscape, kSymbolsMax);
   SymbolParser parser({});
   // A round at most doubles the length of a symbol, and reads twice as much as the one before.
-  for (unsigned left = compact ? 7 : 5; left-- > 0;) {
+  for (unsigned left = 7; left-- > 0;) {
     const size_t every = std::clamp<size_t>(bytes / kRoundBytesMin, 1, size_t{1} << left);
-    std::vector<Symbol> best =
-        BestSymbols(parser, CountTokens(parser, sample, every, symbol_bytes), count);
-    if (!compact) KeepOnePerSlot(&best);
-    parser = SymbolParser(best);
+    parser = SymbolParser(
+        BestSymbols(parser, CountTokens(parser, sample, every, kSymbolBytesMax), count));
   }
-  if (!compact) return AssignCodes({parser.symbols().begin(), parser.symbols().end()});
   return AssignCodes(PayingSymbols(parser, CountTokens(parser, sample, 1, 0).single, step));
 }
 

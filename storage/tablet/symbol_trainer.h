@@ -15,10 +15,10 @@
 namespace trifecta::storage {
 
 // Every so many of the suffixes, which have `bytes` together, make a good sample.
-size_t SampleStepFor(size_t bytes, Encoding encoding);
+size_t SampleStepFor(size_t bytes);
 
 // `sample` is every `step`th suffix, each followed by kSymbolBytesMax readable bytes. The same
 // sample always gives the same symbols.
-SymbolList TrainSymbols(std::span<const std::string_view> sample, size_t step, Encoding encoding);
+SymbolList TrainSymbols(std::span<const std::string_view> sample, size_t step);
 
 }  // namespace trifecta::storage

@@ -30,8 +30,7 @@ BaseFilePtr SalvageFile(const BaseFile& file, const WordRange& range,
   BaseSalvage(&file, take, [&] { in_gap = true; }).Run();
   end_gap("");
   if (entries.empty()) return nullptr;
-  auto rest =
-      BaseFile::FromString(file.name(), BuildBaseFile(0, &entries, Encoding::kCompact).bytes);
+  auto rest = BaseFile::FromString(file.name(), BuildBaseFile(0, &entries).bytes);
   TRIFECTA_CHECK(rest.ok());
   return std::move(*rest);
 }

@@ -58,16 +58,13 @@ void TabletWriter::Add(std::string_view key, const WordState& state, StoredValue
   if (++output_.new_run > kFamiliarRun) ++output_.unfamiliar;
 }
 
-// The buffer must see one item uncompressed to know that it has any; likewise a wide entry, and a
-// large one.
+// The buffer must see one item uncompressed to know that it has any.
 inline StoredValue TabletWriter::ValueOf(const BaseCursor& entry) const {
   const StoredValue stored = entry.stored_value();
   if (!stored.compressed) return stored;
   const bool can_copy = donor_ != nullptr &&
                         donor_->header().dictionary_id == entry.file().header().dictionary_id &&
-                        (buffer_.has_items() || !entry.file().has_items()) &&
-                        (buffer_.wide() || entry.file().header().format < kWideBaseFormat) &&
-                        (buffer_.large() || entry.file().header().format < kLargeBaseFormat);
+                        (buffer_.has_items() || !entry.file().has_items());
   return can_copy ? stored : StoredValue{entry.value()};
 }
 
@@ -84,8 +81,7 @@ void TabletWriter::Copy(const TabletCursor& cursor, const WordState* newer) {
     ++output_.from_source;
     output_.new_run = 0;
   }
-  const BaseHeader& header = entry.file().header();
-  if (value.compressed && (header.format == kExpiryBaseFormat || header.expiry_list.bytes != 0))
+  if (value.compressed && entry.file().header().expiry_list.bytes != 0)
     buffer_.NoteExpiry(entry.value());
 }
 
@@ -104,8 +100,7 @@ const Codebook* TabletWriter::FittingCodebook() {
 Result<BaseFilePtr> TabletWriter::Emit() {
   TRIFECTA_RETURN_IF_ERROR(CompressValues(donor_.get(), &buffer_));
   const uint64_t number = std::atomic_ref<uint64_t>(*next_file_)++;
-  const BuiltBaseFile built =
-      BuildBaseFile(number, &buffer_, Encoding::kCompact, FittingCodebook(), writes_deltas_);
+  const BuiltBaseFile built = BuildBaseFile(number, &buffer_, FittingCodebook(), writes_deltas_);
   buffer_.Clear();
   output_ = {};
 

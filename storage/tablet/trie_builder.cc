@@ -8,12 +8,8 @@
 
 namespace trifecta::storage {
 
-TrieBuilder::TrieBuilder(const EntryBuffer& entries, const SymbolEncoder& encoder,
-                         Encoding encoding)
-    : entries_(entries),
-      encoder_(encoder),
-      bucket_entries_(BucketEntriesOf(encoding)),
-      shared_(entries.shared()) {
+TrieBuilder::TrieBuilder(const EntryBuffer& entries, const SymbolEncoder& encoder)
+    : entries_(entries), encoder_(encoder), shared_(entries.shared()) {
   block_shared_.resize(shared_.size() / kBlockEntries);
   for (size_t block = 0; block < block_shared_.size(); ++block) {
     block_shared_[block] = std::ranges::min(shared_.subspan(block * kBlockEntries, kBlockEntries));
@@ -63,10 +59,10 @@ void TrieBuilder::PushGroups(size_t begin, size_t end, size_t depth) {
     const std::string_view suffix = entries_.suffix(first);
     const size_t at = depth - shared_[first];
     const uint8_t label = at == suffix.size() ? 0 : static_cast<uint8_t>(suffix[at]);
-    const bool light = next - first <= bucket_entries_;
+    const bool light = next - first <= kBucketEntriesMax;
     if (light && first != begin && groups_.back().is_bucket &&
         LabelKind(labels_.back()) == LabelKind(label) &&
-        next - groups_.back().begin <= bucket_entries_) {
+        next - groups_.back().begin <= kBucketEntriesMax) {
       groups_.back().end = next;
     } else {
       groups_.push_back({static_cast<uint32_t>(first), next, light});
@@ -80,7 +76,7 @@ void TrieBuilder::PushGroups(size_t begin, size_t end, size_t depth) {
 // the path is in that word's suffix.
 void TrieBuilder::AddSubtrie(const BucketRange& range, Best* best) {
   const auto [begin, end, depth, unit] = range;
-  if (end - begin <= bucket_entries_) {
+  if (end - begin <= kBucketEntriesMax) {
     if (entries_.has_weights()) RankBucket(begin, end, best);
     buckets_.push_back(range);
     return;

@@ -28,7 +28,7 @@ struct BucketRange {
 class TrieBuilder {
  public:
   // `entries` is not empty. `encoder` codes the words of the best lists.
-  TrieBuilder(const EntryBuffer& entries, const SymbolEncoder& encoder, Encoding encoding);
+  TrieBuilder(const EntryBuffer& entries, const SymbolEncoder& encoder);
 
   // In word order. Each must be given its offset before the sections are read.
   const std::vector<BucketRange>& buckets() const { return buckets_; }
@@ -71,7 +71,6 @@ class TrieBuilder {
 
   const EntryBuffer& entries_;
   const SymbolEncoder& encoder_;
-  const size_t bucket_entries_;
   const std::span<const uint16_t> shared_;
   std::vector<uint16_t> block_shared_;  // lets scans of shared_ skip whole blocks
   // A stack with the children of the nodes on the current path, and their labels.

@@ -38,7 +38,7 @@ void FuzzSymbols(std::string_view section, std::string_view text, Encoding encod
   }
 
   const SymbolEncoder encoder(SymbolList::Of(*table));
-  Require(encoder.Serialize(encoding) == section);
+  Require(encoding == Encoding::kCompatible || encoder.Serialize() == section);
   std::vector<uint8_t> codes(2 * text.size() + 1);
   ParsedTexts scratch;
   const uint8_t* const codes_end =

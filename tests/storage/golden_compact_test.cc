@@ -59,8 +59,7 @@ TEST_CASE("The files of format 4 use all of its features") {
 // The whole file differs, because its item now calls for format 5.
 TEST_CASE("The symbols and entry heads of format 4 are written byte for byte") {
   const std::string golden = test::ReadFolder(kFormat4Directory).at(BaseName(1));
-  const std::string built =
-      BuildBaseFile(1, test::EntriesIn(CompactEntries()), Encoding::kCompact).bytes;
+  const std::string built = BuildBaseFile(1, test::EntriesIn(CompactEntries())).bytes;
   const auto codebook = [](const std::string& file) {
     const SectionExtent symbols = LoadFixed<BaseHeader>(file.data()).sections[kSymbols];
     return file.substr(symbols.offset, symbols.bytes) +

@@ -98,43 +98,20 @@ test::EntryMap InFormat(int format, test::EntryMap entries) {
   return entries;
 }
 
-test::FolderImage WriteExtended(int format) {
+TEST_CASE("The log of version 7 and the base file of format 10 are written byte for byte") {
+  const test::FolderImage golden = test::ReadFolder(DirectoryOfFormat(10));
   const test::TempDir dir;
-  const LogOptions options{.folder = dir.path(),
-                           .segment_bytes = format == 10  ? 160U << 10
-                                            : format == 8 ? 40U << 10
-                                                          : 1024U,
-                           .salt = 1};
-  const auto log =
-      Log::Open(options, 0, [](uint64_t, std::span<const Entry>) { return Status::Ok(); });
+  const auto log = Log::Open({.folder = dir.path(), .segment_bytes = 160U << 10, .salt = 1}, 0,
+                             [](uint64_t, std::span<const Entry>) { return Status::Ok(); });
   REQUIRE(log.ok());
-  const test::EntryMap logged = InFormat(format, LoggedEntries());
+  const test::EntryMap logged = InFormat(10, LoggedEntries());
   const std::vector<Entry> entries = test::EntriesIn(logged);
   const std::span<const Entry> group(entries);
   uint64_t sequence = 0;
   REQUIRE((*log)->Append({&group, 1}, &sequence).ok());
-  test::FolderImage image = test::ReadFolder(dir.path());
-
-  Manifest manifest;
-  manifest.generation = 2;
-  manifest.has_log = true;
-  for (const auto& [low, held] :
-       {std::pair("", InFormat(format, ExtendedTablet())), std::pair("t", PlainTablet())}) {
-    const uint64_t number = manifest.next_file++;
-    const BuiltBaseFile built = BuildBaseFile(number, test::EntriesIn(held), Encoding::kCompatible);
-    image[BaseName(number)] = built.bytes;
-    manifest.tablets.push_back({number, built.bytes.size(), built.header_crc, built.live,
-                                built.tombstones, low, built.format});
-  }
-  image[ManifestName(manifest.generation)] = EncodeManifest(manifest);
-  return image;
-}
-
-TEST_CASE("The files of formats 2, 6, 8, 9 and 10 are written byte for byte") {
-  const int format = GENERATE(2, 6, 8, 9, 10);
-  const test::FolderImage golden = test::ReadFolder(DirectoryOfFormat(format));
-  CHECK(golden.size() == 4);
-  CHECK((WriteExtended(format) == golden));
+  CHECK((test::ReadFolder(dir.path()).at(LogName(1)) == golden.at(LogName(1))));
+  CHECK((BuildBaseFile(1, test::EntriesIn(InFormat(10, ExtendedTablet()))).bytes ==
+         golden.at(BaseName(1))));
 }
 
 TEST_CASE("A directory of format 2, 6, 8, 9 or 10 passes the check and holds what was written") {
@@ -153,12 +130,6 @@ TEST_CASE("A directory of format 2, 6, 8, 9 or 10 passes the check and holds wha
   CHECK(test::Difference(*test::HeldBy(*store), expected) == "");
   REQUIRE(store->Checkpoint().ok());
   CHECK(test::Difference(*test::HeldBy(*store), expected) == "");
-}
-
-TEST_CASE("Writes the golden files of format 10", "[.][write-golden-10]") {
-  if (std::getenv("TRIFECTA_WRITE_GOLDEN") == nullptr) return;
-  REQUIRE(PosixFileSystem()->CreateFolder(DirectoryOfFormat(10)).ok());
-  test::WriteFolder(DirectoryOfFormat(10), WriteExtended(10));
 }
 
 }  // namespace

@@ -109,12 +109,12 @@ TEST_CASE_METHOD(IndexedStore,
   CHECK(test::NameIn(Close(), "index-").empty());
 }
 
-TEST_CASE_METHOD(IndexedStore, "Base files with items have format 5, and no index of their own") {
+TEST_CASE_METHOD(IndexedStore, "Base files with items say so, and have no index of their own") {
   Open();
   Put(NumberedItems(10));
   test::FolderImage image = Close();
   const auto header = LoadFixed<BaseHeader>(image[test::NameIn(image, "base-")].data());
-  CHECK(header.format == kItemBaseFormat);
+  CHECK(header.has_items == 1);
   CHECK(header.item_index.bytes == 0);
 }
 

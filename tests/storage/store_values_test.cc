@@ -5,8 +5,10 @@
 #include <vector>
 
 #include "storage/base/coding.h"
+#include "storage/base/file_names.h"
 #include "storage/base/key.h"
 #include "storage/base/limits.h"
+#include "storage/log/log.h"
 #include "storage/memtable/memtable.h"
 #include "storage/store.h"
 #include "tests/support/catch.h"
@@ -47,11 +49,7 @@ std::vector<uint32_t> VersionsIn(const std::string& directory) {
           HighestVersion(directory, "manifest-")};
 }
 
-TEST_CASE("The log has version 1 as long as it holds no value, block or lead") {
-  const auto [word, state] =
-      GENERATE(std::pair(std::string("b"), Valued(2, 1)),
-               std::pair(std::string("b"), WordState::Blocked({2, 1})),
-               std::pair(LeadOfWords("shop", 1) + "b", WordState({2, 1}, true)));
+TEST_CASE("A log segment has version 1 until its first frame, and base files have format 10") {
   using Versions = std::vector<uint32_t>;
   const test::TempDir dir;
   test::FaultFileSystem files;
@@ -59,23 +57,14 @@ TEST_CASE("The log has version 1 as long as it holds no value, block or lead") {
   auto store = test::MustOpen(options);
   REQUIRE(test::WriteOne(store.get(), "a", {1, 1}).ok());
   REQUIRE(store->Checkpoint().ok());
-  CHECK(VersionsIn(dir.path()) == Versions{1, 4, 2});
-
-  REQUIRE(test::WriteAll(store.get(), {{word, state}}).ok());
-  store.reset();
-  files.Crash();
-  CHECK(VersionsIn(dir.path()) == Versions{3, 4, 2});
-
-  store = test::MustOpen(options);
+  CHECK(VersionsIn(dir.path()) == Versions{7, 10, 2});
   REQUIRE(store->Close().ok());
   store.reset();
-  CHECK(VersionsIn(dir.path()) == Versions{0, 4, 2});
 
-  store = test::MustOpen(options);
-  CHECK(*store->Get(word) == Lookup(state));
-  REQUIRE(store->Purge([](const Entry& entry) { return entry.word == "a"; }).ok());
-  REQUIRE(test::WriteOne(store.get(), "c", {3, 1}).ok());
-  CHECK(VersionsIn(dir.path()) == Versions{1, 4, 2});
+  const auto log = Log::Open({.folder = dir.path(), .segment_bytes = 1024}, 1,
+                             [](uint64_t, std::span<const Entry>) { return Status::Ok(); });
+  REQUIRE((log.ok() && (*log)->PrepareSegment().ok()));
+  CHECK(VersionsIn(dir.path()) == Versions{1, 10, 2});
 }
 
 TEST_CASE("No power loss leaves a value in a log segment of version 1") {
@@ -87,6 +76,14 @@ TEST_CASE("No power loss leaves a value in a log segment of version 1") {
     auto store = test::MustOpen(test::SmallStore(&files, dir.path()));
     // Long enough that the next frame does not share a sector with the header.
     REQUIRE(test::WriteOne(store.get(), std::string(600, 'a'), {1, 1}).ok());
+    store.reset();
+    test::FolderImage image = test::ReadFolder(dir.path());
+    std::string& segment = image.at(LogName(1));
+    SegmentHeader header = DecodeSegmentHeader(segment).value();
+    header.version = kFirstLogFormatVersion;
+    segment.replace(0, kSegmentHeaderBytes, EncodeSegmentHeader(header));
+    test::WriteFolder(dir.path(), image);
+    store = test::MustOpen(test::SmallStore(&files, dir.path()));
     files.LosePowerAt(1 + seed % kCallsOfWrite);
     REQUIRE_FALSE(test::WriteAll(store.get(), {{"b", Valued(2, 9)}}).ok());
     store.reset();
@@ -95,7 +92,7 @@ TEST_CASE("No power loss leaves a value in a log segment of version 1") {
     store = test::MustOpen(test::SmallStore(&files, dir.path()));
     REQUIRE(store->Get(std::string(600, 'a'))->live());
     if (!store->Get("b")->known) continue;
-    REQUIRE(version == 3);
+    REQUIRE(version == kLogFormatVersion);
     ++survived;
   }
   CHECK(survived > 0);

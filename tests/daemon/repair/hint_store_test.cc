@@ -342,7 +342,7 @@ TEST_CASE("Hints of a later format are left alone") {
   CHECK(*files.List("hints") == Words{HintFileName(3, 9)});
 }
 
-TEST_CASE("Hints keep values and blocks over a restart, in segments that older releases skip") {
+TEST_CASE("Hints keep values and blocks over a restart") {
   MemoryFileSystem files;
   const std::vector<Hint> hints = {HintOf(3, "a"),
                                    {3, "b", WordState::Added({8, 1}, 5, Value("17"))},
@@ -354,7 +354,7 @@ TEST_CASE("Hints keep values and blocks over a restart, in segments that older r
   for (const std::string& name : names) {
     versions.push_back(storage::DecodeSegmentHeader(*files.ReadAll("hints/" + name))->version);
   }
-  CHECK(versions == std::vector<uint32_t>{1, 3});
+  CHECK(versions == std::vector<uint32_t>{storage::kLogFormatVersion});
 
   store = MustOpen(&files, 2);
   for (size_t next = 0; next < hints.size();) {

@@ -62,7 +62,7 @@ TEST_CASE("unlike values get a new dictionary, and the longest and incompressibl
   CHECK(layered.Check() == 0);
 }
 
-TEST_CASE("files have a format that 0.6.0 refuses for as long as they hold a large entry") {
+TEST_CASE("a large entry survives a merge that copies compressed values") {
   const std::string key = LeadOfWords("shop", 1) + "1";
   Item item{"1", "Post"};
   // Too many tags; a value that compresses to little; and one that is too long to be compressed.
@@ -70,26 +70,16 @@ TEST_CASE("files have a format that 0.6.0 refuses for as long as they hold a lar
   item.tags.assign(bytes == 0 ? 65 : 17, "a tag that compresses");
   item.value.assign(bytes, '1');
   const WordState state = WordState::Added({1, 1}, 1, EncodeItem(item));
-  const Entry entry(key, state);
-  const std::span<const Entry> group(&entry, 1);
-  FrameEncoder encoder;
-  REQUIRE(encoder.Encode({&group, 1}).ok());
-  CHECK(encoder.version() == kLargeLogFormatVersion);
-
   LayeredStore layered(1 << 20);
-  const auto format = [&] { return FirstBaseFile(layered.directory.path())->header().format; };
   layered.Flush(Links(0, 2'500));
   layered.Flush({{key, state}});
   layered.Flush(Links(0, 1, 1, 2));
   layered.Restart();
-  CHECK(format() == kLargeBaseFormat);
   CHECK(*layered.store->Get(key) == state);
-  layered.Flush({{key, WordState::Blocked({9, 1})}});
-  CHECK(format() == kLayeredBaseFormat);
   CHECK(layered.Check() == 0);
 }
 
-TEST_CASE("files have a format that 0.3.0 refuses for as long as they hold a wide entry") {
+TEST_CASE("a tagged item, and a block that remembers one, survive in a base file or a delta") {
   const std::string key = LeadOfWords("shop", 1) + "1";
   const Item item{"1", "Shirt", {}, std::vector<std::string>(17, "a tag that compresses")};
   WordState state = WordState::Added({1, 1}, 1, EncodeItem(item));
@@ -99,22 +89,11 @@ TEST_CASE("files have a format that 0.3.0 refuses for as long as they hold a wid
     state.stamp = UpdateStamp::Of(1, 1);
     state.value = remembered;
   }
-  const Entry entry(key, state);
-  const std::span<const Entry> group(&entry, 1);
-  FrameEncoder encoder;
-  REQUIRE(encoder.Encode({&group, 1}).ok());
-  CHECK(encoder.version() == kWideLogFormatVersion);
-
   LayeredStore layered(1 << 20);
-  const auto format = [&] { return FirstBaseFile(layered.directory.path())->header().format; };
   layered.Flush(Links(0, 2'500));
-  CHECK(format() == kLayeredBaseFormat);
   SECTION("a base file, also after a merge that copies compressed values") {
     layered.Flush({{key, state}});
     layered.Flush(Links(0, 1, 1, 2));
-    CHECK(format() == kWideBaseFormat);
-    layered.Flush({{key, WordState::Blocked({9, 1})}});
-    CHECK(format() == kLayeredBaseFormat);
   }
   SECTION("a delta") {
     layered.options.tablet_bytes = 8'000;
@@ -122,8 +101,8 @@ TEST_CASE("files have a format that 0.3.0 refuses for as long as they hold a wid
     layered.Flush({{key, state}});
     layered.Restart();
     CHECK(layered.store->Stats().delta_files == 1);
-    CHECK(*layered.store->Get(key) == state);
   }
+  CHECK(*layered.store->Get(key) == state);
   CHECK(layered.Check() == 0);
 }
 
@@ -131,8 +110,7 @@ TEST_CASE("a value that cannot be decompressed is reported as corruption") {
   EntryBuffer entries;
   entries.Add("key", {{1, 1}, false}, "value");
   entries.Recode({"a dictionary"}, [](size_t) { return StoredValue{"\xff\xff\xff", true}; });
-  const auto file =
-      BaseFile::FromString("base", BuildBaseFile(1, &entries, Encoding::kCompact).bytes);
+  const auto file = BaseFile::FromString("base", BuildBaseFile(1, &entries).bytes);
   Lookup found;
   CHECK((*file)->Find("key", &found).code() == StatusCode::kDataDamaged);
 }
@@ -158,22 +136,6 @@ TEST_CASE("a directory of format 7 passes the check and holds what was written")
   layered.Restart();
   CHECK(layered.store->Stats().delta_files == 2);
   layered.CompareReads(1);
-}
-
-// TRIFECTA_WRITE_GOLDEN=1 storage_tests "[write-golden-7]", until the format is released.
-TEST_CASE("writes the golden files of format 7", "[.][write-golden-7]") {
-  if (std::getenv("TRIFECTA_WRITE_GOLDEN") == nullptr) return;
-  LayeredStore layered(1 << 20);
-  for (const test::EntryMap& flush : FlushesOfFormat7()) {
-    layered.Flush(flush);
-    layered.options.tablet_bytes = 8'000;
-    layered.Restart();
-  }
-  REQUIRE(layered.store->Close().ok());
-  test::FolderImage image = test::ReadFolder(layered.directory.path());
-  image.erase("LOCK");
-  REQUIRE(PosixFileSystem()->CreateFolder(kFormat7Directory).ok());
-  test::WriteFolder(kFormat7Directory, image);
 }
 
 }  // namespace

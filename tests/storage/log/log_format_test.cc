@@ -6,7 +6,6 @@
 
 #include "storage/base/coding.h"
 #include "storage/base/crc32c.h"
-#include "storage/base/extended_entry.h"
 #include "tests/support/catch.h"
 #include "tests/support/log_story.h"
 
@@ -230,23 +229,13 @@ TEST_CASE("Records that break the rules are refused although the checksum is rig
   CHECK(refused("", 0xffffffff));
 }
 
-TEST_CASE("Values, blocks and keys with leads come back, and need a segment of version 3") {
+TEST_CASE("Values, blocks and keys with leads come back") {
   const OwnedFrame extended = {
-      {"a", WordState::Added({1, 1}, 7, Value(std::string(kNarrowValueBytesMax, 'v')))},
+      {"a", WordState::Added({1, 1}, 7, Value(std::string(kEntryValueBytesMax, 'v')))},
       {"b", WordState::Added({1, 1}, kNoWeight, Value(std::string(1, '\0')))},
       {"c", WordState::Blocked({2, 1})},
       {"\x03word", {3, 1}}};
   CHECK(Decode(Encode(extended)) == extended);
-  FrameEncoder encoder;
-  const auto version_for = [&encoder](const Entry& entry) {
-    const std::span<const Entry> group(&entry, 1);
-    REQUIRE(encoder.Encode({&group, 1}).ok());
-    return encoder.version();
-  };
-  for (const Entry& entry : Views(extended)) {
-    CHECK(version_for(entry) == 3);
-    CHECK(version_for({"plain", {1, 1}, true}) == 1);
-  }
 }
 
 TEST_CASE("Records with an invalid value or block are refused") {

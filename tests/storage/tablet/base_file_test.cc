@@ -162,6 +162,10 @@ TEST_CASE("A word and all its beginnings, each a word, lie in order") {
   CHECK(FaultsOf(*built.file) == std::vector<std::string>());
 }
 
+std::string SmallGoldenFile(int format) {
+  return *PosixFileSystem()->ReadAll(StrCat(TRIFECTA_SOURCE "/tests/golden/small-base-", format));
+}
+
 TEST_CASE("The same entries make the same bytes") {
   Twister random(3);
   const EntryMap entries = RandomEntries(&random, 500);
@@ -206,13 +210,14 @@ TEST_CASE("A flipped bit of a base file is found when touched, or harmless; neve
           "[faults]") {
   Twister random(11);
   EntryMap entries = RandomEntries(&random, 60);
-  if (GENERATE(false, true)) {
+  const std::string_view kind = GENERATE("words", "values", "format 2");
+  if (kind != "words") {
     entries = {{"blocked", WordState::Blocked({1, 1})}, {"plain", {{1, 1}, false}}};
     for (const char* word : {"a", "b", "c"})
       entries[word] = WordState::Added({1, 1}, 2, Value("value"));
   }
-  const Encoding encoding = GENERATE(Encoding::kCompatible, Encoding::kCompact);
-  const std::string good = BuildBaseFile(7, EntriesIn(entries), encoding).bytes;
+  const std::string good =
+      kind == "format 2" ? SmallGoldenFile(2) : BuildBaseFile(7, EntriesIn(entries)).bytes;
   const auto probes = Probes(&random, entries, 8);
   size_t undetected = 0;
   for (size_t bit = 0; bit < good.size() * 8; ++bit) {
@@ -290,9 +295,7 @@ TEST_CASE("A damaged page of entries spoils its own words and no others") {
 // checksums that are right: what a defective or newer program might write.
 struct Crafted {
   explicit Crafted(uint8_t flags) {
-    const Entry entries[] = {
-        {"trial", {5, 1}, 0}, {"triathlon", {5, 1}, 0}, {"tribe", {5, 1}, kTombstone}};
-    bytes = BuildBaseFile(7, entries, Encoding::kCompatible).bytes;
+    bytes = SmallGoldenFile(1);  // trial, triathlon, and a tombstone of tribe
     std::memcpy(&header, bytes.data(), sizeof header);
     const SectionExtent& extent = header.sections[kEntries];
     // Lengths, flags, two codes: the suffix "be".
@@ -394,18 +397,6 @@ EntryMap WordsWithValues(uint64_t count, size_t value_bytes, uint64_t one_in = 1
     entries[word] = WordState::Added({5, 1}, kNoWeight, Value(value));
   }
   return entries;
-}
-
-TEST_CASE("A compatible base file has format 2 only if it holds a value, a block or a lead") {
-  const auto format_with = [](const std::string& word, const WordState& state) {
-    EntryMap entries = WordsWithValues(100, 0);
-    entries[word] = state;
-    return BuildBaseFile(7, EntriesIn(entries), Encoding::kCompatible).format;
-  };
-  CHECK(format_with(std::string(kWordBytesMax, ' '), {{1, 1}, true}) == 1);
-  CHECK(format_with("a", WordState::Added({1, 1}, 3, Value("1"))) == 2);
-  CHECK(format_with("a", WordState::Blocked({1, 1})) == 2);
-  CHECK(format_with(LeadOfWords("shop", 1) + "a", {{1, 1}, true}) == 2);
 }
 
 TEST_CASE("Values take at most 1.1 times their bytes") {

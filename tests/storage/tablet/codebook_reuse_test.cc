@@ -20,15 +20,18 @@ class MergedTablet {
   explicit MergedTablet(uint64_t tablet_bytes = uint64_t{8} << 20) : tablet_bytes_(tablet_bytes) {}
 
   // Begins with a file in the encoding of release 0.1.0.
-  void BeginCompatible(const test::EntryMap& entries) {
-    const uint64_t number = next_file_++;
-    const BuiltBaseFile built =
-        BuildBaseFile(number, test::EntriesIn(entries), Encoding::kCompatible);
+  void BeginCompatible() {
+    BaseFilePtr file = std::move(
+        *BaseFile::Open(PathIn(TRIFECTA_SOURCE "/tests/golden/format-2", BaseName(next_file_++))));
+    BaseCursor cursor(file.get());
+    for (cursor.Seek(""); cursor.valid(); cursor.Next())
+      expected_.emplace(cursor.word(), cursor.state());
+    const BaseHeader& header = file->header();
+    REQUIRE(EncodingOf(header.format) == Encoding::kCompatible);
     tablets_ = {std::make_shared<const Tablet>(
-        Tablet{{number, built.bytes.size(), built.header_crc, built.live, built.tombstones, "",
-                built.format},
-               std::move(*BaseFile::FromString("base", built.bytes))})};
-    expected_ = entries;
+        Tablet{{header.file_number, header.file_bytes, header.header_crc, header.live,
+                header.tombstones, "", header.format},
+               file})};
   }
 
   // Merges into the last tablet, and verifies all of them.
@@ -124,7 +127,7 @@ TEST_CASE("Merges keep every entry, with kept codebooks and from the earlier enc
         if (test::Below(&random, round == 0 ? 2 : 8) == 0) some.insert(entry);
       }
       if (round == 0 && seed % 2 == 0) {
-        tablet.BeginCompatible(some);
+        tablet.BeginCompatible();
         continue;
       }
       tablet.Merge(some);

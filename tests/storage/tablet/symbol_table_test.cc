@@ -24,18 +24,18 @@ class Padded {
   std::string bytes_;
 };
 
-SymbolList Learnt(const std::vector<std::string>& texts, Encoding encoding) {
+SymbolList Learnt(const std::vector<std::string>& texts) {
   const std::vector<Padded> padded(texts.begin(), texts.end());
   std::vector<std::string_view> views;
   for (const Padded& text : padded) views.push_back(text.view());
-  return TrainSymbols(views, 1, encoding);
+  return TrainSymbols(views, 1);
 }
 
 // An encoder, and the table that is read from what it writes.
 struct Codec {
-  Codec(const std::vector<std::string>& texts, Encoding encoding)
-      : encoder(Learnt(texts, encoding)), section(encoder.Serialize(encoding)) {
-    const auto parsed = SymbolTable::Parse(section.view(), encoding);
+  explicit Codec(const std::vector<std::string>& texts)
+      : encoder(Learnt(texts)), section(encoder.Serialize()) {
+    const auto parsed = SymbolTable::Parse(section.view(), Encoding::kCompact);
     REQUIRE(parsed.ok());
     table = *parsed;
   }
@@ -92,11 +92,10 @@ size_t EncodedBytes(const Codec& codec, const std::vector<std::string>& texts) {
 }
 
 TEST_CASE("What was encoded is decoded, for texts that were learnt from and for others") {
-  const Encoding encoding = GENERATE(Encoding::kCompatible, Encoding::kCompact);
   for (uint64_t seed = 1; seed <= 40; ++seed) {
     INFO("seed " << seed);
     const auto learnt = Texts(seed, 300), others = Texts(seed + 1'000, 100);
-    const Codec codec(learnt, encoding);
+    const Codec codec(learnt);
     for (const auto* texts : {&learnt, &others}) {
       for (const std::string& text : *texts) {
         const std::string codes = Encoded(codec.encoder, text);
@@ -111,10 +110,9 @@ TEST_CASE("What was encoded is decoded, for texts that were learnt from and for 
 TEST_CASE("Every byte can be encoded, also where nothing was learnt") {
   std::string all;
   for (int byte = 0; byte < 256; ++byte) all.push_back(static_cast<char>(byte));
-  const Encoding encoding = GENERATE(Encoding::kCompatible, Encoding::kCompact);
-  const Codec codec({}, encoding);
+  const Codec codec(std::vector<std::string>{});
   CHECK(Decoded(codec.table, Encoded(codec.encoder, all), all.size()) == all);
-  CHECK(codec.section.view() == std::string(encoding == Encoding::kCompact ? 2 : 1, '\0'));
+  CHECK(codec.section.view() == std::string(2, '\0'));
   CHECK(Encoded(codec.encoder, "").empty());
 }
 
@@ -125,20 +123,18 @@ TEST_CASE("Text like the sample shrinks to less than half") {
     before +=
         urls.emplace_back("https://www.example.org/articles/" + std::to_string(i * 7'919)).size();
   }
-  const Codec codec(urls, GENERATE(Encoding::kCompatible, Encoding::kCompact));
+  const Codec codec(urls);
   CHECK(EncodedBytes(codec, urls) * 2 < before);
 }
 
-TEST_CASE("Two-byte codes shrink text with thousands of recurring parts a quarter more than FSST") {
+TEST_CASE("Text with thousands of recurring parts gets two-byte codes, which a copy keeps") {
   const std::vector<std::string> paths = RandomPaths(30'000);
-  const Codec compact(paths, Encoding::kCompact);
+  const Codec compact(paths);
   REQUIRE(compact.table.symbols().size() > compact.table.short_codes());
-  CHECK(EncodedBytes(compact, paths) * 4 <
-        EncodedBytes(Codec(paths, Encoding::kCompatible), paths) * 3);
 
   // An encoder made from the table, as a merge makes it, gives the same section and codes.
   const SymbolEncoder copy(SymbolList::Of(compact.table));
-  CHECK((copy.Serialize(Encoding::kCompact) == compact.section.view()));
+  CHECK((copy.Serialize() == compact.section.view()));
   for (size_t i = 0; i < paths.size(); i += 10) {
     REQUIRE(Encoded(copy, paths[i]) == Encoded(compact.encoder, paths[i]));
     REQUIRE(Decoded(compact.table, Encoded(copy, paths[i]), paths[i].size()) == paths[i]);
@@ -148,7 +144,7 @@ TEST_CASE("Two-byte codes shrink text with thousands of recurring parts a quarte
 TEST_CASE("A batch of texts is parsed as each would be alone, whatever follows it in memory") {
   std::vector<std::string> texts = Texts(7, ParsedTexts::kTextsMax);
   texts[3].clear();
-  const Codec codec(texts, Encoding::kCompact);
+  const Codec codec(texts);
   std::string joined;
   for (const std::string& text : texts) joined += text;
   const Padded padded(joined);
@@ -167,7 +163,7 @@ TEST_CASE("A batch of texts is parsed as each would be alone, whatever follows i
 
 TEST_CASE("A decoder writes no more than it is allowed to, and says so") {
   const auto texts = Texts(5, 200);
-  const Codec codec(texts, GENERATE(Encoding::kCompatible, Encoding::kCompact));
+  const Codec codec(texts);
   for (const std::string& text : texts) {
     const std::string codes = Encoded(codec.encoder, text);
     for (size_t most = 0; most < text.size(); ++most) {
