@@ -9,6 +9,7 @@ short_targets=(storage_tests records_tests net_tests fuzz)
 short_layers='^(storage|records|net)$'
 passed=0
 failed=0
+skipped_count=0
 failures=()
 
 # What a test of a stage printed is cut to this many lines here; the log has all.
@@ -96,10 +97,11 @@ ctest_stage() {
     "$log") || { bad=1 total=1; }
   mapfile -t skipped < <(sed -nE 's/^\s+[0-9]+ - (.*) \(Skipped\).*/\1/p' "$log")
   total=$((total - ${#skipped[@]}))
+  skipped_count=$((skipped_count + ${#skipped[@]}))
+  ((${#skipped[@]} == 0)) || printf 'skipped: %s\n' "${skipped[@]}"
   count $((total - bad)) "$bad"
   if ((bad == 0)); then
     report "$preset: tests" $((SECONDS - started)) "$total passed"
-    ((${#skipped[@]} == 0)) || printf '  skipped: %s\n' "${skipped[@]}"
     return
   fi
   report "$preset: tests" $((SECONDS - started)) "$bad of $total FAILED"
@@ -136,6 +138,7 @@ finish() {
     echo "failed:"
     printf '  %s\n' "${failures[@]}"
   fi
+  ((skipped_count == 0)) || echo "$skipped_count skipped"
   echo "$passed passed, $failed failed"
   exit $((failed > 0))
 }

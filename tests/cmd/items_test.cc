@@ -301,7 +301,7 @@ TEST_CASE("backup and restore keep the order of items whose weights have faded t
   for (uint64_t i = 1; i <= 3; ++i) {
     StrAppend(&text, i, '\t', Decay(1).WeightOf(i, 1'000), "\t{\"text\":\"q", i, "\"}\n");
   }
-  text += EndLine({3, "", 0, 1}, Crc32c(text), 4);
+  text += EndLine({3, "", 0, 1}, Crc32c(text));
   ItemsNode node(""), other("");
   node.Ok({"restore", "-"}, text);
   node.Out({"block", "2"});

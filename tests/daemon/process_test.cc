@@ -7,6 +7,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <cstdio>
 #include <filesystem>
 #include <fstream>
 #include <regex>
@@ -460,7 +461,7 @@ TEST_CASE("a read-only data directory is refused with the drop-in that the syste
     return Run(options);
   };
   if (run_on_read_only({"true"}).status != 0) {
-    WARN("skipped: this user may not create mount namespaces");
+    std::puts("skipped: this user may not create mount namespaces");
     return;
   }
   for (const std::string& path : {folder.path(), folder.File("words")}) {

@@ -9,7 +9,7 @@ namespace trifecta::net {
 namespace {
 
 Setting SettingOfType(Setting::Type type) {
-  return {"x", 'x', type, "", Setting::kAll, 4, "--x X", "", "{}"};
+  return {"x", 'x', type, "", Setting::kAll, "--x X", "", "{}"};
 }
 
 std::string ParsedSetting(const Setting& setting, const std::string& json) {

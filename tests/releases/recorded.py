@@ -121,6 +121,7 @@ class Recording:
         self._taken_at: float = restored_at or self._state["taken_at"]
         self._is_written = self._restored  # only items that were not written must keep their spans
         self._has_names = "bolts" in self._state["collections"]  # recorded from 0.6.0 on
+        self._has_lists = "manuals" in self._state["collections"]  # recorded from 0.7.0 on
 
     def check(self, node: Endpoint, programs: Programs) -> None:
         self._settle(node)
@@ -245,7 +246,8 @@ class Recording:
                             self._fade(node, collection), f"{where}: body")
 
     def _require_match(self, actual: Any, recorded: Any, fade: float | None, where: str) -> None:
-        require_match(with_spans(actual) if self._is_written else actual, recorded, fade, where)
+        has_longer_lists = self._is_written and not self._has_lists
+        require_match(with_spans(actual) if has_longer_lists else actual, recorded, fade, where)
 
     def _read(self, name: str) -> str:
         path = self._directory / name

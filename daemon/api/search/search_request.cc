@@ -189,7 +189,7 @@ void AddPins(const storage::Pins::Found& pin, size_t passed, bool is_declined,
 }
 
 // A copy, which counts all matches and their groups. Null if the request has none.
-std::shared_ptr<storage::CountRequest> CountOf(const SearchRequest& request, const Scope& scope) {
+std::shared_ptr<storage::CountRequest> CountOf(const SearchRequest& request) {
   using storage::CountRequest;
   if (request.count == nullptr) return nullptr;
   const Distinct& distinct = request.distinct;
@@ -264,7 +264,7 @@ Status CompileForItems(const SearchRequest& request, const Scope& scope,
   if (!query.ok()) return query.status();
   storage::TermQuery terms = FirstAttemptOf(request, std::move(*query));
 
-  std::shared_ptr<storage::CountRequest> count = CountOf(request, scope);
+  std::shared_ptr<storage::CountRequest> count = CountOf(request);
   if (count != nullptr) count->cost = cost;
   if (request.is_sorted()) {
     count->sort.limit = std::exchange(plan->limit, 1);

@@ -36,10 +36,10 @@ struct BeforeSwitch : OlderRing {
   // The node "old:1" runs a previous release that knows only this much.
   void AddOldNode(const net::Vocabulary& known) {
     UseProtocol(net::kProtocolFloor);
-    replication::ClusterView view = *gate.view();
-    view.nodes.push_back({2, {}, "old:1", "", true, 0, net::kProtocolFloor});
-    view.of_floor = known;
-    gate.Install(std::make_shared<const replication::ClusterView>(view));
+    replication::ClusterView mixed = *gate.view();
+    mixed.nodes.push_back({2, {}, "old:1", "", true, 0, net::kProtocolFloor});
+    mixed.of_floor = known;
+    gate.Install(std::make_shared<const replication::ClusterView>(mixed));
   }
   void CheckAwaitsSwitch(std::string_view method, std::string_view target, std::string_view body) {
     CAPTURE(method, target, body);

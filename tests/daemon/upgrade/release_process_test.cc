@@ -30,7 +30,7 @@ constexpr std::array kDaemons = {"trifectad", "trifectad_1_later", "trifectad_2_
 
 // Indexed by their protocol version.
 constexpr std::array kReleases = {"7ed675a",  "bcc00388", "8568f730", "5264c647",
-                                  "48b6db1e", "15d66d4f", "41a16bdd"};
+                                  "48b6db1e", "15d66d4f", "41a16bdd", "e0bfe2c4"};
 
 bool IsRecorded(const std::string& release) {
   return release != "7ed675a" && release != "bcc00388";
@@ -57,9 +57,10 @@ struct UpgradedCopy {
     options.data_dir = fixture.directory(static_cast<int>(nodes.size()) + 1);
     options.flags = {"--gossip-interval", "100ms"};
     if (!nodes.empty()) options.flags.insert(options.flags.end(), {"--seeds", nodes[0]->address()});
+    const bool has_manuals = std::filesystem::exists(fixture.recording() + "/manuals.ndjson.zst");
+    const char* mirrored = has_manuals ? "places,shop,manuals,catalog*" : "places,shop,catalog*";
     if (options.data_dir.ends_with("single-mirror/node2"))
-      options.flags.insert(options.flags.end(),
-                           {"--role", "search", "--mirror", "places,shop,catalog*"});
+      options.flags.insert(options.flags.end(), {"--role", "search", "--mirror", mirrored});
     nodes.push_back(std::make_unique<DaemonProcess>(options));
   }
 
@@ -150,8 +151,12 @@ void ExpectUpgrade(const std::string& release, const std::string& name, size_t c
   }
 }
 
-TEST_CASE("a stopped node of each release upgrades to this release and to later ones") {
-  for (const char* release : kReleases) ExpectUpgrade(release, "single-clean", 1);
+TEST_CASE("a stopped node of each release up to 0.5.0 upgrades to this release and to later ones") {
+  ExpectUpgrade(GENERATE(from_range(kReleases.begin(), kReleases.begin() + 6)), "single-clean", 1);
+}
+
+TEST_CASE("a stopped node of each release from 0.6.0 upgrades to this release and to later ones") {
+  ExpectUpgrade(GENERATE(from_range(kReleases.begin() + 6, kReleases.end())), "single-clean", 1);
 }
 
 TEST_CASE("a killed node of each release upgrades to this release and to later ones") {
@@ -173,7 +178,7 @@ TEST_CASE("three nodes of each release from 0.5.0, one stale, upgrade to this an
 }
 
 TEST_CASE("a stale search node of each release and its replica upgrade to this and later ones") {
-  ExpectUpgrade(GENERATE("48b6db1e", "15d66d4f", "41a16bdd"), "single-mirror", 2);
+  ExpectUpgrade(GENERATE(from_range(kReleases.begin() + 4, kReleases.end())), "single-mirror", 2);
 }
 
 TEST_CASE("two nodes of three of each release serve updates once they are ready") {
@@ -211,8 +216,8 @@ TEST_CASE("an interrupted derivation of 15d66d4f finishes on deltas that are rea
   CHECK_FALSE(Has(Get(node, "/metrics"), "\ntrifecta_delta_files 0\n"));
 }
 
-TEST_CASE("an interrupted derivation of 41a16bdd finishes on deltas that are read in place") {
-  const ReleaseFixture fixture("41a16bdd", "single-clean");
+TEST_CASE("an interrupted derivation from 0.6.0 on finishes on deltas that are read in place") {
+  const ReleaseFixture fixture(GENERATE("41a16bdd", "e0bfe2c4"), "single-clean");
   DaemonProcess node({.data_dir = fixture.directory(), .flags = {"--memory-limit", "128MiB"}});
   // One may be merged after the derivation, and the others during the recorded writes.
   CHECK_FALSE(Has(Get(node, "/metrics"), "\ntrifecta_delta_files 0\n"));
@@ -225,7 +230,8 @@ TEST_CASE("a search key of each release keeps its scope, and can click") {
       {{"5264c647", "a597e57d2bc42808b75aae181d706ff737dd15031c67902a80419131631b4f74"},
        {"48b6db1e", "3cdf3e895d6b0e3e3a572435508d7ba8e247fd46fa659699a4f80db64acc9a9e"},
        {"15d66d4f", "827fbbbf675a4a1090ddcdb7f2899c26d23a87a22ca113495893d311eb499550"},
-       {"41a16bdd", "3e897245b589a894253ef24e51ffb97c252e40e4562554b937aa52d01cbb3c68"}}));
+       {"41a16bdd", "3e897245b589a894253ef24e51ffb97c252e40e4562554b937aa52d01cbb3c68"},
+       {"e0bfe2c4", "abfa5de24aba8742d77f10ddb700538860397ccfb451bd0ecc86bf37b16ae338"}}));
   const ReleaseFixture fixture(release, "single-clean");
   const TempDir secrets;
   const std::string token(32, 't');
@@ -280,8 +286,7 @@ TEST_CASE("a replica of 7ed675a with a corrupt base file is rebuilt from the oth
 }
 
 TEST_CASE("a backup of each release restores to its exact contents") {
-  const std::string release =
-      GENERATE("bcc00388", "8568f730", "5264c647", "48b6db1e", "15d66d4f", "41a16bdd");
+  const std::string release = GENERATE(from_range(kReleases.begin() + 1, kReleases.end()));
   DaemonProcess node;
   const std::string golden =
       StrCat(TRIFECTA_SOURCE "/tests/golden/release-", release, "/single-clean");

@@ -110,7 +110,7 @@ TEST_CASE("the largest item fits an entry and reads back whole") {
   item.aliases.assign(kItemAliasesMax, std::string(127, 'a'));
   item.tags.assign(kItemTagsMax, std::string(kItemTagBytesMax / kItemTagsMax, 'g'));
   item.value.assign(kItemValueBytesMax, '1');
-  item.Set(kDetailsMember, {std::string(kEarlyDetailsBytesMax, 'd')});
+  item.Set(kDetailsMember, {std::string(kAssuredDetailsBytes, 'd')});
   REQUIRE(ValidateItem(item).ok());
   const Value body = EncodeItem(item, UINT32_MAX);
   CHECK(body.size() <= kEntryValueBytesMax);

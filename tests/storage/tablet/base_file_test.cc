@@ -6,6 +6,7 @@
 
 #include "storage/base/coding.h"
 #include "storage/base/key.h"
+#include "storage/base/text.h"
 #include "storage/tablet/base_cursor.h"
 #include "storage/tablet/base_file_builder.h"
 #include "storage/tablet/base_reverse_cursor.h"

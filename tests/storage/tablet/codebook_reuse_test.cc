@@ -2,6 +2,7 @@
 #include <string>
 #include <vector>
 
+#include "storage/base/file_names.h"
 #include "storage/base/text.h"
 #include "storage/tablet/base_cursor.h"
 #include "storage/tablet/base_file_builder.h"
