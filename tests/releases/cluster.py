@@ -19,7 +19,7 @@ from typing import Any
 DEADLINE_SECONDS = 120
 POLL_SECONDS = 0.05
 # That of the last release, which alone may run beside the new programs.
-LAST_PROTOCOL = 6
+LAST_PROTOCOL = 7
 ENVIRONMENT = {
     "PATH": os.environ.get("PATH", ""),
     "LC_ALL": "C.UTF-8",

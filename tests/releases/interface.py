@@ -1,4 +1,4 @@
-"""Checks that what a script can rely on in an old release still holds for the new programs.
+"""Checks that what a script can rely on in the last release still holds for the new programs.
 
 The same probes run against both builds. Each result is reduced to facts, one string each, such as
 "GET /live: status 200, application/json". Every fact of the old build must be a fact of the new
@@ -240,7 +240,7 @@ def inventory(programs: Programs, old: Programs) -> set[str]:
 def compare_interfaces(old: Programs, new: Programs) -> None:
     promised = inventory(old, old)
     lost = promised - inventory(new, old)
-    differences = json.loads(ACCEPTED_DIFFERENCES.read_text(encoding="utf-8"))[old.name]
+    differences = json.loads(ACCEPTED_DIFFERENCES.read_text(encoding="utf-8"))
     prefixes = tuple(prefix for difference in differences for prefix in difference["facts"])
 
     problems = [f"no longer holds: {fact}" for fact in sorted(lost)

@@ -108,9 +108,6 @@ def offline_upgrade(old: Programs, new: Programs) -> None:
             require_same_lines(lines(folded.splitlines()), lines(CASE_VARIANTS),
                                f"a folded search on {node.name}")
         print("every node returned the exact dump with three replicas")
-
-        pages = output_of(cluster.nodes[0].command(old, "search", "", "--all"))
-        require_same_lines(pages, expected, f"'search --all' with the CLI of {old.name}")
         cluster.stop_and_check(new)
 
 

@@ -21,7 +21,6 @@ from urllib.parse import urlencode
 
 from cluster import (Cluster, Failure, Node, Programs, RequestFailed, main, output_of, require,
                      require_same_lines, run, temporary_cluster, wait_until)
-from mixed_corrections import Corrections, require_protocol_7_refused
 from mixed_details import Books
 from mixed_relevance import Spellings
 from new_features import (COLLECTIONS, DEFAULT_WORDS, require_features_kept,
@@ -403,7 +402,7 @@ def verify(cluster: Cluster, old: Programs, new: Programs, states: States, items
 
 def restart_each_node(cluster: Cluster, old: Programs, new: Programs, balancer: Balancer,
                       workload: Workload, folded: FoldedSearches,
-                      searches: Sequence[Spellings | Books | Corrections],
+                      searches: Sequence[Spellings | Books],
                       counters: list[SharedCounter], updates: Updates) -> None:
     first, second, third = cluster.nodes
     protocol = first.protocol()
@@ -438,8 +437,6 @@ def restart_each_node(cluster: Cluster, old: Programs, new: Programs, balancer: 
                        f"the replica on {node.name} has every acknowledged update")
         if node is not third:
             check_not_switched()
-        if node is second:
-            require_protocol_7_refused(node)
         require_features_kept(cluster)
         workload.run_phase(f"{node.name} runs {programs.name}")
 
@@ -447,8 +444,8 @@ def restart_each_node(cluster: Cluster, old: Programs, new: Programs, balancer: 
 def upgrade(cluster: Cluster, old: Programs, new: Programs) -> None:
     first = cluster.nodes[0]
     output_of(first.command(old, "add", "-", stdin=format_dump(CATALOG | FOLDED)))
-    use_features(cluster, old)
-    searches = Spellings(first), Books(first), Corrections(first)
+    use_features(cluster)
+    searches = Spellings(first), Books(first)
     ItemClient().load_catalog(first, old)
     words, items = exactly(CATALOG | DEFAULT_WORDS), exactly(CATALOG)
     folded = FoldedSearches(first)

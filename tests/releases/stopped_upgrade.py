@@ -1,7 +1,7 @@
 """Upgrades a stopped cluster in one step, although one of its three nodes is dead.
 
 The other two must serve updates. A release that is too old to run beside the new programs is also
-refused in a rolling upgrade, and when the dead node returns with it.
+refused in a rolling upgrade, and when the dead node returns with it. So is its CLI.
 """
 from cluster import (LAST_PROTOCOL, Node, Programs, main, output_of, require,
                      require_same_lines, run, temporary_cluster)
@@ -35,7 +35,7 @@ def stopped_upgrade(old: Programs, new: Programs) -> None:
         def require_served(*nodes: Node) -> None:
             updates.require_served(*nodes)
             for node in nodes:
-                dump = node.command(old, "dump", *(["--weights"] if protocol else []))
+                dump = node.command(new, "dump", *(["--weights"] if protocol else []))
                 require_same_lines(output_of(dump), "".join(stored), f"the dump from {node.name}")
 
         add_words("--consistency", "all")
@@ -66,7 +66,11 @@ def stopped_upgrade(old: Programs, new: Programs) -> None:
         cluster.wait_until_healthy()
         cluster.wait_until_switched()
         require_served(*cluster.nodes)
-        use_features(cluster, old)
+        dump = first.command(old, "dump")
+        require(dump.returncode == 0 if protocol == LAST_PROTOCOL
+                else dump.returncode != 0 and "upgrade the CLI" in dump.stderr,
+                f"the CLI of {old.name} exited with {dump.returncode}: {dump.stderr}")
+        use_features(cluster)
         cluster.stop_and_check(new)
         if protocol:
             require_old_release_refuses(first, old, new)

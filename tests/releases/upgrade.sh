@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Tests upgrades from each release to the programs in NEW_BIN_DIR, and that the release's interface
-# still works. The releases are built from git once and kept in build/releases.
+# Tests upgrades from each release to the programs in NEW_BIN_DIR, and that the last release's
+# interface still works. The releases are built from git once and kept in build/releases.
 # Usage: upgrade.sh NEW_BIN_DIR [last]    With `last`, only the first two checks run.
 set -euo pipefail
 
@@ -30,13 +30,12 @@ check interface "$last"
 if [[ ${2:-} != last ]]; then
   check recorded_upgrade "$last"
   check stopped_upgrade "$last"
-  for release in 15d66d4f 48b6db1e 5264c647 8568f730; do
+  for release in 41a16bdd 15d66d4f; do
     check absent_member "$release" "$last"
   done
   check offline_upgrade 7ed675a
-  for release in 15d66d4f 48b6db1e 5264c647 8568f730 bcc00388 7ed675a; do
+  for release in 41a16bdd 15d66d4f 48b6db1e 5264c647 8568f730 bcc00388 7ed675a; do
     check stopped_upgrade "$release"
-    check interface "$release"
   done
 fi
 
