@@ -10,9 +10,10 @@
 namespace trifecta::replication {
 namespace {
 
-// These may precede the fields of MergeSettings, in this order.
+// These may precede the fields of MergeSettings.
 constexpr char kWholeTagsMark = 'w', kKeptRecordsMark = 'k', kRowMark = 'c', kRevisionMark = 'r';
-constexpr char kNamedDetailsMark = 'n', kSearchedAliasesMark = 'a', kNoLeavesMark = 'l';
+constexpr char kSearchedAliasesMark = 'a', kNoLeavesMark = 'l';
+constexpr char kNamedDetailsMark = 'n';  // always present in protocol 7
 
 }  // namespace
 

@@ -51,6 +51,7 @@ std::string ConvertedView::TranslateManifest() const {
     if (!file.ok()) continue;
     record.file_bytes = (*file)->header().file_bytes;
     record.header_crc = (*file)->header().header_crc;
+    record.format = (*file)->header().format;
   }
   return storage::EncodeManifest(translated);
 }

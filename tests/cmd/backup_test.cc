@@ -72,9 +72,9 @@ TEST_CASE("a cluster that has words is not mixed with a backup unless that is as
   REQUIRE(RunWith(node, {"add", "c", "cc"}).status == 0);
   const ToolResult refused = RunWith(node, {"restore", path});
   CHECK(refused.status == 4);
-  CHECK(
-      refused.error.starts_with("trifecta: the cluster already has 3 words\nNothing was sent. "
-                                "Use --merge "));
+  CHECK(refused.error.starts_with(
+      "trifecta: the default collection already has 3 words\nNothing was sent. "
+      "Use --merge "));
   CHECK(RunWith(node, {"count"}).output == "3\n");
 
   // What is there is newer than the backup, and keeps its weight.
@@ -166,6 +166,8 @@ TEST_CASE("a backup that breaks off leaves no file, and the one before as it was
   bool interrupts = false;
   test::CannedServer server([&](const test::CannedRequest& request) {
     if (!request.target.starts_with("/api/v1/export")) return test::Answer(200, cluster);
+    if (request.target.find("blocked=true") != std::string::npos)
+      return test::Answer(200, "{\"end\":true,\"count\":0}\n");
     const std::string words =
         ordered ? "{\"word\":\"a\"}\n{\"word\":\"b\"}\n" : "{\"word\":\"b\"}\n{\"word\":\"a\"}\n";
     if (interrupts) (void)!write(fds[1], "x", 1);

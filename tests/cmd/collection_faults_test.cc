@@ -166,8 +166,8 @@ TEST_CASE("a backup omits a dropped collection, but fails if it cannot read one"
   int failure = 404;
   bool lists = true;
   test::CannedServer node([&](const test::CannedRequest& request) {
-    if (request.target == "/api/v1/cluster") {
-      return test::Answer(200, R"({"health":"healthy","protocol_version":2,"nodes":[]})");
+    if (request.target == "/api/v1/cluster" || request.target == "/version") {
+      return test::Answer(200, R"({"health":"healthy","nodes":[]})");
     }
     if (request.target.starts_with("/api/v1/export")) {
       return test::Answer(200, "{\"end\":true,\"count\":0}\n");

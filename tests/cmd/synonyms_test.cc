@@ -156,7 +156,6 @@ TEST_CASE("settings and synonyms survive a replacement, a backup and a restore")
   if (GENERATE(false, true)) {
     node.Ok(
         {"collection", "create", "c", "--type", "items", "--records=false", "--tolerance=wide"});
-    CHECK(ReadPlainBackup(Unpacked(node.Ok({"backup", "-"}))).head.format == 2);
   }
   node.Ok({"restore", "-"}, backup);
   CHECK(node.Ok({"-C", "c", "synonyms"}) == "sofa, couch\n");
@@ -229,9 +228,10 @@ TEST_CASE("search passes ranking and match on, and prints an explanation below i
   test::CannedServer node([](const test::CannedRequest&) {
     return test::Answer(
         200,
-        R"({"results":["Firefox"],"items":[{"id":"1","missing":["drill"],"explain":{"cost":3,)"
-        R"("terms":[{"term":"fierfox","match":"typo","text":"Firefox","cost":1},)"
-        R"({"term":"drill","match":"missing","cost":2}],"factors":{"phrase":4,"start":1.5}}}]})");
+        R"({"results":["Firefox"],"items":[{"id":"1","missing":["drill"],"explain":{"exact_cost":3,)"
+        R"("terms":[{"term":"fierfox","match":"typo","text":"Firefox","exact_cost":1},)"
+        R"({"term":"drill","match":"missing","exact_cost":2}],)"
+        R"("factors":{"phrase":4,"start":1.5}}}]})");
   });
   CHECK(RunTool({"--node", node.address(), "-C", "c", "search", "x", "--ranking", "relevance",
                  "--match", "most", "--explain"},

@@ -228,7 +228,7 @@ class Recording:
                                     json.dumps(exchange["request"]),
                                     {**JSON, **exchange.get("headers", {})})
         else:
-            response = node.request("GET", target)
+            response = node.request(exchange.get("method", "GET"), target)
         if target.endswith("/derivation"):  # the nodes may begin to name the details at any time
             def is_done() -> bool:
                 nonlocal response

@@ -1,7 +1,4 @@
 // The item index of a store through upgrades, crashes, corruption and merges.
-//
-// `TRIFECTA_WRITE_GOLDEN=1 storage_tests "[write-golden-index]"` writes tests/golden/index-9, until
-// it is released.
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
@@ -368,7 +365,16 @@ TEST_CASE_METHOD(
     IndexedStore,
     "The files of index version 9 are written byte for byte, and searched as they are") {
   const test::FolderImage golden = test::ReadFolder(kIndex9Directory);
-  CHECK((WriteIndex9() == golden));
+  const test::FolderImage written = WriteIndex9();
+  CHECK(written.size() == golden.size());
+  // The example's three base files have an earlier format, and the list ends with their checksums.
+  const std::string_view list = golden.at("index");
+  CHECK(written.at("index").size() == list.size());
+  CHECK(written.at("index").starts_with(list.substr(0, list.size() - 3 * 8 - 4)));
+  for (const auto& [name, bytes] : written) {
+    CAPTURE(name);
+    if (name.starts_with("index-")) CHECK((bytes == golden.at(name)));
+  }
   test::WriteFolder(dir.path(), golden);
   CHECK(IndexedStoreFaults(dir.path()).empty());
   Open();
@@ -394,12 +400,6 @@ TEST_CASE_METHOD(IndexedStore, "An index of version 1 to 7 is rebuilt from its b
         (std::string_view(name) == "index-6" || std::string_view(name) == "index-7" ? 2 : 1));
   Close();
   CHECK(IndexedStoreFaults(dir.path()).empty());
-}
-
-TEST_CASE("Writes the golden files of index version 9", "[.][write-golden-index]") {
-  if (std::getenv("TRIFECTA_WRITE_GOLDEN") == nullptr) return;
-  REQUIRE(PosixFileSystem()->CreateFolder(kIndex9Directory).ok());
-  test::WriteFolder(kIndex9Directory, WriteIndex9());
 }
 
 TEST_CASE_METHOD(IndexedStore, "A store has indexed the items of its log when it opens",

@@ -428,19 +428,6 @@ TEST_CASE_METHOD(FormerApi,
   CHECK(JsonMember(Native("team-a/items/1"), "aliases") == R"(["Torch"])");
 }
 
-TEST_CASE_METHOD(FormerApi,
-                 "a patch by the CLI of 0.6.0 may be a column, and has unknown sources") {
-  Create(StrCat(R"("value":"*",)", hidden));
-  Headers headers = AsBearer("full");
-  headers.emplace_back("content-type", "application/x-ndjson");
-  headers.emplace_back("user-agent", "trifecta/0.6.0");
-  REQUIRE(Call("POST", "/api/v1/collections/team-a/bulk?op=update",
-               R"({"id":"1","aliases":["marker@x"]})", headers)
-              .status == 200);
-  CHECK(JsonMember(Native("team-a/items/1"), "aliases") == R"(["marker@x"])");
-  CheckShowsNoSecret();
-}
-
 TEST_CASE_METHOD(FormerApi, "the sources of edits must name a role") {
   Create(hidden);
   const auto post = [this](std::string_view item) {

@@ -34,11 +34,11 @@ struct BelowFloor : OlderRing {
 
 struct BeforeSwitch : OlderRing {
   // The node "old:1" runs a previous release that knows only this much.
-  void AddOldNode(const net::Vocabulary& known) {
+  void AddOldNode(const net::Vocabulary& of_floor) {
     UseProtocol(net::kProtocolFloor);
     replication::ClusterView mixed = *gate.view();
     mixed.nodes.push_back({2, {}, "old:1", "", true, 0, net::kProtocolFloor});
-    mixed.of_floor = known;
+    mixed.of_floor = of_floor;
     gate.Install(std::make_shared<const replication::ClusterView>(mixed));
   }
   void CheckAwaitsSwitch(std::string_view method, std::string_view target, std::string_view body) {

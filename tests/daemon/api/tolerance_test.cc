@@ -77,7 +77,7 @@ TEST_CASE_METHOD(LightingShop, "A cursor keeps its tolerance, whatever changes b
 
 TEST_CASE_METHOD(LightingShop,
                  "The setting, the parameter and a number of typos make a search wide") {
-  for (const char* query : {"stool", "stool&tolerance=other", "stool&typos=auto"})
+  for (const char* query : {"stool", "stool&tolerance=", "stool&typos=auto"})
     CHECK(Ids(query).empty());
   for (const char* query : {"stool&tolerance=wide", "stool&typos=2"}) CHECK(Ids(query) == "c");
   Admin("PATCH", "shop", R"({"tolerance":"wide"})");

@@ -173,12 +173,20 @@ TEST_CASE("three nodes of 0.3.0 and of 0.4.0, one stale, upgrade to this and lat
   ExpectUpgrade(GENERATE(kReleases[3], kReleases[4]), "cluster3-hints", 3);
 }
 
-TEST_CASE("three nodes of each release from 0.5.0, one stale, upgrade to this and later ones") {
-  ExpectUpgrade(GENERATE(from_range(kReleases.begin() + 5, kReleases.end())), "cluster3-hints", 3);
+TEST_CASE("three nodes of 0.5.0 and of 0.6.0, one stale, upgrade to this and later releases") {
+  ExpectUpgrade(GENERATE(kReleases[5], kReleases[6]), "cluster3-hints", 3);
 }
 
-TEST_CASE("a stale search node of each release and its replica upgrade to this and later ones") {
-  ExpectUpgrade(GENERATE(from_range(kReleases.begin() + 4, kReleases.end())), "single-mirror", 2);
+TEST_CASE("three nodes of each release from 0.7.0, one stale, upgrade to this and later ones") {
+  ExpectUpgrade(GENERATE(from_range(kReleases.begin() + 7, kReleases.end())), "cluster3-hints", 3);
+}
+
+TEST_CASE("a stale search node up to 0.6.0 and its replica upgrade to this and later releases") {
+  ExpectUpgrade(GENERATE(kReleases[4], kReleases[5], kReleases[6]), "single-mirror", 2);
+}
+
+TEST_CASE("a stale search node from 0.7.0 on and its replica upgrade to this and later releases") {
+  ExpectUpgrade(GENERATE(from_range(kReleases.begin() + 7, kReleases.end())), "single-mirror", 2);
 }
 
 TEST_CASE("two nodes of three of each release serve updates once they are ready") {

@@ -93,7 +93,9 @@ TEST_CASE("An append in a prepared segment changes neither size nor names, only 
   const auto names = Files(dir);
   const uint64_t before = files.operations();
   REQUIRE(AppendStory(opened.log.get(), 1, 1).ok());
-  CHECK(files.operations() == before + 2);  // one write, one sync
+  CHECK(files.operations() == before + 4);  // a write and a sync of the header, and of the frame
+  REQUIRE(AppendStory(opened.log.get(), 2, 2).ok());
+  CHECK(files.operations() == before + 6);
   CHECK(Files(dir) == names);
   CHECK(*files.Size(dir.File(names[0])) == 512);
 }

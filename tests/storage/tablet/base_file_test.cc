@@ -465,7 +465,7 @@ TEST_CASE("A value block that breaks the rules is refused although the checksums
   char* const extent = bytes.data() + offsetof(BaseHeader, entry_values);
   std::string expected;
   SECTION("width") {
-    bucket[2] = 0x30;
+    bucket[2] = 0x40;
     expected = "width of value lengths";
   }
   SECTION("offset") {
