@@ -1,10 +1,7 @@
 // The data directories tests/golden/format-2, with values, blocks and keys with leads; format-6,
 // which adds update stamps; format-8, which adds wide entries; format-9, which adds expiries; and
-// format-10, which adds large entries. They must be read, and the same writes must produce the same
-// bytes.
-//
-// `TRIFECTA_WRITE_GOLDEN=1 storage_tests "[write-golden-10]"` writes the last, until it is
-// released.
+// format-10, which adds large entries. They must be read, and the same writes must produce the
+// bytes of the last.
 #include <cstdlib>
 #include <string>
 

@@ -13,7 +13,6 @@ namespace {
 
 void CheckGoldenBackup(std::string_view name, const std::string& text) {
   const std::string path = StrCat(TRIFECTA_SOURCE, "/tests/golden/", name);
-  if (std::getenv("TRIFECTA_WRITE_GOLDEN") != nullptr) std::ofstream(path) << text;
   std::ifstream file(path);
   CHECK(text == std::string(std::istreambuf_iterator<char>(file), {}));
   CHECK(RewrittenBackup(text) == text);
@@ -65,12 +64,7 @@ std::string BackupOfCollections() {
 }
 
 TEST_CASE("a backup of format 2 is the golden file, and is read without loss") {
-  const std::string path = std::string(TRIFECTA_SOURCE) + "/tests/golden/backup-2";
-  const std::string text = BackupOfCollections();
-  if (std::getenv("TRIFECTA_WRITE_GOLDEN") != nullptr) std::ofstream(path) << text;
-  std::ifstream file(path);
-  CHECK(text == std::string(std::istreambuf_iterator<char>(file), {}));
-  CHECK(RewrittenBackup(text) == text);
+  CheckGoldenBackup("backup-2", BackupOfCollections());
 }
 
 TEST_CASE("a backup of items is the golden file, and is read without loss") {
