@@ -25,13 +25,15 @@ bool HasPrivateDetails(const net::SettingValues& settings) {
 net::SettingValues DifferencesOf(const net::SettingValues& wanted,
                                  const net::CollectionInfo& present, RestoreMode mode) {
   const net::SettingValues& stored = present.settings;
-  // A change of the fields may imply one of another setting.
+  // A change of the fields may imply one of another setting. In an index, the node would take their
+  // hidden paths for the owner's.
   const bool names_implied = net::kFieldsSetting.In(wanted) != present.fields();
   net::SettingValues changes;
   for (const net::Setting& setting : net::kSettings) {
     const bool is_given = wanted.contains(setting.name);
+    const bool follows_fields = IsImplied(setting) || (is_given && &setting == &net::kIndexSetting);
     if (!setting.can_change() || &setting == &net::kWithheldSetting ||
-        (setting.In(wanted) == setting.In(stored) && !(names_implied && IsImplied(setting))) ||
+        (setting.In(wanted) == setting.In(stored) && !(names_implied && follows_fields)) ||
         (is_given && &setting == &net::kQueryLogSetting) ||
         !(is_given || Replaces(mode) || IsImplied(setting)))
       continue;

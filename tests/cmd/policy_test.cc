@@ -125,6 +125,15 @@ TEST_CASE_METHOD(IndexNode,
   CHECK(ShowsCost());
 }
 
+TEST_CASE_METHOD(IndexNode, "a restore leaves unretrievableAttributes in control") {
+  const std::string backup = Ok({"backup", "-"});
+  Ok({"collection", "drop", "shop", "--yes"});
+  Ok({"restore", "-"}, backup);
+  CHECK_FALSE(ShowsCost());
+  SetUnretrievable("[]");
+  CHECK(ShowsCost());
+}
+
 TEST_CASE_METHOD(IndexNode, "a change of another role leaves unretrievableAttributes in control") {
   const ToolResult changed = Run({"collection", "fields", "shop", "--add", "tags=team"});
   CHECK(changed.status == 0);

@@ -36,7 +36,9 @@ Result<storage::NumberRange> ParseNumberRange(std::string_view text) {
                                    {text.substr(dots + 2), &range.high}}) {
     const std::optional<double> number = given.empty() ? *end : NumberOfEnd(given);
     if (!number)
-      return InvalidArgument(StrCat(Shown(given), " is no number, and no date such as 2027-01-31"));
+      return InvalidArgument(
+          StrCat(Shown(given),
+                 " is no number, and no date or time such as 2027-01-31 or 2027-01-31T18:30:00Z"));
     *end = *number;
   }
   TRIFECTA_RETURN_IF_ERROR(CheckIsComparable(range));
