@@ -275,13 +275,18 @@ class RestoreJob {
     if (!IsSelected(collection_)) return true;
     if (!CreateWithSettings()) return false;
     const bool blocked = item.kind == BackupItem::Kind::kBlock;
-    const std::string line =
-        BulkLineOf(item, collection_.WeightAt(item.weight, begun_at_), marks_ends_);
+    sends_json_ |= !collection_.name.empty() || blocked || !item.value.empty() || item.expiry != 0;
+    const std::string json =
+        sends_json_ ? BulkLineOf(item, collection_.WeightAt(item.weight, begun_at_), marks_ends_)
+                    : "";
+    const std::string_view line = sends_json_ ? json : item.line.text;
     const bool full = batch_->words + batch_->kept >= options_.batch_lines ||
                       batch_->body.size() + line.size() + 1 >= net::kBulkBatchBytes;
     if (full && !BeginGeneration()) return false;
-    if ((full || blocked != batch_->blocks) && !Submit()) return false;
+    if ((full || blocked != batch_->blocks || sends_json_ != batch_->ndjson) && !Submit())
+      return false;
     batch_->blocks = blocked;
+    batch_->ndjson = sends_json_;
     const Result<bool> stored = IsStored(item.word, blocked);
     if (!stored.ok()) return FailCall();
     if (*stored) {
@@ -372,7 +377,6 @@ class RestoreJob {
   void NewBatch(uint64_t first_line) {
     batch_ = std::make_unique<Batch>();
     batch_->first_line = batch_->end_line = first_line;
-    batch_->ndjson = true;
   }
 
   bool MergeSettings() {
@@ -504,6 +508,7 @@ class RestoreJob {
   std::unique_ptr<Input> input_;
   bool precedes_names_ = false;  // it may be from a release whose details had no names
   bool marks_ends_ = false;      // its lists have only their ends, and the cluster must be told so
+  bool sends_json_ = false;      // until an entry needs it, the backup's own lines load faster
   bool checked_ = false;         // all target collections were checked in advance
   std::set<std::string> existing_;  // named collections that the cluster is known to have
   std::vector<Pending> pending_;

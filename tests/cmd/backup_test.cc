@@ -128,6 +128,18 @@ TEST_CASE("nothing of a file that is damaged or cut off is sent") {
   CHECK(piped.error.starts_with("note: piped input is restored as it is read"));
 }
 
+TEST_CASE("words before and after the first value are restored alike") {
+  DaemonProcess node, other;
+  REQUIRE(RunWith(node, {"add", "--weight", "3", "# a", "{\"word\":1}", "~c"}).status == 0);
+  REQUIRE(RunWith(node, {"add", "--value", "7", "|b"}).status == 0);
+  Files files;
+  const std::string path = files.dir.File("words.zst");
+  REQUIRE(RunWith(node, {"backup", path}).status == 0);
+  REQUIRE(RunWith(other, {"restore", path}).status == 0);
+  CHECK(RunWith(other, {"count"}).output == "4\n");
+  CHECK(RunWith(other, {"dump", "--ndjson"}).output == RunWith(node, {"dump", "--ndjson"}).output);
+}
+
 TEST_CASE("an interrupted restore says how to go on") {
   Files files;
   int fds[2];
