@@ -13,7 +13,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   if (values.ok() && values->size() < trifecta::net::SettingsOfJson(*json).size()) std::abort();
   for (const auto type :
        {Setting::kString, Setting::kBoolean, Setting::kDuration, Setting::kObject}) {
-    const Setting setting{"x", 'x', type, "", Setting::kAll, 4, "--x X", "", ""};
+    const Setting setting{"x", 'x', type, "", Setting::kAll, "--x X", "", ""};
     const auto text = setting.Parse(*json);
     if (!text.ok()) continue;
     const auto written = ParseJson(setting.Json(*text));
