@@ -104,6 +104,8 @@ class Backup {
     }
     const auto document = client.Cluster();
     head_ = {"", client.options().cluster, Now()};
+    // The former release can then restore it.
+    if (*protocol <= net::kProtocolFloor) head_.format = kAbsenceBackupFormat - 1;
     if (!document.ok()) {
       // A token for some collections may not read that.
       if (!is_whole && client.problem().http_status == 403) return std::nullopt;
@@ -175,7 +177,7 @@ class Backup {
 
   Status WriteEntry(BackupWriter* writer, const WordObject& entry) {
     const bool blocked = entry.blocked.value_or(false);
-    return taken_ = writer->Add(entry.word, entry.weight.value_or(0), entry.value, blocked,
+    return taken_ = writer->Add(entry.word, entry.weight.value_or(kNoWeight), entry.value, blocked,
                                 entry.lifetime.expires);
   }
 

@@ -14,6 +14,7 @@
 #include "storage/base/decay.h"
 #include "storage/base/expiry.h"
 #include "storage/base/item.h"
+#include "storage/base/remembered.h"
 #include "storage/base/text.h"
 #include "storage/record/entry_json.h"
 
@@ -137,6 +138,7 @@ void PrintSalvaged(Output* out, const Entry& entry, bool ndjson) {
     WordObject word{std::string(entry.word), entry.weight, std::nullopt,
                     std::string(JsonValueOf(entry.value))};
     word.lifetime.expires = ExpiryOf(entry.value.bytes());
+    if (IsRememberedAbsence(entry.value)) word = {word.word, {}, {}};
     if (entry.blocked) word.blocked = true;
     out->Json(WordJson(word) + "\n");
   } else if (!entry.blocked) {
@@ -149,7 +151,7 @@ void PrintSalvagedItem(Output* out, const Entry& entry, bool ndjson) {
   ItemObject object;
   object.item.id = entry.word;
   if (entry.blocked) object.blocked = true;
-  if (!entry.blocked || !entry.value.empty()) {
+  if (!entry.blocked || IsItemBody(entry.value.bytes())) {
     object.item = ItemView(entry.word, entry.value.bytes()).ToItem();
     object.weight = Decay(HalfLifeOf(entry.value.bytes()))
                         .CountOf(entry.weight, SystemClock()->WallMilliseconds());

@@ -46,8 +46,9 @@ class Dump {
     bool printed;
     if (word.item) {
       has_items_ = true;
-      const std::string item =
-          is_later ? std::string(word.line) : ItemJson({*word.item, word.weight, {}, word.blocked});
+      const std::string item = is_later || word.names_hidden
+                                   ? std::string(word.line)
+                                   : ItemJson({*word.item, word.weight, {}, word.blocked});
       printed = out_.json() ? out_.Data((count_ > 0 ? "," : DumpJsonBegin(true)) + item)
                             : out_.Json(item + terminator_);
     } else if (ndjson_) {
@@ -99,6 +100,9 @@ int RunDump(Context& context) {
   }
   if (const Status valid = SelectByTags(context); !valid.ok()) return context.FailUsage(valid);
   context.ApplyRecordsOption();
+  net::Scope scope = context.client().scope();
+  scope.names_hidden = true;
+  context.client().Use(std::move(scope));
   return Dump(&context, prefix).Run();
 }
 

@@ -21,8 +21,9 @@ int RunIncrement(Context& context) {
   const Result<Lifetime> lifetime = LifetimeOf(context.arguments());
   if (!lifetime.ok()) return context.FailUsage(lifetime.status());
   bool blocked = false;
-  const auto weight = context.client().Increment(word, *by, context.arguments().Has("existing"),
-                                                 &blocked, *lifetime);
+  const auto weight =
+      context.client().Increment(word, *by, context.arguments().Has("existing"), &blocked,
+                                 *lifetime, RemovedPartsOf(context.arguments()));
   if (!weight.ok() && context.client().problem().code == "unknown") {
     return out.Fail({kExitPartial, "unknown",
                      StrCat(Quoted(word), " may or may not have been counted: ",

@@ -24,6 +24,7 @@ Result<Lifetime> LifetimeOf(const Arguments& arguments) {
     if (arguments.Has("expires"))
       return InvalidArgument("--ttl and --expires cannot be used together");
     const std::string text = arguments.Value("ttl");
+    if (text == "never") return Lifetime();
     const uint64_t seconds = ParseDecimal<uint64_t>(text).value_or(0);
     const Result<uint64_t> ttl = seconds > 0 ? seconds : ParseLifetime("--ttl", text);
     if (!ttl.ok()) return ttl.status();
@@ -37,6 +38,12 @@ Result<Lifetime> LifetimeOf(const Arguments& arguments) {
   return InvalidArgument(StrCat(
       "--expires ", Quoted(text),
       ": expected a time such as 2027-01-31T00:00:00Z, or never; for a duration, use --ttl"));
+}
+
+WordParts RemovedPartsOf(const Arguments& arguments) {
+  const bool is_endless =
+      arguments.Value("ttl") == "never" || arguments.Value("expires") == "never";
+  return (arguments.Has("no-value") ? kValuePart : 0) | (is_endless ? kExpiryPart : 0);
 }
 
 }  // namespace trifecta::cmd

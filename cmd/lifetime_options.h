@@ -15,4 +15,7 @@ Result<uint64_t> ParseLifetime(std::string_view flag, std::string_view text);
 // Reads --ttl and --expires. `--expires never` gives an empty result, like neither.
 Result<Lifetime> LifetimeOf(const Arguments& arguments);
 
+// Of --no-value, and of "never" in those two.
+WordParts RemovedPartsOf(const Arguments& arguments);
+
 }  // namespace trifecta::cmd

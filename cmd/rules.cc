@@ -1,5 +1,6 @@
 // `trifecta synonyms` and `trifecta pins`.
 #include "cmd/cli/command.h"
+#include "cmd/load/loss_guard.h"
 #include "cmd/rules_file.h"
 #include "storage/base/text.h"
 #include "storage/query/pins.h"
@@ -62,6 +63,14 @@ int LoadRules(Context& context, const net::RuleList& list, const std::string& na
   if (!groups.ok()) {
     return out.Fail(
         {kExitUsage, "input", Escaped(groups.status().message()), "Nothing was changed."});
+  }
+  if (!context.arguments().Has("yes")) {
+    const Result<net::RuleGroups> stored = context.client().Rules(name, list);
+    if (!stored.ok()) return context.FailCall();
+    net::Loss loss = net::Loss::OfReplacement(name, "", stored->size(), groups->size());
+    loss.what = list == net::kPinList ? "pins" : "groups of synonyms";
+    if (const auto refusal = CheckMaxLoss(context, loss, "Nothing was changed."))
+      return out.Fail(*refusal);
   }
   if (!context.client().ReplaceRules(name, list, *groups).ok())
     return FailAtRuleLine(context, list, (*input)->name(), lines.numbers);

@@ -22,7 +22,9 @@ std::string WithRemovedNumbers(const Arguments& arguments, std::string_view numb
   return json.EndObject().Take();
 }
 
-Result<std::string> PatchOfArguments(const Arguments& arguments) {
+Result<std::string> PatchOfArguments(const Context& context) {
+  const Arguments& arguments = context.arguments();
+  TRIFECTA_RETURN_IF_ERROR(CheckValueOptions(arguments));
   JsonWriter json;
   json.BeginObject();
   if (arguments.Has("text")) json.Key("text").String(arguments.Value("text"));
@@ -34,6 +36,13 @@ Result<std::string> PatchOfArguments(const Arguments& arguments) {
   const Result<Lifetime> lifetime = LifetimeOf(arguments);
   if (!lifetime.ok()) return lifetime.status();
   if (lifetime->ttl != 0) json.Key("ttl").Number(lifetime->ttl);
+  if (arguments.Value("ttl") == "never") json.Key("ttl").Null();
+  if (arguments.Has("no-value")) json.Key("value").Null();
+  if (arguments.Has("value")) {
+    const Result<std::string> value = ValueOfArguments(context);
+    if (!value.ok()) return value.status().WithContext("option --value");
+    json.Key("value").Raw(*value);
+  }
   for (const ItemMember& member : kItemMembers) {
     if (!arguments.Has(member.option.key())) continue;
     ItemObject part;
@@ -72,30 +81,39 @@ Result<std::string> PatchOfArguments(const Arguments& arguments) {
   if (patch != "{}") return patch;
   return InvalidArgument(
       "nothing to update; give --text, --weight, --details, --detail, --ttl, --expires, "
-      "--value-json, "
+      "--value, --value-json, --no-value, "
       "--add-tag or --remove-tag");
 }
 
 }  // namespace
 
 int RunUpdate(Context& context) {
-  if (context.settings().collection.empty()) {
-    return context.FailUsage(InvalidArgument(
-        "update changes an item, but the default collection holds words; add -C NAME"));
-  }
   Output& out = context.out();
   const std::string& id = context.arguments().positional[0];
-  const Result<std::string> patch = PatchOfArguments(context.arguments());
+  const Result<std::string> patch = PatchOfArguments(context);
   if (!patch.ok()) return context.FailUsage(patch.status());
   if (const Status valid = ParseItemPatch(*patch, id).status(); !valid.ok()) {
     return out.Fail(
         {kExitRefused, "invalid_item", StrCat(Quoted(id), ": ", Escaped(valid.message())), ""});
   }
-  const auto item = context.client().UpdateItem(id, *patch);
+  const bool fits_word = ParseWordPatch(*patch, id).ok();
+  if (!fits_word && context.settings().collection.empty()) {
+    return context.FailUsage(
+        InvalidArgument("the default collection holds words, which have only a weight, a value of "
+                        "up to 4 KiB and an expiry; to change an item, add -C NAME"));
+  }
+  const Result<bool> items = fits_word ? context.HoldsItems() : true;
+  if (!items.ok()) return context.FailCall();
+  const auto item = context.client().Update(id, *patch, *items);
   if (!item.ok()) return context.FailCall();
   if (out.json()) {
     JsonWriter missing;
-    missing.BeginObject().Key("id").String(id).Key("found").Bool(false).EndObject();
+    missing.BeginObject()
+        .Key(*items ? "id" : "word")
+        .String(id)
+        .Key("found")
+        .Bool(false)
+        .EndObject();
     out.Data(item->value_or(missing.Take()) + "\n");
   } else {
     out.Note(item->has_value() ? "1 updated" : StrCat(Quoted(id), " was not found, or is blocked"));

@@ -1,13 +1,16 @@
 #include "cmd/words.h"
 
 #include <algorithm>
+#include <array>
 
 #include "cmd/lifetime_options.h"
+#include "cmd/load/begun_input.h"
 #include "cmd/load/load_job.h"
 #include "cmd/word_hints.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
 #include "storage/base/word.h"
+#include "storage/format/line_reader.h"
 #include "storage/record/entry_json.h"
 #include "storage/record/number_style.h"
 
@@ -23,6 +26,7 @@ struct Refusal {
 
 struct Tally {
   uint64_t changed = 0, unchanged = 0;
+  uint64_t blocked = 0;  // adds and deletes that have only changed what a block remembers
   std::vector<Refusal> refused;
   uint64_t unlisted = 0;  // refused too, but the answer to a bulk request lists only the first ones
   std::string current;    // the word of the last single request
@@ -57,6 +61,7 @@ struct WordWrite {
   std::string value{};          // JSON; empty: none
   std::optional<Item> parts{};  // of --id, --alias and --tag: each word is the text of an item
   Lifetime lifetime{};
+  WordParts removed = 0;
 
   ItemObject ItemOf(const std::string& text) const {
     ItemObject object{*parts};
@@ -70,25 +75,13 @@ struct WordWrite {
 
   // What a bulk request of plain lines can do.
   bool IsPlain() const {
-    return value.empty() && !parts && lifetime.empty() &&
+    return value.empty() && !parts && lifetime.empty() && removed == 0 &&
            (change == WordChange::kAdd || change == WordChange::kDelete);
   }
   net::BulkOp op() const {
     return change == WordChange::kDelete ? net::BulkOp::kDelete : net::BulkOp::kAdd;
   }
 };
-
-Result<std::string> ValueOfArguments(const Context& context) {
-  const Arguments& arguments = context.arguments();
-  // Only the node knows whether a named collection holds words.
-  const ItemMember& member =
-      context.settings().collection.empty() ? kWordValueMember : kValueMember;
-  if (arguments.Has("value-json")) return ParseValue(arguments.Value("value-json"), member);
-  if (!arguments.Has("value")) return std::string();
-  const std::string text = arguments.Value("value");
-  if (!IsValidUtf8(text)) return Status(StatusCode::kInvalidValue, "not valid UTF-8");
-  return ParseValue(JsonWriter().String(text).Take(), member);
-}
 
 Result<std::optional<Item>> ItemPartsOf(const Context& context) {
   const Arguments& arguments = context.arguments();
@@ -129,7 +122,7 @@ Result<bool> SendWord(net::Client* client, const WordWrite& write, const std::st
   if (write.parts) return client->AddItem(write.ItemOf(word), write.change != WordChange::kAdd);
   switch (write.change) {
     case WordChange::kAdd:
-      return client->Add(word, write.weight, write.value, write.lifetime);
+      return client->Add(word, write.weight, write.value, write.lifetime, write.removed);
     case WordChange::kAddIfAbsent:
       return client->AddIfAbsent(word, write.weight, write.value, write.lifetime);
     case WordChange::kDelete:
@@ -166,7 +159,9 @@ Status SendSingly(net::Client* client, const WordWrite& write,
   for (const std::string& word : words) {
     tally->current = word;
     auto changed = SendWord(client, write, word);
-    if (changed.ok()) {
+    if (changed.ok() && client->met_block()) {
+      ++tally->blocked;
+    } else if (changed.ok()) {
       ++(*changed ? tally->changed : tally->unchanged);
     } else if (client->problem().http_status == 422) {
       tally->refused.push_back({word, client->problem().code, client->problem().detail});
@@ -191,12 +186,37 @@ Status SendTogether(net::Client* client, const WordWrite& write,
     if (error.line == 0 || error.line > words.size()) continue;
     tally->refused.push_back({words[error.line - 1], error.code, error.detail});
   }
-  // A bulk request skips blocked words, but the result must not depend on the number of arguments.
-  for (size_t i = 0; summary->blocked > 0 && i < words.size(); ++i) {
-    const auto entry = client->Get(words[i], true);
-    if (!entry.ok()) return entry.status();
-    if (entry->blocked) TRIFECTA_RETURN_IF_ERROR(SendSingly(client, write, {words[i]}, tally));
+  tally->blocked += summary->blocked;
+  return Status::Ok();
+}
+
+LoadOptions OptionsOfStandardInput(const WordWrite& write) {
+  LoadOptions options;
+  options.op = write.op();
+  options.format = LoadFormat::kLines;
+  options.progress = ProgressKind::kNone;
+  options.terse = true;
+  options.weight = write.weight;
+  return options;
+}
+
+// SendSingly for the lines of standard input, as they come. Sets `*read` to why those ended.
+Status SendLines(Context& context, const WordWrite& write, Tally* tally, Status* read) {
+  const Process& process = context.process();
+  auto input = Input::Open("-", process.in_fd, process.cancel_fd);
+  if (*read = input.status(); !read->ok()) return Status::Ok();
+  LoadOptions options = OptionsOfStandardInput(write);
+  options.is_stream = IsPipe("-", process.in_fd);
+  BegunInput begun(std::move(*input));
+  if (*read = begun.ReadBegin(options, process); !read->ok()) return Status::Ok();
+  LineReader lines(begun.Take(), '\n');
+  for (Line line; lines.Next(&line);) {
+    if (line.text.ends_with('\r')) line.text.remove_suffix(1);
+    if (line.text.empty()) continue;
+    const std::vector<std::string> valid = ValidWords(write, {std::string(line.text)}, tally);
+    TRIFECTA_RETURN_IF_ERROR(SendSingly(&context.client(), write, valid, tally));
   }
+  *read = lines.status();
   return Status::Ok();
 }
 
@@ -205,6 +225,7 @@ void PrintJson(Output* out, const Tally& tally, const Names& names) {
   json.BeginObject();
   json.Key(names.changed).Number(tally.changed);
   if (names.unchanged != nullptr) json.Key(names.unchanged).Number(tally.unchanged);
+  if (tally.blocked > 0) json.Key("blocked").Number(tally.blocked);
   json.Key("rejected").Number(tally.rejected());
   json.Key("errors").BeginArray();
   for (const Refusal& refusal : tally.refused) {
@@ -225,7 +246,7 @@ void PrintText(Output* out, const Tally& tally, const Names& names, uint64_t wei
   if (tally.unlisted > 0) {
     out->Warn(StrCat(Thousands(tally.unlisted), " more words were refused"));
   }
-  if (tally.changed + tally.unchanged == 0) return;
+  if (tally.changed + tally.unchanged + tally.blocked == 0) return;
   std::string line;
   if (tally.changed > 0 || weight == kNoWeight) {
     line = StrCat(Thousands(tally.changed), " ", names.changed_text);
@@ -234,14 +255,18 @@ void PrintText(Output* out, const Tally& tally, const Names& names, uint64_t wei
     line += StrCat(line.empty() ? "" : ", ", Thousands(tally.unchanged), " ", names.unchanged_text);
     if (weight != kNoWeight) line += StrCat(", weight set to ", weight);
   }
+  if (tally.blocked > 0) {
+    StrAppend(&line, line.empty() ? "" : ", ", Thousands(tally.blocked),
+              " still blocked, until 'trifecta unblock'");
+  }
   out->Note(line);
 }
 
 int ExitStatusOf(const Tally& tally, WordChange change) {
-  const uint64_t taken = tally.changed + tally.unchanged;
+  const uint64_t taken = tally.changed + tally.unchanged + tally.blocked;
   if (tally.rejected() > 0) return taken > 0 ? kExitPartial : kExitRefused;
   if (change == WordChange::kAddIfAbsent) return tally.unchanged > 0 ? kExitNo : kExitDone;
-  return change != WordChange::kAdd && tally.changed == 0 ? kExitNo : kExitDone;
+  return change != WordChange::kAdd && tally.changed + tally.blocked == 0 ? kExitNo : kExitDone;
 }
 
 int FailToSend(Context& context, WordChange change, const Tally& tally) {
@@ -272,6 +297,27 @@ Status ReadNumberOptions(std::vector<std::string>* strings) {
 }
 
 }  // namespace
+
+Result<std::string> ValueOfArguments(const Context& context) {
+  const Arguments& arguments = context.arguments();
+  // Only the node knows whether a named collection holds words.
+  const ItemMember& member =
+      context.settings().collection.empty() ? kWordValueMember : kValueMember;
+  if (arguments.Has("value-json")) return ParseValue(arguments.Value("value-json"), member);
+  if (!arguments.Has("value")) return std::string();
+  const std::string text = arguments.Value("value");
+  if (!IsValidUtf8(text)) return Status(StatusCode::kInvalidValue, "not valid UTF-8");
+  return ParseValue(JsonWriter().String(text).Take(), member);
+}
+
+Status CheckValueOptions(const Arguments& arguments) {
+  const auto is_given = [&arguments](const char* key) { return arguments.Has(key); };
+  if (std::ranges::count_if(std::array{"value", "value-json", "no-value"}, is_given) <= 1)
+    return Status::Ok();
+  return InvalidArgument(arguments.Has("no-value")
+                             ? "--no-value cannot be used with a value"
+                             : "--value and --value-json cannot be used together");
+}
 
 Status ReadMemberOption(const Arguments& arguments, const ItemMember& member, Item* item) {
   std::vector<std::string> strings = arguments.Values(member.option.key());
@@ -307,15 +353,20 @@ Result<std::vector<Detail>> DetailsOfArguments(const Arguments& arguments) {
 
 int ChangeWords(Context& context, WordChange change) {
   const std::vector<std::string>& words = context.arguments().positional;
+  const auto dashes = words.begin() + static_cast<ptrdiff_t>(context.arguments().before_dashes);
+  const bool reads_input = std::find(words.begin(), dashes, "-") != dashes;
+  if (reads_input && words.size() > 1)
+    return context.FailUsage(InvalidArgument("'-' cannot be given together with words"));
+  if (reads_input && IsPipe("-", context.process().in_fd)) context.FinishCallsDespiteInterrupts();
   WordWrite write{change};
   if (context.arguments().Has("weight")) {
     const Result<uint64_t> given = ParseWeight(context.arguments().Value("weight"));
     if (!given.ok()) return context.FailUsage(given.status().WithContext("option --weight"));
     write.weight = *given;
   }
-  if (context.arguments().Has("value") && context.arguments().Has("value-json")) {
-    return context.FailUsage(InvalidArgument("--value and --value-json cannot be used together"));
-  }
+  if (const Status valid = CheckValueOptions(context.arguments()); !valid.ok())
+    return context.FailUsage(valid);
+  write.removed = RemovedPartsOf(context.arguments());
   Result<std::string> value = ValueOfArguments(context);
   if (!value.ok()) {
     return context.out().Fail({kExitRefused, "invalid_value",
@@ -334,37 +385,19 @@ int ChangeWords(Context& context, WordChange change) {
     if (!items.ok()) return context.FailCall();
     if (*items) write.parts.emplace();
   }
-  const auto dashes = words.begin() + static_cast<ptrdiff_t>(context.arguments().before_dashes);
-  if (std::find(words.begin(), dashes, "-") != dashes) {
-    if (words.size() > 1) {
-      return context.FailUsage(
-          {StatusCode::kInvalidArgument, "'-' cannot be given together with words"});
-    }
-    if (!write.lifetime.empty()) {
-      return context.FailUsage(
-          InvalidArgument("words from standard input cannot expire; pass them as arguments, or "
-                          "load a table with --expires-field"));
-    }
-    if (!write.IsPlain()) {
-      return context.FailUsage(InvalidArgument(
-          "this command cannot read words from standard input; pass them as arguments, or load "
-          "NDJSON with \"value\", \"tags\" or \"blocked\""));
-    }
-    LoadOptions options;
-    options.op = write.op();
-    options.format = LoadFormat::kLines;
-    options.progress = ProgressKind::kNone;
-    options.terse = true;
-    options.weight = write.weight;
-    return RunLoadJob(context, options);
-  }
+  if (reads_input && (context.arguments().Has("id") || context.arguments().Has("alias")))
+    return context.FailUsage(InvalidArgument(
+        "--id and --alias describe one item, so its text cannot come from standard input"));
+  if (reads_input && write.IsPlain()) return RunLoadJob(context, OptionsOfStandardInput(write));
   Tally tally;
-  const std::vector<std::string> valid = ValidWords(write, words, &tally);
+  const auto valid = reads_input ? std::vector<std::string>() : ValidWords(write, words, &tally);
   if (change == WordChange::kBlock && !valid.empty()) NoteOnBlockInAdvance(&context, valid[0]);
   const bool adds = change == WordChange::kAdd || change == WordChange::kAddIfAbsent;
-  const bool creates = adds && !valid.empty() && IsNewCollection(&context);
-  Status sent;
-  if (valid.size() <= kSingleWordsMax || !write.IsPlain()) {
+  const bool creates = adds && (reads_input || !valid.empty()) && IsNewCollection(&context);
+  Status sent, read;
+  if (reads_input) {
+    sent = SendLines(context, write, &tally, &read);
+  } else if (valid.size() <= kSingleWordsMax || !write.IsPlain()) {
     sent = SendSingly(&context.client(), write, valid, &tally);
   } else {
     sent = SendTogether(&context.client(), write, valid, &tally);
@@ -380,11 +413,16 @@ int ChangeWords(Context& context, WordChange change) {
     PrintText(&context.out(), tally, NamesOf(change),
               change == WordChange::kAdd ? write.weight : kNoWeight);
   }
+  if (read.code() == StatusCode::kCancelled)
+    return context.out().Fail({kExitInterrupted, "interrupted", "interrupted", ""});
+  if (!read.ok()) return context.out().Fail({kExitPartial, "input", Escaped(read.message()), ""});
   if (change == WordChange::kDelete && tally.changed == 0 && tally.unchanged > 0)
     NoteOnIds(&context, "del");
   if (change == WordChange::kAdd && tally.unchanged > 0 &&
       (write.parts || context.client().scope().items) && HasPrivateRecords(&context))
-    context.out().Note(StrCat("note: ", kWholeItemsNote));
+    context.out().Note(
+        "note: a whole item replaces the stored one and its record; to change only some parts, use "
+        "'update'");
   if (change == WordChange::kAdd && write.parts &&
       !write.parts->field(kDetailsMember.number).empty())
     NoteOnUnsearchedDetails(&context);

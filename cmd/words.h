@@ -17,4 +17,9 @@ Status ReadMemberOption(const Arguments& arguments, const ItemMember& member, It
 // Those of the option --detail. A text may be empty.
 Result<std::vector<Detail>> DetailsOfArguments(const Arguments& arguments);
 
+// At most one of --value, --value-json and --no-value may be given.
+Status CheckValueOptions(const Arguments& arguments);
+// The JSON of the first two; empty without them.
+Result<std::string> ValueOfArguments(const Context& context);
+
 }  // namespace trifecta::cmd

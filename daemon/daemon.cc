@@ -7,7 +7,7 @@
 
 #include "daemon/algolia/response.h"
 #include "daemon/cluster/directory_role.h"
-#include "daemon/cluster/former_folder.h"
+#include "daemon/cluster/node_files.h"
 #include "daemon/cluster/own_status.h"
 #include "daemon/cluster/write_slots.h"
 #include "daemon/config/sandbox.h"
@@ -393,8 +393,8 @@ ExitStatus Daemon::Close() {
   return closed.code() == StatusCode::kDiskFull ? kExitClean : ExitStatusForFolder(closed);
 }
 
-// What was acknowledged is set aside before anything else can go wrong, and given to the cluster in
-// the next life. A signal to stop that comes meanwhile ends that one.
+// A write that has arrived meanwhile keeps the node where it is. A signal to stop ends the next
+// life.
 ExitStatus Daemon::GiveWay() {
   const bool is_search_node = config_.role == net::Role::kSearch;
   const std::string_view activity =
@@ -407,23 +407,24 @@ ExitStatus Daemon::GiveWay() {
   server_->Stop(parts_.times.hang_up);
   cluster_->Stop();
   drain_->Finish();
+  const bool stays = !is_search_node && HoldsEntries(*node_->store());
   const Status closed = node_->Close();
   if (failed()) return FailureExit();
   if (!closed.ok()) log_->Warning(closed.message());  // the log has the rest
   cluster_.reset();
   node_.reset();
-  const Status aside =
-      is_search_node ? AbandonMirrors(config_.data_dir)
-                     : SetAside(config_.data_dir, contact_, SystemClock()->WallMilliseconds());
+  const Status aside = is_search_node ? AbandonMirrors(config_.data_dir)
+                       : stays        ? Status::Ok()
+                                      : DiscardNodeFiles(config_.data_dir);
   if (!aside.ok()) {
     log_->Error(aside.message());
     return ExitStatusForFolder(aside);
   }
   next_life_ = config_;
   next_life_->listen.port = bound_.port;
-  // The configured seeds may be the replicas that were lost.
+  // The configured seeds may be the replicas that were lost, or not know that cluster.
   const Result<Endpoint> contact = net::ParseEndpoint(contact_);
-  if (is_search_node && contact.ok() && std::ranges::count(config_.seeds, *contact) == 0)
+  if (contact.ok() && std::ranges::count(config_.seeds, *contact) == 0)
     next_life_->seeds.push_back(*contact);
   return kExitClean;
 }

@@ -10,7 +10,7 @@
 #include <memory>
 #include <string_view>
 
-#include "daemon/cluster/former_folder.h"
+#include "daemon/cluster/node_files.h"
 #include "daemon/config/new_secrets.h"
 #include "storage/base/file_names.h"
 #include "storage/base/small_file.h"
@@ -20,7 +20,7 @@ namespace trifecta::daemon {
 namespace {
 
 // What a start that was cut short leaves behind before there is a store, what mkfs makes, and what
-// a node had that gave way to a cluster.
+// an earlier release has set aside for a merge.
 constexpr std::array<std::string_view, 7> kHarmless = {
     "LOCK", "node", "node.new", "clock", "clock.new", "lost+found", kFormerFolderName};
 

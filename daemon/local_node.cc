@@ -5,7 +5,7 @@
 
 #include "daemon/admin/cluster_setting.h"
 #include "daemon/cluster/directory_role.h"
-#include "daemon/cluster/former_folder.h"
+#include "daemon/cluster/node_files.h"
 #include "daemon/cluster/node_identity.h"
 #include "daemon/cluster/saved_ring.h"
 #include "daemon/data_folder.h"
@@ -19,7 +19,7 @@ Result<std::unique_ptr<LocalNode>> LocalNode::Open(const Config& config,
                                                    net::ProtocolVersion protocol,
                                                    const OpenStore& open_store,
                                                    trifecta::Clock* time, Logger* logger) {
-  TRIFECTA_RETURN_IF_ERROR(FinishSetAside(config.data_dir));
+  TRIFECTA_RETURN_IF_ERROR(SettleNodeFiles(config.data_dir));
   TRIFECTA_RETURN_IF_ERROR(CheckDataFolder(config.data_dir, config.in_pod));
   TRIFECTA_RETURN_IF_ERROR(upgrade::RefuseNewerFormats(config.data_dir));
   TRIFECTA_RETURN_IF_ERROR(PrepareForRole(config.data_dir, config.role));

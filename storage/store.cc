@@ -83,6 +83,9 @@ class StoreOnDisk : public Store {
   StoreStats Stats() const override;
   uint64_t UnindexedItems() const override { return ItemIndexer::Backlog(layers_); }
   bool IsDiskFull() const override { return writes_->disk_full() || checkpointer_->disk_full(); }
+  uint64_t BytesToKeepFree() const override {
+    return checkpointer_->Reserve() + 2 * options_.log_segment_bytes;
+  }
   void OnFailure(std::function<void(const Status&)> callback) override {
     health_.OnFailure(std::move(callback));
   }

@@ -256,6 +256,8 @@ class Store {
   virtual StoreStats Stats() const = 0;
   // StoreStats::disk_full alone, in a few instructions.
   virtual bool IsDiskFull() const = 0;
+  // The free space that others must leave on its disk, or else it may refuse writes.
+  virtual uint64_t BytesToKeepFree() const { return 0; }
   // Written items that the index does not have yet. Every search of their collection reads them.
   virtual uint64_t UnindexedItems() const = 0;
 

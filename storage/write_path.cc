@@ -25,6 +25,7 @@ const char* DefectOf(const Entry& entry) {
   if (entry.word.empty() || entry.word.size() > kKeyBytesMax) return "its length is out of range";
   if (entry.weight > kWeightMax) return "its weight exceeds the maximum";
   if (entry.blocked && !entry.tombstone) return "it is both live and blocked";
+  if (entry.is_partial && entry.tombstone) return "a tombstone cannot be partial";
   if (entry.value.empty()) return nullptr;
   if (!MayHaveValue(FlagsOf(entry))) return "a tombstone cannot have a value";
   return entry.value.size() > kEntryValueBytesMax ? "its value exceeds the maximum length"

@@ -154,6 +154,9 @@ if(TRIFECTA_TESTS AND NOT TRIFECTA_SANITIZE)
   trifecta_add_model_test("hits, totals, facets and sorts describe one set" --laws --seeds=12)
   trifecta_add_model_test("counts of several partitions describe one set"
                           --laws --first=13 --seeds=8 --nodes=3)
+  trifecta_add_model_test("every write keeps the parts that it does not name" --parts --seeds=9)
+  trifecta_add_model_test("writes through any of three nodes keep the parts that they do not name"
+                          --parts --first=10 --seeds=6 --nodes=3)
   trifecta_add_script_test("the demo, with and without a terminal" demo_test.sh)
   trifecta_add_script_test("real word lists and a million URLs survive the loss of a node"
                            demo_checks.sh ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})

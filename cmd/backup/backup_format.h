@@ -12,8 +12,10 @@
 
 namespace trifecta::cmd {
 
-// The format that is written.
-inline constexpr uint64_t kBackupFormat = 10;
+// The format that is written, unless the cluster still has protocol 7.
+inline constexpr uint64_t kBackupFormat = 11;
+// The first format that tells whether a blocked word has existed.
+inline constexpr uint64_t kAbsenceBackupFormat = 11;
 // The first format with words that expire.
 inline constexpr uint64_t kExpiryBackupFormat = 6;
 // The first format whose details have names, and the only one whose lists have only their ends.
@@ -42,6 +44,8 @@ struct BackupCollection {
 
 // Precedes the time in the last field of a word that expires.
 inline constexpr std::string_view kExpiryFieldBegin = "expires=";
+// In place of the weight, in a block that remembers no word.
+inline constexpr std::string_view kAbsenceField = "-";
 // Precedes the blocks of a collection.
 inline constexpr std::string_view kBlocksLine = R"({"blocked":true})";
 // How the line begins that precedes the entries of a named collection.

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "storage/base/crc32c.h"
+#include "storage/base/entry.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {
@@ -40,7 +41,10 @@ struct BackupWriter::Zstd {
 };
 
 BackupWriter::BackupWriter(const BackupHead& head, Sink sink)
-    : sink_(std::move(sink)), zstd_(std::make_unique<Zstd>()), text_(HeadLine(head)) {
+    : sink_(std::move(sink)),
+      zstd_(std::make_unique<Zstd>()),
+      text_(HeadLine(head)),
+      format_(head.format) {
   for (ZSTD_CCtx* const context : {zstd_->context, zstd_->aside}) {
     if (context == nullptr) throw std::bad_alloc();
     ZSTD_CCtx_setParameter(context, ZSTD_c_compressionLevel, kZstdLevel);
@@ -60,7 +64,13 @@ Status BackupWriter::Add(std::string_view word, uint64_t weight, std::string_vie
   if (word <= last_ || blocked != in_blocks_)
     return {StatusCode::kInternal, "the node returned words out of order"};
   last_ = word;
-  StrAppend(&text_, word, '\t', weight, value.empty() && expiry == 0 ? "" : "\t", value);
+  if (weight == kNoWeight && blocked && !in_items_ && format_ >= kAbsenceBackupFormat) {
+    assert(value.empty() && expiry == 0);
+    StrAppend(&text_, word, '\t', kAbsenceField);
+  } else {
+    StrAppend(&text_, word, '\t', weight == kNoWeight ? 0 : weight,
+              value.empty() && expiry == 0 ? "" : "\t", value);
+  }
   if (expiry != 0) StrAppend(&text_, '\t', kExpiryFieldBegin, FormatUtcTime(expiry));
   text_.push_back('\n');
   ++(blocked ? blocks_ : words_);

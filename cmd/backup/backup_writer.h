@@ -24,7 +24,7 @@ class BackupWriter {
   ~BackupWriter();
 
   // A collection's words come in byte order, each once, and then its blocks likewise; kInternal
-  // otherwise.
+  // otherwise. A block that remembers no entry has kNoWeight.
   Status Add(std::string_view word, uint64_t weight, std::string_view value = {},
              bool blocked = false, uint64_t expiry = 0);
   // The following entries belong to this collection. Names come in byte order.
@@ -64,6 +64,7 @@ class BackupWriter {
   const Sink sink_;
   const std::unique_ptr<Zstd> zstd_;
   std::string text_;  // not compressed yet
+  const uint64_t format_;
   std::string last_;  // word
   std::string collection_;
   std::optional<Held> held_;

@@ -56,6 +56,8 @@ class Context {
   std::chrono::milliseconds switch_patience() const { return settings_.timeout * 12; }
 
   bool interrupted() const;
+  // An interrupt does not end the calls of the clients that are made from now on.
+  void FinishCallsDespiteInterrupts() { finishes_calls_ = true; }
   // Waits for `time`. Returns false at once when the user interrupts.
   bool Pause(std::chrono::milliseconds time) const;
 
@@ -79,6 +81,7 @@ class Context {
   const Settings& settings_;
   Output& out_;
   std::unique_ptr<net::Client> client_;
+  bool finishes_calls_ = false;
 };
 
 // A failed call as message, hint and exit status. `nodes_named`: the user has said which nodes to

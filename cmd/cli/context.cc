@@ -156,7 +156,7 @@ net::ClientOptions Context::MakeOptions() {
   options.scope.collection = settings_.collection;
   options.token = settings_.token;
   options.tls = settings_.tls;
-  options.cancel_fd = process_.cancel_fd;
+  options.cancel_fd = finishes_calls_ ? -1 : process_.cancel_fd;
   options.trace = [this](std::string_view line) { out_.Trace(line); };
   return options;
 }

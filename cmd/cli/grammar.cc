@@ -49,15 +49,18 @@ constexpr auto WithMembers(const OptionSpec (&own)[kOwn], std::string_view after
 }
 
 constexpr OptionSpec kTtlOption = {
-    "--ttl", "TIME", "delete the entry after this time, such as 90s, 15m, 1h or 7d", ""};
+    "--ttl", "TIME", "delete the entry after this time, such as 90s, 15m, 1h or 7d, or never", ""};
 
 constexpr OptionSpec kDetailOption = {
     "--detail", "NAME=TEXT", "a detail with a name, such as author=Tolkien; may be repeated", ""};
+
+constexpr OptionSpec kNoValueOption = {"--no-value", "", "remove the stored value", ""};
 
 constexpr OptionSpec kOwnAddOptions[] = {
     {"--weight", "N", "weight of the words, such as how often they are searched for", ""},
     {"--value", "TEXT", "store this string with the words", ""},
     {"--if-absent", "", "leave an existing word unchanged, and exit with 1", ""},
+    kNoValueOption,
     {"--id", "ID", "id of the item (default: its text)", ""},
     kDetailOption,
     kTtlOption,
@@ -74,7 +77,9 @@ constexpr OptionSpec kOwnUpdateOptions[] = {
     {"--weight", "N", "new weight", ""},
     kDetailOption,
     kTtlOption,
+    {"--value", "TEXT", "new value, a string", ""},
     {"--value-json", "JSON", "members to set in the value; null removes one", ""},
+    kNoValueOption,
     {"--add-tag", "TAG", "tag to add; may be repeated", ""},
     {"--remove-tag", "TAG", "tag to remove; may be repeated", ""},
 };
@@ -177,6 +182,10 @@ constexpr OptionSpec kDropOptions[] = {
     {"--yes", "", "do not ask for confirmation", ""},
 };
 
+constexpr OptionSpec kRulesOptions[] = {
+    {"--yes", "", "accept a file that is empty, or much shorter than the stored list", ""},
+};
+
 constexpr OptionSpec kDumpOptions[] = {
     kTagFilterOption,
     {"--ndjson", "", "print a JSON object per line, with weight and value", ""},
@@ -201,8 +210,8 @@ constexpr OptionSpec kCheckOptions[] = {
 constexpr OptionSpec kOwnLoadOptions[] = {
     {"--items", "", "read the input as items; a new collection ranks by relevance", ""},
     {"--delete", "", "delete the words instead of adding them", ""},
-    {"--update", "", "replace only the listed parts of existing items, such as all tags", ""},
-    {"--records", "", "with --update: merge the rows into the kept records, such as sku,stock", ""},
+    {"--update", "", "change only the listed columns of existing entries, such as sku,stock", ""},
+    {"--records", "", "with --update: fail unless the rows can be merged into kept records", ""},
     {"--increment", "", "add the listed number, or 1, to each word's weight", ""},
     {"--existing", "", "with --increment: skip words that do not exist", ""},
     {"--replace", "", "store the list and delete all other words; atomic with -C", ""},
@@ -211,8 +220,7 @@ constexpr OptionSpec kOwnLoadOptions[] = {
     {"--keep-weights", "", "with --sync: use the listed weights for new entries only", ""},
     {"--tag", "TAG", "with --sync: sync only the items with this tag, and add it to each row", ""},
     {"--expect", "N", "with --sync or --replace: fail unless the input has N rows", ""},
-    {"--yes", "", "accept an empty input, and a loss of more than half or of more than max_loss",
-     ""},
+    {"--yes", "", "with --sync or --replace: accept the loss of any number of entries", ""},
     {"--format", "FORMAT",
      "auto, lines, counts (a number and a word, in either order), csv, tsv, xlsx, json, or ndjson "
      "(one {\"word\":\"...\"} per line) (default: auto)",
@@ -258,7 +266,7 @@ constexpr OptionSpec kRestoreOptions[] = {
      "with --replace: forget the hidden, discard and exact paths and the max_loss that the backup "
      "lacks",
      ""},
-    {"--yes", "", "with --replace: accept a loss of more than half or of more than max_loss", ""},
+    {"--yes", "", "with --replace: accept the loss of any number of entries", ""},
     {"--dry-run", "", "verify and describe the backup without contacting a node", ""},
     kProgressOption,
 };
@@ -301,8 +309,8 @@ constexpr OptionSpec kRepairOptions[] = {
 constexpr CommandSpec kCommands[] = {
     {"add", "WORD... | -", "add words or items",
      "With -, words are read from standard input, one per line. For large inputs, use load. An "
-     "existing word keeps its weight unless a new one is given. Its value is replaced, or removed "
-     "if none is given. In a collection of items, each WORD is the text of an item, which replaces "
+     "existing word keeps its weight, its value and its expiry, unless options name them. "
+     "In a collection of items, each WORD is the text of an item, which replaces "
      "the item of the same id. Options for parts of an item, such as --id, need -C, and create a "
      "collection of items if it does not exist.",
      "trifecta add trial triathlon\n"
@@ -315,8 +323,8 @@ constexpr CommandSpec kCommands[] = {
      "Prints the new weight. A word that does not exist is added. For an item, WORD is its id, and "
      "the item must exist.",
      "trifecta increment trial", 1, 2, ArgumentKind::kWord, kIncrementOptions, RunIncrement},
-    {"update", "ID", "change parts of an item",
-     "Keeps everything else, including concurrent increments and updates. The item must exist.",
+    {"update", "WORD", "change parts of a word, or of an item by id",
+     "Keeps everything else, including concurrent increments and updates. The entry must exist.",
      "trifecta -C shop update 42 --add-tag sale", 1, 1, ArgumentKind::kWord, kUpdateOptions,
      RunUpdate},
     {"del", "WORD... | -", "delete words, or items by id or tag",
@@ -331,11 +339,11 @@ constexpr CommandSpec kCommands[] = {
      "trifecta get trial || echo not found", 1, kManyArguments, ArgumentKind::kWord, kGetOptions,
      RunGet},
     {"block",
-     "WORD...",
+     "WORD... | -",
      "hide words, also from later loads",
-     "A blocked word is not found or counted, and increments and loads skip it. The block "
-     "remembers "
-     "its weight and value. 'trifecta dump --blocked' lists the blocked words. For an item, WORD "
+     "A blocked word is not found or counted until it is unblocked. The block remembers it: adds "
+     "and deletes change what is remembered, and increments skip it. 'trifecta dump --blocked' "
+     "lists the blocked words. For an item, WORD "
      "is its id.",
      "trifecta block spam",
      1,
@@ -344,11 +352,10 @@ constexpr CommandSpec kCommands[] = {
      {},
      RunBlock},
     {"unblock",
-     "WORD...",
+     "WORD... | -",
      "lift blocks",
-     "Each blocked word is added with the weight and value that it had. The exit status is 1 if "
-     "none "
-     "of the words was blocked.",
+     "Each blocked word returns as the block remembers it, if it existed. The exit status is 1 if "
+     "none of the words was blocked.",
      "trifecta unblock spam",
      1,
      kManyArguments,
@@ -402,32 +409,21 @@ constexpr CommandSpec kCommands[] = {
      "trifecta dump > words.txt\n"
      "trifecta -C old dump --ndjson | trifecta -C new load",
      0, 1, ArgumentKind::kWord, kDumpOptions, RunDump},
-    {"synonyms",
-     "[FILE|-]",
-     "print or replace the synonyms of a collection",
+    {"synonyms", "[FILE|-]", "print or replace the synonyms of a collection",
      "It needs -C and a collection of items. FILE has a comma-separated group per line, and # "
-     "begins a comment. An empty file removes all synonyms. They apply when items are ranked by "
+     "begins a comment. An empty file removes all synonyms, and needs --yes. They apply when items "
+     "are ranked by "
      "relevance.",
      "echo 'sofa, couch' | trifecta -C shop synonyms -\n"
      "trifecta -C shop synonyms",
-     0,
-     1,
-     ArgumentKind::kFile,
-     {},
-     RunSynonyms},
-    {"pins",
-     "[FILE|-]",
-     "print or replace the pins of a collection",
+     0, 1, ArgumentKind::kFile, kRulesOptions, RunSynonyms},
+    {"pins", "[FILE|-]", "print or replace the pins of a collection",
      "It needs -C and a collection of items. Each line of FILE has a query and the ids of up to 10 "
      "items, separated by commas. Under relevance, those items lead the results of the query. An "
-     "empty file removes all pins.",
+     "empty file removes all pins, and needs --yes.",
      "echo 'iphone case, 42, 7' | trifecta -C shop pins -\n"
      "trifecta -C shop pins",
-     0,
-     1,
-     ArgumentKind::kFile,
-     {},
-     RunPins},
+     0, 1, ArgumentKind::kFile, kRulesOptions, RunPins},
     {"misses", "", "list the commonest queries without a full match",
      "It needs -C and a collection with the setting query_log. Each line has a query, the number "
      "of its visitors and its latest result (none, partial or corrected), separated by tabs.",

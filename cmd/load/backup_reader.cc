@@ -87,7 +87,9 @@ Status BackupReader::ReadEntry(BackupItem* item) {
     if (!in_blocks_) return Corrupt(item->line);
     item->item.emplace().id = item->word;
   }
-  item->weight = ParseDecimal<uint64_t>(number).value_or(UINT64_MAX);
+  item->is_absent = head_.format >= kAbsenceBackupFormat && in_blocks_ && !item->item &&
+                    text.substr(tab + 1) == kAbsenceField;
+  item->weight = item->is_absent ? 0 : ParseDecimal<uint64_t>(number).value_or(UINT64_MAX);
   if (item->word <= last_ || item->weight > kWeightMax || !ValidateWord(item->word).ok()) {
     return Corrupt(item->line);
   }

@@ -21,7 +21,8 @@ struct BackupItem {
   Line line;
   std::string_view word, value;  // the value is JSON; empty: none
   uint64_t weight = 0;
-  uint64_t expiry = 0;  // of a word
+  uint64_t expiry = 0;     // of a word
+  bool is_absent = false;  // the block of a word remembers none
   // In a collection of items, where `word` is the id and `value` is what ItemField returns.
   std::optional<Item> item;
   BackupCollection collection;  // only of kCollection

@@ -37,6 +37,7 @@ bool BatchReader::ReadInput(size_t index) {
     return false;
   }
   input_ = &begun->input();
+  if (options_.is_stream) input_->set_on_idle([this] { return SubmitIfDue(); });
   bytes_before_ = bytes_;
   lines_before_ = 0;
   const uint64_t first = index == 0 ? options_.start_line : 1;
@@ -80,7 +81,7 @@ bool BatchReader::ReadLines(RecordReader* reader, uint64_t first) {
     if (!HasRoom(line) && !Submit()) return false;
     const Status parsed = parser_.Parse(reader, line);
     if (!parsed.ok()) Reject(line, parsed);
-    if (sync_ && parser_.IsCutOff(line, parsed)) {
+    if (options_.deletes_unlisted() && parser_.IsCutOff(line, parsed)) {
       failure_ = InvalidArgument(
           StrCat(input_->name(), ":", line.number, ": the input ends in the middle of this row",
                  parsed.ok() ? "; if it is complete, end it with a line break" : ""));
@@ -111,6 +112,7 @@ void BatchReader::NoteNothingThere(size_t input, uint64_t lines) {
 
 void BatchReader::NewBatch(size_t input, uint64_t first_line) {
   batch_ = std::make_unique<Batch>();
+  due_.reset();
   batch_->input = input;
   batch_->first_line = batch_->end_line = first_line;
 }
@@ -138,11 +140,27 @@ bool BatchReader::Submit() {
   return queued;
 }
 
+// A pipe that is empty for a moment does not end a batch.
+Result<std::chrono::milliseconds> BatchReader::SubmitIfDue() {
+  constexpr std::chrono::milliseconds kBatchTime{200}, kCheckPeriod{1'000};
+  if (batch_->end_line > batch_->first_line) {
+    const auto now = std::chrono::steady_clock::now();
+    if (!due_) due_ = now + kBatchTime;
+    if (now < *due_) return std::chrono::ceil<std::chrono::milliseconds>(*due_ - now);
+    Submit();
+  }
+  if (!sender_->problem() && !sender_->stopped()) return kCheckPeriod;
+  return Status(StatusCode::kUnavailable, "the load has ended");
+}
+
 void BatchReader::SkipEmpty() { ++batch_->empty; }
 
 void BatchReader::Take(const Line& line, const LoadEntry& entry) {
   if (first_item_.empty() && !entry.text.empty()) first_item_ = entry.encoded;
-  if (sync_) {
+  if (options_.dry_run && !options_.syncs && !entry.blocks)
+    report_.Show(entry.text.empty() ? entry.key : entry.text, entry.weight);
+  if (sync_ && !entry.blocks) {
+    if (std::exchange(in_blocks_, false) && Submit()) sender_->Drain();
     ++batch_->kept;
     failure_ = sync_->Add(batch_->input, line, entry);
     return;
@@ -172,8 +190,7 @@ void BatchReader::Take(const Line& line, const LoadEntry& entry) {
     NoteOnLine(line.number,
                "this word begins or ends with a space; such words are stored unchanged");
   }
-  if (options_.dry_run) report_.Show(text, entry.weight);
-  if (failure_.ok()) failure_ = keep_(word);
+  keep_(word);
 }
 
 void BatchReader::Reject(const Line& line, const Status& reason) {

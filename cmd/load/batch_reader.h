@@ -2,9 +2,11 @@
 #pragma once
 
 #include <atomic>
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -19,14 +21,14 @@ namespace trifecta::cmd {
 // Used by one thread. Only `input` and `bytes` may be called by others.
 class BatchReader final : RecordParser::Sink {
  public:
-  // Gets the word or id of each entry in a batch, except for blocks. A failure ends the load.
-  using Keep = std::function<Status(std::string_view key)>;
+  // Gets the word or id of each entry in a batch, except for blocks.
+  using Keep = std::function<void(std::string_view key)>;
 
   // All three must outlive this object.
   BatchReader(const LoadOptions& options, Inputs* inputs, LoadReport* report)
       : options_(options), inputs_(*inputs), report_(*report) {}
 
-  // With a `sync`, the entries go there, and the batches have only the rejected lines.
+  // With a `sync`, the entries go there, and the batches have only blocks and rejected lines.
   void ReadAll(BatchSender* sender, Sync* sync, Keep keep);
 
   RecordParser& parser() { return parser_; }
@@ -50,6 +52,8 @@ class BatchReader final : RecordParser::Sink {
   bool HasRoom(const Line& line) const;
   bool IsFull() const;
   bool Submit();
+  // See Input::OnIdle.
+  Result<std::chrono::milliseconds> SubmitIfDue();
   void Reject(const Line& line, const Status& reason);
   void TakePiece(std::string_view piece);
 
@@ -66,9 +70,10 @@ class BatchReader final : RecordParser::Sink {
   Keep keep_;
   RecordParser parser_{&options_, this};
   std::unique_ptr<Batch> batch_;
-  Input* input_ = nullptr;     // that is being read
-  uint64_t lines_before_ = 0;  // in the files before, of an archive
-  uint64_t bytes_before_ = 0;  // of the inputs before it
+  std::optional<std::chrono::steady_clock::time_point> due_;  // of `batch_`, in a stream
+  Input* input_ = nullptr;                                    // that is being read
+  uint64_t lines_before_ = 0;                                 // in the files before, of an archive
+  uint64_t bytes_before_ = 0;                                 // of the inputs before it
   std::string first_item_;
   bool in_pieces_ = false;      // an overlong line is being written to the rejects
   bool rejected_stop_ = false;  // a bad line was met that ends the load

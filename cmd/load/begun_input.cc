@@ -17,6 +17,8 @@ namespace {
 
 // A program that prints a list hardly ever pauses for this long.
 constexpr std::chrono::milliseconds kInputPause{500};
+// All that the first line of a stream waits for further ones.
+constexpr std::chrono::milliseconds kStreamPatience{400};
 constexpr uint64_t kZipBytesMax = uint64_t{1} << 30;
 
 // `bytes` are those of `input`. A zip's directory is at its end, so piped or compressed input is
@@ -49,6 +51,18 @@ Result<std::unique_ptr<ZipFile>> OpenZipOf(const Input* input, const ByteSource&
   }
 }
 
+std::function<bool()> WaitForMore(const Input* input, bool is_stream) {
+  using std::chrono::steady_clock;
+  if (!is_stream) return [input] { return input->WaitFor(kInputPause); };
+  return [input, waited = steady_clock::duration()]() mutable {
+    const auto began = steady_clock::now();
+    const bool has_more = input->WaitFor(std::chrono::ceil<std::chrono::milliseconds>(
+        kStreamPatience - std::min<steady_clock::duration>(waited, kStreamPatience)));
+    waited += steady_clock::now() - began;
+    return has_more;
+  };
+}
+
 }  // namespace
 
 Status BegunInput::ReadBegin(const LoadOptions& options, const Process& process) {
@@ -66,9 +80,10 @@ Status BegunInput::ReadBegin(const LoadOptions& options, const Process& process)
           .as_shown = as_shown,
           // `add -` looks only for a byte order mark.
           .sample_bytes = options.terse ? kByteOrderMark.size() : kSampleBytes,
+          .survives_interrupt = options.is_stream,
           .open_zip = [input, directory = TemporaryDirectory(process)](
                           const auto& bytes) { return OpenZipOf(input, bytes, directory); },
-          .has_more = [input] { return input->WaitFor(kInputPause); }});
+          .has_more = WaitForMore(input, options.is_stream)});
   kind = {};
   TRIFECTA_RETURN_IF_ERROR(text_->Open());
   if (text_->archive() != nullptr) {

@@ -17,6 +17,7 @@ std::string AdviceOnFinding(const Finding& finding) {
     case Finding::kInvalidWeights:
     case Finding::kOtherSheets:
     case Finding::kNoNumbers:
+    case Finding::kAbsentRole:
       break;
     case Finding::kUnreadableMember:
       return StrCat("name a path into it, or use ", FindItemMember(finding.role)->load_option.flag,
@@ -53,7 +54,7 @@ std::string AdviceOnFinding(const Finding& finding) {
     case Finding::kOneCoordinate:
       return "name the other with a second --location-field";
     case Finding::kPublicValue:
-      return "to keep them private, use --update --records";
+      return "to keep them private, use --update without flags for columns";
     case Finding::kUnpublished:
       return StrCat("or to filter by it, add --tag-field ", ShellWord(finding.column));
   }
@@ -61,12 +62,19 @@ std::string AdviceOnFinding(const Finding& finding) {
 }
 
 std::string AdviceOnUnfitInput(const FieldChoice& choice) {
+  if (const Finding& doubt = choice.doubt; doubt.kind == Finding::kAbsentRole) {
+    return StrCat(
+        "If it has another name, correct the header. If it is gone, first run 'trifecta collection "
+        "fields NAME --remove ",
+        Escaped(ShellWord(StrCat(doubt.role, '=', doubt.column))),
+        "'. To change only the listed columns of the stored items, add --update");
+  }
   std::string advice = StrCat(
       "If it has another name, give that with ", choice.lacks_id ? "--id-field" : "",
       choice.lacks_id && choice.lacks_text ? " and " : "", choice.lacks_text ? "--field" : "",
       choice.lacks_id ? ". Even --update needs the ids"
                       : ". To change parts of the stored items by their ids, add --update");
-  if (choice.may_merge) advice += " --records, which shows visitors no further column";
+  if (choice.may_merge) advice += ", which shows visitors no further column";
   if (!choice.exposed.empty())
     StrAppend(&advice, "; it puts ", choice.exposed,
               " into their values, which search keys can read");
@@ -157,7 +165,6 @@ ListKind RefuseUnfitInput(std::string_view name, const FieldChoice& choice,
   ListKind kind = NotAList(Escaped(StrCat(name, ", but ", choice.doubt.sentence)), "",
                            StrCat(columns, '\n', Escaped(AdviceOnUnfitInput(choice)), '.'));
   if (choice.suggested.patches) kind.flags = kUpdateFlag;
-  if (choice.suggested.merges) kind.flags += " --records";
   kind.items = kind.is_unfit = true;
   return kind;
 }

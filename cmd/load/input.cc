@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "cmd/cli/output.h"
@@ -138,18 +139,29 @@ class FileStream final : public ByteStream {
   }
 
   Result<std::string_view> Read() override {
-    for (;;) {
+    for (int timeout = on_idle ? 0 : -1;;) {
       pollfd fds[2] = {{fd_, POLLIN, 0}, {cancel_fd_, POLLIN, 0}};
-      if (poll(fds, 2, -1) < 0 && errno != EINTR) return ErrnoStatus(errno, name_);
-      if (fds[1].revents != 0) return Status(StatusCode::kCancelled, "interrupted");
-      if (fds[0].revents == 0) continue;
-      const ssize_t count = read(fd_, buffer_.data(), buffer_.size());
-      if (count < 0 && (errno == EINTR || errno == EAGAIN)) continue;
+      const int ready = poll(fds, 2, timeout);
+      if (ready < 0 && errno != EINTR) return ErrnoStatus(errno, name_);
+      if (ready == 0) {
+        const Result<std::chrono::milliseconds> time = on_idle();
+        if (!time.ok()) return time.status();
+        timeout = static_cast<int>(time->count());
+      }
+      // The last read takes what a pipe holds, since nobody will write that again.
+      const bool is_interrupted = fds[1].revents != 0;
+      const bool reads =
+          fds[0].revents != 0 && !(is_interrupted && std::exchange(is_drained_, true));
+      const ssize_t count = reads ? read(fd_, buffer_.data(), buffer_.size()) : 0;
+      if (is_interrupted && count <= 0) return Status(StatusCode::kCancelled, "interrupted");
+      if (!reads || (count < 0 && (errno == EINTR || errno == EAGAIN))) continue;
       if (count < 0) return ErrnoStatus(errno, name_);
       consumed_.fetch_add(static_cast<uint64_t>(count), std::memory_order_relaxed);
       return std::string_view(buffer_.data(), static_cast<size_t>(count));
     }
   }
+
+  Input::OnIdle on_idle;
 
  private:
   const std::string name_;
@@ -157,6 +169,7 @@ class FileStream final : public ByteStream {
   const int cancel_fd_;
   std::atomic<uint64_t>& consumed_;
   std::vector<char> buffer_;
+  bool is_drained_ = !IsPipe("-", fd_);
 };
 
 // Another stream whose beginning can be looked at before it is read.
@@ -468,6 +481,7 @@ class PackedInput final : public Input {
     return tar_->NextFile();
   }
 
+  void set_on_idle(OnIdle on_idle) override { file_.on_idle = std::move(on_idle); }
   std::string FileName() const override { return tar_ ? tar_->file() : ""; }
   std::string UnpackCommand() const override {
     return packing_ == nullptr ? "" : packing_->command;
@@ -529,6 +543,12 @@ class PackedInput final : public Input {
 };
 
 }  // namespace
+
+bool IsPipe(const std::string& path, int in_fd) {
+  struct stat file = {};
+  return (path == "-" ? fstat(in_fd, &file) : stat(path.c_str(), &file)) == 0 &&
+         !S_ISREG(file.st_mode) && !S_ISDIR(file.st_mode);
+}
 
 bool IsUrl(std::string_view path) { return path.find("://") != std::string_view::npos; }
 

@@ -7,6 +7,7 @@
 #include <atomic>
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -23,6 +24,9 @@ inline constexpr std::string_view kZstdLongWindowCommand = "zstd -dc --long=31";
 bool IsUrl(std::string_view path);
 // The URL without its "user:password@".
 std::string WithoutCredentials(std::string url);
+
+// Whether the bytes of that input come from another process, or from a terminal.
+bool IsPipe(const std::string& path, int in_fd);
 
 // Read by one thread; consumed() may be asked by any.
 class Input {
@@ -44,6 +48,11 @@ class Input {
 
   // Waits until there is more to read, or the end. False when nothing comes for `time`.
   virtual bool WaitFor(std::chrono::milliseconds /*time*/) const { return true; }
+
+  // Read calls it when no byte is there, and again after the time that it returns. Its failure
+  // ends the input.
+  using OnIdle = std::function<Result<std::chrono::milliseconds>()>;
+  virtual void set_on_idle(OnIdle /*on_idle*/) {}
 
   // Goes to the next file of an archive, after the end of the one before. False when there is none,
   // or this is not an archive.

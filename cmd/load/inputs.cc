@@ -58,9 +58,7 @@ std::optional<Error> Inputs::Check(Which which, Output* out) {
 std::optional<Error> Inputs::Look(Which which) {
   for (size_t i = 0; i < options_.files.size(); ++i) {
     const std::string& file = options_.files[i];
-    struct stat status = {};
-    const bool is_pipe = file == "-" || (stat(file.c_str(), &status) == 0 &&
-                                         !S_ISREG(status.st_mode) && !S_ISDIR(status.st_mode));
+    const bool is_pipe = file == "-" || IsPipe(file, process_.in_fd);
     if (is_pipe != (which == Which::kPipes)) continue;
     auto begun = Begin(i);
     if (!begun.ok()) return FailToBegin(i, begun.status());

@@ -187,10 +187,13 @@ bool IsDumpedItem(std::string_view value) {
 }
 
 std::optional<ItemObject> ParseDumpedRecord(std::string_view value) {
-  if (value.find(R"("origin")") == std::string_view::npos) return std::nullopt;
+  if (value.find(R"("origin")") == std::string_view::npos &&
+      value.find(kHiddenByName) == std::string_view::npos)
+    return std::nullopt;
   std::optional<ItemObject> object = ParseApiItem(value);
   const bool has_origin =
-      object && (!RecordOf(object->item).empty() || Origin::Of(object->item).flags != 0);
+      object && (!RecordOf(object->item).empty() || Origin::Of(object->item).flags != 0 ||
+                 !object->hidden_by.empty());
   return has_origin ? std::move(object) : std::nullopt;
 }
 
@@ -205,9 +208,8 @@ bool NamesLifetime(std::string_view value) {
 Result<WordObject> ParseLoadedWord(std::string_view value) {
   Result<WordObject> word = ParseWordObject(value);
   if (!word.ok()) return word;
-  const bool is_own = word->lifetime.empty()
-                          ? value.find("null") == std::string_view::npos || !NamesLifetime(value)
-                          : word->weight && !word->increment && word->lifetime.ttl == 0;
+  const bool is_own =
+      word->lifetime.empty() || (word->weight && !word->increment && word->lifetime.ttl == 0);
   if (is_own) return word;
   return InvalidArgument("an expiry is read only with --expires-field");
 }

@@ -37,9 +37,6 @@ std::string HowFarHint(const LoadOptions& options, const LoadPosition& position)
   if (options.atomic) {
     return "The collection is unchanged. Fix the input and run the same command again.";
   }
-  if (options.replace && !options.dry_run) {
-    return "No word was deleted. Fix the input and run the same command again.";
-  }
   const uint64_t first = position.input == 0 ? options.start_line : 1;
   if (position.line <= first) return options.dry_run ? "" : "None of its lines was stored.";
   if (options.format == LoadFormat::kBackup) {
@@ -52,12 +49,9 @@ std::string HowFarHint(const LoadOptions& options, const LoadPosition& position)
 
 std::string GoOnHint(const LoadOptions& options, const LoadPosition& position) {
   if (options.dry_run) return "";
-  if (options.syncs) return "Nothing was changed.";
+  if (options.compares()) return "Nothing was changed.";
   if (options.terse) return AgainHint(options, position);
   if (options.atomic) return "Nothing was published. Run the same command again.";
-  if (options.replace) {
-    return "No word was deleted. Run the same command again: adding a word twice is harmless.";
-  }
   if (position.line == 1) return "Continue" + CommandHint(options, position);
   return StrCat("Stored up to line ", Thousands(position.line - 1),
                 options.files.size() > 1 ? StrCat(" of ", ShellWord(options.files[position.input]))
@@ -82,6 +76,9 @@ Error ExplainLoad(const LoadFailure& failure, const LoadOptions& options, bool n
   }
   const std::string hint = GoOnHint(options, failure.stored);
   if (failure.reading.code() == StatusCode::kCancelled) {
+    if (options.is_stream && !failure.problem)
+      return {kExitInterrupted, "interrupted", "interrupted",
+              "Every line that was read is stored."};
     return {kExitInterrupted, "interrupted", "interrupted", hint};
   }
   if (failure.problem) {
@@ -90,7 +87,7 @@ Error ExplainLoad(const LoadFailure& failure, const LoadOptions& options, bool n
     return error;
   }
   if (!failure.reading.ok()) {
-    if (options.syncs) return {kExitUsage, "input", Escaped(failure.reading.message()), hint};
+    if (options.compares()) return {kExitUsage, "input", Escaped(failure.reading.message()), hint};
     return {kExitPartial, "input", Escaped(failure.reading.message()),
             HowFarHint(options, failure.stored)};
   }

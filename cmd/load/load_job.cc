@@ -3,7 +3,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <atomic>
 
 #include "cmd/load/batch_reader.h"
 #include "cmd/load/batch_sender.h"
@@ -14,7 +13,6 @@
 #include "cmd/load/load_report.h"
 #include "cmd/load/loss_guard.h"
 #include "cmd/load/publication.h"
-#include "cmd/load/replacement.h"
 #include "cmd/load/sync.h"
 #include "storage/base/text.h"
 
@@ -77,23 +75,18 @@ class LoadJob {
         !publication_.emplace(&context_, options_, fields_.ChangesWithReads()).Begin()) {
       return context_.FailCall();
     }
-    if (options_.syncs) BeginSync();
+    if (options_.compares()) BeginSync();
     report_.Start([this](ProgressState* state) { Describe(state); });
     sender_.emplace(
         MakeSendOptions(options_.op), [this](size_t worker) { return MakeClient(worker); },
         [this](Batch& batch, const net::BulkSummary& summary) {
           report_.TakeResult(batch, summary);
         });
-    if (options_.replace && !options_.atomic) {
-      replacement_.emplace(&context_, options_, MakeSendOptions(net::BulkOp::kDelete));
-    }
     reader_.ReadAll(&*sender_, sync_.get(), [this](std::string_view key) {
       if (publication_) publication_->Keep(key);
-      return replacement_ ? replacement_->Keep(key) : Status::Ok();
     });
     sender_->Drain();
     if (sync_ && IsStored()) not_replaced_ = FinishSync();
-    if (replacement_ && IsStored()) not_replaced_ = Replace();
     if (IsStored() && totals_.of_items && options_.awaits_index && !options_.dry_run)
       AwaitIndex(&context_, context_.settings().collection);
     if (publication_ && IsStored()) not_replaced_ = Publish();
@@ -176,9 +169,6 @@ class LoadJob {
     if (auto refusal = CheckExpectedRows(options_.sync.expect, parser_.rows(), kUnchanged))
       return refusal;
     if (auto refusal = publication_->Refusal(report_.rejected())) return refusal;
-    if (auto refusal = ConfirmReplacement(&context_, publication_->Measure(), kUnchanged,
-                                          report_.progress(), &totals_.notes))
-      return refusal;
     return publication_->Publish(&totals_, [this](std::string_view line) { report_.Note(line); });
   }
 
@@ -213,7 +203,7 @@ class LoadJob {
   }
 
   void Describe(ProgressState* state) const {
-    state->name = replacing_ ? "deleting all other words" : InputName(options_, reader_.input());
+    state->name = InputName(options_, reader_.input());
     state->bytes = reader_.bytes();
     state->size = inputs_.size();
     if (sync_) sync_->Describe(state);
@@ -224,44 +214,10 @@ class LoadJob {
     return reader_.is_complete() && !sender_->problem() && !sender_->stopped();
   }
 
-  std::optional<Error> Replace() {
-    const std::string_view consequence =
-        options_.dry_run ? "Nothing was sent." : "The list is stored, but no word was deleted.";
-    if (auto refusal = CheckExpectedRows(options_.sync.expect, parser_.rows(), consequence))
-      return refusal;
-    if (auto refusal = replacement_->Refusal(report_.rejected())) return refusal;
-    // The count includes the list. Without a count, the load goes on as it does in a script.
-    if (const auto count = options_.dry_run ? uint64_t{0} : context_.client().Count("");
-        count.ok()) {
-      const SizeChange change{"", "", *count - std::min(*count, totals_.changed), report_.words()};
-      if (auto refusal = ConfirmReplacement(&context_, change, consequence, report_.progress(),
-                                            &totals_.notes))
-        return refusal;
-    }
-    replacing_ = true;
-    if (auto failure = replacement_->DeleteOthers()) return failure;
-    const Replaced& replaced = totals_.replaced.emplace(replacement_->replaced());
-    totals_.former = totals_.kept() + replaced.deleted;
-    NoteMaxLoss(*totals_.former, replaced.both + replaced.listed);
-    return std::nullopt;
-  }
-
-  // For a dry run.
-  void NoteMaxLoss(uint64_t before, uint64_t after) {
-    const SizeChange change{context_.settings().collection, options_.target.max_loss(), before,
-                            after};
-    if (const std::optional<Error> refusal = CheckMaxLoss(context_, change, ""))
-      NoteObjection(refusal->message);
-  }
-
-  void NoteObjection(const std::string& objection) {
-    report_.KeepNote("a real run needs --yes, because " + objection);
-  }
-
   std::optional<Error> FinishSync() {
     if (auto refusal = sync_->Plan(parser_.rows(), report_.rejected())) return refusal;
     if (const std::optional<Error> objection = sync_->Objection())
-      NoteObjection(objection->message);
+      report_.KeepNote("a real run needs --yes, because " + objection->message);
     if ((sync_->adds() || (options_.fields.has_policy() && !sync_creates_)) &&
         !(sync_creates_ ? CreateItems(context_.settings().collection) : fields_.Store())) {
       return ExplainProblem(context_.client().problem(), context_.settings().nodes_named);
@@ -271,6 +227,7 @@ class LoadJob {
     std::optional<Error> error = sync_->Apply(MakeSendOptions(net::BulkOp::kAdd));
     totals_.synced = sync_->result();
     totals_.blocked = sync_->result().blocked;
+    if (options_.replace && !error) totals_.former = sync_->stored();
     return error;
   }
 
@@ -285,9 +242,7 @@ class LoadJob {
   RecordParser& parser_ = reader_.parser();
 
   std::optional<Publication> publication_;  // with an atomic --replace
-  std::optional<Replacement> replacement_;  // with any other
   std::optional<Error> not_replaced_;       // why other words are still there
-  std::atomic<bool> replacing_ = false;
   std::unique_ptr<Sync> sync_;
   bool sync_creates_ = false;  // the collection, once the guards have passed
   std::string half_life_;
@@ -295,15 +250,38 @@ class LoadJob {
   std::optional<BatchSender> sender_;  // last: its threads end before what they use
 };
 
+// Rows are merged into the kept records, unless a flag gives their columns a role.
+void ChooseKindOfUpdate(const std::string& collection, LoadOptions* options) {
+  const LoadTarget& target = options->target;
+  RecordRules& fields = options->fields;
+  if (collection.empty() || (target.collection && !target.collection->has_items())) {
+    options->updates_words = !fields.merges && !fields.has_item_parts();
+    if (options->updates_words) fields.items = fields.patches = fields.is_object_value = false;
+    return;
+  }
+  RecordRules roles = fields;
+  roles.id.clear();
+  options->takes_patches = !fields.merges;
+  fields.merges |= target.collection && target.collection->has_private_records() &&
+                   target.history.stored && !target.history.stored->id.empty() &&
+                   !roles.has_column_flags();
+}
+
 }  // namespace
 
 int RunLoadJob(Context& context, const LoadOptions& options) {
   LoadOptions all = options;
+  all.is_stream = !options.deletes_unlisted() && !options.dry_run &&
+                  std::ranges::any_of(options.files, [&](const std::string& file) {
+                    return IsPipe(file, context.process().in_fd);
+                  });
+  if (all.is_stream) context.FinishCallsDespiteInterrupts();
   all.prints_json = context.out().json();
   all.target = FindLoadTarget(context.client(), context.settings().collection, options);
   all.fields.splits_all = all.target.splits_tags;
   all.fields.search_gives_aliases = all.target.search_gives_aliases;
   all.fields.gives_leaves = all.target.gives_leaves;
+  if (options.op == net::BulkOp::kUpdate) ChooseKindOfUpdate(context.settings().collection, &all);
   const bool adds = options.op == net::BulkOp::kAdd;
   all.fields.keeps_records = all.target.keeps_records && (adds || options.fields.patches);
   if (adds && !options.stop) all.fields.leniency = Leniency::kOptional;

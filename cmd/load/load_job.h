@@ -17,10 +17,6 @@
 
 namespace trifecta::cmd {
 
-inline constexpr std::string_view kWholeItemsNote =
-    "a whole item replaces the stored one and its record; to keep records, use 'update', or load "
-    "what 'dump --records' prints";
-
 enum class LoadFormat {
   kAuto,    // by the beginning of each input
   kLines,   // a word a line, or a word, a tab and its weight
@@ -38,6 +34,7 @@ struct SyncOptions {
   std::string tag;                 // empty: all entries are in scope
   std::optional<uint64_t> expect;  // rows; a replacement obeys it too
   bool rewrites_all = false;       // equal entries too
+  bool writes_blocked = false;     // rows whose keys are blocked
 };
 
 struct LoadOptions {
@@ -61,7 +58,7 @@ struct LoadOptions {
   uint64_t batch_lines = net::kBulkBatchWords;
   uint64_t parallel = 4;
   bool replace = false;     // delete every other word at the end
-  bool yes = false;         // even if the list is empty, or a sync deletes most entries
+  bool yes = false;         // whatever is lost
   bool skip_named = false;  // with `replace`: even if lines were rejected
   bool atomic = false;      // with `replace`: through a hidden generation
   bool stop = false;        // at the first bad line
@@ -74,11 +71,14 @@ struct LoadOptions {
   bool terse = false;           // the summary is that of add and del
   uint64_t weight = kNoWeight;  // of each word whose line has none
   bool syncs = false;
+  bool is_stream = false;  // an input is a pipe, and is stored as it comes; RunLoadJob finds out
+  bool updates_words = false;  // likewise
+  bool takes_patches = false;  // likewise: a line of JSON may be a patch, in the form of the API
   SyncOptions sync;
   LoadTarget target;  // RunLoadJob finds it
 
   TableUse use() const {
-    if (op == net::BulkOp::kAdd) return TableUse::kAdd;
+    if (op == net::BulkOp::kAdd || updates_words) return TableUse::kAdd;
     return op == net::BulkOp::kDelete ? TableUse::kDelete : TableUse::kIncrement;
   }
   // Whether an input that has the collection's stored columns is read by them.
@@ -87,6 +87,8 @@ struct LoadOptions {
   }
   char terminator() const { return null ? '\0' : '\n'; }
   bool deletes_unlisted() const { return replace || syncs; }
+  // Whether nothing is written before the whole input has been compared with the collection.
+  bool compares() const { return deletes_unlisted() && !atomic; }
 };
 
 // Runs a load, reports its result or failure, and returns the exit status.

@@ -14,14 +14,21 @@ std::string Plural(uint64_t count, std::string_view one, std::string_view many) 
   return StrCat(Thousands(count), " ", count == 1 ? one : many);
 }
 
-std::string SyncOutcome(const LoadTotals& totals, bool dry_run) {
+std::string SyncOutcome(const LoadTotals& totals, const LoadOptions& options) {
   std::string text = "nothing was sent";
   if (const auto& synced = totals.synced) {
-    text =
-        StrCat(dry_run ? text + "; a real run would report " : "", Thousands(synced->added),
-               " added, ", Thousands(synced->changed), " changed, ", Thousands(synced->unchanged),
-               " unchanged, ", Thousands(synced->deleted), " deleted");
-    if (synced->repeated > 0) StrAppend(&text, ", ", Thousands(synced->repeated), " repeated");
+    text = StrCat(options.dry_run ? text + "; a real run would report " : "",
+                  Thousands(synced->added), " added, ");
+    if (options.replace) {
+      StrAppend(&text, Thousands(synced->deleted), " deleted, ", Thousands(synced->kept()),
+                " kept");
+    } else {
+      StrAppend(&text, Thousands(synced->changed), " changed, ", Thousands(synced->unchanged),
+                " unchanged, ", Thousands(synced->deleted), " deleted");
+      if (synced->repeated > 0) StrAppend(&text, ", ", Thousands(synced->repeated), " repeated");
+    }
+    if (totals.blocks > 0 && !options.dry_run)
+      StrAppend(&text, ", ", Thousands(totals.blocks), " blocked");
   }
   return text;
 }
@@ -35,7 +42,7 @@ std::string Skipped(const LoadTotals& totals) {
 }
 
 std::string Outcome(const LoadTotals& totals, const LoadOptions& options) {
-  if (options.syncs) return SyncOutcome(totals, options.dry_run) + Skipped(totals);
+  if (options.compares()) return SyncOutcome(totals, options) + Skipped(totals);
   const bool adding = options.op != net::BulkOp::kDelete;
   const std::string_view least = totals.repeated ? "at least " : "";
   const std::string_view most = totals.repeated ? "at most " : "";
@@ -53,13 +60,7 @@ std::string Outcome(const LoadTotals& totals, const LoadOptions& options) {
                                           : " not found";
   std::string text =
       options.dry_run ? "nothing was sent" : StrCat(least, Thousands(totals.changed), changed);
-  if (const auto& replaced = totals.replaced) {
-    const std::string rest =
-        StrCat(Thousands(replaced->deleted), " deleted, ", most, Thousands(totals.kept()), " kept");
-    text += options.dry_run ? StrCat("; a real run would report ", Thousands(replaced->listed),
-                                     " added, ", rest)
-                            : StrCat(", ", rest);
-  } else if (options.op == net::BulkOp::kUpdate && !options.dry_run) {
+  if (options.op == net::BulkOp::kUpdate && !options.dry_run) {
     text = StrCat(Thousands(unchanged), " updated");
   } else if (unchanged > 0) {
     text += StrCat(", ", most, Thousands(unchanged), same);
@@ -90,8 +91,8 @@ std::string SummaryText(const LoadTotals& totals, const LoadOptions& options) {
   if (options.op == net::BulkOp::kDelete) verb = "unloaded ";
   if (options.op >= net::BulkOp::kIncrement) verb = "counted ";
   if (options.format == LoadFormat::kBackup) verb = "restored ";
-  if (options.syncs) verb = totals.synced ? "synced " : "checked ";
-  if (options.dry_run) verb = "checked ";
+  if (options.syncs) verb = "synced ";
+  if (options.dry_run || (options.compares() && !totals.synced)) verb = "checked ";
   const double rate = totals.seconds > 0 ? static_cast<double>(totals.words) / totals.seconds : 0;
   const bool only_items = totals.of_items || (totals.items > 0 && totals.items == totals.words);
   const std::string contents =
@@ -113,14 +114,14 @@ std::string SummaryJson(const LoadTotals& totals, const LoadOptions& options,
   const double rate = totals.seconds > 0 ? static_cast<double>(totals.words) / totals.seconds : 0;
   JsonWriter json;
   json.BeginObject().Key("lines").Number(totals.lines).Key("words").Number(totals.words);
+  const Synced synced = totals.synced.value_or(Synced());
   if (options.syncs) {
-    const Synced synced = totals.synced.value_or(Synced());
     json.Key("added").Number(synced.added).Key("changed").Number(synced.changed);
     json.Key("unchanged").Number(synced.unchanged).Key("deleted").Number(synced.deleted);
     json.Key("repeated").Number(synced.repeated);
-  } else if (const auto& replaced = totals.replaced) {
-    json.Key("added").Number(options.dry_run ? replaced->listed : totals.changed);
-    json.Key("deleted").Number(replaced->deleted).Key("kept").Number(totals.kept());
+  } else if (options.compares()) {
+    json.Key("added").Number(synced.added).Key("deleted").Number(synced.deleted);
+    json.Key("kept").Number(synced.kept());
   } else {
     json.Key(adding ? "added" : "deleted").Number(totals.changed);
     json.Key(adding ? "existing" : "missing").Number(totals.unchanged);

@@ -1,7 +1,6 @@
 // What a load did, for people and for scripts.
 #pragma once
 
-#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -13,18 +12,13 @@
 
 namespace trifecta::cmd {
 
-// How the words of a list compare with those of the cluster (--replace).
-struct Replaced {
-  uint64_t listed = 0;   // only in the list: none, once it is stored
-  uint64_t both = 0;     // in the list and in the cluster
-  uint64_t deleted = 0;  // not in the list; in a dry run, to be deleted
-};
-
-// What a sync did, or in a dry run would do.
+// What a sync or the replacement of the default collection did, or in a dry run would do.
 struct Synced {
   uint64_t added = 0, changed = 0, unchanged = 0, deleted = 0;
   uint64_t blocked = 0;   // skipped
   uint64_t repeated = 0;  // rows that a later one with the same key replaced
+
+  uint64_t kept() const { return changed + unchanged; }
 };
 
 struct LoadTotals {
@@ -46,12 +40,8 @@ struct LoadTotals {
   // many were not.
   bool repeated = false;
   double seconds = 0;
-  std::optional<Replaced> replaced;  // once the list is all that there is
-  std::optional<uint64_t> former;    // entries before a replacement, once that is done
-  std::optional<Synced> synced;      // once a sync has passed its guards
-
-  // Words of the list that were there before, of a replacement.
-  uint64_t kept() const { return replaced->both - std::min(replaced->both, changed); }
+  std::optional<uint64_t> former;  // entries before a replacement, once that is done
+  std::optional<Synced> synced;    // once a sync has passed its guards
 };
 
 // "3 words", or "3 words, 2 items, 1 block and 2 collections". `words` includes `items`.

@@ -18,14 +18,13 @@ bool Publication::Begin() {
 }
 
 void Publication::Keep(std::string_view word) {
-  empty_ = false;
   if (const auto block = unlisted_blocks_.find(word); block != unlisted_blocks_.end()) {
     unlisted_blocks_.erase(block);
     ++listed_blocks_;
   }
 }
 
-std::optional<Error> Publication::Refusal(uint64_t rejected) const {
+std::optional<Error> Publication::Refusal(uint64_t rejected) {
   if (rejected > 0 && !options_.skip_named) {
     return Error{
         kExitPartial, "rejected",
@@ -33,20 +32,8 @@ std::optional<Error> Publication::Refusal(uint64_t rejected) const {
                rejected == 1 ? " line" : " lines", " of the list could not be stored"),
         "Fix the list and run the command again, or add --on-error skip to ignore such lines."};
   }
-  if (empty_ && !options_.yes) {
-    return Error{kExitUsage, "empty_list", "the list is empty, so every word would be deleted",
-                 "The collection is unchanged. If that is what you want, add --yes."};
-  }
-  if (context_.interrupted()) {
-    return Error{kExitInterrupted, "interrupted", "interrupted", "The collection is unchanged."};
-  }
-  return std::nullopt;
-}
-
-SizeChange Publication::Measure() {
-  SizeChange change = generation_.Measure(&context_.client());
-  change.after -= std::min(change.after, listed_blocks_);
-  return change;
+  return CheckMaxLoss(context_, generation_.Measure(&context_.client(), listed_blocks_),
+                      "The collection is unchanged.");
 }
 
 std::optional<Error> Publication::Publish(LoadTotals* totals,

@@ -34,10 +34,8 @@ class Publication {
   // Each word of the list.
   void Keep(std::string_view word);
 
-  // Why the stored list must not be published: it is empty, or lines were rejected.
-  std::optional<Error> Refusal(uint64_t rejected) const;
-  // See StagedGeneration::Measure.
-  SizeChange Measure();
+  // Why the stored list must not be published: lines were rejected, or it is too short.
+  std::optional<Error> Refusal(uint64_t rejected);
   // Publishes it, and completes `totals`. `note` prints a line for the user.
   std::optional<Error> Publish(LoadTotals* totals,
                                const std::function<void(std::string_view)>& note);
@@ -46,7 +44,6 @@ class Publication {
   Context& context_;
   const LoadOptions& options_;
   StagedGeneration generation_;
-  bool empty_ = true;
   // Nodes apply the blocks only when they publish, so their bulk responses cannot count them.
   std::set<std::string, std::less<>> unlisted_blocks_;
   uint64_t listed_blocks_ = 0;

@@ -85,7 +85,7 @@ Status RecordParser::Parse(RecordReader* reader, const Line& line) {
   if (kind_.fields.patches && !IsJson()) return InvalidArgument("--update needs a table or JSON");
   if (!IsJson()) return TakeText(line, text);
   if (!of_items_) return TakeJson(line, text);
-  if (kind_.fields.patches && !kind_.fields.merges && options_.fields.empty() &&
+  if (options_.takes_patches && options_.fields.empty() &&
       (kind_.fields.empty() || ParseItemPatch(text).ok())) {
     if (!CheckJson(text).ok() || !NamesLifetime(text) || HasDumpedMembers(text))
       return TakePatch(line, text);
@@ -162,14 +162,6 @@ Status RecordParser::AddRecordToPatch(ItemObject* patch) const {
   return Status::Ok();
 }
 
-void RecordParser::NoteIfWhole(const Line& line) {
-  if (options_.op != net::BulkOp::kAdd || ChosenFields(kind_).has_records() ||
-      std::exchange(checked_whole_, true) || options_.fields.discards_all() ||
-      !options_.target.collection || !options_.target.collection->has_private_records())
-    return;
-  Note(line.number, kWholeItemsNote);
-}
-
 void RecordParser::MakeRoomForSyncTag(const Line& line, Item* item) {
   const std::string& tag = options_.sync.tag;
   if (tag.empty()) return;
@@ -203,9 +195,8 @@ Status RecordParser::TakeText(const Line& line, std::string_view text) {
   const auto parsed = ParseTextLine(text, format(), kind_.count_behind, &kind_.weights);
   if (!parsed.ok()) return parsed.status();
   if (const auto note = kind_.weights.TakeNote()) sink_.NoteOnLine(line.number, *note);
-  if (of_items_) NoteIfWhole(line);
   const uint64_t weight = parsed->weight == kNoWeight ? options_.weight : parsed->weight;
-  if (options_.syncs) {
+  if (options_.compares() || options_.updates_words) {
     row_.object = ItemOfWord({std::string(parsed->word), {}, {}});
     if (weight != kNoWeight) row_.object.weight = weight;
     return TakeRow(line, text);
@@ -219,9 +210,23 @@ Status RecordParser::TakeWord(const Line& line, ItemObject* entry) {
   Item& item = entry->item;
   const uint64_t weight = entry->weight.value_or(kNoWeight);
   TRIFECTA_RETURN_IF_ERROR(ValidateWord(item.text));
-  if (options_.op != net::BulkOp::kAdd) item.value.clear();
+  const Fields& fields = ChosenFields(kind_);
+  const auto is_removed = [&](const ItemMember& member) {
+    const auto is_null = [&line](const auto& name) {
+      return JsonMember(line.text, name) == "null";
+    };
+    return item.field(member.number).empty() && !fields.members[member].empty() &&
+           (kind_.table || std::ranges::any_of(fields.members[member], is_null));
+  };
+  WordParts removed = 0;
+  if (options_.use() == TableUse::kAdd) {
+    removed = (is_removed(kValueMember) ? kValuePart : 0) |
+              (is_removed(kExpiresMember) ? kExpiryPart : 0);
+  } else {
+    item.value.clear();
+  }
   if (EncodesJson())
-    encoded_ = WordJson({item.text, entry->weight, {}, item.value, {}, entry->lifetime()});
+    encoded_ = WordJson({item.text, entry->weight, {}, item.value, {}, entry->lifetime(), removed});
   sink_.Take(line, {EncodesJson() ? encoded_ : Encode(item.text, weight), item.text, weight});
   return Status::Ok();
 }
@@ -268,6 +273,7 @@ Status RecordParser::TakeItem(const Line& line, std::string_view text, ItemLine*
   } else if (adds_row) {
     NoteRepeatedId(line, item);
   }
+  parsed->verbatim &= !options_.compares();
   if (in_force_ && !in_force_->discard.empty() && !ChosenFields(kind_).has_records()) {
     DropDiscarded(*in_force_, &parsed->object.item);
     parsed->verbatim = false;
@@ -279,7 +285,6 @@ Status RecordParser::TakeItem(const Line& line, std::string_view text, ItemLine*
       NoteSources(sources_, &parsed->object.item);
     }
   }
-  if (!item.text.empty() && RecordOf(item).empty()) NoteIfWhole(line);
   for (const RecordFault& fault : object.faults) {
     if (!fault.is_noted) sink_.ReportFault(line.number, DescribeFault(fault));
   }
@@ -307,7 +312,7 @@ Status RecordParser::TakeJson(const Line& line, std::string_view text) {
   // Only an object that a bulk request could hold has a value or a block. Of any other, the word
   // and the weight are taken.
   Result<WordObject> object = ParseLoadedWord(text);
-  const bool adds = options_.op == net::BulkOp::kAdd;
+  const bool adds = options_.use() == TableUse::kAdd;
   const bool is_entry = object.ok() && !object->increment;
   if (!is_entry) {
     if (adds && object.status().code() == StatusCode::kInvalidValue && !HasForeignMember(text)) {
@@ -325,8 +330,11 @@ Status RecordParser::TakeJson(const Line& line, std::string_view text) {
   }
   if (options_.syncs) TRIFECTA_RETURN_IF_ERROR(RemoveBlockMember(&object->blocked));
   const bool drops_expiry = kind_.fields.only_named[kExpiresMember];
-  if (drops_expiry) object->lifetime = {};
-  const bool verbatim = is_entry && !drops_expiry && !options_.syncs &&
+  if (drops_expiry) {
+    object->lifetime = {};
+    object->removed &= kValuePart;
+  }
+  const bool verbatim = is_entry && !drops_expiry && !options_.compares() &&
                         format() == LoadFormat::kNdjson && (adds || !has_extras);
   if (!verbatim) text = encoded_ = WordJson(*object);
   sink_.Take(line,

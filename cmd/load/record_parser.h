@@ -50,7 +50,7 @@ class RecordParser {
 
   LoadFormat format() const { return kind_.format; }
   bool EncodesJson() const {
-    return IsJson() || options_.syncs ||
+    return IsJson() || options_.compares() || options_.updates_words ||
            (kind_.table && (of_items_ || kind_.fields.has_word_members()));
   }
   // The records so far, valid or not, without empty ones.
@@ -69,7 +69,6 @@ class RecordParser {
   Status TakeRecord(const Line& line, std::string_view text);
   Status TakeDumpedRecord(const Line& line, std::string_view text, ItemObject dumped);
   Status AddRecordToPatch(ItemObject* patch) const;
-  void NoteIfWhole(const Line& line);
   void MakeRoomForSyncTag(const Line& line, Item* item);
   Status FitToSync(ItemLine* parsed) const;
   Status TakeText(const Line& line, std::string_view text);
@@ -94,7 +93,7 @@ class RecordParser {
   std::string encoded_, sample_;
   uint64_t rows_ = 0;
   NumberTally numbers_;
-  bool noted_members_ = false, checked_whole_ = false;
+  bool noted_members_ = false;
   std::set<std::string, std::less<>> noted_;
   std::unordered_set<size_t> ids_;  // hashes of the first ids
 };

@@ -35,6 +35,7 @@ constexpr size_t kPublishersMax = 16;
 std::string BulkLineOf(const BackupItem& entry, uint64_t weight, bool marks_ends) {
   const auto blocked = entry.kind == BackupItem::Kind::kBlock ? std::optional(true) : std::nullopt;
   if (!entry.item) {
+    if (entry.is_absent) return WordJson({std::string(entry.word), {}, {}, "", blocked});
     return WordJson(
         {std::string(entry.word), weight, {}, std::string(entry.value), blocked, {entry.expiry}});
   }
@@ -114,7 +115,9 @@ class RestoreJob {
   }
 
   bool Prepare(const std::optional<BackupContents>& contents) {
-    if (!client_.Protocol().ok()) return FailCall();
+    const Result<uint64_t> protocol = client_.Protocol();
+    if (!protocol.ok()) return FailCall();
+    knows_whole_ = *protocol > net::kProtocolFloor;
     std::string after;
     do {
       const auto page = client_.ListCollections(selected_, after);
@@ -318,6 +321,7 @@ class RestoreJob {
     if (IsSelected(collection)) KeepDetailsPrivate(&collection);
     collection_ = collection;
     scope_ = {collection.name, "", collection.has_items(), collection.raw_weights_at != 0};
+    scope_.is_whole = knows_whole_;
     begun_at_ = SystemClock()->WallMilliseconds();
     written_ = false;
     if (!IsSelected(collection)) return true;
@@ -425,16 +429,15 @@ class RestoreJob {
     const auto indexed = std::ranges::find_if(
         pending_, [](const Pending& one) { return one.generation && one.collection.has_items(); });
     if (indexed != pending_.end()) AwaitIndex(&context_, indexed->collection.name);
-    std::vector<SizeChange> changes(replace_ ? pending_.size() : 0);
+    std::vector<net::Loss> changes(replace_ ? pending_.size() : 0);
     ClientPool(&context_, kPublishersMax)
         .ForEach(changes.size(), [&](net::Client& client, size_t i) {
           if (auto& generation = pending_[i].generation) changes[i] = generation->Measure(&client);
           return true;
         });
-    for (const SizeChange& change : changes) {
+    for (const net::Loss& change : changes) {
       if (refusal_) break;
-      refusal_ = ConfirmReplacement(&context_, change, "No collection was replaced.",
-                                    progress_.get(), &totals_.notes);
+      refusal_ = CheckMaxLoss(context_, change, "No collection was replaced.");
     }
     return !refusal_;
   }
@@ -522,6 +525,7 @@ class RestoreJob {
   uint64_t begun_at_ = 0;  // milliseconds since 1970
   BackupCollection collection_;
   net::Scope scope_;
+  bool knows_whole_ = false;                   // the cluster; see Scope::is_whole
   bool written_ = false;                       // a batch of it was submitted
   std::unique_ptr<StoredWords> stored_words_;  // null: nothing to merge with
   std::unique_ptr<Batch> batch_;

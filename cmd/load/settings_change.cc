@@ -1,5 +1,6 @@
 #include "cmd/load/settings_change.h"
 
+#include <algorithm>
 #include <optional>
 
 #include "cmd/cli/output.h"
@@ -99,7 +100,7 @@ bool StagedGeneration::Begin(net::Client* client) {
   return scope.ok();
 }
 
-SizeChange StagedGeneration::Measure(net::Client* client) {
+net::Loss StagedGeneration::Measure(net::Client* client, uint64_t blocked) {
   const Result<net::CollectionInfo> present = client->ShowCollection(scope_.collection);
   if (!present.ok()) return {};
   replaced_ = present->count;
@@ -108,8 +109,8 @@ SizeChange StagedGeneration::Measure(net::Client* client) {
   const Result<uint64_t> count = client->Count("");
   client->Use(former);
   if (!count.ok()) return {};
-  return {scope_.collection, std::string(net::kMaxLossSetting.In(present->settings)),
-          present->count, *count};
+  return net::Loss::OfReplacement(scope_.collection, net::kMaxLossSetting.In(present->settings),
+                                  present->count, *count - std::min(*count, blocked));
 }
 
 bool StagedGeneration::Publish(net::Client* client, bool force, std::chrono::milliseconds patience,

@@ -52,8 +52,9 @@ class StagedGeneration {
 
   bool Begin(net::Client* client);
   const net::Scope& scope() const { return scope_; }
-  // What a publish would do now. If the entries cannot be counted, both numbers are 0.
-  SizeChange Measure(net::Client* client);
+  // What a publish would do now. If the entries cannot be counted, nothing is lost. Blocks will
+  // hide `blocked` of its entries.
+  net::Loss Measure(net::Client* client, uint64_t blocked = 0);
   // The last three are as for net::Client::Publish.
   bool Publish(net::Client* client, bool force, std::chrono::milliseconds patience,
                const std::function<void()>& on_retry = {});

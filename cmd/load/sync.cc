@@ -34,7 +34,8 @@ Sync::Sync(Context* context, const LoadOptions& options, const net::CollectionIn
       of_items_(collection.has_items()),
       reject_(std::move(reject)),
       client_(SyncClientOptions(context->client().options(), of_items_)),
-      plan_({options.sync.keep_weights, options.sync.tag, options.sync.expect, rewrites_all},
+      plan_({options.sync.keep_weights, options.sync.tag, options.sync.expect, rewrites_all,
+             options.replace},
             net::HalfLifeSeconds(collection.settings), TemporaryDirectory(context->process())),
       originals_(TemporaryDirectory(context->process())),
       phase_start_(std::chrono::steady_clock::now()),
@@ -97,29 +98,21 @@ std::optional<Error> Sync::Plan(uint64_t rows, uint64_t rejected) {
 }
 
 std::optional<Error> Sync::Objection() const {
-  const SizeChange change{context_.settings().collection, options_.target.max_loss(), stored_,
-                          stored_ + plan_.additions.count() - plan_.deletions.count()};
-  if (auto refusal = CheckMaxLoss(context_, change, "Nothing was changed.")) return refusal;
-  if (Suspicion().empty()) return std::nullopt;
-  return Error{kExitUsage, "too_many_deletions", Suspicion(),
-               "Nothing was changed. If the input is right, add --yes."};
-}
-
-std::string Sync::Suspicion() const {
+  const std::string& name = context_.settings().collection;
   const uint64_t deletions = plan_.deletions.count();
-  if (options_.yes || deletions == 0) return "";
-  const std::string scope =
-      StrCat(" of the ", of_items_ ? "items" : "words",
-             options_.sync.tag.empty() ? "" : " with the tag " + Quoted(options_.sync.tag),
-             " would be deleted");
-  if (2 * deletions > plan_.in_scope()) {
-    return StrCat("more than half", scope, ": the input lacks ", Thousands(deletions), " of ",
-                  Thousands(plan_.in_scope()));
-  }
-  // One failed export among several deletes less than half.
-  if (!empty_input_) return "";
-  return StrCat(Escaped(InputName(options_, *empty_input_)), " has no rows, and ",
-                Thousands(deletions), scope);
+  net::Loss loss{name, options_.target.max_loss(), plan_.in_scope(), deletions};
+  if (options_.replace) loss.lost -= std::min(deletions, plan_.additions.count());
+  if (!options_.sync.tag.empty()) StrAppend(&loss.what, " with the tag '", options_.sync.tag, "'");
+  if (auto refusal = CheckMaxLoss(context_, loss, "Nothing was changed.")) return refusal;
+  // One failed export among several may stay within the limit.
+  if (options_.yes || deletions == 0 || !empty_input_ || options_.files.size() == 1 ||
+      !options_.syncs)
+    return std::nullopt;
+  return Error{
+      kExitUsage, "too_many_deletions",
+      StrCat(Escaped(InputName(options_, *empty_input_)), " has no rows, and ",
+             Thousands(deletions), " of the ", of_items_ ? "items" : "words", " would be deleted"),
+      "Nothing was changed. If the input is right, add --yes."};
 }
 
 Status Sync::RejectForeign(const SyncRow& row) {
@@ -146,12 +139,13 @@ std::optional<Error> Sync::Apply(const SendOptions& send) {
   if (!status.ok())
     return ExplainIncomplete(context_, problem_, status,
                              "Nothing was deleted. Run the same command again.");
-  if (rejected_ > 0) {
+  if (rejected_ > 0 && !(options_.replace && options_.skip_named)) {
     return Error{
         kExitPartial, "rejected",
         StrCat("nothing ", options_.dry_run ? "would be" : "was", " deleted, because ",
                Thousands(rejected_), rejected_ == 1 ? " line was" : " lines were", " rejected"),
-        "Fix the input and run the same command again."};
+        StrCat("Fix the input and run the same command again",
+               options_.replace ? ", or add --on-error skip to ignore such lines." : ".")};
   }
   BeginPhase("deleting", plan_.deletions.count());
   status = Send(&plan_.deletions, send, net::BulkOp::kDelete, &result_.deleted);

@@ -1,5 +1,5 @@
-// `load --sync`: exports the collection while the input is read, checks the guards against the
-// complete SyncPlan, and only then writes it.
+// `load --sync`, and `--replace` without a generation: exports the collection while the input is
+// read, checks the guards against the complete SyncPlan, and only then writes it.
 #pragma once
 
 #include <atomic>
@@ -43,14 +43,14 @@ class Sync {
   // Writes the plan, or in a dry run counts it. Returns why that is incomplete.
   std::optional<Error> Apply(const SendOptions& send);
 
+  // The entries of the whole collection before the sync.
+  uint64_t stored() const { return stored_; }
   const Synced& result() const { return result_; }
   // Once the input is read, replaces the state with that of the current phase.
   void Describe(ProgressState* state) const;
 
  private:
   Status Export();
-  // The objection that needs no setting; empty if there is none.
-  std::string Suspicion() const;
   void BeginPhase(const char* name, uint64_t entries);
   Status RejectForeign(const SyncRow& row);
   void TakeRejected(RejectedLine line);

@@ -60,10 +60,35 @@ std::string_view PartBefore(std::string_view json, std::string_view name) {
                         : json.substr(0, member.data() - json.data() - name.size() - kMarks);
 }
 
+// Whether each part that a word's line names is the stored one.
+bool NamesStoredParts(std::string_view given, std::string_view stored) {
+  return std::ranges::all_of(MembersOf(given), [stored](const MemberText& member) {
+    return JsonMember(stored, member.name) == (member.value == "null" ? "" : member.value);
+  });
+}
+
+std::string WithLaterParts(std::string word, std::string_view later) {
+  for (const MemberText& member : MembersOf(later)) {
+    if (member.name == "expires" || member.name == "ttl")
+      word = WithMember(WithMember(word, "expires", ""), "ttl", "");
+    word = WithMember(word, member.name, member.value);
+  }
+  return word;
+}
+
+// Whether the stored item's record has given it this weight, to which only clicks have added.
+bool HasBaseWeight(std::string_view stored, uint64_t weight) {
+  const std::string_view json = JsonMember(stored, "origin");
+  const Result<Origin> origin = ParseOrigin(json);
+  return origin.ok() && origin->weight == weight && !origin->IsEdited("weight") &&
+         (origin->Has(Origin::kValueIsRecord) || !JsonMember(stored, "record").empty());
+}
+
 // The record and the origin end the JSON. An origin also has what patches have changed and changed
 // back, and a whole item that equals the stored one leaves its record alone.
 bool HaveSameContent(std::string_view given, std::string_view stored) {
   if (given == stored) return true;
+  if (given.starts_with(R"({"word":)")) return NamesStoredParts(given, stored);
   const std::string_view origin = JsonMember(stored, "origin");
   if (origin.empty() || !JsonMember(origin, kOnlyEndsName).empty()) return false;
   const std::string_view own = PartBefore(given, "origin");
@@ -172,13 +197,15 @@ Status SyncPlan::AdvanceInput() {
   return line.status();
 }
 
-// As in a load, the last row of a key counts, and one without a weight keeps the one before.
+// As in a load, the last row of a key counts, and keeps the parts that it does not name.
 Result<SyncRow> SyncPlan::NextDistinctInput() {
   SyncRow row;
   while (!input_line_.empty()) {
     const uint64_t earlier = row.weight;
+    std::string parts(row.json.starts_with(R"({"word":)") ? row.json : "");
     row = SyncRow::Decode(distinct_line_.assign(input_line_));
     if (row.weight == kNoWeight) row.weight = earlier;
+    if (!parts.empty()) row.json = distinct_json_ = WithLaterParts(std::move(parts), row.json);
     TRIFECTA_RETURN_IF_ERROR(AdvanceInput());
     if (input_line_.substr(0, input_line_.find('\t')) != row.key) break;
     ++repeated;
@@ -191,7 +218,7 @@ Status SyncPlan::PlanNew(const SyncRow& row) {
     TRIFECTA_RETURN_IF_ERROR(blocks_.Advance());
   }
   const bool is_blocked = blocks_.row.key == row.key;
-  if (!is_blocked && !HasExpired(row)) return Put(row, &additions);
+  if (is_blocked ? options_.writes_blocked : !HasExpired(row)) return Put(row, &additions);
   ++(is_blocked ? blocked : unchanged);
   return Status::Ok();
 }
@@ -201,7 +228,10 @@ Status SyncPlan::PlanExisting(SyncRow row) {
   const SyncRow& stored = stored_.row;
   const auto faded = static_cast<uint64_t>(std::round(static_cast<double>(row.weight) * fading_));
   const bool has_weight = stored.weight <= row.weight && row.weight - stored.weight <= faded;
-  if (has_weight || options_.keep_weights) row.weight = kNoWeight;
+  if (has_weight || options_.keep_weights ||
+      (row.weight != kNoWeight && !options_.rewrites_all && HasBaseWeight(row.json, row.weight) &&
+       HasBaseWeight(stored.json, row.weight)))
+    row.weight = kNoWeight;
   if (row.weight != kNoWeight || options_.rewrites_all || !HaveSameContent(row.json, stored.json))
     return Put(row, &changes);
   ++unchanged;

@@ -77,7 +77,7 @@ class SyncPlan {
   const double fading_;                 // the share of a weight whose loss is no difference yet
   std::unique_ptr<SortedWords> input_;  // null: there are no rows
   std::string_view input_line_;         // the next one
-  std::string distinct_line_, line_;
+  std::string distinct_line_, distinct_json_, line_;
   Export stored_, blocks_;
   std::string stored_line_;
 };

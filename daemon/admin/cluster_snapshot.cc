@@ -301,6 +301,10 @@ ClusterHealth HealthOf(const ClusterSnapshot& cluster) {
   JudgeClocks(replicas, &health);
   health.healthy = health.healthy && health.reads && health.writes && cluster.given_up.empty();
   if (!cluster.given_up.empty()) health.notes.push_back(cluster.given_up);
+  if (!cluster.stranded.empty()) {
+    health.healthy = false;
+    health.writes &= cluster.nodes.size() > 1;
+  }
   if (!cluster.refused_peer.empty()) {
     health.notes.push_back(StrCat(
         "this node has rejected the node at ", cluster.refused_peer,

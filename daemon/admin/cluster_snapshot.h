@@ -71,7 +71,8 @@ struct ClusterSnapshot {
   std::vector<Newcomer> newcomers = {};  // by id
   // The address of a node that this one has refused in the last minute, for its token; "": none.
   std::string refused_peer = {};
-  std::string given_up = {};                    // ClusterSource::GivenUp
+  std::string given_up = {};                    // OtherClusters::GivenUp
+  std::string stranded = {};                    // OtherClusters::Stranded
   std::optional<ChangeProgress> progress = {};  // of the change of owners under way
   replication::ClockReport clocks = {};         // of this node
 

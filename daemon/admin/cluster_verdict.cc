@@ -173,6 +173,7 @@ std::string StepForRefusing(const ClusterSnapshot& cluster, PeerFault fault) {
 std::string NextStep(const ClusterSnapshot& cluster, const ClusterHealth& health,
                      bool is_on_search_node) {
   if (health.healthy) return "";
+  if (!cluster.stranded.empty()) return cluster.stranded;
   if (!cluster.given_up.empty()) {
     return "use the nodes of the recovered cluster; save any words that only the evicted nodes "
            "have, then start them with empty data directories";

@@ -34,10 +34,10 @@ Result<CheckedWrite> CheckSingleWrite(const net::Request& request, const SingleW
   return checked.status().WithContext("request body");
 }
 
-Mutations CompileSingleWrite(SingleWrite* write, const Scope& scope) {
+Mutations CompileSingleWrite(const ApiContext& context, SingleWrite* write, const Scope& scope) {
   write->batch.set_client(write->options.client);
-  CompileWrite(write->record.item.id, write->record, write->checked, scope, write->clock,
-               &write->batch);
+  CompileWrite(write->record.item.id, write->record, write->checked, scope,
+               context.coordinator->protocol(), write->clock, &write->batch);
   return write->batch.all();
 }
 
@@ -47,7 +47,7 @@ net::Response RespondTo(const ApiContext& context, const SingleWrite& write, con
   if (!status.ok()) return WriteProblem(status, IsIncrement(kind) || kind == MutationKind::kInsert);
   const MutationResult& done = written[write.batch.all()[0].kind == MutationKind::kDerive ? 1 : 0];
   if (kind == MutationKind::kPatch && !done.existed) {
-    return EntryNotFound(CollectionType::kItems, write.record.item.id, done.state.blocked);
+    return EntryNotFound(write.collection.type, write.record.item.id, done.state.blocked);
   }
   if (done.is_rejected()) return net::ResponseFor(done.Rejection());
   if (!done.state.blocked || kind == MutationKind::kInsert) {
@@ -77,7 +77,8 @@ net::Response SetBlocked(const ApiContext& context, SingleWrite* write) {
   if (!scope.ok()) return RespondTo(context, *write, scope.status(), {});
   std::vector<MutationResult> written;
   const Status status = context.coordinator->collections().WriteWithBlocks(
-      write->collection, *scope, CompileSingleWrite(write, *scope), write->options, &written);
+      write->collection, *scope, CompileSingleWrite(context, write, *scope), write->options,
+      &written);
   return RespondTo(context, *write, status, written);
 }
 
@@ -108,8 +109,8 @@ void Store(const ApiContext& context, const std::shared_ptr<SingleWrite>& write,
                                            std::span<const MutationResult> done) {
     respond(RespondTo(context, *write, status, done));
   };
-  context.coordinator->WriteIn(scope, CompileSingleWrite(write.get(), scope), write->options,
-                               std::move(report));
+  context.coordinator->WriteIn(scope, CompileSingleWrite(context, write.get(), scope),
+                               write->options, std::move(report));
 }
 
 // A record without its id takes that of the write.

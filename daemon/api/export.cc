@@ -4,6 +4,7 @@
 #include <memory>
 #include <utility>
 
+#include "daemon/api/bulk/hidden_by.h"
 #include "daemon/api/collection_request.h"
 #include "daemon/api/current_weight.h"
 #include "daemon/api/entry_pages.h"
@@ -11,6 +12,7 @@
 #include "daemon/api/routes.h"
 #include "daemon/coordinator/block_list.h"
 #include "storage/base/clock.h"
+#include "storage/base/remembered.h"
 #include "storage/base/text.h"
 #include "storage/record/entry_json.h"
 
@@ -81,6 +83,9 @@ class Export {
         after_(after),
         pager_(context.coordinator, scope_, filter_, after) {}
 
+  // Each item then has the member "hidden_by", if the collection hides anything.
+  void NameWhatIsHidden() { names_hidden_ = true; }
+
   Status ReadPage() {
     const CallOptions options = options_.ForPart(kPageTime);
     Result<storage::Page> page =
@@ -88,6 +93,7 @@ class Export {
     if (!page.ok()) return page.status();
     TRIFECTA_RETURN_IF_ERROR(context_.coordinator->collections().Confirm(&scope_, options));
     page_ = std::move(*page);
+    if (names_hidden_) hidden_by_ = HiddenByOf(scope_.record);
     if (!page_.empty()) after_ = TextOf(page_.word(page_.size() - 1));
     return Status::Ok();
   }
@@ -123,16 +129,19 @@ class Export {
 
   void AppendMembers(const Entry& entry, uint64_t now, std::string* to) const {
     const std::string_view name = TextOf(entry.word);
+    const bool is_absent = blocked_ && IsRememberedAbsence(entry.value);
     if (scope_.settings.type == CollectionType::kWords) {
       AppendJsonString(&to->append(R"("word":)"), name);
+      if (is_absent) return;
       if (weights_) StrAppend(to, R"(,"weight":)", entry.weight);
       AppendWordMembers(to, entry.value);
-    } else if (blocked_ && entry.value.empty()) {
+    } else if (is_absent || (blocked_ && entry.value.empty())) {
       AppendJsonString(&to->append(R"("id":)"), name);
     } else {
       const ItemView item(name, entry.value.bytes());
       AppendItemMembers(to, item, raw_weights_ ? entry.weight : CurrentWeight(entry, now));
       records_ ? AppendRecordMembers(to, item) : AppendSearchedOrigin(to, item);
+      if (!hidden_by_.empty()) StrAppend(to, ",\"", kHiddenByName, "\":", hidden_by_);
     }
   }
 
@@ -155,7 +164,8 @@ class Export {
   const bool weights_, raw_weights_, blocked_, records_;
   const CallOptions options_;  // the deadline is that of the whole export
   const ExportFormat format_;
-  std::string after_;
+  std::string after_, hidden_by_;
+  bool names_hidden_ = false;
   EntryPager pager_;    // unless `blocked_`
   uint64_t count_ = 0;  // words written
   storage::Page page_;
@@ -193,6 +203,9 @@ void RunExport(const ApiContext& context, const Request& request, Response& resp
       scope->name.empty() ? "" : replication::GenerationToken(scope->name, scope->generation);
   auto words = std::make_shared<Export>(context, std::move(*scope), *filter, *after, *weights == 1,
                                         *raw == 1, *blocked == 1, *records == 1, *options, *format);
+  if (context.coordinator->protocol() > net::kProtocolFloor &&
+      request.Header("prefer") != "return=minimal")
+    words->NameWhatIsHidden();
   // The first page before the answer begins: what cannot be read at all gets a status that says so.
   if (const Status read = words->ReadPage(); !read.ok()) {
     response = net::ResponseFor(read);

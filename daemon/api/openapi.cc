@@ -33,11 +33,15 @@ constexpr Operation kOperations[] = {
      "Deleted", "", true},
     {"PUT", "/api/v1/words", "putWord", "Add the word in the query", "Weight", "Added", "word",
      true},
+    {"PATCH", "/api/v1/words", "updateWord", "Change parts of the word in the query or the body",
+     "WordPatch", "Found"},
     {"GET", "/api/v1/words", "getWord", "Look up a word's weight and value", "", "Found", "word"},
     {"PUT", "/api/v1/words/{word}", "putWordByPath", "Add the word in the path", "Weight", "Added",
      "", true},
     {"GET", "/api/v1/words/{word}", "getWordByPath", "Look up a word's weight and value", "",
      "Found"},
+    {"PATCH", "/api/v1/words/{word}", "updateWordByPath", "Change parts of the word in the path",
+     "WordPatch", "Found"},
     {"DELETE", "/api/v1/words/{word}", "deleteWordByPath", "Delete the word in the path", "",
      "Deleted"},
     {"GET", "/search", "searchForPages", "Search by prefix, ignoring unknown parameters", "",
@@ -178,7 +182,8 @@ constexpr Parameter kParameters[] = {
     {"sheet", kString, "The name or number of a workbook's sheet."},
     {"sync", R"({"type":"string","enum":["false","true","force"]})",
      "Also delete the items that the body lacks."},
-    {"force", kFlag, "Let the collection shrink by more than its max_loss."},
+    {"force", kFlag, "Accept the loss of more entries than max_loss, or its default, allows."},
+    {"whole", kFlag, "The entries take no part from those that they replace, as in a restore."},
     {"roles", kString, "A JSON list of the roles that columns gain or lose."},
     {"replace", kFlag, "The file is to take the place of all items."},
     {"truncated", kFlag, "The body is only the beginning of the file."},
@@ -323,8 +328,10 @@ void WriteOperation(JsonWriter* json, const Operation& operation, const ApiRoute
   WriteParametersOf(json, operation, route);
   if (!operation.body.empty()) {
     json->Key("requestBody").BeginObject().Key("required").Bool(!operation.body_optional);
-    route.takes_form ? WriteForm(json, operation, route)
-                     : WriteContent(json, operation.body, operation.body == "ItemPatch");
+    route.takes_form
+        ? WriteForm(json, operation, route)
+        : WriteContent(json, operation.body,
+                       operation.method == "PATCH" && operation.body.ends_with("Patch"));
     json->EndObject();
   }
   json->Key("responses").BeginObject();

@@ -136,13 +136,17 @@ std::vector<ObjectSchema> Schemas() {
   return {
     {"Word", {{"word", "string"}, {"weight", "integer", false}, {"increment", "integer", false},
               {"value", "Value", false}, {"blocked", "boolean", false},
-              {"expires", "string", false}, {"ttl", "integer", false}}},
+              {"expires", "string?", false}, {"ttl", "integer?", false}}},
     {"Weight", {{"weight", "integer", false}, {"increment", "integer", false},
                 {"value", "Value", false}, {"blocked", "boolean", false},
-              {"expires", "string", false}, {"ttl", "integer", false}}},
+              {"expires", "string?", false}, {"ttl", "integer?", false}}},
+    {"WordPatch", {{"word", "string", false}, {"weight", "integer", false},
+                   {"value", "Value", false}, {"expires", "string?", false},
+                   {"ttl", "integer?", false}}},
     {"Added", {{"message", "string"}, {"word", "string"}, {"created", "boolean", false},
                {"weight", "integer", false}, {"blocked", "boolean", false}}},
-    {"Deleted", {{"message", "string"}, {"word", "string"}, {"deleted", "boolean"}}},
+    {"Deleted", {{"message", "string"}, {"word", "string"}, {"deleted", "boolean", false},
+                 {"blocked", "boolean", false}}},
     {"Found", {{"word", "string"}, {"weight", "integer"}, {"value", "Value", false},
                {"expires", "string", false}}},
     {"Results", {{"results", "string[]"}, {"items", "MatchedItem[]", false},
@@ -166,7 +170,7 @@ std::vector<ObjectSchema> Schemas() {
     {"ItemWrite", ItemProperties(
         {{"id", kStringOrInteger, false}, {"text", "string", false}, {"weight", "integer", false}},
         {{"ttl", "integer", false}, {"increment", "integer", false},
-         {"blocked", "boolean", false}, record, origin, named})},
+         {"blocked", "boolean", false}, record, origin, named, {"hidden_by", "Object", false}})},
     {"ItemPatch", ItemProperties(
         {{"id", kStringOrInteger, false}, {"text", "string", false}, {"weight", "integer?", false}},
         {{"ttl", "integer?", false}, {"add_tags", "string[]", false},
@@ -197,7 +201,8 @@ std::vector<ObjectSchema> Schemas() {
     {"ItemWritten", {{"id", "string"}, {"created", "boolean", false}, {"weight", "integer", false},
                      {"blocked", "boolean", false}, {"ranking", "string", false},
                      {"notes", "string[]", false}}},
-    {"ItemDeleted", {{"id", "string"}, {"deleted", "boolean"}}},
+    {"ItemDeleted", {{"id", "string"}, {"deleted", "boolean", false},
+                     {"blocked", "boolean", false}}},
     {"Location", {{"lat", R"({"type":"number","format":"double","minimum":-90,"maximum":90})"},
                   {"lon", R"({"type":"number","format":"double","minimum":-180,"maximum":180})"}},
      true},
@@ -380,7 +385,7 @@ void WriteSchemas(JsonWriter* json) {
   json->Key("Object").Raw(R"({"type":"object","additionalProperties":true})");
   json->Key("Live").Raw(kString);
   json->Key("Value").Raw(
-      R"({"description":"Any JSON: up to 4 KiB for a word, 100 KiB for an item. Null means none."})");
+      R"({"description":"Any JSON: up to 4 KiB for a word, 100 KiB for an item. Null removes it."})");
   json->Key("BulkElement").BeginObject().Key("anyOf").BeginArray();
   for (const char* name : {"ItemWrite", "ItemPatch", "Word", "Object"}) WriteSchemaType(json, name);
   json->EndArray().EndObject();

@@ -48,12 +48,14 @@ Result<uint64_t> CheckLossOfPublish(Coordinator* coordinator, const PublishReque
   const auto met =
       loaded.ok() ? BlockList(coordinator, next, options).CountStatesOf(present) : loaded.status();
   if (!met.ok()) return met.status().WithNothingDone();
-  const Status allowed = net::CheckLoss(publish.name, record.Get(net::kMaxLossSetting), *before,
-                                        *loaded - std::min(*loaded, met->live));
+  const Status allowed =
+      net::CheckLoss(net::Loss::OfReplacement(publish.name, record.Get(net::kMaxLossSetting),
+                                              *before, *loaded - std::min(*loaded, met->live)));
   if (allowed.ok()) return before;
   return Status(
       allowed.code(),
-      StrCat(allowed.message(), "; nothing was published; to accept the loss, add force=true"));
+      StrCat(allowed.message(),
+             "; nothing was published; to accept the loss, add force=true, or set max_loss to 1"));
 }
 
 }  // namespace
@@ -84,7 +86,7 @@ Result<std::optional<uint64_t>> PreparePublish(const ApiContext& context,
       TryCount(context, publish.name, publish.generation, part()).value_or(UINT64_MAX) > kFewItems)
     TRIFECTA_RETURN_IF_ERROR(AwaitIndexesIfRoom(context, publish, options));
   if (!record->exists) return std::optional<uint64_t>(0);
-  if (publish.is_forced || record->Get(net::kMaxLossSetting).empty())
+  if (publish.is_forced || !net::LimitsLoss(record->Get(net::kMaxLossSetting)))
     return TryCount(context, publish.name, record->generation, part());
   const Result<uint64_t> before = CheckLossOfPublish(context.coordinator, publish, *record, part());
   if (!before.ok()) return before.status();

@@ -1,6 +1,6 @@
-// One word: added, weighed, blocked, deleted, asked for. The word stands in a JSON body, in the
-// path, or in the query, which reaches the node as it was sent behind proxies that decode and clean
-// up paths.
+// One word: added, weighed, patched, blocked, deleted, asked for. The word stands in a JSON body,
+// in the path, or in the query, which reaches the node as it was sent behind proxies that decode
+// and clean up paths.
 #include <optional>
 #include <utility>
 
@@ -11,7 +11,7 @@
 #include "daemon/api/routes.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
-#include "storage/record/entry_json.h"
+#include "storage/record/item_patch.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -34,9 +34,23 @@ std::string WordWritten(const SingleWrite& write, const MutationResult& done) {
   if (write.checked.kind == MutationKind::kDelete) {
     return body("Removed '", "' from Trifecta db", R"(,"deleted":true)");
   }
+  if (write.checked.kind == MutationKind::kUnblockWord && !done.state.live())
+    return body("'", "' is not blocked", R"(,"created":false,"blocked":false)");
   const std::string_view created = done.existed ? R"(,"created":false)" : R"(,"created":true)";
   if (!IsIncrement(write.checked.kind)) return body("Added '", "' to Trifecta db", created);
   return body("Added '", "' to Trifecta db", created, R"(,"weight":)", done.state.weight);
+}
+
+std::string StoredWordJson(std::string_view word, const WordState& state) {
+  std::string json = R"({"word":)";
+  AppendJsonString(&json, word);
+  StrAppend(&json, R"(,"weight":)", state.weight);
+  AppendWordMembers(&json, state.value);
+  return std::move(json) + '}';
+}
+
+std::string WordPatched(const SingleWrite& write, const MutationResult& done) {
+  return StoredWordJson(write.record.item.id, done.state);
 }
 
 void Add(const ApiContext& context, const Request& request, ItemObject&& given,
@@ -73,11 +87,7 @@ void Get(const ApiContext& context, const Request& request, ItemObject&& given,
   if (!found->live()) {
     response = EntryNotFound(CollectionType::kWords, given.item.id, found->blocked);
   } else {
-    response.body = R"({"word":)";
-    AppendJsonString(&response.body, given.item.id);
-    StrAppend(&response.body, R"(,"weight":)", found->weight);
-    AppendWordMembers(&response.body, found->value);
-    response.body.push_back('}');
+    response.body = StoredWordJson(given.item.id, *found);
   }
 }
 
@@ -129,6 +139,23 @@ void Put(const ApiContext& context, const Request& request, ItemObject&& named,
   Add(context, request, std::move(*given), response);
 }
 
+void Patch(const ApiContext& context, const Request& request, ItemObject&& named,
+           Response& response) {
+  std::string room;
+  const std::optional<std::string_view> body = SmallBodyOf(request, &room, &response);
+  if (!body) return;
+  Result<ItemObject> patch = ParseWordPatch(*body, named.item.id);
+  Result<CollectionRef> collection = CollectionOf(request);
+  Result<CallOptions> options = CallOptionsOf(request);
+  if (Refuses(&response, collection.status(), patch.status().WithContext("request body"),
+              CheckTakesWords(context), options.status())) {
+    return;
+  }
+  options->returns_bodies = true;
+  RunSingleWrite(context, request,
+                 {WordPatched, *options, std::move(*collection), std::move(*patch)}, response);
+}
+
 // The word of the path.
 template <WordHandler handler>
 void ForPath(const ApiContext& context, const Request& request, Response& response) {
@@ -151,6 +178,12 @@ void DeleteOne(const ApiContext& context, const Request& request, Response& resp
   handler(context, request, response);
 }
 
+// The word of the query, else that of the body.
+void PatchOne(const ApiContext& context, const Request& request, Response& response) {
+  if (request.Query("word")) return ForQuery<Patch>(context, request, response);
+  Patch(context, request, {}, response);
+}
+
 }  // namespace
 
 std::vector<ApiRoute> WordRoutes() {
@@ -164,11 +197,13 @@ std::vector<ApiRoute> WordRoutes() {
        ForQuery<Put>,
        {"word", "weight", "increment", "existing", "consistency"}},
       {"PUT", "/api/v1/words/*", ForPath<Put>, {"weight", "increment", "existing", "consistency"}},
+      {"PATCH", "/api/v1/words", PatchOne, {"word", "consistency"}},
+      {"PATCH", "/api/v1/words/*", ForPath<Patch>, {"consistency"}},
       {"DELETE", "/api/v1/words/*", ForPath<Delete>, {"consistency"}}};
   for (ApiRoute& write : routes) {
     write.is_quick = IsShortWrite;
     write.has_bulk_route = !write.pattern.ends_with('*');
-    write.inserts = write.method != "DELETE";
+    write.inserts = write.method == "POST" || write.method == "PUT";
   }
   routes.push_back({"GET", "/api/v1/words", ForQuery<Get>, {"word", "consistency"}});
   routes.push_back({"GET", "/api/v1/words/*", ForPath<Get>, {"consistency"}});

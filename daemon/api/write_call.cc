@@ -88,13 +88,30 @@ void SetBody(const Item& item, const Scope& scope, Mutation* mutation) {
 // A put without a weight keeps the stored one, which earlier fields may have read from a path that
 // is hidden now. With its new record, the item would then rank by that path for search keys.
 bool MayKeepHiddenWeight(const Mutation& mutation, const Item& item, const Scope& scope) {
-  const std::string_view withheld = scope.record.Get(net::kWithheldSetting);
-  return !withheld.empty() && mutation.kind == MutationKind::kPut && mutation.weight == kNoWeight &&
-         !RecordOf(item).empty() &&
-         !(JsonMember(withheld, "weight").empty() && JsonMember(withheld, "order").empty());
+  return mutation.kind == MutationKind::kPut && mutation.weight == kNoWeight &&
+         WithholdsWeights(scope) && !RecordOf(item).empty();
+}
+
+// See Mutation::keeps.
+uint8_t KeptBy(MutationKind kind, const ItemObject& record, bool is_word) {
+  using enum MutationKind;
+  const bool is_about_block = kind == kPut || kind == kDelete || ChangesBlock(kind);
+  if (!is_word || kind == kDelete || kind == kInsert)
+    return is_about_block ? replication::kKeepsBlockAndAbsence : 0;
+  uint8_t keeps = replication::kKeepsBlockAndAbsence;
+  if (IsIncrement(kind) || (record.item.value.empty() && (record.removed & kValuePart) == 0))
+    keeps |= kValuePart;
+  if (record.lifetime().empty() && (record.removed & kExpiryPart) == 0) keeps |= kExpiryPart;
+  return keeps;
 }
 
 }  // namespace
+
+bool WithholdsWeights(const Scope& scope) {
+  const std::string_view withheld = scope.record.Get(net::kWithheldSetting);
+  return !withheld.empty() &&
+         !(JsonMember(withheld, "weight").empty() && JsonMember(withheld, "order").empty());
+}
 
 Result<CheckedWrite> CheckWrite(const ItemObject& record, const WriteCall& call,
                                 CollectionType type) {
@@ -108,10 +125,15 @@ Result<CheckedWrite> CheckWrite(const ItemObject& record, const WriteCall& call,
 }
 
 void CompileWrite(std::string_view id, const ItemObject& record, const CheckedWrite& write,
-                  const Scope& scope, trifecta::Clock* clock, MutationBatch* batch) {
+                  const Scope& scope, net::ProtocolVersion protocol, trifecta::Clock* clock,
+                  MutationBatch* batch) {
   assert(scope.schema->IsOf(scope.record));
   const uint32_t half_life = scope.settings.half_life_seconds;
   Mutation mutation{.kind = write.kind, .key = id, .patch = record.patch};
+  const bool is_word = record.item.text.empty() && scope.settings.type == CollectionType::kWords;
+  // Protocol 7 has no patches of words, so those are refused for what they keep.
+  if (protocol > net::kProtocolFloor || (is_word && record.patch))
+    mutation.keeps = KeptBy(write.kind, record, is_word);
   if (IsIncrement(write.kind)) {
     mutation.amount = record.increment.value_or(record.weight.value_or(1));
   } else if (record.weight && write.kind != MutationKind::kDelete) {

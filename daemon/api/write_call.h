@@ -44,10 +44,14 @@ inline std::string_view RankingSettingOf(const Scope& scope) {
   return scope.record.Get(net::kRankingSetting);
 }
 
+// Whether stored weights may come from a path that is hidden now.
+bool WithholdsWeights(const Scope& scope);
+
 // Appends the mutation of the word or item `id`, and after an unblock perhaps a kDerive. `clock` is
 // read only for a weight that fades or a ttl.
 void CompileWrite(std::string_view id, const ItemObject& record, const CheckedWrite& write,
-                  const Scope& scope, trifecta::Clock* clock, MutationBatch* batch);
+                  const Scope& scope, net::ProtocolVersion protocol, trifecta::Clock* clock,
+                  MutationBatch* batch);
 
 // For mutations that CompileWrite has made before the collection's fields changed.
 MutationBatch WithCurrentFields(Mutations mutations, const Scope& scope);

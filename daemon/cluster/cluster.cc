@@ -5,7 +5,8 @@
 #include <utility>
 
 #include "daemon/admin/cluster_setting.h"
-#include "daemon/cluster/former_folder.h"
+#include "daemon/cluster/node_files.h"
+#include "daemon/cluster/own_status.h"
 #include "net/peer/peer_refusal.h"
 #include "storage/base/check.h"
 #include "storage/base/file_names.h"
@@ -50,12 +51,9 @@ replication::TopologyOptions TopologyOf(const ClusterParts& parts) {
   options.version = TRIFECTA_VERSION;
   options.protocol = parts.protocol;
   for (const Endpoint& seed : config.seeds) options.seeds.push_back(seed.HostAndPort());
-  // A node that gave way may have heard of the other cluster by a node that is not among its seeds.
-  options.contact = FormerContact(config.data_dir);
-  if (std::find(options.seeds.begin(), options.seeds.end(), options.contact) !=
-      options.seeds.end()) {
-    options.contact.clear();
-  }
+  options.holds_entries = [store = parts.store] { return HoldsEntries(*store); };
+  options.stranded = UnmergedDataAdvice(config.data_dir);
+  if (!options.stranded.empty()) parts.logger->Warning(options.stranded);
   options.constants = RingConstantsOf(config);
   options.detector = DetectorOf(config.gossip_interval);
   return options;
@@ -65,7 +63,7 @@ replication::TopologyOptions TopologyOf(const ClusterParts& parts) {
 
 Result<std::unique_ptr<Cluster>> Cluster::Start(ClusterParts parts) {
   std::unique_ptr<Cluster> cluster(new Cluster(std::move(parts)));
-  TRIFECTA_RETURN_IF_ERROR(WithFormerWords(cluster->parts_.config->data_dir, cluster->Begin()));
+  TRIFECTA_RETURN_IF_ERROR(cluster->Begin());
   return cluster;
 }
 
@@ -95,6 +93,7 @@ Status Cluster::Begin() {
   hints.folder = PathIn(parts_.config->data_dir, kHintsFolder);
   hints.logger = parts_.logger;
   hints.seed = RandomSeed();
+  hints.reserve = [store = parts_.store] { return store->BytesToKeepFree(); };
   Result<std::unique_ptr<replication::HintStore>> kept =
       replication::HintStore::Open(std::move(hints));
   if (!kept.ok()) return kept.status();
@@ -179,7 +178,6 @@ void Cluster::Stop() {
   protocol_->Stop();
   transport_->Stop();
   runner_->Stop();
-  if (former_ != nullptr) former_->Stop();
   if (member_ != nullptr) member_->Stop();
 }
 
@@ -191,11 +189,10 @@ void Cluster::OnEvent(const TopologyEvent& event, Topology* topology) {
     case TopologyEvent::Kind::kView:
       return OnView(topology->View());
     case TopologyEvent::Kind::kReady:
-      return OnMember();
+      ready_.store(true, std::memory_order_release);
+      return parts_.on_ready();
     case TopologyEvent::Kind::kYield:
-      yields_to_ = event.address;
-      if (!giving_) parts_.on_yield(yields_to_);
-      return;
+      return parts_.on_yield(event.address);
     case TopologyEvent::Kind::kPurge:
       // A request that still runs under an older ring may rely on what is purged.
       TRIFECTA_CHECK(gate_.oldest() >= event.ring->epoch);
@@ -203,7 +200,7 @@ void Cluster::OnEvent(const TopologyEvent& event, Topology* topology) {
     case TopologyEvent::Kind::kFatal:
     case TopologyEvent::Kind::kLeft:
       if (event.status.ok()) return parts_.on_left();
-      return parts_.on_failure(WithFormerWords(parts_.config->data_dir, event.status));
+      return parts_.on_failure(event.status);
     case TopologyEvent::Kind::kOutcome:
       return member_->change()->OnOutcome(event.status);
     case TopologyEvent::Kind::kDrain:
@@ -236,28 +233,6 @@ void Cluster::OnOlderCopy(const net::Ring& ring) {
   if (!noted.ok()) return parts_.on_failure(noted);
   if (member_ != nullptr) member_->maintenance()->rebuilder().OnLoss();
   fence_.Lift();
-}
-
-void Cluster::OnMember() {
-  if (FormerContact(parts_.config->data_dir).empty()) return OnGiven(Status::Ok());
-  giving_ = true;
-  FormerWords::Parts former;
-  former.data_dir = parts_.config->data_dir;
-  former.runner = runner_.get();
-  former.coordinator = member_->coordinator();
-  former.logger = parts_.logger;
-  former.on_end = [this](const Status& status) {
-    protocol_->Post([this, status](Topology*, Millis) { OnGiven(status); });
-  };
-  former_ = std::make_unique<FormerWords>(std::move(former));
-}
-
-void Cluster::OnGiven(const Status& given) {
-  giving_ = false;
-  if (!given.ok()) return parts_.on_failure(given);
-  if (!yields_to_.empty()) return parts_.on_yield(yields_to_);
-  ready_.store(true, std::memory_order_release);
-  parts_.on_ready();
 }
 
 void Cluster::OnView(const ViewPtr& view) {
@@ -300,10 +275,7 @@ RingMember* Cluster::member() {
 
 std::string Cluster::Waiting() {
   std::string waiting = "node is shutting down";
-  protocol_->PostAndWait([&](Topology* topology, Millis) {
-    waiting =
-        giving_ ? "importing this node's earlier words into the cluster" : topology->Waiting();
-  });
+  protocol_->PostAndWait([&](Topology* topology, Millis) { waiting = topology->Waiting(); });
   for (const net::PeerStats& peer : transport_->Stats()) {
     if (peer.refusal != net::kTokenRefused && !net::IsOfOtherProgram(peer.refusal)) continue;
     return StrCat(waiting, "; the node at ", peer.peer.address, " ",

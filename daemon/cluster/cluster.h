@@ -14,7 +14,6 @@
 #include <string>
 
 #include "daemon/cluster/cluster_parts.h"
-#include "daemon/cluster/former_words.h"
 #include "daemon/cluster/peer_service.h"
 #include "daemon/cluster/protocol_thread.h"
 #include "daemon/cluster/ring_member.h"
@@ -64,8 +63,6 @@ class Cluster {
   void OnView(const replication::ViewPtr& view);
 
   void OnOlderCopy(const net::Ring& ring);
-  void OnMember();
-  void OnGiven(const Status& given);
 
   // The last request that ran under an older ring has ended.
   void AnnounceRing();
@@ -79,10 +76,7 @@ class Cluster {
   RingGate gate_;
   std::unique_ptr<OperationRunner> runner_;
   std::unique_ptr<PeerService> peers_;
-  std::unique_ptr<RingMember> member_;   // made by the protocol thread, before the gate opens
-  std::unique_ptr<FormerWords> former_;  // made and used by the protocol thread, like the next
-  bool giving_ = false;                  // former_ has not ended
-  net::Address yields_to_;               // empty: to nobody
+  std::unique_ptr<RingMember> member_;  // made by the protocol thread, before the gate opens
   std::atomic<bool> ready_ = false;
   std::atomic<bool> lacks_words_ = false;  // see NodeParts
   bool stopped_ = false;

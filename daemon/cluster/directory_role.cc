@@ -5,7 +5,7 @@
 #include <system_error>
 #include <vector>
 
-#include "daemon/cluster/former_folder.h"
+#include "daemon/cluster/node_files.h"
 #include "daemon/cluster/node_identity.h"
 #include "daemon/topology/config_checks.h"
 #include "storage/base/file_names.h"

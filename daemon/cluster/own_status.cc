@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "daemon/catalog/catalog.h"
 #include "daemon/replication/range_reader.h"
 #include "storage/base/file_system.h"
 #include "storage/base/item.h"
@@ -62,6 +63,27 @@ Result<StoredEntries> CountStoredEntries(const storage::Store& store) {
   TRIFECTA_RETURN_IF_ERROR(add(rest, &stored.words));
   TRIFECTA_RETURN_IF_ERROR(add(RangeOfSearch(""), &stored.words));
   return stored;
+}
+
+bool HoldsEntries(const storage::Store& store) {
+  storage::Page page;
+  WordRange rest;
+  for (bool end = false; !end; rest.low = Behind(page.word(page.size() - 1))) {
+    if (!replication::ReadRange(store, rest, kPageEntriesMax, &page, &end).ok()) return true;
+    if (page.empty()) break;
+    for (size_t i = 0; i < page.size(); ++i) {
+      const Entry entry = page.entry(i);
+      // A dropped collection leaves its record and its settings.
+      if (entry.word.starts_with(kOptionsPrefix) || entry.word.starts_with(kSynonymsLead)) continue;
+      if (entry.word.starts_with(kCatalogLead)) {
+        const auto record = replication::DecodeRecord(Lookup(entry));
+        if (!record.ok() || record->exists) return true;
+      } else if (!HasLead(entry.word) && (entry.blocked || !entry.tombstone)) {
+        return true;
+      }
+    }
+  }
+  return false;
 }
 
 replication::StatusReply OwnStatus(const storage::StoreStats& stats, const std::string& data_dir,

@@ -42,4 +42,7 @@ replication::StatusReply OwnStatus(const storage::StoreStats& stats, const std::
                                    std::string version,
                                    std::chrono::steady_clock::time_point started);
 
+// Whether the store has a word, an item, a block or a collection, or cannot be read.
+bool HoldsEntries(const storage::Store& store);
+
 }  // namespace trifecta::daemon

@@ -196,7 +196,8 @@ std::optional<replication::MirrorStats> RingMember::Mirrors() const {
 ClusterSnapshot RingMember::LocalSnapshot() {
   ClusterSnapshot snapshot;
   snapshot.ring = node_.gate->view()->ring;
-  snapshot.given_up = GivenUp();
+  snapshot.given_up = node_.gate->view()->given_up;
+  snapshot.stranded = node_.gate->view()->stranded;
   snapshot.clocks = ReportClocks(cluster_);
   if (snapshot.ring->change) {
     MutexLock lock(&pace_mutex_);

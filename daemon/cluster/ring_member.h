@@ -70,7 +70,10 @@ class RingMember : public ClusterSource {
   void ResumeExpiry(std::chrono::steady_clock::time_point deadline) override;
   ClusterStats LocalStats() const override;
   std::shared_ptr<const Lexicon> lexicon() const override;
-  std::string GivenUp() const override { return node_.gate->view()->given_up; }
+  std::string GivenUp() const override {
+    const replication::ViewPtr view = node_.gate->view();
+    return view->given_up.empty() ? view->stranded : view->given_up;
+  }
   bool IsSwitching() const override;
   bool IsWarmingUp() const override { return !maintenance_.warm_up().is_ready(); }
   std::optional<replication::MirrorStats> Mirrors() const override;

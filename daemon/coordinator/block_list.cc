@@ -43,15 +43,69 @@ Result<BlockList::Earlier> BlockList::ReadEarlier(std::span<const std::string_vi
   states->resize(contents->size());
   for (size_t i = 0; i < states->size(); ++i) {
     if (!(*states)[i].blocked) (*contents)[i] = (*states)[i];
+    if (IsRememberedAbsence((*contents)[i].value)) (*contents)[i] = {};
     if (Lookup own = RememberedBy((*states)[i]); own.known) (*contents)[i] = std::move(own);
   }
   return Earlier{std::move(index), std::move(*states), std::move(*contents)};
 }
 
+Status BlockList::VisitContents(std::span<const std::string_view> keys,
+                                const std::function<Status(size_t i, Lookup state)>& visit) {
+  std::vector<size_t> places;
+  std::vector<std::string> index;
+  TRIFECTA_RETURN_IF_ERROR(
+      coordinator_->VisitStates(keys, options_, [&](size_t i, const Lookup& state) {
+        if (!state.blocked) return visit(i, state);
+        if (Lookup own = RememberedBy(state); own.known) return visit(i, std::move(own));
+        places.push_back(i);
+        index.push_back(IndexKey(keys[i]));
+        return Status::Ok();
+      }));
+  return coordinator_->VisitStates(ViewsOf(index), options_, [&](size_t i, const Lookup& indexed) {
+    return visit(places[i], IsRememberedAbsence(indexed.value) ? Lookup() : indexed);
+  });
+}
+
 Status BlockList::Write(Mutations mutations, std::vector<MutationResult>* written) {
   const Result<std::vector<Mutation>> completed = Prepare(mutations);
-  return completed.ok() ? coordinator_->WriteAndWait(*completed, options_, written)
-                        : completed.status();
+  if (!completed.ok()) return completed.status();
+  TRIFECTA_RETURN_IF_ERROR(coordinator_->WriteAndWait(*completed, options_, written));
+  return AfterPartStored(RepeatOvertaken(mutations));
+}
+
+// A block keeps the version that it has read, so a plain write that arrives between its read and
+// its write supersedes it. Once the block is stored, such a write meets it.
+Status BlockList::RepeatOvertaken(Mutations mutations) {
+  constexpr int kAttemptsMax = 8;
+  std::unordered_map<std::string_view, bool> ends_blocked;
+  for (const Mutation& one : mutations) {
+    if (ChangesBlock(one.kind))
+      ends_blocked[one.key] = one.kind == MutationKind::kBlock && one.keeps_block();
+  }
+  std::vector<Mutation> blocks;
+  for (const auto& [key, is_blocked] : ends_blocked) {
+    if (is_blocked)
+      blocks.push_back({.kind = MutationKind::kBlock,
+                        .key = key,
+                        .client = mutations[0].client,
+                        .keeps = kBothParts | replication::kKeepsBlockAndAbsence});
+  }
+  if (options_.consistency == Consistency::kOne) return Status::Ok();
+  for (int attempts = 0; attempts < kAttemptsMax; ++attempts) {
+    std::vector<Mutation> overtaken;
+    TRIFECTA_RETURN_IF_ERROR(
+        coordinator_->VisitStates(KeysOf(blocks), options_, [&](size_t i, const Lookup& state) {
+          if (!state.blocked) overtaken.push_back(blocks[i]);
+          return Status::Ok();
+        }));
+    if (overtaken.empty()) return Status::Ok();
+    blocks = std::move(overtaken);
+    const Result<std::vector<Mutation>> completed = Prepare(blocks);
+    if (!completed.ok()) return completed.status();
+    std::vector<MutationResult> written;
+    TRIFECTA_RETURN_IF_ERROR(coordinator_->WriteAndWait(*completed, options_, &written));
+  }
+  return {StatusCode::kUnavailable, "other writes keep overtaking the block; repeat it"};
 }
 
 Result<std::vector<Mutation>> BlockList::Prepare(Mutations mutations) {
@@ -93,10 +147,10 @@ Status BlockList::WriteIndex(std::span<Mutation> mutations,
       ApplyUpdate(index.back(), 0, &state, &unused);
     } else if (is_only_indexed && ChangesBlock(one.kind)) {
       if (one.weight == kNoWeight) one.weight = indexed.weight;
-      one.value = replication::GivenValueOr(one.value, indexed.value);
+      one.value = replication::GivenValueOr(one, indexed.value);
     }
     if (!ApplyUpdate(one, 0, &state, &unused) || !state.blocked) continue;
-    const Lookup hidden = RememberedBy(state);
+    const WordState hidden = IndexedContents(RememberedBy(state));
     index.push_back({MutationKind::kPut, earlier->index_keys[place], hidden.weight, hidden.value});
   }
   std::vector<MutationResult> written;
@@ -105,8 +159,11 @@ Status BlockList::WriteIndex(std::span<Mutation> mutations,
 
 Result<size_t> BlockList::KeepBlocks(bool changes_items, MutationBatch* batch) {
   const Mutations all = batch->all();
-  const auto must_know = [changes_items](const Mutation& one) {
-    if (changes_items) return CanSpareBlock(one.kind);
+  const auto spares = [changes_items](const Mutation& one) {
+    return changes_items || one.keeps_block();
+  };
+  const auto must_know = [&spares](const Mutation& one) {
+    if (spares(one)) return CanSpareBlock(one.kind);
     return one.kind == MutationKind::kPut || one.kind == MutationKind::kDelete;
   };
   if (std::ranges::none_of(all, must_know)) return 0;
@@ -119,8 +176,8 @@ Result<size_t> BlockList::KeepBlocks(bool changes_items, MutationBatch* batch) {
     } else if (ChangesBlock(all[i].kind)) {
       blocked->erase(all[i].key);
     } else if (!blocked->empty() && must_know(all[i]) && blocked->contains(all[i].key)) {
-      if (changes_items) {
-        batch->SpareBlock(i);
+      if (spares(all[i])) {
+        batch->at(i).spares_block = true;
         continue;
       }
       skipped.resize(all.size());
@@ -192,7 +249,7 @@ Result<storage::Page> BlockList::List(std::string_view prefix, std::string after
   const auto add = [&](std::string_view key, const WordState& indexed, const Lookup& state) {
     const Lookup own = RememberedBy(state);
     if (!state.blocked) return true;
-    blocks.Add({key, own.known ? own : indexed});
+    blocks.Add({key, own.known ? IndexedContents(own) : indexed});
     blocks.set_cut((bytes += blocks.entry_bytes(blocks.size() - 1)) > kPageBytesMax);
     return blocks.size() < limit && !blocks.is_cut();
   };

@@ -37,13 +37,17 @@ class BlockList {
   // index, and returns the mutations with what only that remembers.
   Result<std::vector<Mutation>> Prepare(Mutations mutations);
 
-  // Keeps the batch from lifting blocks in passing. If it `changes_items`, the mutations that would
-  // meet a block spare it. Otherwise such puts and deletes are removed, and this returns their
-  // number. Other kinds see blocks by themselves.
+  // Calls `visit(i, state)` for each key, in any order. A block gives way to what it remembers.
+  Status VisitContents(std::span<const std::string_view> keys,
+                       const std::function<Status(size_t i, Lookup state)>& visit);
+
+  // Keeps the batch from lifting blocks in passing. The mutations that would meet a block spare it.
+  // Under protocol 7, only if it `changes_items`: the puts and deletes of words are removed, and
+  // this returns their number. Other kinds see blocks by themselves.
   Result<size_t> KeepBlocks(bool changes_items, MutationBatch* batch);
 
-  // The next blocks in byte order, with what they remember. `prefix` and `after` are words. The
-  // page is shorter than `limit` only at the end.
+  // The next blocks in byte order, with what they remember, as IndexedContents. `prefix` and
+  // `after` are words. The page is shorter than `limit` only at the end.
   Result<storage::Page> List(std::string_view prefix, std::string after, size_t limit);
 
   // For how many ids the block or the index remembers an item from before this revision of the
@@ -66,6 +70,7 @@ class BlockList {
 
  private:
   struct Earlier;
+  Status RepeatOvertaken(Mutations mutations);
   // Calls `visit(key, indexed, state)` for the entries of the index in order, until it returns
   // false.
   template <typename Visit>

@@ -6,6 +6,7 @@
 #include <unordered_set>
 #include <utility>
 
+#include "daemon/coordinator/block_list.h"
 #include "daemon/coordinator/local_read.h"
 #include "daemon/replication/lookup_operation.h"
 #include "daemon/replication/shards_operation.h"
@@ -78,6 +79,7 @@ Coordinator::Coordinator(const CoordinatorParts& parts)
              std::bind_front(&Coordinator::Execute, this)),
       search_threads_("search", parts.search_threads),
       write_threads_("write", kWriteThreadsMax),
+      block_threads_("block", kWriteThreadsMax),
       runtime_(parts, &catch_up_) {}
 
 void Coordinator::OnView(const replication::ViewPtr& view) {
@@ -88,6 +90,7 @@ void Coordinator::OnView(const replication::ViewPtr& view) {
 void Coordinator::Stop() {
   alarm_.Stop();
   write_threads_.Drain();
+  block_threads_.Drain();
 }
 
 void Coordinator::CatchUpFor(std::span<std::string_view> requests,
@@ -126,6 +129,27 @@ void Coordinator::Write(Mutations mutations, const CallOptions& options, OnWritt
   queue_.Add({only.kind, options.consistency, ReplicasOfKey(*parts_.gate->view(), only.key),
               RouteOf(mutations, options.consistency)},
              {only, options, std::move(done)});
+}
+
+void Coordinator::WriteIn(const Scope& scope, Mutations mutations, const CallOptions& options,
+                          OnWritten done) {
+  done = collections().UnlessSealed(scope, options, std::move(done));
+  auto follow_up = [this, mutations, options, done = std::move(done)](
+                       const Status& status, std::span<const MutationResult> written) {
+    std::vector<Mutation> spared;
+    for (size_t i = 0; status.ok() && i < written.size(); ++i) {
+      if (written[i].state.blocked && mutations[i].yields_to_block())
+        spared.emplace_back(mutations[i]).spares_block = true;
+    }
+    if (spared.empty()) return done(status, written);
+    block_threads_.Post([this, spared = std::move(spared), options, done,
+                         results = std::vector(written.begin(), written.end())] {
+      std::vector<MutationResult> unused;
+      BlockList blocks(this, std::string(LeadOf(spared[0].key)), options);
+      done(AfterPartStored(blocks.Write(spared, &unused)), results);
+    });
+  };
+  Write(mutations, options, std::move(follow_up));
 }
 
 bool Coordinator::MayFollow(const Mutation& last, std::string_view key) const {
@@ -185,12 +209,8 @@ std::optional<Status> Coordinator::ReadAndStartPlain(Mutations mutations,
 std::optional<Status> Coordinator::StartPlain(Mutations mutations, const CallOptions& options,
                                               const OnWritten& done,
                                               std::vector<MutationResult>* written) {
-  if (const auto alone = parts_.EnterIfAlone()) {
-    std::vector<bool> existed;
-    TRIFECTA_RETURN_IF_ERROR(parts_.local->Write(mutations, options, &existed));
-    FillResults(existed, {}, written);
-    return Status::Ok();
-  }
+  if (const auto alone = parts_.EnterIfAlone())
+    return parts_.local->Write(mutations, options, written);
   TRIFECTA_RETURN_IF_ERROR(options.CheckWanted());
   const auto write = std::make_shared<replication::WriteOperation>(
       mutations, options.consistency, options.DeadlineMillis(), parts_.stamper);
@@ -198,7 +218,7 @@ std::optional<Status> Coordinator::StartPlain(Mutations mutations, const CallOpt
   auto report = [write = write.get(), done, results = *written]() mutable {
     const Status outcome = OutcomeOf(*write);
     if (!outcome.ok()) return done(outcome, {});
-    FillResults(write->existed(), write->abandoned(), &results);
+    FillResults(write->existed(), write->abandoned(), write->MetBlocks(), &results);
     done(outcome, results);
   };
   parts_.runner->RunAsync(write, std::move(report), options.trace);
@@ -299,16 +319,30 @@ Status Coordinator::Read(const std::shared_ptr<SomeOperation>& read, const CallO
 
 Status Coordinator::DeleteDue(Mutations mutations, const CallOptions& options) {
   constexpr size_t kLookupsMax = 1'000;  // more would slow down a load
-  if (mutations.size() > kLookupsMax || options.consistency == Consistency::kOne)
-    return Status::Ok();
-  if (parts_.store->EarliestExpiry() > parts_.clock->WallMilliseconds() / 1000) return Status::Ok();
-  const uint64_t reached = parts_.clock->ReachedMilliseconds();
+  if (options.consistency == Consistency::kOne) return Status::Ok();
+  const bool has_due = parts_.store->EarliestExpiry() <= parts_.clock->WallMilliseconds() / 1000;
+  const uint64_t reached = has_due ? parts_.clock->ReachedMilliseconds() : 0;
   replication::UpdateRequest due;
+  std::vector<std::string_view> elsewhere;
+  replication::ViewPtr view;
   for (const Mutation& one : mutations) {
-    const Result<Lookup> state = parts_.store->Get(one.key);
-    if (state.ok() && IsDue(one.key, *state, reached))
-      due.updates.push_back({MutationKind::kSettle, one.key});
+    // Whatever else a write keeps of an expired word goes with its expiry, unless it replaces that.
+    const bool ends_expiry = one.kind == MutationKind::kPut && one.kept_parts() == kValuePart;
+    if (ends_expiry && view == nullptr) view = parts_.gate->view();
+    if (ends_expiry && !net::Holds(view->partition(view->PartitionOfWord(one.key)), view->self)) {
+      elsewhere.push_back(one.key);
+    } else if (has_due && (ends_expiry || mutations.size() <= kLookupsMax)) {
+      const Result<Lookup> state = parts_.store->Get(one.key);
+      if (state.ok() && IsDue(one.key, *state, reached))
+        due.updates.push_back({MutationKind::kSettle, one.key});
+    }
   }
+  const Status read = VisitStates(elsewhere, options, [&](size_t i, const Lookup& state) {
+    if (IsDue(elsewhere[i], state, parts_.clock->ReachedMilliseconds()))
+      due.updates.push_back({MutationKind::kSettle, elsewhere[i]});
+    return Status::Ok();
+  });
+  if (!read.ok()) return read.WithNothingDone();
   if (due.updates.empty()) return Status::Ok();
   const Status status = updater_.Apply(due, options.DeadlineMillis()).status();
   return status.ok() || status.code() == StatusCode::kDiskFull ? Status::Ok()

@@ -48,14 +48,13 @@ class Coordinator final : public KeySpace {
   // kUnavailable, kTimeout and kIoError a part may be stored and may appear later, so an increment
   // or insert must not be repeated unless Status::nothing_done() is set.
   void Write(Mutations mutations, const CallOptions& options, OnWritten done);
-  // The same for a user's write to a collection. See Collections::UnlessSealed.
-  void WriteIn(const Scope& scope, Mutations mutations, const CallOptions& options,
-               OnWritten done) {
-    Write(mutations, options, collections().UnlessSealed(scope, options, std::move(done)));
-  }
+  // The same for a user's write to a collection. A put or delete that has met a block is repeated,
+  // so that it changes what the block remembers. See also Collections::UnlessSealed.
+  void WriteIn(const Scope& scope, Mutations mutations, const CallOptions& options, OnWritten done);
 
   // Whether a mutation of this key may follow `last` in a batch that stops at a rejection.
   bool MayFollow(const Mutation& last, std::string_view key) const;
+  net::ProtocolVersion protocol() const { return parts_.gate->view()->ring->protocol; }
   Status CheckCarries() const { return parts_.gate->view()->CheckCarries(); }
 
   Collections& collections() { return collections_; }
@@ -128,6 +127,7 @@ class Coordinator final : public KeySpace {
   SearchGroups groups_;
   TaskPool search_threads_;
   TaskPool write_threads_;
+  TaskPool block_threads_;  // they wait for those
   Collections collections_{&runtime_, this};
   SystemRuntime runtime_;
 };

@@ -3,7 +3,8 @@
 #include <algorithm>
 #include <cassert>
 
-#include "daemon/replication/word_batch.h"
+#include "daemon/replication/replica.h"
+#include "daemon/update/write_route.h"
 #include "storage/base/key.h"
 #include "storage/base/limits.h"
 #include "storage/base/word.h"
@@ -42,55 +43,66 @@ LocalCoordinator::LocalCoordinator(storage::Store* store, HybridClock* clock, ui
       promises_(clock->Latest(), std::bind_front(&HybridClock::Persist, clock)) {}
 
 Status LocalCoordinator::Write(Mutations mutations, const CallOptions& options,
-                               std::vector<bool>* existed) {
+                               std::vector<MutationResult>* written) {
   assert(mutations.size() <= kWriteEntriesMax);
   const StoreTimer timer(options);
   TRIFECTA_RETURN_IF_ERROR(options.CheckWanted(timer.began()));
   static thread_local WriteBuffers buffers;
   buffers.entries.clear();
-  const replication::WordBatch batch(mutations);
+  replication::WordBatch batch(mutations);
   for (uint32_t i = 0; i < batch.size(); ++i) {
     buffers.entries.emplace_back(batch.word(i), batch.StateOf(i, kUnstamped));
   }
   std::vector<bool> was_live(batch.size());
-  TRIFECTA_RETURN_IF_ERROR(StampAndWrite(&buffers));
-  TRIFECTA_RETURN_IF_ERROR(TakeOutcomes(&buffers, &was_live));
-  if (!buffers.entries.empty()) TRIFECTA_RETURN_IF_ERROR(AfterPartStored(StampAndWrite(&buffers)));
+  TRIFECTA_RETURN_IF_ERROR(StampAndWrite(&buffers, batch.spares_blocks()));
+  TRIFECTA_RETURN_IF_ERROR(TakeOutcomes(&buffers, &batch, &was_live));
+  if (!buffers.entries.empty())
+    TRIFECTA_RETURN_IF_ERROR(AfterPartStored(StampAndWrite(&buffers, false)));
   for (size_t i = 0; i < buffers.entries.size(); ++i) {
     was_live[buffers.places[i]] = buffers.outcomes[i].existed;
   }
-  *existed = batch.Existed([&](uint32_t word) -> bool { return was_live[word]; });
+  FillResults(batch.Existed([&](uint32_t word) -> bool { return was_live[word]; }), {},
+              batch.MetBlocks(), written);
   return Status::Ok();
 }
 
-Status LocalCoordinator::StampAndWrite(WriteBuffers* buffers) {
+Status LocalCoordinator::StampAndWrite(WriteBuffers* buffers, bool spares_blocks) {
   const Result<uint64_t> time = clock_->Now();
   if (!time.ok()) return time.status();
   for (Entry& entry : buffers->entries) {
     entry.version = {*time, node_};
     if (entry.weight_version != Version()) entry.weight_version = entry.version;
   }
+  if (spares_blocks) replication::SpareBlocks(*store_, buffers->entries);
   buffers->outcomes.assign(buffers->entries.size(), {});
   return store_->Write(buffers->entries, buffers->outcomes);
 }
 
-Status LocalCoordinator::TakeOutcomes(WriteBuffers* buffers, std::vector<bool>* existed) {
+Status LocalCoordinator::TakeOutcomes(WriteBuffers* buffers, replication::WordBatch* batch,
+                                      std::vector<bool>* existed) {
   const uint64_t given = clock_->Latest();
   uint64_t newest = 0;
   const Version floor = replication::FloorOf(promises_.in_use() ? promises_.highest() : 0);
   buffers->places.clear();
   for (size_t i = 0; i < buffers->entries.size(); ++i) {
     const storage::WriteOutcome& outcome = buffers->outcomes[i];
+    const auto word = static_cast<uint32_t>(i);
+    const bool met_block = outcome.before.blocked && batch->spares_blocks();
+    if (met_block) {
+      if (batch->spares_block(word)) batch->KeepBlock(word);
+      if (batch->spares_block(word) && outcome.newest.blocked) continue;
+      buffers->entries[i] = {batch->word(word), batch->StateOf(word, kUnstamped)};
+    }
     // No weight is newer than its word, so the word's version tells of both.
     const bool stands = outcome.newest.version <= buffers->entries[i].version;
     const bool concurrent =
         outcome.newest.version.node == node_ && outcome.newest.version.time <= given;
-    if ((stands || concurrent) && buffers->entries[i].version >= floor) {
+    if (!met_block && (stands || concurrent) && buffers->entries[i].version >= floor) {
       (*existed)[i] = outcome.existed;
     } else {
       newest = std::max(newest, outcome.newest.version.time);
       buffers->entries[buffers->places.size()] = buffers->entries[i];
-      buffers->places.push_back(static_cast<uint32_t>(i));
+      buffers->places.push_back(word);
     }
   }
   buffers->entries.resize(buffers->places.size());

@@ -13,6 +13,7 @@
 #include "daemon/coordinator/hybrid_clock.h"
 #include "daemon/coordinator/requests.h"
 #include "daemon/replication/promises.h"
+#include "daemon/replication/word_batch.h"
 
 namespace trifecta::daemon {
 
@@ -23,7 +24,8 @@ class LocalCoordinator {
   LocalCoordinator(storage::Store* store, HybridClock* clock, uint16_t node, unsigned k_factor);
 
   // Like a WriteOperation, with which a load of words would take a third more CPU time.
-  Status Write(Mutations mutations, const CallOptions& options, std::vector<bool>* existed);
+  Status Write(Mutations mutations, const CallOptions& options,
+               std::vector<MutationResult>* written);
   Result<Lookup> Find(std::string_view word, const CallOptions& options);
   Status Search(const storage::SearchPlan& search, bool partial, const CallOptions& options,
                 SearchResult* answer);
@@ -45,12 +47,14 @@ class LocalCoordinator {
   };
 
   // Gives the entries one new version and stores them.
-  Status StampAndWrite(WriteBuffers* buffers);
+  Status StampAndWrite(WriteBuffers* buffers, bool spares_blocks);
   // Notes which words were live before, and leaves in buffers->entries those that must be stamped
   // again: they lost to a version that this clock never gave, so perhaps to one from before the
   // request. (One that it gave since belongs to a write under way at the same time.) The clock is
-  // past them then, so that once more is enough; kUnavailable where it cannot be.
-  Status TakeOutcomes(WriteBuffers* buffers, std::vector<bool>* existed);
+  // past them then, so that once more is enough; kUnavailable where it cannot be. A block that an
+  // entry has lifted against its will is among them too.
+  Status TakeOutcomes(WriteBuffers* buffers, replication::WordBatch* batch,
+                      std::vector<bool>* existed);
   // Reads what can be read, a shard at a time, and names the rest.
   Status SearchByShard(const storage::SearchPlan& search, SearchResult* answer) const;
 

@@ -11,6 +11,7 @@
 #include "daemon/replication/pause_operation.h"
 #include "daemon/replication/set_server.h"
 #include "daemon/replication/states_operation.h"
+#include "daemon/search/merged_count.h"
 #include "daemon/search/quorum_scan.h"
 #include "daemon/search/search_operation.h"
 #include "daemon/search/set_search.h"
@@ -94,13 +95,16 @@ struct SearchRouter::Pending {
   Freshness freshness;
   // If the timeout is too short for any peer to be late: from when on it is to blame for a failure.
   replication::Millis hurried_at = replication::kNever;
+  replication::Millis halfway = 0;  // to the deadline
   bool may_be_local = true;
   bool is_step = false;                  // of another search
   int recounts_left = 6;                 // enough for the rings of a partition's move
   std::vector<net::NodeNumber> lagging;  // replicas that are too stale to count
-  replication::Millis pause = 25;        // the next one while all replicas are
-  Status failure;                        // of the other routes, if a mirror is the last resort
-  std::vector<Lookup> pinned;            // empty, or one for each key of the plan's pins
+  bool is_lagging_full = false;          // the disk of one of those
+  std::optional<replication::MergedCount> merged;
+  replication::Millis pause = 25;  // the next one while all replicas are
+  Status failure;                  // of the other routes, if a mirror is the last resort
+  std::vector<Lookup> pinned;      // empty, or one for each key of the plan's pins
 
   // Of the current attempt.
   replication::ViewPtr view;
@@ -125,6 +129,7 @@ SearchRouter::PendingPtr SearchRouter::NewSearch(storage::SearchPlan plan,
   const replication::Millis now = catch_up_.Now(), deadline = options.DeadlineMillis();
   if (deadline < now + replication::kHedgeDefault)
     search->hurried_at = replication::EndOfPatience(now, deadline);
+  search->halfway = now + (deadline - std::min(deadline, now)) / 2;
   search->options = options;
   search->done = std::move(done);
   replication::ReserveFor(search->plan, &search->result.page);
@@ -341,6 +346,7 @@ void SearchRouter::Count(const PendingPtr& search) {
   if (shares.front().searcher == search->view->self &&
       !search->freshness.IsMetBy(catch_up_.StandingOf(search->view, shares.front().partitions))) {
     search->lagging.push_back(search->view->self);
+    search->is_lagging_full |= catch_up_.store().IsDiskFull();
     return Count(search);
   }
   search->sets = NewSetSearch(*search, std::move(plan), std::move(shares));
@@ -356,10 +362,11 @@ void SearchRouter::AwaitCounter(const PendingPtr& search) {
   constexpr replication::Millis kPauseMax = 200, kPauseOfSortMax = 1'600;
   const storage::CountRequest& count = *search->plan.count;
   const replication::Millis now = catch_up_.Now(), pause = search->pause;
+  if (search->is_lagging_full) return CountByMerge(search);
   // A sort fails without its count, and other counts become lower bounds.
   if (count.is_mere_total() || pause > (count.sort.empty() ? kPauseMax : kPauseOfSortMax) ||
       now + 2 * pause >= search->options.DeadlineMillis())
-    return Finish(search);
+    return count.sort.empty() ? Finish(search) : CountByMerge(search);
   search->pause *= 2;
   search->lagging.clear();
   search->pinned.clear();
@@ -369,6 +376,32 @@ void SearchRouter::AwaitCounter(const PendingPtr& search) {
       [this, search] { Resume(search, &SearchRouter::Begin); }, nullptr);
 }
 
+void SearchRouter::CountByMerge(const PendingPtr& search) {
+  if (!search->merged)
+    search->merged.emplace(search->result.plan, search->result.page.counts()->cost);
+  const CallOptions& options = search->options;
+  const auto merge = std::make_shared<replication::SearchOperation>(
+      search->merged->next(), false, options.consistency, options.DeadlineMillis());
+  // The runner keeps the operation alive until it has called this.
+  const auto merged = [this, search, merge = merge.get()] {
+    if (const Status status = OutcomeOf(*merge); !status.ok()) return Fail(search, status);
+    search->merged->page() = merge->page();
+    Resume(search, &SearchRouter::CountMergedPage);
+  };
+  parts_.start(merge, merged, options.trace);
+}
+
+void SearchRouter::CountMergedPage(const PendingPtr& search) {
+  if (search->MustStop(catch_up_.clock())) return Fail(search, storage::Deadline::Exceeded());
+  // A count that is only a part of the response leaves time for that.
+  const bool is_late = catch_up_.Now() >= search->halfway;
+  const Result<bool> has_more = search->merged->CountPage(is_late);
+  if (!has_more.ok()) return Fail(search, has_more.status());
+  if (*has_more) return CountByMerge(search);
+  search->result.page.set_counts(std::exchange(search->merged, {})->Take());
+  Finish(search);
+}
+
 void SearchRouter::ConcludeCount(const PendingPtr& search) {
   if (search->MustStop(catch_up_.clock())) return Fail(search, storage::Deadline::Exceeded());
   storage::Page& page = search->result.page;
@@ -376,6 +409,7 @@ void SearchRouter::ConcludeCount(const PendingPtr& search) {
   if (counts == nullptr && search->sets != nullptr &&
       search->sets->lagging() != net::kNoNodeNumber) {
     search->lagging.push_back(search->sets->lagging());
+    search->is_lagging_full |= search->sets->is_lagging_full();
     return Count(search);
   }
   // Mostly the ring has just changed. A merge follows such changes, and so prepares another count.

@@ -82,6 +82,10 @@ class SearchRouter {
   void Count(const PendingPtr& search);
   // Begins the search again after a pause, or finishes it, if no replica is fresh enough to count.
   void AwaitCounter(const PendingPtr& search);
+  // Counts the matches page by page, as a quorum has them. It is far costlier than a replica's
+  // count.
+  void CountByMerge(const PendingPtr& search);
+  void CountMergedPage(const PendingPtr& search);
   void ConcludeCount(const PendingPtr& search);
 
   // Empties the result if the scope of its set has a better match.

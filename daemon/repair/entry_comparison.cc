@@ -4,6 +4,7 @@
 #include <limits>
 
 #include "daemon/replication/range_reader.h"
+#include "storage/base/word_parts.h"
 
 namespace trifecta::replication {
 namespace {
@@ -31,6 +32,11 @@ class Comparison {
     if (rule_.older_copy && ours.weight != 0 && weighed <= rule_.horizon &&
         weighed < other.version.time && other.weight_version == Version()) {
       return Delete(word, weighed);
+    }
+    // Likewise without a value or an expiry.
+    if (rule_.older_copy && other.is_partial && ours.version < other.version) {
+      const Version written = NewestPartBeyond(ours, other, rule_.horizon);
+      if (written != Version()) return Delete(word, written.time);
     }
     if (push_ != nullptr && Adds(ours, other)) push_->Add(ours);
   }

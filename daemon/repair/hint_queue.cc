@@ -85,11 +85,12 @@ Status HintQueue::BeginSegment(Random* salts) {
   Segment segment;
   segment.number = next_number_;
   segment.salt = salts->Next();
+  segment.version = encoder_.version();
   Result<std::unique_ptr<WritableFile>> file = file_system_->Create(PathOf(segment.number));
   if (!file.ok()) return file.status();
   ++next_number_;
   TRIFECTA_RETURN_IF_ERROR((*file)->WriteAt(
-      0, storage::EncodeSegmentHeader({storage::kLogFormatVersion, segment.salt, segment.number})));
+      0, storage::EncodeSegmentHeader({segment.version, segment.salt, segment.number})));
   file_ = std::move(*file);
   segments_.push_back(segment);
   return Status::Ok();
@@ -101,7 +102,8 @@ Status HintQueue::Append(std::span<const Entry> entries, uint64_t wall, Random* 
     const std::span<const Entry> some = FirstHintFrame(entries);
     entries = entries.subspan(some.size());
     TRIFECTA_RETURN_IF_ERROR(encoder_.Encode({&some, 1}));
-    if (file_ == nullptr || segments_.back().size >= kHintSegmentBytes) {
+    if (file_ == nullptr || segments_.back().size >= kHintSegmentBytes ||
+        segments_.back().version < encoder_.version()) {
       TRIFECTA_RETURN_IF_ERROR(BeginSegment(salts));
     }
     Segment& segment = segments_.back();

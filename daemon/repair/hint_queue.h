@@ -78,6 +78,7 @@ class HintQueue {
   struct Segment {
     uint64_t number = 0;
     uint64_t salt = 0;
+    uint32_t version = 0;                          // only of a segment that this process has begun
     uint64_t size = storage::kSegmentHeaderBytes;  // where its frames end
     uint64_t read = storage::kSegmentHeaderBytes;  // up to here they are gone
     uint64_t hints = 0;                            // behind `read`
@@ -85,6 +86,7 @@ class HintQueue {
   };
 
   std::string PathOf(uint64_t segment) const;
+  // For the frame in `encoder_`.
   Status BeginSegment(Random* salts);
   // The bytes of the oldest segment; false when they cannot be read.
   bool LoadFront();

@@ -8,6 +8,8 @@
 namespace trifecta::replication {
 namespace {
 
+constexpr std::string_view kShortOfRoom = "the disk is nearly full";
+
 // What entries take on disk, at most: a record's overhead, and that of their frames.
 uint64_t DiskBytes(std::span<const Entry> entries) {
   constexpr uint64_t kRecordOverhead = 15;
@@ -62,8 +64,20 @@ void HintStore::AddTo(NodeNumber node, std::span<const Entry> entries, uint64_t 
   if (queue->bytes() + more > options_.node_bytes_max || bytes + more > options_.bytes_max) {
     return NoteDropped(node, "the hint store is full");
   }
+  if (!MakeRoom(more)) return NoteDropped(node, kShortOfRoom);
   const Status status = queue->Append(entries, wall, &salts_);
   if (!status.ok()) NoteDropped(node, status.message());
+}
+
+bool HintStore::MakeRoom(uint64_t bytes) {
+  if (!options_.reserve) return true;
+  const Result<uint64_t> free = options_.file_system->FreeBytes(options_.folder);
+  if (!free.ok() || *free >= options_.reserve() + bytes) return true;
+  for (auto& [node, queue] : queues_) {
+    if (queue.bytes() != 0) NoteDropped(node, kShortOfRoom);
+    queue.DropOlder(UINT64_MAX);
+  }
+  return false;
 }
 
 void HintStore::NoteDropped(NodeNumber node, std::string_view why) {
@@ -95,6 +109,7 @@ void HintStore::Expire(uint64_t wall, uint64_t window) {
   const MutexLock lock(&mutex_);
   not_before_ = wall - std::min(wall, window);
   for (auto& [node, queue] : queues_) queue.DropOlder(not_before_);
+  if (hints() != 0) MakeRoom(0);
   Count();
 }
 

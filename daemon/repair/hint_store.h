@@ -10,6 +10,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <set>
@@ -37,6 +38,8 @@ struct HintStoreOptions {
   // anti-entropy.
   uint64_t node_bytes_max = 64u << 20;
   uint64_t bytes_max = 256u << 20;
+  // The free space that hints leave on the disk. Once there is less, all are dropped. May be null.
+  std::function<uint64_t()> reserve{};
 };
 
 // The hints for one node.
@@ -77,6 +80,8 @@ class HintStore {
   // Adds to one queue.
   void AddTo(NodeNumber node, std::span<const Entry> entries, uint64_t wall)
       TRIFECTA_REQUIRES(mutex_);
+  // Whether so many more bytes leave the reserve free. If not, it drops all hints.
+  bool MakeRoom(uint64_t bytes) TRIFECTA_REQUIRES(mutex_);
   void NoteDropped(NodeNumber node, std::string_view why) TRIFECTA_REQUIRES(mutex_);
   // Brings hints() up to date; at the end of every call that changes queues.
   void Count() TRIFECTA_REQUIRES(mutex_);

@@ -46,6 +46,7 @@ uint64_t EntryHash(const Entry& entry) {
     hash = fold(entry.weight_version.time ^ kSecond, hash ^ entry.weight_version.node);
   }
   if (!entry.stamp.empty()) hash = fold(entry.stamp.order() ^ kSecond, hash ^ kFirst);
+  if (entry.is_partial) hash = fold(entry.erased_time ^ kSecond, hash ^ kFirst ^ entry.erased_node);
   return net::StableMix(hash ^ net::StableMix(rest ^ kSecond));
 }
 

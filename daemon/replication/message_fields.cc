@@ -31,7 +31,8 @@ void FieldWriter::PutState(size_t bytes, const WordState& state, Version* before
       state.weight != 0 || state.weight_version != (state.tombstone ? state.version : Version());
   Varint(bytes << kEntryFlagBits | (other ? kEntryOtherVersion : 0) | (weight ? kEntryWeight : 0) |
          (state.tombstone ? kEntryTombstone : 0) | (state.blocked ? kEntryBlocked : 0) |
-         (state.value.empty() ? 0 : kEntryValue) | (state.stamp.empty() ? 0 : kEntryStamp));
+         (state.value.empty() ? 0 : kEntryValue) | (state.stamp.empty() ? 0 : kEntryStamp) |
+         (state.is_partial ? kEntryPartial : 0) | (state.erased_time != 0 ? kEntryErased : 0));
   if (other) PutVersion(*before = state.version);
   if (weight) {
     const bool own_version = state.weight_version != state.version;
@@ -39,6 +40,7 @@ void FieldWriter::PutState(size_t bytes, const WordState& state, Version* before
     if (own_version) PutVersion(state.weight_version);
   }
   if (!state.stamp.empty()) Varint(state.stamp.bits);
+  if (state.erased_time != 0) PutVersion(state.erased());
   if (state.value.empty()) return;
   Varint(state.value.size());
   Bytes(state.value.bytes());
@@ -60,13 +62,20 @@ uint64_t FieldReader::ReadState(WordState* state, Version* before) {
     state->stamp = {Varint()};
     if (state->stamp.empty()) Fail("a stamp is empty");
   }
+  if ((head & (kEntryPartial | kEntryErased)) != 0) {
+    const bool has_erased = (head & kEntryErased) != 0;
+    state->set_erased(has_erased ? ReadVersion() : Version());
+    if (state->tombstone || (head & kEntryPartial) == 0 || has_erased != (state->erased_time != 0))
+      Fail("an entry is wrongly marked as partial");
+  }
   if ((head & kEntryValue) != 0) {
     const std::string_view value = Bytes(kEntryValueBytesMax, "a value is too long");
     if (value.empty() || !MayHaveValue(FlagsOf(*state)))
       Fail("a value is empty or belongs to a tombstone");
     if (ok()) state->value = Value(value);
   }
-  return (head & ~(kEntryValue | kEntryStamp | kEntryBlocked)) >> kEntryFlagBits;
+  return (head & ~(kEntryValue | kEntryStamp | kEntryBlocked | kEntryPartial | kEntryErased)) >>
+         kEntryFlagBits;
 }
 
 void PutLookup(std::string* to, const Lookup& lookup) {

@@ -20,14 +20,16 @@ inline constexpr uint64_t kEntryTombstone = 1;
 inline constexpr uint64_t kEntryOtherVersion = 2;  // a version follows; else it is the one before
 inline constexpr uint64_t kEntryWeight = 4;        // a weight follows, else it has its usual one
 inline constexpr int kEntryFlagBits = 3;
-// There are two flags above the length, which has 11 bits.
+// More flags lie above the length, which has 11 bits.
 inline constexpr uint64_t kEntryValue = 1 << 14;  // a value follows the weight, with its length
 inline constexpr uint64_t kEntryBlocked = 1 << 15;
 inline constexpr uint64_t kEntryStamp = 1 << 16;  // a stamp precedes the value
+inline constexpr uint64_t kEntryPartial = 1 << 17;
+inline constexpr uint64_t kEntryErased = 1 << 18;  // WordState::erased follows the stamp
 
 // What an entry takes besides its word and value, at most: the head, two lengths, a weight of 54
-// bits, two versions and a stamp.
-inline constexpr size_t kEntryOverheadMax = 3 + 2 + 3 + 8 + 10 + 10 + 10;
+// bits, three versions and a stamp.
+inline constexpr size_t kEntryOverheadMax = 3 + 2 + 3 + 8 + 3 * 10 + 10;
 
 // Appends to a string whose growth is settled beforehand: a bulk batch is written at memory speed.
 class FieldWriter {

@@ -243,7 +243,7 @@ std::string Encode(const WriteRequest& request) {
   std::string bytes = BeginRequest(RequestKind::kWrite);
   PutFences(&bytes, request.fences);
   PutVarint(&bytes, request.session);
-  PutVarint(&bytes, request.lifetime);
+  PutFixed(&bytes, static_cast<uint8_t>(request.spares_blocks));
   PutEntries(&bytes, request.entries);
   if (request.ballot.number != 0) PutBallot(&bytes, request.ballot);
   return bytes;
@@ -311,7 +311,7 @@ Status Decode(std::string_view bytes, WriteRequest* request) {
   FieldReader from = ReadRequest(RequestKind::kWrite, bytes);
   request->fences = from.Fences();
   request->session = from.Number(net::kEpochMax, "a session is out of range");
-  request->lifetime = from.Varint();
+  request->spares_blocks = from.Bool();
   request->entries = ReadEntries(&from);
   request->ballot = from.TrailingBallot();
   return from.End();

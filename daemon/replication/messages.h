@@ -65,8 +65,8 @@ struct WriteRequest {
   // the operation under way.
   net::Epoch session = 0;
   std::vector<Entry> entries;  // words not owned
-  // Not zero only for the increments of protocol 2, which are refused.
-  uint64_t lifetime = 0;
+  // The entries are not meant to lift blocks: see EntryOutcome::met_block.
+  bool spares_blocks = false;
   Ballot ballot{};  // if the entries are results of updates
 };
 
@@ -79,6 +79,8 @@ struct EntryOutcome {
   // The entry sets a weight, and the replica holds that in a newer version.
   bool outweighed = false;
   UpdateStamp before_stamp{};  // orders presences with the same version `before`
+  // The request spares blocks, and the word was blocked. The entry may not have been stored then.
+  bool met_block = false;
 };
 // One for each entry of a WriteRequest, in order.
 struct WriteReply {

@@ -27,6 +27,7 @@ std::vector<std::string_view> KeysOf(Mutations mutations) {
 net::Vocabulary VocabularyOf(Mutations mutations) {
   net::Vocabulary needed;
   for (const Mutation& one : mutations) {
+    if (one.keeps != 0) return net::kNewInThisRelease;
     needed.mutation_kinds = std::max(needed.mutation_kinds, static_cast<size_t>(one.kind) + 1);
     // The settings that an update brings along have passed the check when they were set.
     const bool has_body = !one.patch && one.kind != MutationKind::kDerive;

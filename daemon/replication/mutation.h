@@ -16,6 +16,7 @@
 #include "net/client_link.h"
 #include "net/protocol_version.h"
 #include "storage/base/entry.h"
+#include "storage/base/word_parts.h"
 #include "storage/record/item_patch.h"
 #include "storage/record/mapping.h"
 
@@ -31,7 +32,7 @@ enum class MutationKind : uint8_t {
   kIncrement = 5,          // creates an absent entry with the value, or takes its expiry
   kIncrementExisting = 6,  // the same, but skips an absent entry
   kInsert = 7,             // stores an entry that is neither live nor blocked
-  kPatch = 8,              // of a live item
+  kPatch = 8,              // of a live item or word
   kDelete = 9,
   kMerge = 10,          // a partial record (storage/record/rederive.h); creates an absent item
   kMergeExisting = 11,  // skips an absent item
@@ -65,6 +66,10 @@ constexpr bool MayCreate(MutationKind kind) {
          kind == kAdvance || ChangesBlock(kind);
 }
 
+// In Mutation::keeps, beside WordParts. A put or a delete leaves a block as it is, and reports it.
+// A block or an unblock that brings no contents creates no entry. DO NOT CHANGE: it is in messages.
+inline constexpr uint8_t kKeepsBlockAndAbsence = 4;
+
 struct Mutation {
   MutationKind kind = MutationKind::kPut;
   std::string_view key;         // not owned
@@ -75,9 +80,18 @@ struct Mutation {
   // It gets a version, a ballot or a forwarding only while this client waits. Null: nobody can
   // abandon it.
   const net::ClientLink* client = nullptr;
-  // A block stays, and the mutation changes the item that it remembers.
+  // A block stays, and the mutation changes the entry that it remembers.
   bool spares_block = false;
+  // What it does not name, and so leaves alone. Zero under protocol 7.
+  uint8_t keeps = 0;
 
+  WordParts kept_parts() const { return keeps & kBothParts; }
+  bool keeps_block() const { return (keeps & kKeepsBlockAndAbsence) != 0; }
+  // Whether it has no effect on a blocked entry, and must then be repeated with `spares_block`.
+  bool yields_to_block() const {
+    return keeps_block() && !spares_block &&
+           (kind == MutationKind::kPut || kind == MutationKind::kDelete);
+  }
   // About its size in a message.
   size_t bytes() const { return key.size() + value.size() + (patch ? patch->text.size() : 0); }
 };
@@ -119,7 +133,7 @@ class DepartureCheck {
 // kUnavailable, with nothing done, if the client of any of them has gone.
 Status CheckClientsWait(Mutations mutations);
 
-// A plain write reads nothing, so its result has only `existed`.
+// A plain write reads nothing, so its result has only `existed`, and `state.blocked`.
 struct MutationResult {
   bool existed = false;    // the entry was live, or else nothing could be inserted or unblocked
   uint32_t half_life = 0;  // of the weight
@@ -150,8 +164,9 @@ class MutationBatch {
   void set_client(const net::ClientLink* client) { client_ = client; }
   // `removed` has one flag per mutation.
   void Remove(const std::vector<bool>& removed);
-  void SpareBlock(size_t i) { mutations_[i].spares_block = true; }
   void Reserve(size_t count, size_t key_bytes);
+  // Mutation `i` may be changed, apart from its key.
+  Mutation& at(size_t i) { return mutations_[i]; }
   // Keeps the memory.
   void Clear();
 

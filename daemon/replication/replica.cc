@@ -107,6 +107,7 @@ class Batch {
     size_t count;
     LostRanges lost;  // as it was when none of its words was among them
     Promises::Ticket ticket;
+    bool spares_blocks;
   };
 
   ReplyHead head() const { return {Refusal::kNone, ring_ == nullptr ? 0 : ring_->epoch, {}}; }
@@ -208,7 +209,9 @@ void Batch::Take(size_t index, std::string_view request, Deadline::TimePoint dea
     case RequestKind::kScan:
       return Decoded(index, request, &Batch::Scan);
     case RequestKind::kFreshSearch:  // UnwrapSearches has left it
-      return Refuse(index, Refused(Refusal::kUnavailable, "this replica could not catch up"));
+      return Refuse(index,
+                    Refused(parts_.store->IsDiskFull() ? Refusal::kDiskFull : Refusal::kUnavailable,
+                            "this replica could not catch up"));
     case RequestKind::kSearch:
       return Decoded(index, request, &Batch::Search);
     case RequestKind::kRound:
@@ -324,8 +327,6 @@ void Batch::Vote(size_t index, const BallotRequest& request) {
 
 void Batch::Write(size_t index, const WriteRequest& request) {
   if (!Admits(index, request.fences)) return;
-  if (request.lifetime != 0)
-    return Refuse(index, Refused(Refusal::kFailed, "a write has no lifetime"));
   if (request.session != 0 && (!ring_->change || ring_->change->session != request.session)) {
     return Refuse(index, Refused(Refusal::kClosed, StrCat("the topology change of epoch ",
                                                           request.session, " is not in progress")));
@@ -344,11 +345,14 @@ void Batch::Write(size_t index, const WriteRequest& request) {
         set.ok() ? parts_.promises->AdmitWrite(*set, ring_->epoch, request.ballot) : set.status();
     if (!ticket.ok()) return Refuse(index, Refused(ticket.status()));
   }
-  pending_.push_back({index, entries_.size(), request.entries.size(), before, *ticket});
+  pending_.push_back(
+      {index, entries_.size(), request.entries.size(), before, *ticket, request.spares_blocks});
   entries_.insert(entries_.end(), request.entries.begin(), request.entries.end());
   for (Entry& entry : std::span(entries_).last(request.entries.size())) {
     entry.stamp.set_accepted(*ticket != nullptr);
   }
+  if (request.spares_blocks)
+    SpareBlocks(*parts_.store, std::span(entries_).last(request.entries.size()));
 }
 
 Status Batch::Store(std::span<const Pending> writes) {
@@ -370,7 +374,9 @@ void Batch::AnswerWrite(const Pending& write, const Status& status) {
   for (size_t i = write.first; i < write.first + write.count; ++i) {
     const Entry& entry = entries_[i];
     EntryOutcome outcome = OutcomeOf(entry, outcomes_[i]);
-    if (outcome.before == entry.version) {
+    if (write.spares_blocks && outcomes_[i].before.blocked) {
+      outcome.met_block = true;
+    } else if (outcome.before == entry.version) {
       const RecentWrites::Before before = recent_->Find(entry.word, entry.version);
       if (before.version != Version()) {
         outcome.before = before.version;
@@ -536,6 +542,15 @@ void Batch::Shards(size_t index) {
 }
 
 }  // namespace
+
+void SpareBlocks(const storage::Store& store, std::span<Entry> entries) {
+  constexpr size_t kLookupsMax = 1'000;
+  if (entries.size() > kLookupsMax) return;
+  for (Entry& entry : entries) {
+    if (const Result<Lookup> state = store.Get(entry.word); state.ok() && state->blocked)
+      entry = {entry.word, *state};
+  }
+}
 
 void Replica::Answer(const net::RingPtr& ring, net::NodeNumber self,
                      std::span<const std::string_view> requests, std::vector<std::string>* replies,

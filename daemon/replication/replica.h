@@ -22,6 +22,11 @@
 
 namespace trifecta::replication {
 
+// Replaces each entry whose word is blocked in `store` with that block, so that the word does not
+// show for a moment. It leaves the many entries of a load alone, which has looked for blocks
+// before.
+void SpareBlocks(const storage::Store& store, std::span<Entry> entries);
+
 class Replica {
  public:
   // All outlive it. `status` gives what only the daemon knows of a StatusReply; reads and writes of

@@ -34,9 +34,7 @@ constexpr uint8_t kScanEnd = 1, kScanBusy = 2;
 // An outcome's byte. What is not said is as in the outcome before: a bulk load has one version, and
 // finds nothing before it.
 constexpr uint8_t kExisted = 1, kApplied = 2, kNewestFollows = 4, kHadBefore = 8,
-                  kBeforeFollows = 16, kOutweighed = 32, kBeforeStamped = 64;
-constexpr uint8_t kOutcomeFlags = kExisted | kApplied | kNewestFollows | kHadBefore |
-                                  kBeforeFollows | kOutweighed | kBeforeStamped;
+                  kBeforeFollows = 16, kOutweighed = 32, kBeforeStamped = 64, kMetBlock = 128;
 constexpr size_t kOutcomeBytesMax = 1 + 3 * 10;
 
 // Two lengths, and one byte of a word or none.
@@ -60,24 +58,25 @@ void PutOutcome(FieldWriter* to, const EntryOutcome& outcome, OutcomeContext* co
   const bool had_before = outcome.before != Version();
   const bool newest = outcome.newest != context->newest;
   const bool before = had_before && outcome.before != context->before;
-  to->Byte(static_cast<uint8_t>((outcome.existed ? kExisted : 0) |
-                                (outcome.applied ? kApplied : 0) | (newest ? kNewestFollows : 0) |
-                                (had_before ? kHadBefore : 0) | (before ? kBeforeFollows : 0) |
-                                (outcome.outweighed ? kOutweighed : 0) |
-                                (outcome.before_stamp.empty() ? 0 : kBeforeStamped)));
+  to->Byte(static_cast<uint8_t>(
+      (outcome.existed ? kExisted : 0) | (outcome.applied ? kApplied : 0) |
+      (newest ? kNewestFollows : 0) | (had_before ? kHadBefore : 0) |
+      (before ? kBeforeFollows : 0) | (outcome.outweighed ? kOutweighed : 0) |
+      (outcome.met_block ? kMetBlock : 0) | (outcome.before_stamp.empty() ? 0 : kBeforeStamped)));
   if (newest) to->PutVersion(context->newest = outcome.newest);
   if (before) to->PutVersion(context->before = outcome.before);
   if (!outcome.before_stamp.empty()) to->Varint(outcome.before_stamp.bits);
 }
 
 EntryOutcome ReadOutcome(FieldReader* from, OutcomeContext* context) {
-  const uint8_t flags = from->Flags(kOutcomeFlags);
+  const uint8_t flags = from->Byte();
   if ((flags & kNewestFollows) != 0) context->newest = from->ReadVersion();
   if ((flags & kBeforeFollows) != 0) context->before = from->ReadVersion();
   EntryOutcome outcome;
   outcome.existed = (flags & kExisted) != 0;
   outcome.applied = (flags & kApplied) != 0;
   outcome.outweighed = (flags & kOutweighed) != 0;
+  outcome.met_block = (flags & kMetBlock) != 0;
   outcome.newest = context->newest;
   if ((flags & kHadBefore) != 0) outcome.before = context->before;
   if ((flags & kBeforeStamped) != 0) outcome.before_stamp = {from->Varint()};

@@ -16,7 +16,7 @@ namespace trifecta::replication {
 class WordBatch {
  public:
   // Puts, deletes and blocks, which set the flag alone. They share one version, so those of one key
-  // are combined: the last one decides, and keeps an earlier weight unless it gives one.
+  // are combined: the last one decides, and keeps the earlier parts that it does not name.
   explicit WordBatch(Mutations mutations);
 
   size_t size() const { return writes_.size(); }
@@ -29,11 +29,20 @@ class WordBatch {
   // What the batch stores for a word.
   WordState StateOf(uint32_t i, Version version) const {
     const Write& write = writes_[i];
-    if (write.kind == MutationKind::kPut)
-      return WordState::Added(version, write.weight, write.value);
-    return write.kind == MutationKind::kBlock ? WordState::Blocked(version)
-                                              : WordState(version, true);
+    if (write.kind != MutationKind::kPut)
+      return write.kind == MutationKind::kBlock ? WordState::Blocked(version)
+                                                : WordState(version, true);
+    WordState state = WordState::Added(version, write.weight, write.value);
+    state.is_partial = write.is_partial;
+    return state;
   }
+  // Whether some word, or this one, is not meant to lift a block.
+  bool spares_blocks() const { return spares_blocks_; }
+  bool spares_block(uint32_t i) const { return writes_[i].spares_block; }
+  // From now on the batch stores a block for the word, because it has met one.
+  void KeepBlock(uint32_t i);
+  // For each mutation, whether that has happened to its word; empty if to none.
+  std::vector<bool> MetBlocks() const;
   // For each mutation, whether its word was live before it. `was_live(i)` tells that of word `i`
   // before the batch.
   std::vector<bool> Existed(const auto& was_live) const {
@@ -51,6 +60,9 @@ class WordBatch {
  private:
   struct Write {
     MutationKind kind;
+    bool spares_block;
+    WordParts kept;
+    bool is_partial;
     uint32_t end;  // of its word in bytes_
     uint64_t weight;
     Value value;
@@ -66,6 +78,7 @@ class WordBatch {
   std::string bytes_;
   std::vector<Write> writes_;
   std::vector<Source> sources_;
+  bool spares_blocks_ = false, has_met_block_ = false;
 };
 
 }  // namespace trifecta::replication

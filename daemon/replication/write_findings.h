@@ -27,12 +27,13 @@ class WriteFindings {
       found.before = outcome.before;
       found.stamp = outcome.before_stamp;
       found.live = outcome.existed;
+      found.blocked = outcome.met_block;
     }
     knew_before_ |= outcome.before == sent;
     if (outcome.newest > newest_) newest_ = outcome.newest;
     // Where the replica has taken the weight alone, the word is overtaken all the same. The other
     // way round does not occur: no weight is newer than its word.
-    if (open_ && outcome.newest > sent) found.overtaken = true;
+    if (open_ && (outcome.newest > sent || outcome.met_block)) found.overtaken = true;
   }
 
   // A replica had an entry of this write before the write itself came, from a reader or a repair:
@@ -40,8 +41,8 @@ class WriteFindings {
   bool knew_before() const { return knew_before_; }
   // The newest version that was named, own ones too.
   Version newest() const { return newest_; }
-  // The words of which a replica holds a newer entry than the one that was sent. What is noted from
-  // now on changes nothing in that.
+  // The words of which a replica holds a newer entry than the one that was sent, or a block. What
+  // is noted from now on changes nothing in that.
   std::vector<uint32_t> TakeOvertaken() {
     open_ = false;
     std::vector<uint32_t> overtaken;
@@ -53,12 +54,13 @@ class WriteFindings {
   bool is_overtaken(uint32_t word) const { return words_[word].overtaken; }
   // Whether the word was live before.
   bool existed(uint32_t word) const { return words_[word].live; }
+  bool was_blocked(uint32_t word) const { return words_[word].blocked; }
 
  private:
   struct Found {
     Version before;
     UpdateStamp stamp;
-    bool live = false;
+    bool live = false, blocked = false;
     bool overtaken = false;
   };
 

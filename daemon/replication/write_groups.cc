@@ -79,6 +79,7 @@ std::string WriteGroups::Encode(std::span<const uint32_t> list, const Version* v
                                 const Ballot& ballot) const {
   WriteRequest request;
   request.ballot = ballot;
+  request.spares_blocks = batch_.spares_blocks() && groups_[list.front()].round == 0;
   size_t count = 0;
   for (const uint32_t index : list) count += groups_[index].count;
   request.entries.reserve(count);

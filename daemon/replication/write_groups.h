@@ -49,6 +49,7 @@ class WriteGroups {
         states_(entries.begin(), entries.end()) {}
 
   const WordBatch& batch() const { return batch_; }
+  WordBatch& batch() { return batch_; }
   // The states were given: they are stored as they are, without a version of this write's.
   bool is_given() const { return !states_.empty(); }
   size_t size() const { return groups_.size(); }
@@ -89,7 +90,7 @@ class WriteGroups {
  private:
   static std::vector<Mutation> WordsOf(std::span<const Entry> entries);
 
-  const WordBatch batch_;
+  WordBatch batch_;
   const Consistency consistency_;
   const std::vector<WordState> states_;  // by word; empty: StateOf makes them
   std::vector<uint32_t> order_;          // words, by group

@@ -332,6 +332,10 @@ void WriteOperation::Judge(Millis now, Actions* actions) {
     Answer(Status::Ok(), now);
     return Judge(now, actions);
   }
+  for (const uint32_t word : overtaken) {
+    if (findings_.was_blocked(word) && groups_.batch().spares_block(word))
+      groups_.batch().KeepBlock(word);
+  }
   round_ = 1;
   is_sent_ = false;
   replies_end_ = kNever;
@@ -406,6 +410,8 @@ Status WriteOperation::TooFew(const WriteGroup& group, Millis now) const {
 void WriteOperation::End(Actions* actions) {
   done_ = true;
   if (ballot_.number != 0 && !status_.ok()) return;  // nobody relies on a failed update
+  // Nor on any other failed write, whose hint would lift a block that no reply has shown.
+  if (groups_.batch().spares_blocks() && !status_.ok()) return;
   for (const Sent& call : calls_) {
     if (!call.under_way) continue;
     for (const uint32_t index : call.groups) groups_[index].may_be_stored = true;

@@ -20,6 +20,9 @@
 // A version below the floor of a replica's promises (daemon/replication/ballot.h) also takes the
 // second round: an update that has not seen the write would supersede it.
 //
+// So does a word that is not meant to lift a block, if a replica has one. If the newest entry was
+// that block, the second round stores it again, above the word on the replicas that had missed it.
+//
 // A write that fails is not taken back: it may take effect later, and its status says so. The
 // failure is reported only once the cluster time has passed its version on every node. So the
 // client's next attempt gets a greater version, wherever it goes.
@@ -96,6 +99,8 @@ class WriteOperation : public Operation {
   const std::vector<bool>& existed() const { return existed_; }
   // MutationResult::is_abandoned of each mutation, or empty if none is.
   const std::vector<bool>& abandoned() const { return abandoned_; }
+  // See WordBatch::MetBlocks.
+  std::vector<bool> MetBlocks() const { return groups_.batch().MetBlocks(); }
 
   void Start(ViewPtr view, Millis now, Actions* actions) override;
   void OnReply(uint32_t id, const Result<std::string_view>& reply, Millis now,

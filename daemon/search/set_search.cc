@@ -113,7 +113,9 @@ void SetSearch::OnReply(uint32_t id, const Result<std::string_view>& reply, Mill
     // Whatever keeps it from catching up, such as a bulk load, mostly keeps the others too.
     options_.record->Avoid(asked.share.searcher, now);
     if (head.text == kReadTimedOut) failure_ = storage::Deadline::Exceeded();
-    if (failure_.ok() && head.refusal == Refusal::kUnavailable && head.epoch == view_->ring->epoch)
+    is_lagging_full_ = head.refusal == Refusal::kDiskFull;
+    if (failure_.ok() && (head.refusal == Refusal::kUnavailable || is_lagging_full_) &&
+        head.epoch == view_->ring->epoch)
       lagging_ = asked.share.searcher;
     answered_ = true;
   }

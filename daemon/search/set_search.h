@@ -56,6 +56,8 @@ class SetSearch : public Operation {
   bool is_covered() const { return open_ == own_share_.size(); }
   // A searcher that could not catch up, if that ended the search.
   NodeNumber lagging() const { return lagging_; }
+  // Whether its disk is full, so that it will not catch up.
+  bool is_lagging_full() const { return is_lagging_full_; }
   // Merges the results by sort key. False if the search must take another route.
   bool TakePage(storage::Page* page);
   // Null unless each partition has been counted exactly once. TakePage takes them too.
@@ -94,6 +96,7 @@ class SetSearch : public Operation {
   size_t counted_ = 0;                    // partitions
   Status failure_;
   NodeNumber lagging_ = net::kNoNodeNumber;
+  bool is_lagging_full_ = false;
   bool answered_ = false;
 };
 

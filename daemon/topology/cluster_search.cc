@@ -22,10 +22,6 @@ constexpr Millis kDisputedRounds = 2 * kFreshRounds;
 // in every tenth (daemon/topology/other_clusters.h).
 constexpr Millis kSilentRounds = 15;
 
-// Rounds for which the contact may be silent: longer than a machine takes to start, or an operator
-// to look at it.
-constexpr Millis kContactRounds = 600;
-
 // Rounds after which a name under which only one node responds is taken for that node's host name.
 constexpr Millis kHostNameRounds = 60;
 
@@ -85,7 +81,6 @@ void ClusterSearch::OnHello(const NodeId& from, const TopologyMessage& hello, Mi
   if (std::ranges::count(places, seed) > 0 && !options_.resolved.contains(seed)) {
     answers_[seed] = heard;
   }
-  if (seed == options_.contact && hello.cluster.is_zero()) contact_free_at_ = now;
   // The same node under another name.
   for (auto& [address, answer] : answers_) {
     if (answer.from == from) answer.group = group;
@@ -148,12 +143,6 @@ const ClusterSearch::Answer* ClusterSearch::FreshAnswer(const Address& seed, Mil
   return found != answers_.end() && IsFresh(found->second.at, now) ? &found->second : nullptr;
 }
 
-bool ClusterSearch::IsContactAwaited(Millis now) const {
-  if (options_.contact.empty() || (contact_free_at_ != 0 && IsFresh(contact_free_at_, now)))
-    return false;
-  return !began_ || now < *began_ + kContactRounds * options_.interval;
-}
-
 std::vector<Address> ClusterSearch::RequiredFor(const Address& seed, Millis now) const {
   const auto name = options_.resolved.find(seed);
   if (name == options_.resolved.end() || name->second.empty()) {
@@ -191,7 +180,6 @@ std::vector<Address> ClusterSearch::Required(Millis now) const {
 }
 
 std::set<NodeId> ClusterSearch::Members(Millis now) const {
-  if (IsContactAwaited(now)) return {};
   std::set<NodeId> members = {options_.self};
   for (const Address& seed : Required(now)) {
     const Answer* answer = FreshAnswer(seed, now);
@@ -217,14 +205,6 @@ ClusterSearch::Verdict ClusterSearch::Judge(Millis now) {
     return Verdict::kGoOn;
   }
   if (!began_) began_ = now;
-  if (IsContactAwaited(now)) {
-    reason_ = StrCat("waiting for a response from ", options_.contact,
-                     ", a member of the cluster that this node is merging its words into; check "
-                     "that it is running, or add another member of that cluster to `seeds`; after ",
-                     kContactRounds * options_.interval / 60'000,
-                     " minutes this node continues without it");
-    return Verdict::kGoOn;
-  }
   const std::vector<Address> required = Required(now);
   for (const Address& seed : required) {
     if (FreshAnswer(seed, now) != nullptr) continue;

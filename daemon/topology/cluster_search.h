@@ -99,7 +99,6 @@ class ClusterSearch {
   // The ids of the group; empty while a seed has not answered lately.
   std::set<NodeId> Members(Millis now) const;
   void Fail(std::string reason);
-  bool IsContactAwaited(Millis now) const;
 
   const TopologyOptions& options_;
   const std::vector<Address> seeds_;  // the others
@@ -107,7 +106,6 @@ class ClusterSearch {
   std::map<Address, Answer> answers_;   // by seed, or by address of a seed
   std::map<Address, Unknown> unknown_;  // seeds whose names do not exist
   std::optional<Millis> began_;         // the first Judge
-  Millis contact_free_at_ = 0;          // the contact said last that it is of no cluster
   std::map<NodeId, Address> contacts_;
   NodeId cluster_;
   Standing standing_ = Standing::kNone;  // of the last member of cluster_ that was heard

@@ -46,6 +46,7 @@ struct ClusterView {
   NodeNumber self = net::kNoNodeNumber;
   std::vector<NodeView> nodes;  // by ascending number; without this one if it has left
   std::string given_up;         // OtherClusters::GivenUp
+  std::string stranded;         // OtherClusters::Stranded
 
   // Null when there is none; valid as long as this view.
   const NodeView* Find(NodeNumber number) const;

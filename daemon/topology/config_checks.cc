@@ -66,10 +66,9 @@ Status HasLeft(const TopologyOptions& options) {
                  "data directory")};
 }
 
-std::string SalvageAdvice(std::string_view directory) {
-  return StrCat("'trifecta check ", directory,
-                "' lists its collections, and 'trifecta [-C NAME] check --ndjson ", directory,
-                "' prints one for 'trifecta [-C NAME] load', which overwrites newer changes");
+std::string SalvageAdvice() {
+  return "'trifecta check DIR' lists its collections, and 'trifecta [-C NAME] check --ndjson DIR' "
+         "prints one for 'trifecta [-C NAME] load', which overwrites newer changes";
 }
 
 void WarnOfOverrides(const TopologyOptions& options, const net::Ring& ring, net::Outbox* outbox) {

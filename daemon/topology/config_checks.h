@@ -14,7 +14,7 @@ Status CheckRole(net::Role stored, net::Role configured);
 // kExcluded, with the message for a node that has left its cluster.
 Status HasLeft(const TopologyOptions& options);
 // How to save the contents of a data directory that no node will open again.
-std::string SalvageAdvice(std::string_view directory = "DIR");
+std::string SalvageAdvice();
 
 // Logs each configured value that the ring overrides.
 void WarnOfOverrides(const TopologyOptions& options, const net::Ring& ring, net::Outbox* outbox);

@@ -46,7 +46,6 @@ void Joining::AskSeeds(Millis now) {
   told_group_ = search_.Group(now);
   std::vector<Address> places =
       cluster().is_zero() ? options.SeedPlaces() : options.SomeSeedPlaces(turn_++);
-  if (!options.contact.empty()) places.push_back(options.contact);
   for (const Address& seed : places) {
     TopologyMessage hello = HelloOf(options, TopologyKind::kHello, seed);
     hello.cluster = cluster();

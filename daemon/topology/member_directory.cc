@@ -70,13 +70,14 @@ Address MemberDirectory::AddressOf(const NodeId& node, const net::RingPtr& ring)
 }
 
 // A node that has left still gets a view: it coordinates requests for `drain_wait`.
-ViewPtr MemberDirectory::View(std::string given_up) const {
+ViewPtr MemberDirectory::View(std::string given_up, std::string stranded) const {
   const net::Member* own = ring_ ? ring_->Find(options_.self) : nullptr;
   if (own == nullptr) return nullptr;
   auto view = std::make_shared<ClusterView>();
   view->ring = ring_;
   view->self = own->number;
   view->given_up = std::move(given_up);
+  view->stranded = std::move(stranded);
   for (const net::Member& member : ring_->members) {
     if (member.state == net::MemberState::kLeft) continue;
     const net::KnownNode* known = gossip_.Find(member.id);

@@ -37,7 +37,7 @@ class MemberDirectory {
   // Falls back on `ring`, which may be null, if gossip does not know the node. Empty if unknown.
   Address AddressOf(const NodeId& node, const net::RingPtr& ring) const;
   // Null unless a ring that names this node is in force.
-  ViewPtr View(std::string given_up) const;
+  ViewPtr View(std::string given_up, std::string stranded = {}) const;
 
   // The methods below need a ring in force.
 

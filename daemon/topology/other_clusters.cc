@@ -122,6 +122,20 @@ std::string OtherClusters::GivenUp() const {
       "has, then start it with an empty data directory (trifecta-cluster(7), \"A lost majority\")");
 }
 
+void OtherClusters::Strand() {
+  if (!std::exchange(is_stranded_, true)) outbox_->Log(LogLevel::kWarning, Stranded());
+}
+
+std::string OtherClusters::Stranded() const {
+  if (!is_stranded()) return options_.stranded;
+  return StrCat("this node holds entries, so it does not join the other cluster named '",
+                options_.constants.cluster_name, "' at ", stronger_->address,
+                ", and rejects writes. To move its data, run 'trifecta --node ", options_.address,
+                " backup FILE' and 'trifecta --node ", stronger_->address,
+                " restore --merge FILE', then start it with an empty data directory. To keep it "
+                "apart, remove its seeds");
+}
+
 // Neither gives way by itself.
 void OtherClusters::TellOnce(const NodeId& from, const TopologyMessage& hello) {
   if (told_.size() >= kToldMax || !told_.insert(hello.cluster).second) return;
@@ -139,9 +153,13 @@ void OtherClusters::TellOnce(const NodeId& from, const TopologyMessage& hello) {
         "that node was evicted or removed and has returned; save any words that only it has, then "
         "start it with an empty data directory";
   } else if (standing_ == Standing::kAlone) {
-    advice = "to make this node join that cluster, set its `seeds` and restart it";
+    advice =
+        "to make this node join that cluster, back up its data, and restart it with `seeds` and an "
+        "empty data directory";
   } else if (hello.standing == Standing::kAlone) {
-    advice = "to make that node join this cluster, set its `seeds` and restart it";
+    advice =
+        "to make that node join this cluster, back up its data, and restart it with `seeds` and an "
+        "empty data directory";
   }
   outbox_->Log(LogLevel::kWarning,
                StrCat("found another cluster named '", hello.cluster_name, "', ",

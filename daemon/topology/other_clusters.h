@@ -1,9 +1,9 @@
 // A member looks for other clusters of its cluster's name, and finds out which of two gives way.
 //
 // Two clusters of one name come to be where a node was told of the others too late, or founded one
-// while it could not see them. A cluster of one node can end that without a loss: the node gives
-// the other one its entries, with their versions, and joins it. A cluster of several nodes never
-// stops for another one; where both have several, their logs say so.
+// while it could not see them. A cluster of one node ends that if it is empty: the node joins the
+// other one. If it holds entries, it is stranded until an operator has moved them. A cluster of
+// several nodes never stops for another one; where both have several, their logs say so.
 //
 // Which of two gives way has to look the same from both sides, or both might. So it follows from
 // what each tells of itself: a node alone that was told of others (its configuration has `seeds`)
@@ -74,6 +74,12 @@ class OtherClusters {
   };
   const std::optional<Other>& stronger() const { return stronger_; }
 
+  // This node does not give way, because it holds entries.
+  void Strand();
+  // Why this node rejects writes although it was not given up, and what to do; "" if it does not.
+  std::string Stranded() const;
+  bool is_stranded() const { return is_stranded_ && stronger_; }
+
   // Whether members of this node's ring go on without it as another cluster.
   bool IsGivenUp() const { return successor_.has_value(); }
   // To be kept on the disk, and given back before the first ring as the node starts: the members
@@ -93,7 +99,7 @@ class OtherClusters {
   net::Epoch epoch_ = 0;
   net::ProtocolVersion protocol_ = 0;    // of the ring
   Standing standing_ = Standing::kNone;  // kSeveral with or without a majority
-  bool majority_answers_ = false;
+  bool majority_answers_ = false, is_stranded_ = false;
   std::set<NodeId> members_;
   std::set<NodeId> former_;  // members that have left, or were given up for lost
   std::optional<Successor> successor_;

@@ -261,7 +261,7 @@ void Topology::OnResolved(const Address& seed, std::vector<SeedAddress> addresse
   options_.resolved[seed] = std::move(addresses);
   if (joining_) {
     joining_->OnResolved(now);
-    detector_.SetSeeds(options_.Places());
+    detector_.SetSeeds(options_.SeedPlaces());
   }
   Finish(now);
 }
@@ -458,7 +458,7 @@ void Topology::Finish(Millis now) {
       events_.push_back({.kind = Event::Kind::kOutcome, .status = *outcome});
     }
   }
-  YieldIfAlone();
+  YieldIfAlone(now);
   if (const auto& successor = others_.successor(); successor && options_.is_search_node()) {
     StartOver("the cluster was recovered, and may have lost words", successor->address);
   }
@@ -467,7 +467,7 @@ void Topology::Finish(Millis now) {
   } else if (joining_ && !joining_->cluster().is_zero()) {
     StartDetector(joining_->cluster(), now);
   }
-  const bool given_up = others_.IsGivenUp();
+  const bool given_up = others_.IsGivenUp() || others_.is_stranded();
   if (ring_ && (std::exchange(seen_changes_, members().changes()) != members().changes() ||
                 std::exchange(seen_given_up_, given_up) != given_up)) {
     events_.push_back({.kind = Event::Kind::kView});
@@ -485,15 +485,20 @@ void Topology::Finish(Millis now) {
 }
 
 // A node that is just being let in is a member once that is agreed on.
-void Topology::YieldIfAlone() {
-  if (!ring_ || startup_.running() || !others_.stronger() || register_.proposing() || over_) return;
+void Topology::YieldIfAlone(Millis now) {
+  if (!ring_ || startup_.running() || !others_.stronger() || register_.proposing() || over_ ||
+      now < yield_at_)
+    return;
+  if (options_.holds_entries && options_.holds_entries()) {
+    yield_at_ = now + options_.interval;
+    return others_.Strand();
+  }
   over_ = true;
   const OtherClusters::Other& other = *others_.stronger();
   outbox_->Log(LogLevel::kWarning,
                StrCat("this node is the only member of cluster ", ring_->cluster_id.ToString(),
-                      " and is merging into another cluster named '", ring_->cluster_name, "', ",
-                      other.cluster.ToString(), ", with a node at ", other.address,
-                      "; it will join that cluster and import its own words there"));
+                      ", and is empty, so it joins another cluster named '", ring_->cluster_name,
+                      "', ", other.cluster.ToString(), ", with a node at ", other.address));
   events_.push_back({.kind = Event::Kind::kYield, .address = other.address});
 }
 
@@ -582,7 +587,7 @@ void Topology::TakeRing(Millis now) {
 void Topology::StartDetector(const NodeId& cluster, Millis now) {
   detector_.SetCluster(cluster);
   if (std::exchange(detector_started_, true)) return;
-  detector_.SetSeeds(options_.Places());
+  detector_.SetSeeds(options_.SeedPlaces());
   Require(detector_.Start(incarnation_, unix_milliseconds_ / 1'000, now));
 }
 

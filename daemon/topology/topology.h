@@ -115,7 +115,7 @@ class Topology {
 
   // The cluster as this node knows it now, also once it has left. Null before there is a ring with
   // this node in it.
-  ViewPtr View() const { return directory_.View(others_.GivenUp()); }
+  ViewPtr View() const { return directory_.View(others_.GivenUp(), others_.Stranded()); }
   const net::RingPtr& ring() const { return ring_; }
   NodeId cluster() const;  // zero before it is known
   const net::Membership& members() const { return detector_.members(); }
@@ -140,7 +140,7 @@ class Topology {
   void HearOfPeer(const NodeId& from, const TopologyMessage& hello, Millis now);
   void AskAbsent(Millis now);
   void AnnounceMark(Millis now);
-  void YieldIfAlone();
+  void YieldIfAlone(Millis now);
   // These three are for a search node that its cluster has dropped.
   void AskToRejoin(const NodeId& member, const Address& address);
   void OnRejoinReply(const NodeId& from, const TopologyMessage& reply);
@@ -191,9 +191,10 @@ class Topology {
   Millis pull_allowed_at_ = 0;
   Millis ask_of_ring_at_ = 0;
   Millis ask_absent_at_ = 0;
-  size_t absent_asked_;        // by turns, from a random one on
-  uint64_t seen_changes_ = 0;  // of members()
-  bool seen_given_up_ = false;
+  size_t absent_asked_;         // by turns, from a random one on
+  uint64_t seen_changes_ = 0;   // of members()
+  bool seen_given_up_ = false;  // or stranded
+  Millis yield_at_ = 0;
 };
 
 }  // namespace trifecta::replication

@@ -28,8 +28,8 @@ struct TopologyEvent {
     // ran; else it says that the node was removed while it was away, and what to do.
     kLeft,
     // This node is alone in its cluster and gives way to another one of its name, which has a node
-    // at `address`. The caller sets aside what the data folder holds, starts with an empty one,
-    // joins that cluster, and gives it what was set aside. Nothing more comes of this topology.
+    // at `address`. It holds no entries. The caller starts with an empty data folder, and joins
+    // that cluster. Nothing more comes of this topology.
     // A search node gets it when it cannot stay the member that it was, and keeps nothing.
     kYield,
     // The result of Topology::Propose: `status`.

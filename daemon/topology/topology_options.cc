@@ -37,10 +37,4 @@ std::vector<Address> TopologyOptions::SomeSeedPlaces(size_t turn) const {
   return ExpandSeeds(*this, kAddressesPerName, turn);
 }
 
-std::vector<Address> TopologyOptions::Places() const {
-  std::vector<Address> places = SeedPlaces();
-  if (!contact.empty()) places.push_back(contact);
-  return places;
-}
-
 }  // namespace trifecta::replication

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 #include <vector>
@@ -41,10 +42,10 @@ struct TopologyOptions {
   // one and after a failure. Each address counts as a seed. The only member that changes while a
   // node runs (Topology::OnResolved).
   std::map<Address, std::vector<SeedAddress>> resolved;
-  // A node of the cluster to which this one gave way, until that one has its words; none of the
-  // seeds. It is asked as they are, but not waited for without end, since nobody can take it out of
-  // a configuration.
-  Address contact;
+  // Asked before this node gives way to another cluster. Null: it holds none.
+  std::function<bool()> holds_entries;
+  // Not empty: why the node rejects writes from the start. See OtherClusters::Stranded.
+  std::string stranded;
   // For a cluster that is founded here; its id is not taken from here but made at random. For a
   // cluster that is joined only the name counts.
   net::RingConstants constants;
@@ -62,8 +63,6 @@ struct TopologyOptions {
   std::vector<Address> OtherSeeds() const;
   // The same with each resolved name replaced by its addresses.
   std::vector<Address> SeedPlaces() const;
-  // Those and the contact: whom to ask for a cluster.
-  std::vector<Address> Places() const;
   // SeedPlaces with at most a few addresses per name, different ones for each `turn`: enough for a
   // node that knows its cluster, even if one name covers a thousand nodes.
   std::vector<Address> SomeSeedPlaces(size_t turn) const;

@@ -13,6 +13,7 @@
 #include "storage/base/key.h"
 #include "storage/base/remembered.h"
 #include "storage/record/edit_sources.h"
+#include "storage/record/entry_member.h"
 #include "storage/record/internal_numbers.h"
 #include "storage/record/item_patch.h"
 #include "storage/record/rederive.h"
@@ -29,23 +30,31 @@ void MakeLive(uint64_t weight, Value value, Lookup* state) {
   *state = Lookup(WordState::Added(state->version, weight, std::move(value)));
 }
 
-// What a block remembers, and an unblock restores.
-Lookup ContentsFor(const Mutation& update, const Lookup& state) {
-  Lookup contents = state.live() ? state : RememberedBy(state);
-  contents.weight = WeightOr(update, contents.weight);
-  contents.value = GivenValueOr(update.value, contents.value);
-  return contents;
+// The same for a word that keeps these parts.
+void MakeLiveKeeping(WordParts kept, uint64_t weight, Value value, Lookup* state) {
+  const Lookup former = *state;
+  MakeLive(weight, std::move(value), state);
+  if (kept != 0) KeepParts(kept, former, state);
 }
 
-void BlockEntry(const Mutation& update, Lookup* state) {
-  const Lookup contents = ContentsFor(update, *state);
+// What a block remembers, and an unblock restores.
+Lookup ContentsFor(const Mutation& update, const Lookup& state) {
+  const Lookup earlier = state.live() ? state : RememberedBy(state);
+  const bool exists = earlier.live() || update.weight != kNoWeight || !update.value.empty();
+  if (!exists && update.keeps_block()) return {};
+  return Lookup(WordState::Added(state.version, WeightOr(update, earlier.weight),
+                                 GivenValueOr(update, earlier.value)));
+}
+
+void SetRemembered(const Mutation& update, const Lookup& contents, Lookup* state) {
   *state = Lookup(WordState::Blocked(state->version));
-  state->value = Remember(contents);
+  state->value =
+      contents.live() || !update.keeps_block() ? Remember(contents) : RememberedAbsence();
 }
 
 bool UnblockEntry(const Mutation& update, bool needs_body, Lookup* state, MutationResult* result) {
   const Lookup contents = ContentsFor(update, *state);
-  if (!needs_body || !contents.value.empty()) {
+  if (needs_body ? !contents.value.empty() : contents.live()) {
     MakeLive(contents.weight, contents.value, state);
     return true;
   }
@@ -56,14 +65,32 @@ bool UnblockEntry(const Mutation& update, bool needs_body, Lookup* state, Mutati
 }
 
 bool IncrementEntry(const Mutation& update, bool creates, uint64_t now, Lookup* state) {
+  const uint64_t expiry = ExpiryOf(update.value.bytes());
   if (!state->live()) {
     if (state->blocked || !creates) return false;
-    MakeLive(0, update.value, state);
-  } else if (const uint64_t expiry = ExpiryOf(update.value.bytes()); expiry != 0) {
-    MakeLive(state->weight, WithExpiry(state->value.bytes(), expiry), state);
+    MakeLiveKeeping(update.kept_parts(), 0, update.value, state);
+  } else if (IsItemBody(state->value.bytes())) {
+    if (expiry != 0) MakeLive(state->weight, WithExpiry(state->value.bytes(), expiry), state);
+  } else if (expiry != 0 || update.kept_parts() == kValuePart) {
+    Value value = WithPartsOf(kValuePart, state->value, update.value);
+    MakeLiveKeeping(update.kept_parts(), state->weight, std::move(value), state);
   }
   const Decay decay(HalfLifeOf(state->value.bytes()));
   state->weight = decay.Add(state->weight, update.amount, now);
+  return true;
+}
+
+bool PatchWord(const Mutation& update, uint64_t now, Lookup* state, MutationResult* result) {
+  const ItemPatch& patch = *update.patch;
+  Item word = patch.parts;
+  if (!word.value.empty()) word.value = MergePatch(JsonValueOf(state->value), word.value);
+  if (patch.ttl != 0) word.set_expiry(ExpiryAfter(patch.ttl, now));
+  if (const Status fits = CheckJsonSize(kWordValueMember, word.value); !fits.ok()) {
+    result->problem = Value(fits.message());
+    return false;
+  }
+  MakeLiveKeeping(update.kept_parts(), WeightOr(update, state->weight), EncodeWordValue(word),
+                  state);
   return true;
 }
 
@@ -126,6 +153,8 @@ Result<StoredItem> PatchedItem(const Mutation& update, const Lookup& state, Carr
 bool PatchEntry(const Mutation& update, uint64_t now, CarriedRules* rules, Lookup* state,
                 MutationResult* result) {
   if (!state->live()) return false;
+  if (!IsItemBody(state->value.bytes()) && update.keeps != 0)
+    return PatchWord(update, now, state, result);
   const uint32_t half_life = HalfLifeOf(state->value.bytes());
   std::optional<uint64_t> merged_weight;
   Result<StoredItem> stored = PatchedItem(update, *state, rules, &merged_weight);
@@ -183,11 +212,15 @@ bool ChangeEntry(const Mutation& update, uint64_t now, CarriedRules* rules, Look
                  MutationResult* result) {
   if (state->blocked && (update.spares_block || update.kind == MutationKind::kDerive)) {
     Lookup contents = RememberedBy(*state);
-    if (contents.value.empty()) contents = {};  // it was absent
+    // Protocol 7 remembers an absent item as an empty one.
+    if (contents.value.empty() && update.keeps == 0) contents.tombstone = true;
+    if (update.kept_parts() != 0) ExpireIfDue(update.key, now, &contents);
     if (!ChangeEntry(update, now, rules, &contents, result)) return false;
-    state->value = Remember(contents);
+    if (contents.is_partial) contents.value = WithPartsOf(0, {}, contents.value);
+    SetRemembered(update, contents, state);
     return true;
   }
+  if (state->blocked && update.yields_to_block()) return false;
   switch (update.kind) {
     case MutationKind::kSettle:
       break;
@@ -196,10 +229,10 @@ bool ChangeEntry(const Mutation& update, uint64_t now, CarriedRules* rules, Look
       if (result->existed) break;
       [[fallthrough]];
     case MutationKind::kPut:
-      MakeLive(WeightOr(update, state->weight), update.value, state);
+      MakeLiveKeeping(update.kept_parts(), WeightOr(update, state->weight), update.value, state);
       return true;
     case MutationKind::kBlock:
-      BlockEntry(update, state);
+      SetRemembered(update, ContentsFor(update, *state), state);
       return true;
     case MutationKind::kUnblockWord:
     case MutationKind::kUnblockItem:
@@ -219,7 +252,7 @@ bool ChangeEntry(const Mutation& update, uint64_t now, CarriedRules* rules, Look
       return DeriveEntry(update, rules, state);
     case MutationKind::kRemember:
       if (!state->blocked || !state->value.empty()) break;
-      BlockEntry(update, state);
+      SetRemembered(update, ContentsFor(update, *state), state);
       return true;
     case MutationKind::kAdvance:
       if (WeightOr(update, 0) <= state->weight) break;
@@ -248,9 +281,9 @@ bool ApplyUpdate(const Mutation& update, uint64_t now, Lookup* state, MutationRe
   assert(state->version == version);  // only the stamp orders a result
   assert(!(changed && result->is_rejected()));
   assert(!state->blocked || state->tombstone);
-  // Only the writes that read nothing may end a block in passing.
+  // Only the plain writes of protocol 7 may end a block in passing.
   assert(state->blocked == was_blocked || ChangesBlock(update.kind) ||
-         (!update.spares_block &&
+         (!update.spares_block && !update.keeps_block() &&
           (update.kind == MutationKind::kPut || update.kind == MutationKind::kDelete)));
   assert(result->existed || !state->live() || MayCreate(update.kind));
   result->half_life = HalfLifeOf(state->value.bytes());
@@ -264,10 +297,14 @@ bool HasStaleItem(const WordState& state, uint64_t revision) {
   return !state.tombstone && IsItemBody(body) && Origin::Of(ItemView({}, body)).revision < revision;
 }
 
-Value GivenValueOr(const Value& given, const Value& earlier) {
-  if (given.empty()) return earlier;
-  const bool is_only_expiry = !IsItemBody(given.bytes()) && JsonValueOf(given).empty();
-  return is_only_expiry ? WithExpiry(earlier.bytes(), ExpiryOf(given.bytes())) : given;
+Value GivenValueOr(const Mutation& update, const Value& earlier) {
+  const Value& given = update.value;
+  if (IsItemBody(given.bytes())) return given;
+  if (IsItemBody(earlier.bytes()) && JsonValueOf(given).empty())
+    return given.empty() ? earlier : WithExpiry(earlier.bytes(), ExpiryOf(given.bytes()));
+  if (update.keeps != 0) return WithPartsOf(update.kept_parts(), earlier, given);
+  const WordParts kept = given.empty() ? kBothParts : JsonValueOf(given).empty() ? kValuePart : 0;
+  return WithPartsOf(kept, earlier, given);
 }
 
 void StampResult(UpdateStamp stamp, Version floor, WordState* state) {

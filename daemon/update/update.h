@@ -29,8 +29,8 @@ bool ApplyUpdate(const Mutation& update, uint64_t now, Lookup* state, MutationRe
 // one. A kDerive without a weight changes exactly these.
 bool HasStaleItem(const WordState& state, uint64_t revision);
 
-// The value that a block remembers or an unblock restores. An expiry alone keeps the earlier JSON.
-Value GivenValueOr(const Value& given, const Value& earlier);
+// The value that the block or unblock `update` leaves of `earlier`.
+Value GivenValueOr(const Mutation& update, const Value& earlier);
 
 // Makes `state` supersede the state that it was derived from, and all writes below `floor`. With
 // the floor of the stamp's ballot, that includes all results of earlier stamps.

@@ -28,6 +28,8 @@ static_assert(kPageBytesMax + kEntryValueBytesMax +
 constexpr uint8_t kMixedKinds = 64, kMixedKindsAndStop = 65;
 // Added to the kind of one of mixed updates.
 constexpr uint8_t kSparesBlock = 32;
+// So is Mutation::keeps, shifted by this.
+constexpr unsigned kKeepsShift = 6;
 
 void PutUpdate(std::string* to, const Mutation& update) {
   PutBytes(to, update.key);
@@ -55,10 +57,13 @@ void ReadMergedMembers(FieldReader* from, Mutation* update) {
 
 Mutation ReadUpdate(FieldReader* from, uint64_t kind) {
   const bool spares_block = (kind & kSparesBlock) != 0;
-  kind &= ~uint64_t{kSparesBlock};
+  const uint64_t keeps = kind >> kKeepsShift;
+  if (keeps > (kBothParts | kKeepsBlockAndAbsence)) from->Fail("unknown kind of update");
+  kind %= kSparesBlock;
   if (kind > static_cast<uint8_t>(MutationKind::kAdvance)) from->Fail("unknown kind of update");
   Mutation update{static_cast<MutationKind>(kind), from->Word()};
   update.spares_block = spares_block;
+  update.keeps = static_cast<uint8_t>(keeps);
   if (spares_block && !CanSpareBlock(update.kind)) from->Fail("unknown kind of update");
   if (const uint64_t number = from->Number(kWeightMax + 1, "a weight is too high"); number != 0) {
     (IsIncrement(update.kind) ? update.amount : update.weight) = number - 1;
@@ -90,7 +95,7 @@ Mutation ReadUpdate(FieldReader* from, uint64_t kind) {
 bool UpdateRequest::is_mixed() const {
   return (stops && updates.size() > 1) || std::ranges::any_of(updates, [this](const Mutation& one) {
            return one.kind != updates.front().kind || one.kind >= MutationKind::kDelete ||
-                  one.spares_block;
+                  one.spares_block || one.keeps != 0;
          });
 }
 
@@ -106,8 +111,9 @@ std::string Encode(const UpdateRequest& request) {
   PutVarint(&bytes, request.updates.size());
   for (const Mutation& update : request.updates) {
     if (is_mixed)
-      PutVarint(&bytes,
-                static_cast<unsigned>(update.kind) + (update.spares_block ? kSparesBlock : 0U));
+      PutVarint(&bytes, static_cast<unsigned>(update.kind) +
+                            (update.spares_block ? kSparesBlock : 0U) +
+                            (unsigned{update.keeps} << kKeepsShift));
     PutUpdate(&bytes, update);
   }
   if (request.valid_until) {

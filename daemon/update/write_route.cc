@@ -46,6 +46,10 @@ AppliedBatch ApplyToStates(Mutations mutations, std::span<const Lookup> states, 
     Mutation write{state.blocked ? kBlock : kDelete, given.key};
     if (state.live()) {
       write = {kPut, given.key, given.weight, state.value};
+      if (given.kind == kPut && given.kept_parts() != 0) {
+        write.value = given.value;
+        write.keeps = given.kept_parts();
+      }
       // The read may be stale, so an unchanged weight is written back only if it must be.
       if (state.weight != weight_read || !NeedsNoRead(write)) write.weight = state.weight;
     }
@@ -56,10 +60,13 @@ AppliedBatch ApplyToStates(Mutations mutations, std::span<const Lookup> states, 
 }
 
 void FillResults(const std::vector<bool>& existed, const std::vector<bool>& abandoned,
-                 std::vector<MutationResult>* results) {
+                 const std::vector<bool>& met_blocks, std::vector<MutationResult>* results) {
   if (results->empty()) {
     results->reserve(existed.size());
     for (const bool was_live : existed) results->emplace_back().existed = was_live;
+    for (size_t i = 0; i < met_blocks.size(); ++i) {
+      if (met_blocks[i]) (*results)[i] = {.state = Lookup(WordState::Blocked({}))};
+    }
   }
   // If ApplyToStates has left some mutations out, any result may rest on an abandoned one.
   for (size_t i = 0; !abandoned.empty() && i < results->size(); ++i)

@@ -36,6 +36,6 @@ AppliedBatch ApplyToStates(Mutations mutations, std::span<const Lookup> states, 
 // Gives a plain write its results, unless it has those of ApplyToStates.
 // The flags are those of WriteOperation.
 void FillResults(const std::vector<bool>& existed, const std::vector<bool>& abandoned,
-                 std::vector<MutationResult>* results);
+                 const std::vector<bool>& met_blocks, std::vector<MutationResult>* results);
 
 }  // namespace trifecta::replication

@@ -33,7 +33,7 @@ std::optional<FileFormat> FormatOf(std::string_view name) {
   if (!file) return std::nullopt;
   if (file->kind == FileKind::kManifest)
     return {{ManifestVersion, storage::kMarkedManifestFormat, false}};
-  if (file->kind == FileKind::kBase) return {{BaseFileVersion, storage::kLargeBaseFormat, true}};
+  if (file->kind == FileKind::kBase) return {{BaseFileVersion, storage::kPartialBaseFormat, true}};
   if (file->kind != FileKind::kLog) return std::nullopt;
   return {{LogVersion, storage::kLogFormatVersion, true}};
 }

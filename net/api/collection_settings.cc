@@ -112,15 +112,25 @@ Status CheckMaxLoss(std::string_view text) {
   return share >= 0 && share <= 1 ? Status::Ok() : InvalidArgument("expected a share from 0 to 1");
 }
 
-Status CheckLoss(std::string_view name, std::string_view max_loss, uint64_t before,
-                 uint64_t after) {
+bool LimitsLoss(std::string_view max_loss) { return NumberOfText(max_loss).value_or(0) < 1; }
+
+Status CheckLoss(const Loss& loss) {
+  constexpr uint64_t kFewEntries = 10;
+  if (loss.lost == 0) return Status::Ok();
+  const std::optional<double> share = NumberOfText(loss.max_loss);
   // The quotient rounds as the setting did, so a loss of exactly that share passes.
-  if (after >= before || static_cast<double>(before - after) / static_cast<double>(before) <=
-                             NumberOfText(max_loss).value_or(1))
+  if (share ? static_cast<double>(loss.lost) / static_cast<double>(loss.before) <= *share
+            : loss.lost < loss.before && loss.lost <= std::max(kFewEntries, loss.before / 4))
     return Status::Ok();
-  return {StatusCode::kTooMuchLoss,
-          StrCat("collection '", name, "' would shrink from ", before, " to ", after,
-                 " entries, which is more than its max_loss of ", max_loss, " allows")};
+  const bool is_all = loss.lost == loss.before;
+  return {
+      StatusCode::kTooMuchLoss,
+      StrCat(loss.name.empty() ? "the default collection" : StrCat("collection '", loss.name, "'"),
+             " would lose ", is_all ? "all" : StrCat(loss.lost), " of its ", loss.before, " ",
+             loss.what,
+             share    ? StrCat(", which is more than its max_loss of ", loss.max_loss, " allows")
+             : is_all ? ""
+                      : ", which is more than a quarter")};
 }
 
 std::string_view Setting::Choice(size_t index) const {

@@ -111,8 +111,9 @@ inline constexpr Setting kSettings[] = {
     {"key_reach", 'e', Setting::kInteger, "", Setting::kAll, "--key-reach N",
      "the results of a search that a search key can get (default: 100)", "500", CheckKeyReach},
     {"max_loss", 'x', Setting::kNumber, "", Setting::kAll, "--max-loss SHARE",
-     "the share of the entries, from 0 to 1, that a replacement or a sync may remove", "0.2",
-     CheckMaxLoss},
+     "the share of the entries, from 0 to 1, that a replacement or a sync may remove (default: a "
+     "quarter, or ten entries)",
+     "0.2", CheckMaxLoss},
 };
 
 // An unknown name does not compile.
@@ -143,9 +144,23 @@ inline bool HasItems(const SettingValues& values) { return kTypeSetting.In(value
 // 0: weights do not decay.
 uint32_t HalfLifeSeconds(const SettingValues& values);
 
-// kTooMuchLoss if the collection `name` may not go from `before` to `after` entries. `max_loss` is
-// the text of that setting.
-Status CheckLoss(std::string_view name, std::string_view max_loss, uint64_t before, uint64_t after);
+// What a replacement takes from the size of a collection, or what a sync deletes.
+struct Loss {
+  static Loss OfReplacement(std::string name, std::string_view max_loss, uint64_t before,
+                            uint64_t after) {
+    return {std::move(name), std::string(max_loss), before, after < before ? before - after : 0};
+  }
+
+  std::string name;      // empty: the default collection
+  std::string max_loss;  // the text of that setting; empty for the default
+  uint64_t before = 0, lost = 0;
+  std::string what = "entries";
+};
+// kTooMuchLoss unless it is allowed. By default that is a quarter or ten entries, whichever is
+// more, but never all of them.
+Status CheckLoss(const Loss& loss);
+// Whether CheckLoss can fail with this setting.
+bool LimitsLoss(std::string_view max_loss);
 
 // The settings among the members of a request. Fails with kInvalidCollection, for a new collection
 // also if one does not apply to its type, and otherwise if one cannot change. Null stands for what

@@ -51,6 +51,8 @@ struct Scope {
   std::vector<std::string> tags{};  // filters of counts and exports
   bool records = false;             // exports and lookups of items include their records
   std::string basis{};              // bulk writes require this CollectionInfo::basis
+  bool is_whole = false;            // bulk writes take nothing from the entries that they replace
+  bool names_hidden = false;        // exported items may have the member "hidden_by"
 };
 
 struct ClientOptions {
@@ -133,6 +135,7 @@ struct ExportedEntry : WordObject {
   std::string_view line{};     // as the node sent it
   // The quoted name of a member of a later release, which only `line` has. Empty: there is none.
   std::string unknown_member{};
+  bool names_hidden = false;  // likewise, only `line` has "hidden_by"
 };
 using ExportSink = std::function<Status(const ExportedEntry& entry)>;
 
@@ -218,19 +221,21 @@ class Client {
   // True: it was not there before (Add), it was there before (Delete). A Delete that was repeated
   // after a lost answer counts as done when the word is gone. `weight` may be kNoWeight.
   Result<bool> Add(std::string_view word, uint64_t weight = kNoWeight, std::string_view value = {},
-                   Lifetime lifetime = {});
+                   Lifetime lifetime = {}, WordParts removed = 0);
   Result<bool> Delete(std::string_view word);
-  // Applies a patch (storage/record/item_patch.h). Returns the new item as JSON; nothing if it is
+  // Whether the last Add, AddItem or Delete has only changed what a block remembers.
+  bool met_block() const { return met_block_; }
+  // Applies a patch (storage/record/item_patch.h). Returns the new entry as JSON; nothing if it is
   // absent or blocked.
-  Result<std::optional<std::string>> UpdateItem(std::string_view id, std::string_view patch);
+  Result<std::optional<std::string>> Update(std::string_view id, std::string_view patch,
+                                            bool is_item);
   // False if the word exists or is blocked. Sent at most once, like Increment.
   Result<bool> AddIfAbsent(std::string_view word, uint64_t weight, std::string_view value,
                            Lifetime lifetime = {});
   // Like Add or AddIfAbsent; a collection that does not exist is created with type items.
   Result<bool> AddItem(const ItemObject& item, bool if_absent);
   Status Block(std::string_view word);
-  // False if the word was not blocked. Sent at most once: a second request would be an ordinary
-  // add, which removes the value.
+  // False if the word was not blocked. Sent at most once, since a repeat might lift a later block.
   Result<bool> Unblock(std::string_view word);
   // For `exact`, see SearchRequest.
   Result<WordLookup> Get(std::string_view word, bool exact = false);
@@ -241,7 +246,8 @@ class Client {
   // An item is never created.
   // A blocked word is not counted: the result is nothing, and `*blocked` is set.
   Result<std::optional<uint64_t>> Increment(std::string_view word, uint64_t by, bool existing,
-                                            bool* blocked = nullptr, Lifetime lifetime = {});
+                                            bool* blocked = nullptr, Lifetime lifetime = {},
+                                            WordParts removed = 0);
 
   Result<SearchPage> Search(const SearchRequest& request);
   // The values of a tag that match `text` in the items with the scope's tags, as the node sent
@@ -405,8 +411,9 @@ class Client {
   std::unique_ptr<HttpClient> http_;           // to the current node; null: not chosen yet
   std::chrono::steady_clock::time_point end_;  // of the call under way
   bool repeated_ = false;  // an earlier attempt of this call may have taken effect
-  bool arrived_ = false;   // one that got no answer may have reached its node
-  bool unsure_ = false;    // of a write: an attempt of this call may have taken effect
+  bool met_block_ = false;
+  bool arrived_ = false;  // one that got no answer may have reached its node
+  bool unsure_ = false;   // of a write: an attempt of this call may have taken effect
   Problem problem_;
   std::string exported_generation_;
 };

@@ -94,7 +94,9 @@ Result<ExportedEntry> ParseEntryStrictly(std::string_view line, bool is_item) {
   Result<ItemObject> object = ParseItemObject(line);
   if (!object.ok()) return object.status();
   WordObject key{object->item.id, object->weight, {}, "", object->blocked};
-  return ExportedEntry{std::move(key), std::move(object->item)};
+  ExportedEntry entry{std::move(key), std::move(object->item)};
+  entry.names_hidden = !object->hidden_by.empty();
+  return entry;
 }
 
 // Skips the members that a later release has added.
@@ -185,12 +187,15 @@ Result<bool> Client::WasCreated(const Result<HttpReply>& reply, bool if_absent) 
   if (if_absent) return true;
   const Result<JsonValue> json = ParseJson(reply->body);
   if (!json.ok()) return InvalidResponse(json.status());
+  met_block_ = (*json)["blocked"].boolean();
   return (*json)["created"].boolean();
 }
 
 Result<bool> Client::Add(std::string_view word, uint64_t weight, std::string_view value,
-                         Lifetime lifetime) {
-  return WasCreated(PostEntry(AddedWord(word, weight, value, lifetime), {}), false);
+                         Lifetime lifetime, WordParts removed) {
+  WordObject added = AddedWord(word, weight, value, lifetime);
+  added.removed = removed;
+  return WasCreated(PostEntry(added, {}), false);
 }
 
 Result<bool> Client::AddIfAbsent(std::string_view word, uint64_t weight, std::string_view value,
@@ -206,8 +211,10 @@ Result<bool> Client::AddItem(const ItemObject& item, bool if_absent) {
   return WasCreated(Call(std::move(call), {.once = if_absent}), if_absent);
 }
 
-Result<std::optional<std::string>> Client::UpdateItem(std::string_view id, std::string_view patch) {
-  const auto reply = Call(WithJson(MakeScopedCall("PATCH", "items", {{"id", id}}), patch), {});
+Result<std::optional<std::string>> Client::Update(std::string_view id, std::string_view patch,
+                                                  bool is_item) {
+  options_.scope.items = is_item;
+  const auto reply = Call(WithJson(MakeEntryCall("PATCH", id), patch), {});
   if (!reply.ok() && IsEntryMissing(problem_)) return std::optional<std::string>();
   if (!reply.ok()) return reply.status();
   if (const Status valid = CheckJson(reply->body); !valid.ok()) return InvalidResponse(valid);
@@ -219,7 +226,7 @@ Status Client::Block(std::string_view word) {
 }
 
 Result<bool> Client::Unblock(std::string_view word) {
-  // "blocked":false would add a word that is not blocked.
+  // The response does not tell whether the word was blocked.
   const Result<WordLookup> before = Get(word);
   if (!before.ok()) return before.status();
   if (!before->blocked) return false;
@@ -230,6 +237,7 @@ Result<bool> Client::Unblock(std::string_view word) {
 
 Result<bool> Client::Delete(std::string_view word) {
   const auto reply = CallForEntry([&] { return MakeEntryCall("DELETE", word); }, {});
+  met_block_ = reply.ok() && JsonMember(reply->body, "blocked") == "true";
   if (reply.ok()) return true;
   if (IsEntryMissing(problem_)) return repeated_;
   return reply.status();
@@ -269,9 +277,10 @@ Result<std::optional<uint64_t>> Client::Find(std::string_view word) {
 }
 
 Result<std::optional<uint64_t>> Client::Increment(std::string_view word, uint64_t by, bool existing,
-                                                  bool* blocked, Lifetime lifetime) {
+                                                  bool* blocked, Lifetime lifetime,
+                                                  WordParts removed) {
   // POST, because proxies retry PUT, which is idempotent (RFC 9110, 9.2.2).
-  const WordObject counted{std::string(word), {}, by, "", {}, lifetime};
+  const WordObject counted{std::string(word), {}, by, "", {}, lifetime, removed};
   const auto reply = PostEntry(counted, {.once = true}, [&](HttpCall* call) {
     AddParameter(call, "existing", existing ? "true" : "false");
   });

@@ -17,9 +17,10 @@
 // presence if both have the same version. A weight is never newer than its presence: the merge of
 // ranked lists (daemon/replication) rests on that.
 //
-// The value and the block flag belong to the presence register. A block is a tombstone that is
-// never garbage-collected. At equal versions and stamps a block wins over a tombstone, and the
-// greater value over the lesser; catalog records rely on the latter.
+// The block flag belongs to the presence register. A block is a tombstone that is never
+// garbage-collected. So does the value belong to it, unless the entry is a partial word: then its
+// JSON and its expiry are registers too (word_parts.h). At equal versions and stamps a block wins
+// over a tombstone, and the greater value over the lesser; catalog records rely on the latter.
 //
 // An entry goes through the store, messages, merges and digests as one value. A further field is
 // added to WordState, Merged and Adds here, and to the encoders: the log, which hints use too
@@ -30,6 +31,7 @@
 
 #include <compare>
 #include <cstdint>
+#include <optional>
 #include <string_view>
 #include <utility>
 
@@ -58,6 +60,7 @@ enum EntryFlags : uint8_t {
   kHasWeightVersion = 8,  // so is the weight's version; else WeightVersionBy says which. As before
   kBlocked = 16,          // only with kTombstone
   kHasStamp = 32,
+  kPartial = 64,  // never with kTombstone. In the log and in memory
 };
 
 // The greatest weight: 2^53 - 1, which every JSON reader keeps exactly.
@@ -66,15 +69,19 @@ inline constexpr uint64_t kWeightMax = (uint64_t{1} << 53) - 1;
 // What a caller says instead of a weight where it gives none.
 inline constexpr uint64_t kNoWeight = ~uint64_t{0};
 
-// All that is kept of a word beside its letters. 56 bytes: the small members lie in what alignment
+// All that is kept of a word beside its letters. 64 bytes: the small members lie in what alignment
 // leaves free behind the versions.
 struct WordState {
   [[no_unique_address]] Version version;  // of the presence
   bool tombstone = false;
   bool blocked = false;  // only of a tombstone
-  uint64_t weight = 0;   // at most kWeightMax; 0 of a tombstone
+  // The last write of this live word has not named both its value and its expiry.
+  bool is_partial = false;
+  uint64_t weight = 0;  // at most kWeightMax; 0 of a tombstone
   // Zero: a weight was never given; of a tombstone the presence's.
   [[no_unique_address]] Version weight_version;
+  uint16_t erased_node = 0;  // see erased()
+  uint64_t erased_time = 0;
   Value value;  // at most kEntryValueBytesMax; see MayHaveValue
   UpdateStamp stamp;
 
@@ -105,8 +112,21 @@ struct WordState {
 
   UpdateStamp presence_stamp() const { return weight_version == version ? stamp : UpdateStamp(); }
 
+  // The version of the parts that the entry lacks: zero if no write has ever removed them.
+  Version erased() const { return is_partial ? Version{erased_time, erased_node} : version; }
+  // Makes the entry partial, or with nothing, whole.
+  void set_erased(std::optional<Version> erased) {
+    is_partial = erased.has_value();
+    erased_time = erased ? erased->time : 0;
+    erased_node = erased ? erased->node : uint16_t{0};
+  }
+
   bool operator==(const WordState&) const = default;
 };
+
+// These two are in word_parts.cc. `merged` is partial, and has the newer presence.
+bool AddsParts(const WordState& a, const WordState& b);
+void MergeParts(const WordState& older, WordState* merged);
 
 // Whether `b` lacks something that `a` has: merging them gives another state than `b`.
 inline bool AddsPresence(const WordState& a, const WordState& b) {
@@ -114,6 +134,7 @@ inline bool AddsPresence(const WordState& a, const WordState& b) {
   if (a.presence_stamp() != b.presence_stamp()) return a.presence_stamp() > b.presence_stamp();
   if (a.tombstone != b.tombstone) return a.tombstone;
   if (a.blocked != b.blocked) return a.blocked;
+  if (a.is_partial || b.is_partial) return false;
   return !a.value.empty() && a.value.bytes() > b.value.bytes();
 }
 inline bool AddsWeight(const WordState& a, const WordState& b) {
@@ -122,12 +143,14 @@ inline bool AddsWeight(const WordState& a, const WordState& b) {
   return a.weight > b.weight;
 }
 inline bool Adds(const WordState& a, const WordState& b) {
-  return AddsPresence(a, b) || AddsWeight(a, b);
+  return AddsPresence(a, b) || AddsWeight(a, b) || (b.is_partial && AddsParts(a, b));
 }
 
 // What two replicas that hold `a` and `b` of one word agree on.
 inline WordState Merged(const WordState& a, const WordState& b) {
-  WordState merged = AddsPresence(a, b) ? a : b;
+  const bool is_a_newer = AddsPresence(a, b);
+  WordState merged = is_a_newer ? a : b;
+  if (merged.is_partial) MergeParts(is_a_newer ? b : a, &merged);
   const WordState& weight = AddsWeight(a, b) ? a : b;
   merged.weight = weight.weight;
   merged.weight_version = weight.weight_version;
@@ -143,6 +166,7 @@ inline Version WeightVersionBy(uint8_t flags, Version version) {
 inline uint8_t FlagsOf(const WordState& state) {
   uint8_t flags = state.tombstone ? kTombstone : 0;
   if (state.blocked) flags |= kBlocked;
+  if (state.is_partial) flags |= kPartial;
   if (!state.stamp.empty()) flags |= kHasStamp;
   if (!state.value.empty()) flags |= kHasValue;
   const bool given = state.weight_version == state.version && state.version != Version();
@@ -174,6 +198,6 @@ struct Lookup : WordState {
   bool live() const { return known && !tombstone; }
 };
 
-static_assert(sizeof(WordState) == 56 && sizeof(Entry) == 72 && sizeof(Lookup) == 64);
+static_assert(sizeof(WordState) == 64 && sizeof(Entry) == 80 && sizeof(Lookup) == 72);
 
 }  // namespace trifecta

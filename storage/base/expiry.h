@@ -10,6 +10,7 @@
 #include "storage/base/entry.h"
 #include "storage/base/item.h"
 #include "storage/base/key.h"
+#include "storage/base/word_parts.h"
 
 namespace trifecta {
 
@@ -37,10 +38,11 @@ inline bool IsDue(std::string_view key, const WordState& state, uint64_t reached
   return time != 0 && time <= reached / 1000 && !state.tombstone;
 }
 
-// Turns a due entry into its tombstone, and returns whether it was due.
+// Turns a due entry into its tombstone, and returns whether it was due. Of a word that was written
+// again after its time, only the earlier parts go.
 inline bool ExpireIfDue(std::string_view key, uint64_t reached, Lookup* state) {
   if (!IsDue(key, *state, reached)) return false;
-  *state = Lookup(WordState(state->version, true));
+  if (!RemoveExpiredParts(state)) *state = Lookup(WordState(state->version, true));
   return true;
 }
 

@@ -309,9 +309,9 @@ class FolderCheck {
     if (lead == blocks_lead_ && !entry.tombstone) remembered_.emplace(listed.word, entry);
     if (lead != words_lead_ || (entry.tombstone && !entry.blocked)) return;
     const auto remembered = entry.blocked ? remembered_.find(listed.word) : remembered_.end();
-    Lookup contents = RememberedBy(entry);
-    if (!contents.known && remembered != remembered_.end()) contents = Lookup(remembered->second);
-    if (contents.known) {
+    const Lookup own = RememberedBy(entry);
+    if (own.known || remembered != remembered_.end()) {
+      const WordState contents = own.known ? IndexedContents(own) : remembered->second;
       listed.weight = contents.weight;
       listed.value = contents.value;
     }

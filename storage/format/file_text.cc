@@ -84,7 +84,8 @@ Status FileText::ReadSample() {
     ReadPiece();
   }
   // What precedes damage can be loaded, but a workbook is refused.
-  const bool is_fatal = begin_.empty() || sheet_ || failure_.code() == StatusCode::kCancelled;
+  const bool is_fatal = begin_.empty() || sheet_ ||
+                        (failure_.code() == StatusCode::kCancelled && !options_.survives_interrupt);
   return is_fatal ? failure_ : Status::Ok();
 }
 

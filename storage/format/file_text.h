@@ -32,6 +32,7 @@ class FileText {
     bool as_shown = true;           // see OpenSheet
     size_t sample_bytes = kSampleBytes;
     size_t read_ahead_bytes = size_t{24} << 20;
+    bool survives_interrupt = false;  // kCancelled then counts like any other failure
     // Opens the zip archive that has these bytes. It is required with kAll.
     std::function<Result<std::unique_ptr<ZipFile>>(const ByteSource& bytes)> open_zip{};
     // These may be null. The first waits briefly for more bytes, and returns false if none come.

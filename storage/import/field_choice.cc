@@ -171,8 +171,7 @@ class FieldChooser : FieldDraft {
     if (!IsGiven(kValueMember) && follows_) fields_.whole_record = stored_->whole_record;
     if (given_.weight.empty()) fields_.weight = stored_->weight;
     if (given_.weight.empty() && fields_.has_weight() && sample_.Find(fields_.weight) == nullptr) {
-      const auto* effect = history_.replaces ? "all weights become 0" : "the stored weights stay";
-      if (adds()) NoteLack(fields_.weight, effect, "weight");
+      if (adds()) NoteLack(fields_.weight, "the stored weights stay", "weight");
       if (!MayComeLater()) fields_.weight = kNoWeightField;
     }
     for (const ItemMember& member : kItemMembers) {
@@ -429,6 +428,11 @@ FieldChoice ChooseFields(const RecordSample& sample, const RecordRules& given,
   if (history.stored && history.must_fit && !FitsStoredFields(sample, given, *history.stored))
     return RefuseUnfit(sample, given, history);
   FieldChoice choice{given};
+  if (history.stored && history.must_fit && !history.starts_over && !sample.is_json()) {
+    choice.doubt = FindAbsentRole(sample, given, *history.stored);
+    choice.is_unfit = !choice.doubt.empty();
+    if (choice.is_unfit) return choice;
+  }
   return FieldChooser(sample, given, history, use, &choice).Choose();
 }
 

@@ -73,6 +73,36 @@ FieldChoice RefuseUnfit(const RecordSample& sample, const RecordRules& given,
   return choice;
 }
 
+Finding FindAbsentRole(const RecordSample& sample, const RecordRules& given, const Fields& stored) {
+  std::vector<Finding> absent;
+  const auto check = [&](std::string_view role, std::string_view entry, std::string_view path) {
+    if (path == kEveryPath || path.empty() || sample.Find(path) != nullptr ||
+        sample.Find(entry) != nullptr || sample.HasAnyAt(path))
+      return;
+    absent.push_back({StrCat("it lacks the column '", path, "', which has the role ", role,
+                             ", so the stored items would lose that part"),
+                      Finding::kAbsentRole, role, std::string(entry)});
+  };
+  for (const ItemMember& member : kItemMembers) {
+    const auto is_given = [&](const auto& field) {
+      return member != kTagsMember || !given.IsExact(field);
+    };
+    if (given.only_named[member] || (member == kValueMember && given.whole_record) ||
+        std::ranges::any_of(given.members[member], is_given))
+      continue;
+    // Exact tags have a check of their own.
+    for (const std::string& field : stored.members[member]) {
+      if (member != kTagsMember || !stored.IsExact(field))
+        check(member.name, field, FieldPath(member, field));
+    }
+  }
+  for (const std::string& path : stored.search) check("search", path, path);
+  for (const std::string& path : stored.order)
+    check("order", path, std::string_view(path).substr(path.starts_with('-') ? 1 : 0));
+  check("group", stored.group, stored.group);
+  return absent.empty() ? Finding() : absent[0];
+}
+
 bool FollowsStoredFields(const RecordSample& sample, const RecordRules& given,
                          const LoadHistory& history, TableUse use) {
   if (!history.stored || history.starts_over || (use != TableUse::kAdd && given.has_column_flags()))

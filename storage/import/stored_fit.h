@@ -19,4 +19,8 @@ bool FitsStoredFields(const RecordSample& sample, const RecordRules& given, cons
 FieldChoice RefuseUnfit(const RecordSample& sample, const RecordRules& given,
                         const LoadHistory& history);
 
+// The first column with a role that a table lacks, and that no flag replaces. A write would erase
+// that part of each item. Empty if there is none.
+Finding FindAbsentRole(const RecordSample& sample, const RecordRules& given, const Fields& stored);
+
 }  // namespace trifecta

@@ -82,6 +82,7 @@ Status Log::Append(std::span<const std::span<const Entry>> groups, uint64_t* seq
   // Find the place of the frame.
   WritableFile* file = nullptr;
   uint64_t offset = 0, salt = 0, number = 0;
+  uint32_t version = 0;
   bool extends = false;
   {
     MutexLock lock(&mutex_);
@@ -108,13 +109,13 @@ Status Log::Append(std::span<const std::span<const Entry>> groups, uint64_t* seq
     offset = active_->end;
     salt = active_->salt;
     number = active_->number;
-    extends = !active_->is_extended;
+    version = std::max(active_->version, encoder_.version());
+    extends = !active_->is_extended || version != active_->version;
   }
 
   // Before the frame: an older release must never find it under a header that it accepts.
   if (extends) {
-    if (const Status status = ExtendLogSegment(file, {kLogFormatVersion, salt, number});
-        !status.ok())
+    if (const Status status = ExtendLogSegment(file, {version, salt, number}); !status.ok())
       return Die(status);
     written_bytes_.fetch_add(kSegmentHeaderBytes, std::memory_order_relaxed);
   }
@@ -130,6 +131,7 @@ Status Log::Append(std::span<const std::span<const Entry>> groups, uint64_t* seq
   TRIFECTA_CHECK(active_->end == offset);
   active_->end += bytes;
   active_->last = next;
+  active_->version = version;
   active_->is_extended = true;
   last_sequence_.store(next, std::memory_order_release);
   *sequence = next;

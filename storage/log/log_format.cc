@@ -21,6 +21,7 @@ constexpr size_t kLengthOffset = 4, kSequenceOffset = 8, kCountOffset = 16;
 constexpr size_t kRecordOverheadMax = 15;
 // A weight of at most 53 bits in 8, its version in 8 + 2.
 constexpr size_t kWeightBytesMax = 18;
+constexpr size_t kErasedBytesMax = 10 + 2;
 constexpr size_t kValueLengthBytesMax = 3;
 static_assert(kEntryValueBytesMax < size_t{1} << 7 * kValueLengthBytesMax);
 // flags 1, two lengths 1 + 1, one byte of suffix or none.
@@ -81,6 +82,11 @@ char* PutRecord(char* to, const Entry& entry, const Context& before) {
     StoreFixed(to, entry.stamp.bits);
     to += sizeof(UpdateStamp);
   }
+  if (entry.is_partial) to = StoreVarint(to, entry.erased_time);
+  if (entry.erased_time != 0) {
+    StoreFixed(to, entry.erased_node);
+    to += sizeof entry.erased_node;
+  }
   const size_t shared = SharedLength(before.word, entry.word);
   const size_t rest = entry.word.size() - shared;
   to = StoreVarint(to, shared);
@@ -93,7 +99,7 @@ char* PutRecord(char* to, const Entry& entry, const Context& before) {
 }
 
 bool AreValidRecordFlags(uint8_t flags) {
-  const unsigned by_presence = (flags & kTombstone) != 0 ? kTombstone | kBlocked : 0;
+  const unsigned by_presence = (flags & kTombstone) != 0 ? kTombstone | kBlocked : kPartial;
   const unsigned value = MayHaveValue(flags) ? kHasValue : 0;
   return (flags &
           ~(by_presence | value | kHasStamp | kHasWeight | kHasWeightVersion | kSameVersion)) == 0;
@@ -135,10 +141,13 @@ void FrameEncoder::Reserve(size_t bytes) {
 Status FrameEncoder::Encode(std::span<const std::span<const Entry>> groups) {
   size_t bound = kFrameHeaderBytes + kFrameAlignment;
   size_t count = 0;
+  has_partial_ = false;
   for (const auto group : groups) {
     for (const Entry& entry : group) {
       bound += kRecordOverheadMax + entry.word.size();
       if (MayHaveWeight(entry)) bound += kWeightBytesMax;
+      if (entry.is_partial) bound += entry.erased_time == 0 ? 1 : kErasedBytesMax;
+      has_partial_ |= entry.is_partial;
       if (!entry.stamp.empty()) bound += sizeof(UpdateStamp);
       if (!entry.value.empty()) bound += kValueLengthBytesMax + entry.value.size();
     }
@@ -194,6 +203,8 @@ Result<std::span<const Entry>> FrameDecoder::Decode(const Frame& frame) {
         (flags & kHasWeightVersion) != 0 ? ReadVersion(&body) : WeightVersionBy(flags, version);
     const UpdateStamp stamp{(flags & kHasStamp) != 0 ? body.Fixed<uint64_t>() : 0};
     if ((flags & kHasStamp) != 0 && stamp.empty()) return Malformed(frame, "has an empty stamp");
+    Version erased{(flags & kPartial) != 0 ? body.Varint() : 0};
+    if (erased.time != 0) erased.node = body.Fixed<uint16_t>();
     const uint64_t shared = body.Varint();
     const std::string_view suffix = body.LengthPrefixed();
     const size_t begin = words_.size();
@@ -210,6 +221,7 @@ Result<std::span<const Entry>> FrameDecoder::Decode(const Frame& frame) {
                           WordState(version, (flags & kTombstone) != 0, weight, weight_version));
     entries_.back().stamp = stamp;
     entries_.back().blocked = (flags & kBlocked) != 0;
+    if ((flags & kPartial) != 0) entries_.back().set_erased(erased);
     if ((flags & kHasValue) == 0) continue;
     const std::string_view value = body.LengthPrefixed();
     if (value.empty() || value.size() > kEntryValueBytesMax) {

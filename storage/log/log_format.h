@@ -20,8 +20,10 @@
 
 namespace trifecta::storage {
 
-// Of a segment that this program has put a frame into.
-inline constexpr uint32_t kLogFormatVersion = 7;
+// Of a segment with a partial word, which only a cluster with protocol 8 writes.
+inline constexpr uint32_t kLogFormatVersion = 8;
+// Of any other segment that this program has put a frame into.
+inline constexpr uint32_t kWholeLogFormatVersion = 7;
 // Also that of a segment without frames, so that a node which is refused at startup leaves nothing
 // that its former release cannot read.
 inline constexpr uint32_t kFirstLogFormatVersion = 1;
@@ -60,6 +62,8 @@ class FrameEncoder {
   Status Encode(std::span<const std::span<const Entry>> groups);
   // Bytes of the frame, padding included.
   size_t bytes() const { return bytes_; }
+  // The version that its segment needs.
+  uint32_t version() const { return has_partial_ ? kLogFormatVersion : kWholeLogFormatVersion; }
   // Completes the frame for a place in the log. The view is valid until the next Encode.
   std::string_view Seal(uint64_t sequence, uint64_t salt);
 
@@ -69,6 +73,7 @@ class FrameEncoder {
   std::unique_ptr<char[]> buffer_;
   size_t capacity_ = 0;
   size_t bytes_ = 0;
+  bool has_partial_ = false;
 };
 
 // A frame found in a segment, its checksum verified.

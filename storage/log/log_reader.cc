@@ -40,6 +40,7 @@ class LogReader {
       return Damaged(segment.path, 24, "the segment number does not match the file name");
     }
     segment.salt = header->salt;
+    segment.version = header->version;
     segment.bytes = bytes.size();
     TRIFECTA_RETURN_IF_ERROR(ReadFrames(bytes, &segment));
     log_.segments.push_back(std::move(segment));

@@ -24,7 +24,8 @@ struct LogSegment {
   std::unique_ptr<WritableFile> file =
       {};  // open in the segment that is written and the one prepared
 
-  // Whether this process has made kLogFormatVersion durable in the header. What a start has read
+  uint32_t version = kFirstLogFormatVersion;
+  // Whether this process has made that version durable in the header. What a start has read
   // there does not count: a failed fdatasync may have left it only in the page cache.
   bool is_extended = false;
 

@@ -209,7 +209,8 @@ const MemtableRecord* Memtable::MakeRecord(const Entry& entry, int live_change,
   const size_t word_end = offsetof(MemtableRecord, text) + entry.word.size();
   const size_t bytes = word_end + (entry.value.empty() ? 0 : sizeof(const char*));
   const uint8_t flags = FlagsOf(entry);
-  const size_t before = MemtableRecord::NumbersBefore(flags);
+  const size_t of_erased = entry.erased_time != 0 ? 2 : 0;
+  const size_t before = MemtableRecord::NumbersBefore(flags) + of_erased;
   const size_t slots = GetsSlot(entry, replaced, older) ? 1 : 0;
   auto* const numbers =
       slots + static_cast<uint64_t*>(arena_->Allocate((slots + before) * sizeof(uint64_t) +
@@ -220,7 +221,12 @@ const MemtableRecord* Memtable::MakeRecord(const Entry& entry, int live_change,
     numbers[before - 2] = entry.weight_version.node;
     numbers[before - 3] = entry.weight_version.time;
   }
-  if ((flags & kHasStamp) != 0) numbers[0] = entry.stamp.bits;
+  if ((flags & kHasStamp) != 0) numbers[of_erased] = entry.stamp.bits;
+  if (of_erased != 0) {
+    numbers[0] = entry.erased_time;
+    numbers[1] = entry.erased_node;
+  }
+  record->has_erased = of_erased != 0;
   record->time = entry.version.time;
   record->node = entry.version.node;
   record->flags = flags;

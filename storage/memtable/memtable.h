@@ -42,15 +42,17 @@ namespace trifecta::storage {
 
 // An entry in memory. Immutable once published. What its flags say of a weight lies in front of it,
 // so that an entry without one is no larger: the weight, then its version's node and time, then its
-// stamp. With kHasValue, a pointer follows the word. It leads to a 4-byte length and the value,
-// which the records of one word share, so that an increment does not copy it. With `has_slot`, a
-// pointer to the slot (storage/memtable/item_slot.h) lies in front of all that.
+// stamp, then with `has_erased` the node and time of that version. With kHasValue, a pointer
+// follows the word. It leads to a 4-byte length and the value, which the records of one word share,
+// so that an increment does not copy it. With `has_slot`, a pointer to the slot
+// (storage/memtable/item_slot.h) lies in front of all that.
 struct MemtableRecord {
   uint64_t time;
   uint16_t node;
   uint8_t flags;
   int8_t live_change : 4;  // live words this adds to what older layers hold: -1, 0 or 1
   bool has_slot : 1;
+  bool has_erased : 1;  // WordState::erased of a partial word is not zero
   uint16_t length;
   char text[2];  // and on
 
@@ -72,6 +74,11 @@ struct MemtableRecord {
     WordState state = VersionsAndWeight();
     state.blocked = (flags & kBlocked) != 0;
     if ((flags & kHasStamp) != 0) state.stamp = {Before(NumbersBefore(flags))};
+    state.is_partial = (flags & kPartial) != 0;
+    if (has_erased) {
+      state.erased_node = static_cast<uint16_t>(Before(NumbersBefore(flags) + 1));
+      state.erased_time = Before(NumbersBefore(flags) + 2);
+    }
     return state;
   }
   WordState VersionsAndWeight() const {
@@ -100,7 +107,7 @@ struct MemtableRecord {
   const char* Number(size_t i) const {
     return reinterpret_cast<const char*>(this) - i * sizeof(uint64_t);
   }
-  size_t SlotIndex() const { return NumbersBefore(flags) + 1; }
+  size_t SlotIndex() const { return NumbersBefore(flags) + (has_erased ? 3 : 1); }
   const char* StoredValue() const { return LoadFixed<const char*>(word().data() + length); }
 };
 

@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::string_view kNamesOfWord[] = {"word",    "weight",  "increment", "value",
                                              "blocked", "expires", "ttl"};
-constexpr auto kNamesOfItem = ItemNamesAnd("increment", "blocked");
+constexpr auto kNamesOfItem = ItemNamesAnd("increment", "blocked", kHiddenByName);
 
 Status UnknownEntryMember(std::string_view name, bool is_item) {
   const std::string advice =
@@ -51,6 +51,8 @@ Status ReadEntry(std::string_view text, bool is_item, ItemObject* record) {
       if ((std::exchange(seen, seen | bit) & bit) != 0) {
         return InvalidArgument(StrCat("the member \"", given.key, "\" is given twice"));
       }
+      if (!is_item && given.value.is_null())
+        record->removed |= given.key == kValueMember.name ? kValuePart : kExpiryPart;
       if (!is_item || !given.value.is_null()) {
         const EntryMember one{given.key, given.value, text, index, !is_item};
         TRIFECTA_RETURN_IF_ERROR(one.Read(record));
@@ -153,8 +155,13 @@ Result<ItemObject> ParseWordRecord(std::string_view text, std::string_view known
 Result<WordObject> ParseWordObject(std::string_view text) {
   Result<ItemObject> word = ParseWordRecord(text);
   if (!word.ok()) return word.status();
-  return WordObject{std::move(word->item.id),    word->weight,  word->increment,
-                    std::move(word->item.value), word->blocked, word->lifetime()};
+  return WordObject{std::move(word->item.id),
+                    word->weight,
+                    word->increment,
+                    std::move(word->item.value),
+                    word->blocked,
+                    word->lifetime(),
+                    word->removed};
 }
 
 Result<ItemObject> ParseItemObject(std::string_view text, std::string_view known_id, bool derives) {
@@ -208,6 +215,8 @@ std::string WordJson(const WordObject& word) {
   if (!word.value.empty()) json.Key("value").Raw(word.value);
   if (word.lifetime.expires != 0) json.Key("expires").String(FormatUtcTime(word.lifetime.expires));
   if (word.lifetime.ttl != 0) json.Key("ttl").Number(word.lifetime.ttl);
+  if ((word.removed & kValuePart) != 0) json.Key("value").Null();
+  if ((word.removed & kExpiryPart) != 0 && word.lifetime.empty()) json.Key("expires").Null();
   if (word.blocked) json.Key("blocked").Bool(*word.blocked);
   return json.EndObject().Take();
 }
@@ -222,6 +231,7 @@ std::string ItemJson(const ItemObject& object) {
   if (object.ttl != 0) StrAppend(&json, R"(,"ttl":)", object.ttl);
   if (object.increment) StrAppend(&json, R"(,"increment":)", *object.increment);
   if (object.blocked) StrAppend(&json, R"(,"blocked":)", *object.blocked ? "true" : "false");
+  if (!object.hidden_by.empty()) StrAppend(&json, ",\"", kHiddenByName, "\":", object.hidden_by);
   json.replace(0, 1, "{");  // the first comma, if there is one
   return std::move(json) + '}';
 }
@@ -256,6 +266,7 @@ ItemObject ItemOfWord(WordObject word) {
   Item item{.id = word.word, .text = word.word, .value = std::move(word.value)};
   ItemObject object{std::move(item), word.weight, word.increment, word.blocked};
   if (!word.lifetime.empty()) object.set_lifetime(word.lifetime);
+  object.removed = word.removed;
   return object;
 }
 

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "storage/base/details.h"
+#include "storage/base/word_parts.h"
 #include "storage/json/json.h"
 
 namespace trifecta {
@@ -31,6 +32,7 @@ struct WordObject {
   std::string value{};
   std::optional<bool> blocked{};
   Lifetime lifetime{};
+  WordParts removed = 0;  // the members that are null
 };
 
 // kInvalidArgument when the text is not JSON, not an object, has no string "word", has a member
@@ -45,6 +47,8 @@ struct RecordFault {
   bool is_noted = false;  // a note has told of it, and it is no error
   std::string tag_name{};
 };
+
+inline constexpr std::string_view kHiddenByName = "hidden_by";
 
 // The record of a write: what a request body, a bulk line or a table's row holds.
 struct ItemObject {
@@ -64,6 +68,8 @@ struct ItemObject {
   std::vector<std::pair<std::string, std::string>> unread_numbers{};
   // The names of the numbers that RecordRules::file_styles have read differently.
   std::vector<std::string> restyled_numbers{};
+  WordParts removed = 0;    // of a word: the members that are null
+  std::string hidden_by{};  // of an exported item: JSON, see daemon/api/bulk/hidden_by.h
 
   Lifetime lifetime() const { return {item.expiry(), ttl}; }
   void set_lifetime(const Lifetime& lifetime) {

@@ -136,6 +136,10 @@ Status EntryMember::Read(ItemObject* record) const {
   if (const ItemMember* member = FindItemMember(name))
     return ReadItemMember(*this, of_word ? kWordValueMember : *member, &item);
   if (name == "record" || name == "origin") return ReadRecordMember(*this, &item);
+  if (name == kHiddenByName) {
+    record->hidden_by = CompactJson(source());
+    return value.is_object() ? Status::Ok() : WrongItemType(name, "an object");
+  }
   if (name == kNamedDetailsName) return Status::Ok();
   TRIFECTA_CHECK(name == "blocked");
   if (!value.is_bool()) return InvalidArgument("\"blocked\" is not true or false");

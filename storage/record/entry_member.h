@@ -19,12 +19,13 @@ namespace trifecta {
 
 // The names of the parts of an item in the order of output, followed by "ttl", two more, those
 // of its record, and that of its named details.
-constexpr auto ItemNamesAnd(std::string_view first, std::string_view second) {
-  std::array<std::string_view, std::size(kItemMembers) + 9> names{"id", "text", "weight"};
+constexpr auto ItemNamesAnd(auto... others) {
+  constexpr size_t kLast = 4 + sizeof...(others);
+  std::array<std::string_view, 3 + std::size(kItemMembers) + kLast> names{"id", "text", "weight"};
   for (const ItemMember& member : kItemMembers) names[2 + member.number] = member.name;
   std::ranges::copy(
-      std::array<std::string_view, 6>{"ttl", first, second, "record", "origin", kNamedDetailsName},
-      names.end() - 6);
+      std::array<std::string_view, kLast>{"ttl", others..., "record", "origin", kNamedDetailsName},
+      names.end() - kLast);
   return names;
 }
 

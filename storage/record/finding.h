@@ -30,6 +30,7 @@ struct Finding {
     kNumberedIds,  // the records cannot tell which of the items with one id they mean
     kRenamedExactTag,
     kAbsentExactTag,  // `value` is the name of the tag
+    kAbsentRole,      // a table lacks `column`, which has `role`
     kOneCoordinate,
     kPublicValue,  // an update would show `column` to visitors
     kUnpublished,  // the private `column` has `value`, such as "draft"
@@ -40,14 +41,14 @@ struct Finding {
 
   // For the preview. DO NOT CHANGE the names.
   std::string_view kind_name() const {
-    constexpr std::string_view kNames[] = {
-        "remark",           "loss",           "unreadable_member",
-        "oversized_record", "fractional_id",  "unread_array",
-        "unsplit_list",     "guess",          "invalid_weights",
-        "rival_weights",    "mass",           "no_update_id",
-        "no_unique_id",     "numbered_ids",   "renamed_exact_tag",
-        "absent_exact_tag", "one_coordinate", "public_value",
-        "unpublished",      "other_sheets",   "no_numbers"};
+    constexpr std::string_view kNames[] = {"remark",           "loss",          "unreadable_member",
+                                           "oversized_record", "fractional_id", "unread_array",
+                                           "unsplit_list",     "guess",         "invalid_weights",
+                                           "rival_weights",    "mass",          "no_update_id",
+                                           "no_unique_id",     "numbered_ids",  "renamed_exact_tag",
+                                           "absent_exact_tag", "absent_role",   "one_coordinate",
+                                           "public_value",     "unpublished",   "other_sheets",
+                                           "no_numbers"};
     static_assert(std::size(kNames) == kNoNumbers + 1);
     return kNames[kind];
   }

@@ -7,6 +7,7 @@
 
 #include "storage/base/origin.h"
 #include "storage/base/text.h"
+#include "storage/base/word.h"
 #include "storage/json/json_source.h"
 #include "storage/record/entry_member.h"
 #include "storage/record/numbers_json.h"
@@ -167,6 +168,20 @@ std::string WithSources(std::string_view patch, std::string_view sources) {
   const std::string_view origin = JsonMember(patch, "origin");
   return WithMember(patch, "origin",
                     WithMember(origin.empty() ? "{}" : origin, "sources", sources));
+}
+
+Result<ItemObject> ParseWordPatch(std::string_view text, std::string_view known) {
+  Result<ItemObject> word = ParseWordRecord(text, known);
+  if (!word.ok()) return word;
+  if (word->increment || word->blocked)
+    return InvalidArgument(R"(a patch of a word has "weight", "value", "expires" and "ttl")");
+  TRIFECTA_RETURN_IF_ERROR(ValidateWord(word->item.id));
+  const std::string parts =
+      WordJson({"", {}, {}, word->item.value, {}, word->lifetime(), word->removed});
+  const Result<ItemObject> item = ParseItemPatch(WithMember(parts, "word", ""), word->item.id);
+  if (!item.ok()) return item;
+  word->patch = item->patch;
+  return word;
 }
 
 Result<Item> ApplyItemPatch(const ItemView& item, const ItemPatch& patch) {

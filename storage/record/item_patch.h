@@ -41,6 +41,9 @@ struct ItemPatch {
 // the text and weight if the patch sets them. Fails like ParseItemObject.
 Result<ItemObject> ParseItemPatch(std::string_view text, std::string_view known_id = {});
 
+// ParseWordRecord for a patch, which has the value and the expiry that it names.
+Result<ItemObject> ParseWordPatch(std::string_view text, std::string_view known = {});
+
 // The patched item, or why it is invalid. Tags are replaced, then removed, then added. The changes
 // become edits of the item's origin. `patch.record` is left to the caller.
 Result<Item> ApplyItemPatch(const ItemView& item, const ItemPatch& patch);

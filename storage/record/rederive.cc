@@ -11,6 +11,7 @@
 #include "storage/base/entry.h"
 #include "storage/base/tags.h"
 #include "storage/base/text.h"
+#include "storage/record/column_names.h"
 #include "storage/record/edit_sources.h"
 #include "storage/record/entry_member.h"
 #include "storage/record/json_fields.h"
@@ -30,9 +31,34 @@ bool MapsTagName(const Fields& fields, std::string_view tag) {
   return std::ranges::count(fields.tags(), NameOfTag(tag), NameOfTag) > 0 || fields.IsExact(tag);
 }
 
-bool MapsMember(const Fields& fields, const ItemMember& member) {
-  return !fields.members[member].empty() || (member == kValueMember && fields.whole_record) ||
-         (member == kDetailsMember && !fields.search.empty());
+// Whether a merge names a path from which the fields derive the part that `edit` names.
+bool IsDerivedFrom(const Fields& fields, std::string_view edit,
+                   std::span<const std::string> named) {
+  const auto is_named = [named](std::string_view path) { return AnyOverlaps(named, path); };
+  const auto is_searched = [&](std::string_view path) {
+    return is_named(path) && AnyCovers(fields.search, path);
+  };
+  if (edit == "text") {
+    return fields.word.empty()
+               ? std::ranges::any_of(named, is_searched)
+               : is_named(fields.word) || std::ranges::any_of(fields.joined, is_named);
+  }
+  if (const ItemMember* member = FindItemMember(edit)) {
+    return std::ranges::any_of(fields.members[*member], is_named) ||
+           (*member == kValueMember && fields.whole_record) ||
+           (*member == kDetailsMember && std::ranges::any_of(named, is_searched));
+  }
+  if (edit.starts_with('#'))
+    return is_named(edit.substr(1)) &&
+           std::ranges::count(fields.members[kNumbersMember], edit.substr(1)) > 0;
+  if (edit.starts_with('=')) {
+    return is_searched(edit.substr(1)) ||
+           (is_named(edit.substr(1)) && AnyCovers(fields.members[kDetailsMember], edit.substr(1)));
+  }
+  const std::string_view tag = TagOfEdit(edit);
+  return !tag.empty() && std::ranges::any_of(fields.tags(), [&](const std::string& field) {
+    return NameOfTag(field) == NameOfTag(tag) && is_named(FieldPath(kTagsMember, field));
+  });
 }
 
 // Gives `derived` the details of `stored` whose names are edited.
@@ -200,17 +226,14 @@ class Rederivation {
     return Status::Ok();
   }
 
-  void ResetMappedEdits() {
+  // Every merge names the id, which cannot change.
+  void ResetEditsOf(RecordText changes) {
+    for (MemberText& member : MembersOf(changes.json)) {
+      if (!IsSameName(member.name, fields_.id) && FindName(fields_.id_parts, member.name).empty())
+        named_.push_back(std::move(member.name));
+    }
     std::erase_if(origin_.edited, [this](std::string_view edit) {
-      if (const ItemMember* member = FindItemMember(edit)) return MapsMember(fields_, *member);
-      if (edit.starts_with('#'))
-        return std::ranges::count(fields_.members[kNumbersMember], edit.substr(1)) > 0 &&
-               !IsRestyled(origin_, edit);
-      if (edit.starts_with('=')) {
-        return AnyCovers(fields_.members[kDetailsMember], edit.substr(1)) ||
-               AnyCovers(fields_.search, edit.substr(1));
-      }
-      return edit == "text" || (!TagOfEdit(edit).empty() && MapsTagName(fields_, TagOfEdit(edit)));
+      return IsDerivedFrom(fields_, edit, named_) && !IsRestyled(origin_, edit);
     });
   }
 
@@ -223,7 +246,8 @@ class Rederivation {
     if (!derived.ok()) return derived.status();
     TRIFECTA_RETURN_IF_ERROR(CheckNoNewFault(derived->faults));
     Item wanted = Wanted(*derived);
-    if (MapsMember(fields_, kExpiresMember)) wanted.set_expiry(derived->item.expiry());
+    if (IsDerivedFrom(fields_, kExpiresMember.name, named_))
+      wanted.set_expiry(derived->item.expiry());
     item_ = std::move(wanted);
     Finish(fields_.has_records() || was_kept_, &item_);
     return ValidateItem(item_);
@@ -403,6 +427,7 @@ class Rederivation {
   uint64_t& weight_;
   Origin origin_;
   std::string record_, former_record_;
+  std::vector<std::string> named_;  // by a merge
   const bool was_kept_ = has_record();
   std::vector<RecordFault> faults_;
 };
@@ -428,7 +453,7 @@ Status MergeRecord(RecordText changes, const RecordRules& fields, StoredItem* st
   if (!rederivation.has_record())
     return {StatusCode::kInvalidItem, "it keeps no record to merge into; write the whole record"};
   TRIFECTA_RETURN_IF_ERROR(rederivation.ChangeRecord(changes));
-  rederivation.ResetMappedEdits();
+  rederivation.ResetEditsOf(changes);
   TRIFECTA_RETURN_IF_ERROR(rederivation.Merge(note));
   assert(Origin::Of(stored->item).revision == fields.revision);
   assert(FollowsRecord(fields, stored->item));

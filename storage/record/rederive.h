@@ -22,8 +22,8 @@ struct StoredItem {
 std::vector<RecordFault> Rederive(const RecordRules& fields, StoredItem* stored,
                                   RecordText changes = {});
 
-// Replaces members of the item's record, and derives it again. That resets the edits of all that
-// `fields` map, apart from the weight. After a failure the item is unspecified.
+// Replaces members of the item's record, and derives it again. That resets the edits of the parts
+// that come from those members, apart from the weight. After a failure the item is unspecified.
 Status MergeRecord(RecordText changes, const RecordRules& fields, StoredItem* stored,
                    const NoteSink& note = nullptr);
 

@@ -68,13 +68,31 @@ bool BaseCursor::OpenBucket(uint32_t offset) {
     bucket_.shared_version = static_cast<uint32_t>(code);
     return OpenWeights();
   }
-  bucket_.width = *at_++;
+  const bool is_raw = bucket_.mode == VersionMode::kRaw;
+  const unsigned kind = is_raw && file_->has_partial_words() ? *at_ & ~unsigned{kRawWidthMask} : 0;
+  bucket_.width = *at_++ - kind;
   if (bucket_.width == 0 || bucket_.width > 8)
     return Fail("a version width is not between 1 and 8");
   bucket_.versions = at_;
-  const unsigned raw_node = bucket_.mode == VersionMode::kRaw ? 2 : 0;
-  at_ += bucket_.count * (bucket_.width + raw_node);
-  return Reach(at_ + 8) && OpenWeights();  // a version is loaded as 8 bytes
+  at_ += bucket_.count * (bucket_.width + (is_raw ? 2 : 0));
+  // A version is loaded as 8 bytes.
+  return Reach(at_ + 8) && (!is_raw || OpenPartialMasks(kind)) && OpenWeights();
+}
+
+// Steps over what follows raw versions, of which the first 8 bytes can be read.
+bool BaseCursor::OpenPartialMasks(unsigned kind) {
+  bucket_.partial_mask = kind == kRawAllPartial ? ~uint32_t{0} : 0;
+  bucket_.erased_mask = 0;
+  if (kind <= kRawAllPartial) return true;
+  if (kind != kRawPartialMasks) return Fail("a version width has unknown flags");
+  bucket_.partial_mask = LoadFixed<uint32_t>(at_);
+  bucket_.erased_mask = LoadFixed<uint32_t>(at_ + sizeof(uint32_t));
+  bucket_.erased = at_ + 2 * sizeof(uint32_t);
+  const uint8_t* const end =
+      bucket_.erased + kVersionBytes * static_cast<size_t>(std::popcount(bucket_.erased_mask));
+  if (!Reach(end + 8)) return false;
+  at_ = end;
+  return true;
 }
 
 // Steps over the value block, of which the first 8 bytes can be read, and makes as many readable
@@ -100,6 +118,10 @@ namespace {
 // A number of `width` bytes, 1 to 8.
 uint64_t LoadWidth(const uint8_t* at, unsigned width) {
   return LoadFixed<uint64_t>(at) & (width == 8 ? ~0ull : (1ull << (8 * width)) - 1);
+}
+
+Version LoadVersion(const uint8_t* at) {
+  return {LoadFixed<uint64_t>(at), LoadFixed<uint16_t>(at + 8)};
 }
 
 }  // namespace
@@ -373,17 +395,35 @@ bool BaseCursor::CountBucket(uint32_t* offset, unsigned most, uint64_t* live) {
 
 Version BaseCursor::CodedVersion(uint64_t code) const {
   if (code >= file_->dictionary_size_) return {};
-  const uint8_t* at = file_->Section(kVersions) + code * kVersionBytes;
-  return {LoadFixed<uint64_t>(at), LoadFixed<uint16_t>(at + 8)};
+  return LoadVersion(file_->Section(kVersions) + code * file_->version_bytes());
+}
+
+inline uint64_t BaseCursor::VersionCode() const {
+  if (bucket_.mode == VersionMode::kFirst) return 0;
+  if (bucket_.mode == VersionMode::kShared) return bucket_.shared_version;
+  return LoadWidth(bucket_.versions + (bucket_.index - 1) * bucket_.width, bucket_.width);
+}
+
+void BaseCursor::ReadErased(WordState* state) const {
+  if (bucket_.mode == VersionMode::kRaw) {
+    const uint32_t bit = 1u << (bucket_.index - 1);
+    if ((bucket_.partial_mask & bit) == 0) return;
+    const auto before = static_cast<size_t>(std::popcount(bucket_.erased_mask & (bit - 1)));
+    return state->set_erased((bucket_.erased_mask & bit) != 0
+                                 ? LoadVersion(bucket_.erased + before * kVersionBytes)
+                                 : Version());
+  }
+  const uint64_t code = VersionCode();
+  if (code >= file_->dictionary_size_) return;
+  const uint8_t* const extra =
+      file_->Section(kVersions) + code * file_->version_bytes() + kVersionBytes;
+  if (*extra != 0)
+    state->set_erased(file_->header_.version_extra_bytes > 1 ? LoadVersion(extra + 1) : Version());
 }
 
 Version BaseCursor::version() const {
-  if (bucket_.mode == VersionMode::kFirst) return CodedVersion(0);
-  if (bucket_.mode == VersionMode::kShared) return CodedVersion(bucket_.shared_version);
+  if (bucket_.mode != VersionMode::kRaw) return CodedVersion(VersionCode());
   const unsigned i = bucket_.index - 1;
-  if (bucket_.mode == VersionMode::kCodes) {
-    return CodedVersion(LoadWidth(bucket_.versions + i * bucket_.width, bucket_.width));
-  }
   const uint8_t* at = bucket_.versions + i * (bucket_.width + 2);
   return {file_->header_.min_time + LoadWidth(at, bucket_.width),
           LoadFixed<uint16_t>(at + bucket_.width)};

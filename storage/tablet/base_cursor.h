@@ -58,6 +58,7 @@ class BaseCursor {
         file_->header_.has_weights != 0 ? WeighedState() : WordState(version(), tombstone());
     state.blocked = (flags_ & kBlocked) != 0;
     if (bucket_.value_mask != 0) state.stamp = stamp_;
+    if (file_->has_partial_words() && !tombstone()) ReadErased(&state);
     return state;
   }
   // Bytes that this word shares with the one before it, at least: what a prefix search needs to see
@@ -85,6 +86,8 @@ class BaseCursor {
     unsigned width = 0;
     uint32_t shared_version = 0;
     const uint8_t* versions = nullptr;
+    uint32_t partial_mask = 0, erased_mask = 0;  // only with VersionMode::kRaw
+    const uint8_t* erased = nullptr;
     mutable WeightReader weights;  // in files with weights
     uint32_t value_mask = 0;  // a bit per entry that has a value; the rest is set only if any has
     uint32_t value_offset = 0;
@@ -104,7 +107,10 @@ class BaseCursor {
     uint8_t flags = 0;
   };
 
+  // Of the current entry, unless its bucket has VersionMode::kRaw.
+  uint64_t VersionCode() const;
   Version version() const;
+  void ReadErased(WordState* state) const;
   Version CodedVersion(uint64_t code) const;
   WordState WeighedState() const;
   bool Fail(std::string_view what);
@@ -117,6 +123,7 @@ class BaseCursor {
   bool Take(const Raw& raw);
   bool OpenBucket(uint32_t offset);
   bool OpenValues(uint64_t width);
+  bool OpenPartialMasks(unsigned kind);
   bool OpenWeights();
   // Sets value_ for the current entry and checks its pages. Walks that
   // need only words and weights do not call it, and never touch the values.

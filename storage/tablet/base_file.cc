@@ -62,7 +62,7 @@ Status BaseFile::ReadHeader() {
   if (header_.magic != kBaseMagic) return Damaged(0, "not a Trifecta base file");
   if (!IsKnownBaseFormat(header_.format)) {
     return Damaged(8, StrCat("format version ", header_.format, ", this program reads up to ",
-                             kLargeBaseFormat));
+                             kPartialBaseFormat));
   }
   std::string page(reinterpret_cast<const char*>(data_), kBasePageBytes);
   StoreFixed<uint32_t>(page.data() + offsetof(BaseHeader, header_crc), 0);
@@ -114,7 +114,9 @@ Status BaseFile::ReadHeader() {
       SectionBytes(kValues) != units * 4 || header_.sections[kValues].offset % 4 != 0 ||
       SectionBytes(kEntries) > TrieValue::kPayloadMax ||
       SectionBytes(kRanks) % sizeof(RankSample) != 0 ||
-      SectionBytes(kVersions) % kVersionBytes != 0 ||
+      (header_.format == kPartialBaseFormat) != has_partial_words() ||
+      (header_.version_extra_bytes > 1 && header_.version_extra_bytes != kVersionExtraBytesMax) ||
+      SectionBytes(kVersions) % version_bytes() != 0 ||
       SectionBytes(kTops) != (header_.has_weights != 0 ? units : 0) ||
       SectionBytes(kBestTable) % sizeof(BestSlot) != 0) {
     return Damaged(0, "the section sizes in the header are inconsistent");
@@ -145,7 +147,7 @@ Status BaseFile::SetUpIndex() const {
     return Damaged(header_.sections[kSymbols].offset, symbols.status().message());
   }
   symbols_ = *symbols;
-  dictionary_size_ = static_cast<uint32_t>(SectionBytes(kVersions) / kVersionBytes);
+  dictionary_size_ = static_cast<uint32_t>(SectionBytes(kVersions) / version_bytes());
   array_ = DoubleArray(Section(kLabels), reinterpret_cast<const uint32_t*>(Section(kValues)),
                        static_cast<uint32_t>(SectionBytes(kLabels)));
   index_ready_.store(true, std::memory_order_release);

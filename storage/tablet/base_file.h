@@ -82,6 +82,9 @@ class BaseFile {
   void FetchFilter(FilterKey key) const { Prefetch(data_ + FilterOffset(key)); }
 
   bool has_dictionary() const { return header_.dictionary.bytes != 0; }
+  bool has_partial_words() const { return header_.version_extra_bytes != 0; }
+  // Of each entry in the dictionary of versions.
+  size_t version_bytes() const { return kVersionBytes + header_.version_extra_bytes; }
   Result<std::string_view> Dictionary() const;
   // Of a value that was compressed by this dictionary. Sets `status` only on failure.
   Value Decompress(std::string_view stored, Status* status) const;

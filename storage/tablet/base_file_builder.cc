@@ -147,7 +147,8 @@ BuiltBaseFile BuildBaseFile(uint64_t file_number, EntryBuffer* buffer, const Cod
   AppendSections(entries, trie, buckets, symbols.Serialize(), is_delta, &header, &file);
 
   header.magic = kBaseMagic;
-  header.format = kLargeBaseFormat;
+  header.version_extra_bytes = entries.versions().extra_bytes();
+  header.format = header.version_extra_bytes != 0 ? kPartialBaseFormat : kLargeBaseFormat;
   header.has_items = entries.has_items() ? 1 : 0;
   header.file_number = file_number;
   header.live = entries.live();

@@ -28,16 +28,19 @@ inline constexpr uint32_t kLayeredBaseFormat = 7;
 inline constexpr uint32_t kWideBaseFormat = 8;
 // Of a file that holds expiries: format 8 with an expiry list.
 inline constexpr uint32_t kExpiryBaseFormat = 9;
-// Of a file that may hold large entries, and of every new file. A superset of format 9.
+// Of a file that may hold large entries, and of every new file without partial words. A superset of
+// format 9.
 inline constexpr uint32_t kLargeBaseFormat = 10;
+// Of a file that holds partial words. A superset of format 10.
+inline constexpr uint32_t kPartialBaseFormat = 11;
 constexpr bool IsKnownBaseFormat(uint32_t format) {
-  return format >= kBaseFormat && format <= kLargeBaseFormat;
+  return format >= kBaseFormat && format <= kPartialBaseFormat;
 }
 
 // How the words of a file are coded.
 enum class Encoding : uint8_t {
   kCompatible,  // formats 1 to 3: at most 255 symbols of up to 8 bytes, and fixed entry heads
-  kCompact,     // formats 4 to 10: thousands of symbols of up to 16 bytes, and trained entry heads
+  kCompact,     // formats 4 to 11: thousands of symbols of up to 16 bytes, and trained entry heads
 };
 constexpr Encoding EncodingOf(uint32_t format) {
   return format >= kCompactBaseFormat ? Encoding::kCompact : Encoding::kCompatible;
@@ -102,6 +105,9 @@ struct BaseHeader {
   // From format 9; zero if no entry is to be deleted. The section lies before kLabels too.
   SectionExtent expiry_list;
   uint64_t earliest_expiry;
+  // From format 11: what each version in the dictionary has beyond kVersionBytes. That is a byte
+  // which is 1 for partial words, and then their WordState::erased unless all of those are zero.
+  uint64_t version_extra_bytes;
 };
 // In format 4, where the entry heads (storage/tablet/entry_heads.h) are in the header's page.
 inline constexpr size_t kEntryHeadsOffset = 1024;
@@ -140,6 +146,13 @@ enum class VersionMode : uint8_t {
   kRaw = 3,     // u8 width (1..8), then for each: time - min_time in that width, u16 node
 };
 
+// In format 11, these are added to the width of VersionMode::kRaw.
+inline constexpr uint8_t kRawWidthMask = 0x0f;
+inline constexpr uint8_t kRawAllPartial = 0x10;  // each live entry is partial, and nothing erased
+// A u32 mask of the partial entries follows the versions, then one of those whose
+// WordState::erased is not zero, and then those versions.
+inline constexpr uint8_t kRawPartialMasks = 0x20;
+
 // Children of a node share a bucket only where their labels are of one kind: capitals, bytes of
 // characters beyond ASCII, or others. A folded search looks for the first two nearly everywhere,
 // and sees by the labels where there are none.
@@ -177,6 +190,7 @@ struct RankSample {
 };
 
 inline constexpr size_t kVersionBytes = 10;  // u64 time, u16 node
+inline constexpr size_t kVersionExtraBytesMax = 1 + kVersionBytes;
 // Codes of at most three bytes; a file holds about as many entries.
 inline constexpr size_t kVersionDictionaryMax = 1u << 18;
 inline constexpr unsigned kVersionCodeBytesMax = 3;

@@ -115,11 +115,26 @@ void BucketWriter::PutVersions(size_t begin, size_t end, VersionMode mode) {
     bits |= numbers[i - begin] =
         raw ? versions_.VersionOf(i).time - versions_.min_time() : versions_.CodeOf(i);
   }
+  uint32_t live = 0, partial = 0, erased = 0;
+  for (size_t i = begin; raw && i < end; ++i) {
+    live |= uint32_t{!entries_.tombstone(i)} << (i - begin);
+    partial |= uint32_t{versions_.KeyOf(i).is_partial} << (i - begin);
+    erased |= uint32_t{versions_.KeyOf(i).erased != Version()} << (i - begin);
+  }
+  const bool has_masks = partial != 0 && (partial != live || erased != 0);
   const unsigned width = WidthOf(bits);
-  PutNumber(width, 1);
+  PutNumber(width | (has_masks ? kRawPartialMasks : partial != 0 ? kRawAllPartial : 0U), 1);
   for (size_t i = begin; i < end; ++i) {
     PutNumber(numbers[i - begin], width);
     if (raw) PutNumber(versions_.VersionOf(i).node, sizeof(uint16_t));
+  }
+  if (!has_masks) return;
+  PutNumber(partial | uint64_t{erased} << 32, sizeof(uint64_t));
+  for (; erased != 0; erased &= erased - 1) {
+    const Version version =
+        versions_.KeyOf(begin + static_cast<size_t>(std::countr_zero(erased))).erased;
+    PutNumber(version.time, sizeof version.time);
+    PutNumber(version.node, sizeof version.node);
   }
 }
 

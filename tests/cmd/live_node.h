@@ -26,6 +26,7 @@ class LiveNode {
   explicit LiveNode(std::vector<std::string> flags) : daemon_({"", std::move(flags)}) {}
 
   uint16_t port() const { return daemon_.port(); }
+  std::string address() const { return daemon_.address(); }
 
   ToolResult Run(std::vector<std::string> arguments, ToolOptions options = {}) {
     options.environment["TRIFECTA_NODES"] = daemon_.address();

@@ -146,25 +146,26 @@ class Caller:
             raise Failure(f"response: {method} {target} {json.dumps(body)}: {reply}")
         return reply
 
-    def command(self, *arguments: str) -> None:
-        """Runs the CLI. Raises Refused or Unknown unless it succeeds."""
+    def command(self, *arguments: str, text: str = "", successes: tuple[int, ...] = (0,)) -> str:
+        """Runs the CLI with this input, and returns its output. Raises Refused or Unknown."""
         deployment = self.deployment
         with relay_to(self._exchange) as address:
             self._command = subprocess.Popen(
                 [deployment.programs.cli, "--config=/dev/null", f"--node={address}",
                  "--timeout=60s", f"--token-file={deployment.directory}/cli-token", *arguments],
                 env={"LC_ALL": "C.UTF-8", "TMPDIR": str(deployment.directory)}, encoding="utf-8",
-                stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE)
+                stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
             try:
-                output = self._command.communicate(timeout=DEADLINE_SECONDS)[1]
+                printed, output = self._command.communicate(text, DEADLINE_SECONDS)
             except subprocess.TimeoutExpired:
                 self._command.kill()
-                output = f"it did not end: {self._command.communicate()[1]}"
+                printed, output = "", f"it did not end: {self._command.communicate()[1]}"
         status, self._command = self._command.returncode, None
         summary = f"exit status {status}: {' '.join(output.split())[-400:]}"
         if status in REFUSALS:
             raise Refused(summary)
         if status in UNKNOWN_OUTCOMES:
             raise Unknown(summary)
-        if status != 0:
+        if status not in successes:
             raise Failure(f"response: trifecta {' '.join(arguments)}: {summary}")
+        return printed

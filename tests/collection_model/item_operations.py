@@ -124,7 +124,6 @@ class Merge(ItemChange):
         # Otherwise those records are values that earlier fields have made.
         needs("*" not in names(model.fields, "discard") or names(model.fields, "value") == ["*"])
         self.item_id = random.choice(ids)
-        self.former_fields = model.fields
         self.members: Json = {random.choice(["price", "stock"]): model.new_version()}
         if random.random() < 0.3:
             team = random.choice(["red", "blue"])
@@ -142,12 +141,6 @@ class Merge(ItemChange):
             caller.write("POST", f"{self.model.route}/bulk?records=true&op=update", records)
 
     def changed(self, content: Content) -> Content:
-        # A merge undoes patches of what the fields map, and those may have changed in this step.
-        for fields in (self.former_fields, self.model.fields):
-            if names(fields, "numbers"):
-                content = replace(content, patched_rating=None)
-            if "*" in names(fields, "search"):
-                content = replace(content, patched_note=None)
         return replace(content, **{k: v for k, v in self.members.items() if k != "brand"})
 
 

@@ -22,6 +22,7 @@ import busy_catalog
 import independence
 import invariants
 import laws
+import parts
 import replacements  # noqa: F401 (it registers its operations)
 from deployment import Deployment, Failure
 from operation import OPERATIONS
@@ -32,6 +33,8 @@ from sequence import MODES, Sequence
 STEPS = {1: 14, 3: 7}
 THREADS = {1: 8, 3: 12}
 SEEDS_PER_CLUSTER_SEED = 8
+SHARED_RUNS: dict[str, Callable[[int, Deployment], independence.Twins | laws.Laws | parts.Parts]] = {
+    "twins": independence.Twins, "laws": laws.Laws, "parts": parts.parts_of}
 
 
 def parse_arguments() -> argparse.Namespace:
@@ -62,6 +65,8 @@ def parse_arguments() -> argparse.Namespace:
                         help="instead, compare two collections that differ only in private data")
     parser.add_argument("--laws", action="store_true",
                         help="instead, check that hits, totals, facets and sorts describe one set")
+    parser.add_argument("--parts", action="store_true",
+                        help="instead, check that each write keeps the parts that it does not name")
     parser.add_argument("--verbose", action="store_true", help="also print the steps that pass")
     arguments = parser.parse_args()
     if "TRIFECTA_BIN" not in os.environ:
@@ -155,18 +160,17 @@ def run_busy_seeds(arguments: argparse.Namespace, directory: Path) -> bool:
 
 
 def run_shared_seeds(arguments: argparse.Namespace, directory: Path) -> bool:
-    """The seeds of --twins or --laws share their nodes, and run at once."""
+    """The seeds of --twins, --laws or --parts share their nodes, and run at once."""
     size, failures = arguments.nodes or 1, 0
-    flag, flags = ("twins", []) if arguments.twins else ("laws", laws.FLAGS)
+    flag = next(name for name in SHARED_RUNS if getattr(arguments, name))
     # Without a node that has every partition, counts are merged.
-    copies = size if arguments.twins else 1
+    flags, copies = (laws.FLAGS, 1) if arguments.laws else ([], size)
     deployment = Deployment(Path(os.environ["TRIFECTA_BIN"]).resolve(), directory / flag, size,
                             *flags, copies=copies)
     with contextlib.closing(deployment), ThreadPoolExecutor(THREADS[size]) as pool:
         deployment.start()
-        runs: list[independence.Twins | laws.Laws] = [
-            independence.Twins(seed, deployment) if arguments.twins else laws.Laws(seed, deployment)
-            for seed in range(arguments.first, arguments.first + arguments.seeds)]
+        runs = [SHARED_RUNS[flag](seed, deployment)
+                for seed in range(arguments.first, arguments.first + arguments.seeds)]
         for one, run in [(one, pool.submit(one.run)) for one in runs]:
             if error := run.exception():
                 failures += 1
@@ -186,8 +190,8 @@ def main() -> None:
         signal.signal(number, lambda number, _: sys.exit(128 + number))
     directory = Path(tempfile.mkdtemp(prefix="trifecta-model-"))
     try:
-        run = (run_busy_seeds if arguments.busy
-               else run_shared_seeds if arguments.twins or arguments.laws else run_seeds)
+        is_shared = any(getattr(arguments, name) for name in SHARED_RUNS)
+        run = run_busy_seeds if arguments.busy else run_shared_seeds if is_shared else run_seeds
         if not run(arguments, directory):
             raise Failure("some seeds have failed")
     except Failure as failure:

@@ -1,6 +1,5 @@
 """The steps of one seed: which operations run, how they overlap, and what is checked."""
 import contextlib
-import itertools
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from random import Random
@@ -8,9 +7,9 @@ from random import Random
 import invariants
 from caller import Caller, Incident, Refused, Unknown
 from deployment import Deployment, Failure
-from expectation import Model, State, States, states_after
+from expectation import Model, States, states_after
 from invariants import Snapshot
-from item_operations import Block, Bulk, Load, Sync
+from item_operations import Bulk
 from marks import record_of
 from number_checks import NumberChecks
 from operation import NotApplicable, Operation, compact
@@ -160,16 +159,8 @@ class Sequence:
             calls[-1].attempt(self.deployment)
 
     def _states_after(self, calls: list[Call]) -> States:
-        operations = [call.operation for call in calls]
-        states = states_after(self.model.states, [one.effect for one in operations],
-                              [index for index, call in enumerate(calls) if call.is_acknowledged])
-        # A load that is already running may replace a block (docs/reference/guarantees.md).
-        for block, load in itertools.permutations(operations, 2):
-            if type(block) is Block and isinstance(load, (Bulk, Load)) and not load.is_replacement:
-                loaded = load.effect(block.item_id, State())
-                if block.item_id in load.records or isinstance(load, Sync):
-                    states[block.item_id] |= loaded
-        return states
+        return states_after(self.model.states, [call.operation.effect for call in calls],
+                            [index for index, call in enumerate(calls) if call.is_acknowledged])
 
     def _acknowledge_policy(self, calls: list[Call]) -> None:
         policy = self.model.policy

@@ -15,6 +15,7 @@
 #include "storage/base/descriptor.h"
 #include "storage/base/small_file.h"
 #include "storage/base/text.h"
+#include "tests/faults/collection_client.h"
 #include "tests/faults/scene.h"
 #include "tests/faults/small_disk.h"
 #include "tests/support/catch.h"
@@ -246,6 +247,65 @@ TEST_CASE("a drop frees a full disk, also if another program has filled it, and 
   };
   if (!Await(is_reclaimed)) FAIL("the disk stays full" << cluster.Logs());
   CHECK(Ask(node, "GET", "kept/items/0") == 200);
+}
+
+std::string PricedRecords(int first, int count, std::mt19937_64* random) {
+  std::string lines;
+  for (int id = first; id < first + count; ++id) {
+    std::string value(4'000, ' ');
+    for (char& letter : value) letter = static_cast<char>('a' + (*random)() % 26);
+    StrAppend(&lines, R"({"id":")", id, R"(","text":"lamp","weight":0,"numbers":{"price":)", id,
+              R"(},"value":")", value, "\"}\n");
+  }
+  return lines;
+}
+
+CollectionResponse LoadPriced(CollectionClient* client, size_t node, std::string_view collection,
+                              int batch, std::mt19937_64* random) {
+  return client->Send(
+      node, {"POST", StrCat(collection, "/bulk"), PricedRecords(100 * batch, 100, random)});
+}
+
+TEST_CASE("sorts and totals are exact with one full and one stopped replica", "[quick][disk]") {
+  if (!CanCut()) return;
+  FaultCluster cluster({.request_timeout = kPatience});
+  SmallDisk disk(cluster.data_folder(0));
+  REQUIRE(disk.mounted());
+  cluster.StartAll();
+  disk.Fill();
+  CollectionClient client(&cluster, 1);
+  std::mt19937_64 random(1);
+  constexpr int kBatches = 70;
+  for (int batch = 0; batch < kBatches; ++batch)
+    REQUIRE(LoadPriced(&client, 2, "shop", batch, &random).ok());
+  cluster.Kill(1);
+  for (const size_t node : {0U, 2U}) {
+    const auto sorted = client.Read(node, "shop/search?q=lamp&sort=-price&limit=1&total=true");
+    INFO(sorted.description);
+    REQUIRE(sorted.ok());
+    CHECK(sorted.json["total"].number() == 100 * kBatches);
+    CHECK(sorted.json["exhaustive"].boolean());
+    CHECK(sorted.json["items"].array().at(0)["id"].string() == StrCat(100 * kBatches - 1));
+  }
+}
+
+TEST_CASE("refused writes fill no reserve with hints, so a drop brings writes back", "[disk]") {
+  if (!CanCut()) return;
+  FaultCluster cluster({.request_timeout = kPatience});
+  const SmallDisk first(cluster.data_folder(0)), second(cluster.data_folder(1));
+  REQUIRE((first.mounted() && second.mounted()));
+  cluster.StartAll();
+  CollectionClient client(&cluster, 1);
+  std::mt19937_64 random(1);
+  REQUIRE(LoadPriced(&client, 2, "orders", 0, &random).ok());
+  for (int batch = 0; LoadPriced(&client, 2, "archive", batch, &random).ok();) ++batch;
+  for (size_t attempt = 0; attempt < 120; ++attempt)
+    LoadPriced(&client, attempt % 2, "orders", 1, &random);
+  for (const size_t node : {0U, 1U})
+    CHECK(std::filesystem::space(cluster.data_folder(node)).free > (4U << 20));
+  REQUIRE(client.Send(2, {"DELETE", "archive"}).ok());
+  if (!Await([&] { return LoadPriced(&client, 0, "orders", 1, &random).ok(); }))
+    FAIL("writes stay refused" << cluster.Logs());
 }
 
 // Why the node is not ready, as it says itself.

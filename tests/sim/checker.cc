@@ -38,6 +38,7 @@ constexpr std::string_view kRuleNames[] = {
     "an item has the wrong weight",
     "the requests for a key have no order",
     "an acknowledged patch is lost",
+    "a part of a word is lost",
     "a failed write comes back after its repeat",
     "an abandoned write undoes a later one",
 };

@@ -45,6 +45,7 @@ enum class Rule : uint8_t {
   kWrongWeight,         // an item has a weight that its writes cannot have left
   kNoOrder,             // a key's writes, updates and lookups have no order that respects real time
   kPatchLost,           // an item lacks the member that an acknowledged patch has set
+  kPartLost,            // a word has another value or expiry than the last write that named it
   kFailedWriteReturns,  // a write that got an error shows after its acknowledged repeat
   kAbandonedWriteReturns,  // the same, for one whose client has left
 };

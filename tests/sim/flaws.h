@@ -36,6 +36,7 @@ struct Flaws {
   bool no_creation = false;        // a first write does not store the catalog record
   bool short_names = false;        // leads have only the first four characters of a name
   bool increment_adds = false;     // an increment adds its word again, without the value
+  bool whole_writes = false;       // a write of a word removes the parts that it does not name
   bool no_ballots = false;         // an update is a read followed by a plain write
   bool forgets_blocks = false;     // blocks are garbage-collected like other tombstones
   bool unordered_inserts = false;  // an insert is a lookup followed by an add

@@ -1,7 +1,7 @@
 // The data directories tests/golden/format-2, with values, blocks and keys with leads; format-6,
-// which adds update stamps; format-8, which adds wide entries; format-9, which adds expiries; and
-// format-10, which adds large entries. They must be read, and the same writes must produce the
-// bytes of the last.
+// which adds update stamps; format-8, which adds wide entries; format-9, which adds expiries;
+// format-10, which adds large entries; and format-11, which adds partial words. They must be read,
+// and the same writes must produce the bytes of the last two.
 #include <cstdlib>
 #include <string>
 
@@ -87,6 +87,15 @@ test::EntryMap InFormat(int format, test::EntryMap entries) {
   for (auto& [word, state] : entries) {
     if (format == 9 && !state.tombstone && count % 2 == 1)
       state.value = WithExpiry(state.value.bytes(), 1'800'000'000 + count % 5);
+    if (format == 11 && !state.tombstone && word.size() < 100 && count % 4 != 3) {
+      // Unique versions keep these buckets from the dictionary.
+      if (word.starts_with("some")) state.version.time += count;
+      const Version earlier{kMergedAt.time - 1 - count % 2, 3};
+      const Value expiring = WithExpiry("7", 8'000'000'000);
+      const WordState formers[] = {WordState(), WordState(earlier, true),
+                                   WordState::Added(earlier, 1, expiring)};
+      KeepParts(state.value.empty() ? kBothParts : kExpiryPart, formers[count % 4], &state);
+    }
     if (format < 6 || ++count % 3 == 0) continue;
     state.stamp = UpdateStamp::Of(kMergedAt.milliseconds(), count);
     state.stamp.set_accepted(count % 2 == 0);
@@ -95,24 +104,26 @@ test::EntryMap InFormat(int format, test::EntryMap entries) {
   return entries;
 }
 
-TEST_CASE("The log of version 7 and the base file of format 10 are written byte for byte") {
-  const test::FolderImage golden = test::ReadFolder(DirectoryOfFormat(10));
+TEST_CASE(
+    "Logs of versions 7 and 8, and base files of formats 10 and 11, are written byte for byte") {
+  const int format = GENERATE(10, 11);
+  const test::FolderImage golden = test::ReadFolder(DirectoryOfFormat(format));
   const test::TempDir dir;
   const auto log = Log::Open({.folder = dir.path(), .segment_bytes = 160U << 10, .salt = 1}, 0,
                              [](uint64_t, std::span<const Entry>) { return Status::Ok(); });
   REQUIRE(log.ok());
-  const test::EntryMap logged = InFormat(10, LoggedEntries());
+  const test::EntryMap logged = InFormat(format, LoggedEntries());
   const std::vector<Entry> entries = test::EntriesIn(logged);
   const std::span<const Entry> group(entries);
   uint64_t sequence = 0;
   REQUIRE((*log)->Append({&group, 1}, &sequence).ok());
   CHECK((test::ReadFolder(dir.path()).at(LogName(1)) == golden.at(LogName(1))));
-  CHECK((BuildBaseFile(1, test::EntriesIn(InFormat(10, ExtendedTablet()))).bytes ==
+  CHECK((BuildBaseFile(1, test::EntriesIn(InFormat(format, ExtendedTablet()))).bytes ==
          golden.at(BaseName(1))));
 }
 
-TEST_CASE("A directory of format 2, 6, 8, 9 or 10 passes the check and holds what was written") {
-  const int format = GENERATE(2, 6, 8, 9, 10);
+TEST_CASE("A directory of format 2, 6, or 8 to 11 passes the check and holds what was written") {
+  const int format = GENERATE(2, 6, 8, 9, 10, 11);
   test::EntryMap expected = InFormat(format, ExtendedTablet());
   expected.merge(PlainTablet());
   for (const auto& [word, state] : InFormat(format, LoggedEntries()))

@@ -138,9 +138,13 @@ void AddValueOrBlock(Twister* random, WordState* state) {
 EntryMap RandomExtendedEntries(Twister* random, size_t count) {
   const uint64_t extended_in = Below(random, 2) == 0 ? 1 : 1 + Below(random, 30);
   const bool has_leads = Below(random, 3) != 0;
+  const uint64_t partial_in = Below(random, 4), erased_halves = Below(random, 3);
   EntryMap entries;
   for (auto& [word, state] : RandomEntries(random, count)) {
     if (Below(random, extended_in) == 0) AddValueOrBlock(random, &state);
+    if (partial_in != 0 && !state.tombstone && Below(random, partial_in) == 0)
+      state.set_erased(Below(random, 2) < erased_halves ? Version{1 + Below(random, 3), 7}
+                                                        : Version());
     entries[(has_leads ? RandomLead(random) : "") + word] = state;
   }
   return entries;

@@ -45,7 +45,7 @@ std::string RandomLead(Twister* random);
 // bytes.
 void AddValueOrBlock(Twister* random, WordState* state);
 
-// Like RandomEntries, with leads, values and blocks: on all entries, or on few.
+// Like RandomEntries, with leads, values, blocks and partial words: on all entries, or on few.
 EntryMap RandomExtendedEntries(Twister* random, size_t count);
 
 // For BuildBaseFile; the words are the map's.

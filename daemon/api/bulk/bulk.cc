@@ -10,6 +10,7 @@
 #include "daemon/api/bulk/bulk_fields.h"
 #include "daemon/api/bulk/bulk_reader.h"
 #include "daemon/api/bulk/bulk_writer.h"
+#include "daemon/api/bulk/hidden_by.h"
 #include "daemon/api/bulk/unlisted_items.h"
 #include "daemon/api/bulk/upload_reader.h"
 #include "daemon/api/collection_request.h"
@@ -64,6 +65,7 @@ class Bulk {
         upload_(context, request),
         writer_(context, call.collection, call, call.options) {
     if (call.sync) unlisted_.emplace(context, request, call.options, *call.sync);
+    if (!call.is_whole) writer_.CarryOverParts(call.sync.has_value());
   }
 
   Response Run() {
@@ -83,10 +85,6 @@ class Bulk {
     }
     if (const Status mapped = fields_.Adopt(has_items_, is_new_); !mapped.ok())
       return net::ResponseFor(mapped);
-    if (call_.patches() && !has_items_) {
-      return net::ResponseFor(
-          {StatusCode::kWrongCollectionType, "op=update requires a collection of items"});
-    }
     if (call_.patches()) reader_.ReadPatches();
     Result<bool> more = BeginBody();
     if (!more.ok() && call_.records) return BodyProblem(more.status());
@@ -225,17 +223,31 @@ class Bulk {
       write = CheckLine();  // the lexicon may have changed
     }
     if (!write.ok()) return Reject({reader_.line(), write.status()});
+    if (!record_.hidden_by.empty() && call_.may_create()) {
+      if (record_.hidden_by != hidden_by_) FollowHiddenBy();
+      if (!failure_.ok()) return;
+      if (!hides_alike_.ok()) return Reject({reader_.line(), hides_alike_});
+    }
     writer_.Add(reader_.line(), reader_.word(), record_, *write);
     if (unlisted_) failure_ = unlisted_->List(reader_.word());
   }
 
+  void FollowHiddenBy() {
+    hidden_by_ = record_.hidden_by;
+    const Result<net::SettingValues> settings = SettingsOfHiddenBy(hidden_by_);
+    if (settings.ok()) failure_ = writer_.AdoptSettings(*settings);
+    hides_alike_ = settings.ok() ? CheckHidesAlike(*settings, writer_.scope()) : settings.status();
+  }
+
   Status FinishSync() {
     unlisted_->EndList(rejected_ > 0);
-    if (!submitted_) TRIFECTA_RETURN_IF_ERROR(unlisted_->CheckList(writer_.scope()));
+    TRIFECTA_RETURN_IF_ERROR(writer_.Wait());
+    const BulkWriter::Totals& totals = writer_.totals();
+    TRIFECTA_RETURN_IF_ERROR(unlisted_->Count(
+        writer_.scope(), submitted_ ? std::optional(totals.words - totals.existed) : std::nullopt));
     submitted_ = true;
     TRIFECTA_RETURN_IF_ERROR(StoreRest());
-    return unlisted_->DeleteIfSafe(call_.collection, writer_.scope(),
-                                   writer_.totals().words - writer_.totals().existed);
+    return unlisted_->Delete(call_.collection, writer_.scope());
   }
 
   // The CLI runs its syncs and deletions by filter itself, and sends only the ids to delete.
@@ -283,8 +295,8 @@ class Bulk {
   // Hands over the batch, which settles the lines before `line`.
   Status SubmitBefore(uint64_t line) {
     lexicon_ = context_.members->lexicon();  // a body may come for hours
-    // A sync that max_loss refuses should change nothing, so its rows wait for the end of the body.
-    if (!submitted_ && unlisted_ && !unlisted_->MaxLossOf(writer_.scope()).empty() &&
+    // A sync that loses too much should change nothing, so its rows wait for the end of the body.
+    if (!submitted_ && unlisted_ && unlisted_->IsGuarded(writer_.scope()) &&
         held_bytes_ < kUploadBytesMax) {
       const size_t bytes = writer_.Hold(line - 1);
       held_bytes_ += bytes;
@@ -378,7 +390,9 @@ class Bulk {
   size_t held_bytes_ = 0;   // of the batches that have waited for the check of max_loss
   uint64_t rejected_ = 0;
   std::vector<RejectedLine> errors_;
-  Status failure_;  // of storing
+  Status failure_;         // of storing
+  std::string hidden_by_;  // of the last line that had one
+  Status hides_alike_;     // for that
 };
 
 // A client that is about to send gigabytes of another type hears so at once.
@@ -422,8 +436,8 @@ std::vector<ApiRoute> BulkRoutes() {
                 true};
   bulk.problem_of = TypeProblem;
   ApiRoute named = InCollection(bulk, "/api/v1/collections/*/bulk");
-  named.parameters.insert(named.parameters.end(),
-                          {"records", "sheet", "encoding", "fields", "sync", "force", "basis"});
+  named.parameters.insert(named.parameters.end(), {"records", "sheet", "encoding", "fields", "sync",
+                                                   "force", "basis", "whole"});
   return {bulk, named};
 }
 

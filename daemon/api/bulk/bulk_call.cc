@@ -36,6 +36,8 @@ Result<BulkCall> ParseBulkCall(const net::Request& request) {
   if (!raw.ok()) return raw.status();
   const Result<size_t> records = ChoiceParameter(request, "records", {"false", "true"});
   if (!records.ok()) return records.status();
+  const Result<size_t> whole = ChoiceParameter(request, "whole", {"false", "true"});
+  if (!whole.ok()) return whole.status();
   const Result<CallOptions> options = CallOptionsOf(request);
   if (!options.ok()) return options.status();
   BulkCall call{
@@ -52,6 +54,7 @@ Result<BulkCall> ParseBulkCall(const net::Request& request) {
   TRIFECTA_RETURN_IF_ERROR(ParseSync(request, &call));
   call.existing |= call.records && call.patches();
   call.raw_weights = *raw == 1;
+  call.is_whole = *whole == 1;
   // Whether a patch is valid shows only when it is applied.
   call.options.stops_at_rejection = call.stop_on_error && call.patches();
   return call;

@@ -16,6 +16,7 @@ struct BulkCall : WriteCall {
   CollectionRef collection;
   std::string_view fields{};  // in place of the collection's
   std::optional<SyncOptions> sync{};
+  bool is_whole = false;  // the entries take nothing from those that they replace
 
   bool patches() const { return operation == kPatch; }
 };

@@ -130,7 +130,7 @@ std::optional<ImportPlan> BulkReader::Accept(ChosenImport chosen) {
       !has_records_ ? "name them word and weight, or use 'trifecta load'"
       : fields_->has_records()
           ? "name them as the setting fields does, or merge partial records with "
-            "op=update&records=true or 'trifecta load --update --records'"
+            "op=update&records=true or 'trifecta load --update'"
           : "name them as the setting fields does, or change parts of items with 'trifecta load "
             "--update'";
   problem_ = InvalidArgument(
@@ -284,7 +284,8 @@ void BulkReader::ParseText(std::string_view text) {
 }
 
 Status BulkReader::ParseObject(std::string_view text) {
-  Result<ItemObject> record = has_patches_ ? ParseItemPatch(text)
+  Result<ItemObject> record = has_patches_
+                                  ? (has_items_ ? ParseItemPatch(text) : ParseWordPatch(text))
                               : has_items_ ? ParseItem(text)
                                            : ParseWordRecord(text);
   if (!record.ok()) return record.status();

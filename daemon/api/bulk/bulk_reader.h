@@ -40,7 +40,7 @@ class BulkReader {
  public:
   // The following come before Begin.
 
-  // The items are patches.
+  // The entries are patches.
   void ReadPatches() { has_patches_ = true; }
   // The items are the user's own records.
   void ReadRecords() { has_records_ = true; }

@@ -5,6 +5,7 @@
 #include <memory>
 #include <utility>
 
+#include "daemon/api/bulk/carry_over.h"
 #include "daemon/api/metrics.h"
 #include "daemon/coordinator/block_list.h"
 #include "net/limits.h"
@@ -26,6 +27,7 @@ BulkWriter::BulkWriter(const ApiContext& context, CollectionRef collection, cons
       pacer_(context.bulk_pacer.get()),
       clock_(context.clock),
       collection_(std::move(collection)),
+      protocol_(context.coordinator->protocol()),
       access_(call.may_create() ? Access::kAddWords : Access::kChangeWords),
       options_(options),
       batch_time_(context.request_timeout) {}
@@ -78,24 +80,48 @@ bool BulkWriter::Takes(std::string_view id) const {
 
 void BulkWriter::Add(uint64_t line, std::string_view id, const ItemObject& record,
                      const CheckedWrite& write) {
-  if (next_.empty()) next_revision_ = scope_.schema->mapping.revision;
+  if (next_.empty()) {
+    next_revision_ = scope_.schema->mapping.revision;
+    protocol_ = coordinator_->protocol();
+  }
   if (record.patch) next_lines_.push_back(line);
   // A batch of this size is part of a load. Growing step by step would touch twice the memory.
   if (next_.size() == 256) next_.Reserve(net::kBulkBatchWords, net::kBulkBatchBytes);
   next_.set_client(options_.client);
-  CompileWrite(id, record, write, scope_, clock_, &next_);
+  CompileWrite(id, record, write, scope_, protocol_, clock_, &next_);
+}
+
+Status BulkWriter::Resolve(const CallOptions& options) {
+  if (is_resolved_) return Status::Ok();
+  Result<Scope> scope = coordinator_->collections().ResolveAndWait(collection_, access_, options);
+  if (!scope.ok()) return scope.status();
+  scope_ = std::move(*scope);
+  is_resolved_ = true;
+  next_ = MutationBatch(scope_.lead, next_.all());
+  return Status::Ok();
+}
+
+Status BulkWriter::AdoptSettings(const net::SettingValues& settings) {
+  TRIFECTA_RETURN_IF_ERROR(Resolve(QuorumOptions()));
+  if (scope_.schema->has_fields()) return Status::Ok();
+  Collections& collections = coordinator_->collections();
+  const auto values_for = [&](const CatalogRecord& record) {
+    return record.mapping().fields.empty() ? net::WithImpliedSettings(settings, record.Shown())
+                                           : net::SettingValues();
+  };
+  TRIFECTA_RETURN_IF_ERROR(collections.ChangeBy(scope_.name, values_for, QuorumOptions()).status());
+  // Shared, because set_value may still be running when this thread returns.
+  const auto ended = std::make_shared<std::promise<void>>();
+  collections.AfterLeases([ended] { ended->set_value(); });
+  ended->get_future().wait();
+  RereadSettings();
+  return Status::Ok();
 }
 
 Result<size_t> BulkWriter::Prepare() {
   if (next_.empty()) return 0;
   const CallOptions options = options_.ForPart(batch_time_);
-  if (!is_resolved_) {
-    Result<Scope> scope = coordinator_->collections().ResolveAndWait(collection_, access_, options);
-    if (!scope.ok()) return scope.status();
-    scope_ = std::move(*scope);
-    is_resolved_ = true;
-    next_ = MutationBatch(scope_.lead, next_.all());
-  }
+  TRIFECTA_RETURN_IF_ERROR(Resolve(options));
   if (!may_meet_blocks_) return 0;
   const bool changes_items = scope_.settings.type == CollectionType::kItems;
   return BlockList(coordinator_, scope_.lead, options).KeepBlocks(changes_items, &next_);
@@ -130,6 +156,11 @@ Status BulkWriter::SubmitNext(uint64_t last_line) {
     RereadSettings();
     if (scope_.schema->mapping.revision != next_revision_)
       next_ = WithCurrentFields(next_.all(), scope_);
+  }
+  if (carries_over_ && !next_.empty()) {
+    const Status read = CarryOver(coordinator_, scope_, is_sync_, clock_->ReachedMilliseconds(),
+                                  options_.ForPart(batch_time_), &next_);
+    if (!read.ok()) return failure_ = read.WithNothingDone();
   }
   std::swap(storing_, next_);
   next_.Clear();

@@ -55,6 +55,14 @@ class BulkWriter {
   void ExpectItems() { collection_.type = CollectionType::kItems; }
   // Saves a read per batch, if the caller has just found that none of its ids is blocked.
   void ExpectNoBlocks() { may_meet_blocks_ = false; }
+  // See CarryOver.
+  void CarryOverParts(bool is_sync) {
+    carries_over_ = true;
+    is_sync_ = is_sync;
+  }
+  // Gives the collection these settings if it has no fields, and waits until all nodes follow them.
+  // Creates it if necessary.
+  Status AdoptSettings(const net::SettingValues& settings);
   // Whether the next batch has reached `words_max` mutations, or their equivalent in bytes.
   bool IsFull(size_t words_max) const;
   // Whether the next batch can take a mutation of that word. If not, Submit must come first.
@@ -84,7 +92,9 @@ class BulkWriter {
   // Submit, apart from the held batches.
   Status SubmitNext(uint64_t last_line);
   CallOptions QuorumOptions() const;
-  // Creates the collection if necessary, and calls BlockList::KeepBlocks for `next_`.
+  // Creates the collection if necessary.
+  Status Resolve(const CallOptions& options);
+  // Does that, and calls BlockList::KeepBlocks for `next_`.
   Result<size_t> Prepare();
   // Stores `storing_`, and reports to `outcome_`.
   void Store(uint64_t skipped, uint64_t last_line);
@@ -97,7 +107,8 @@ class BulkWriter {
   CollectionRef collection_;
   Scope scope_;
   bool is_resolved_ = false;  // until then, the keys of `next_` lack their lead
-  bool may_meet_blocks_ = true;
+  bool may_meet_blocks_ = true, carries_over_ = false, is_sync_ = false;
+  net::ProtocolVersion protocol_;  // when `next_` got its first line
   const Access access_;
   const CallOptions options_;
   const std::chrono::milliseconds batch_time_;

@@ -43,47 +43,32 @@ void UnlistedItems::EndList(bool has_rejected_lines) {
   may_delete_ = !has_rejected_lines || sync_.is_forced;
 }
 
-std::string_view UnlistedItems::MaxLossOf(const Scope& scope) const {
-  const bool applies = !sync_.accepts_loss && scope.generation == scope.record.generation;
-  return applies ? scope.record.Get(net::kMaxLossSetting) : "";
+bool UnlistedItems::IsGuarded(const Scope& scope) const {
+  const std::string_view max_loss = scope.record.Get(net::kMaxLossSetting);
+  return !sync_.accepts_loss && scope.generation == scope.record.generation &&
+         (max_loss.empty() ? !sync_.is_forced : net::LimitsLoss(max_loss));
 }
 
-Status UnlistedItems::CheckLoss(const Scope& scope, uint64_t before, uint64_t after,
-                                std::string_view consequence) const {
-  const Status allowed = net::CheckLoss(scope.name, MaxLossOf(scope), before, after);
-  if (allowed.ok()) return Status::Ok();
-  return {allowed.code(),
-          StrCat(allowed.message(), "; ", consequence, "; to accept the loss, add force=true")};
-}
-
-Status UnlistedItems::CheckList(const Scope& scope) const {
-  if (!may_delete_ || MaxLossOf(scope).empty()) return Status::Ok();
-  const Result<uint64_t> before =
-      context_.coordinator->Count(scope.lead, options_.ForPart(context_.request_timeout));
-  return before.ok() ? CheckLoss(scope, *before, listed_.size(), "nothing was changed")
-                     : before.status();
-}
-
-Status UnlistedItems::DeleteIfSafe(const CollectionRef& collection, const Scope& scope,
-                                   uint64_t added) {
+Status UnlistedItems::Count(const Scope& scope, std::optional<uint64_t> added) {
   uint64_t stored = 0;
   TRIFECTA_RETURN_IF_ERROR(Visit(scope, [&](std::string_view, bool is_unlisted) {
     ++stored;
     unlisted_ += is_unlisted ? 1 : 0;
     return Status::Ok();
   }));
-  if (!may_delete_) return Status::Ok();
-  added = std::min(added, stored);
-  TRIFECTA_RETURN_IF_ERROR(CheckLoss(scope, stored - added, stored - unlisted_,
-                                     "rows were stored, but no item was deleted"));
-  // After a wrong file, most items are unlisted.
-  if (2 * unlisted_ + added > stored && !sync_.is_forced && !sync_.accepts_loss)
-    return Status::Ok();
-  return Delete(collection, scope);
+  if (!may_delete_ || !IsGuarded(scope)) return Status::Ok();
+  const uint64_t before = stored - std::min(added.value_or(0), stored - unlisted_);
+  const Status allowed = net::CheckLoss(
+      {scope.name, std::string(scope.record.Get(net::kMaxLossSetting)), before, unlisted_});
+  if (allowed.ok()) return Status::Ok();
+  return {allowed.code(),
+          StrCat(allowed.message(), "; ",
+                 added ? "rows were stored, but no item was deleted" : "nothing was changed",
+                 "; to accept the loss, add force=true")};
 }
 
 Status UnlistedItems::Delete(const CollectionRef& collection, const Scope& scope) {
-  if (unlisted_ == 0) return Status::Ok();
+  if (unlisted_ == 0 || !may_delete_) return Status::Ok();
   const WriteCall call{WriteCall::kDelete};
   BulkWriter writer(context_, collection, call, options_);
   TRIFECTA_RETURN_IF_ERROR(writer.Begin());

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -12,7 +13,7 @@
 namespace trifecta::daemon {
 
 struct SyncOptions {
-  bool is_forced = false;     // deletes despite rejected lines, and more than half of the items
+  bool is_forced = false;     // deletes despite rejected lines, and beyond the default max_loss
   bool accepts_loss = false;  // of any number of items, whatever max_loss says
 };
 
@@ -33,13 +34,13 @@ class UnlistedItems {
   Status List(std::string_view id);
   // Call it after the last call of List.
   void EndList(bool has_rejected_lines);
-  // The collection's setting max_loss, if it applies to this request. Otherwise empty.
-  std::string_view MaxLossOf(const Scope& scope) const;
-  // Fails if the list is too short for max_loss. Call it after EndList, if nothing is stored yet.
-  Status CheckList(const Scope& scope) const;
-  // Counts the unlisted items, and deletes them if the guards allow it. Call it once the body is
-  // stored, which has added so many items.
-  Status DeleteIfSafe(const CollectionRef& collection, const Scope& scope, uint64_t added);
+  // Whether the loss of too many items refuses this request.
+  bool IsGuarded(const Scope& scope) const;
+  // Counts the unlisted items, and fails if they are too many. Call it after EndList. `added` is
+  // set if a part of the body is stored, which has added so many items.
+  Status Count(const Scope& scope, std::optional<uint64_t> added);
+  // Deletes them unless lines were rejected. Call it once the body is stored.
+  Status Delete(const CollectionRef& collection, const Scope& scope);
 
   uint64_t unlisted() const { return unlisted_; }
   uint64_t deleted() const { return deleted_; }
@@ -47,9 +48,6 @@ class UnlistedItems {
  private:
   // Calls `visit(id, is_unlisted)` for each item, until that returns a failure.
   Status Visit(const Scope& scope, const auto& visit) const;
-  Status CheckLoss(const Scope& scope, uint64_t before, uint64_t after,
-                   std::string_view consequence) const;
-  Status Delete(const CollectionRef& collection, const Scope& scope);
 
   const ApiContext& context_;
   const net::Request& request_;

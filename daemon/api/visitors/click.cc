@@ -95,7 +95,8 @@ void Click(const ApiContext& context, const net::Request& request, net::Response
   const uint64_t click = context.visitors->ClickOf(request, collection->name, *id);
   if (!context.visitors->AdmitClick(click, &response)) return;
   const auto batch = std::make_shared<MutationBatch>();
-  CompileWrite(*id, {}, {MutationKind::kIncrementExisting}, *scope, context.clock, batch.get());
+  CompileWrite(*id, {}, {MutationKind::kIncrementExisting}, *scope, context.coordinator->protocol(),
+               context.clock, batch.get());
   response.later = [&context, scope = *scope, batch, click,
                     options](const net::ResponseCallback& respond) {
     AddClick(context, scope, batch, click, options, respond);

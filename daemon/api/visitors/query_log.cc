@@ -44,7 +44,7 @@ void CompileLogWrites(const SettledQuery& query, const Scope& log, trifecta::Clo
   using enum MutationKind;
   constexpr uint64_t kTtlSeconds = uint64_t{30} * 86'400;
   const auto write = [&](const ItemObject& object, MutationKind kind) {
-    CompileWrite(query.text, object, {kind}, log, clock, batch);
+    CompileWrite(query.text, object, {kind}, log, net::kProtocolFloor, clock, batch);
   };
   const std::string tag(net::kResultTags[static_cast<size_t>(query.result)]);
   ItemObject counted;

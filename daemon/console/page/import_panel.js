@@ -294,16 +294,14 @@ export class ImportPanel {
       const summary = await upload.store(mode, this.#target, this.#editor.fields, showProgress, signal, acceptsLoss);
       const { added, existing, rejected, unlisted = 0, deleted = 0 } = summary, isEmpty = added + existing === 0;
       if (mode === 'sync' && unlisted && !deleted) {
-        const cause = rejected ? `${several(rejected, 'row')} cannot be stored` : 'that is more than half of the items';
-        this.#showOutcome(new Error(`the rows are stored, but the ${several(unlisted, 'item')} that the file lacks stayed, because ${cause}`), summary);
+        this.#showOutcome(new Error(`the rows are stored, but the ${several(unlisted, 'item')} that the file lacks stayed, because ${several(rejected, 'row')} cannot be stored`), summary);
         return this.#offer(`Sync again, and delete ${several(unlisted, 'item')}`, () => this.#store(upload, 'forced sync', acceptsLoss));
       }
-      const { count = 0 } = this.#target, causes = isEmpty ? ['the file has no usable row'] : [rejected && `${several(rejected, 'row')} cannot be stored`,
-        2 * added < count && `${several(added, 'item')} in place of ${number(count)} would remove more than half`].filter(Boolean);
-      if (!summary.publish || !causes.length) return await this.#finish(summary, mode);
-      this.#showOutcome(new Error(`the collection is unchanged, because ${causes.join(', and ')}; correct the file, and choose it again`), summary);
+      if (!summary.publish || !(isEmpty || rejected)) return await this.#finish(summary, mode);
+      const cause = isEmpty ? 'the file has no usable row' : `${several(rejected, 'row')} cannot be stored`;
+      this.#showOutcome(new Error(`the collection is unchanged, because ${cause}; correct the file, and choose it again`), summary);
       if (isEmpty) return summary.abandon?.();
-      this.#offerToPublish(rejected ? 'Replace anyway, without those rows' : 'Replace anyway', summary, false);
+      this.#offerToPublish('Replace anyway, without those rows', summary, false);
     } catch (error) {
       if (codeOf(error) === 'too_much_loss') {
         this.#showOutcome(/** @type {Error} */ (error));
@@ -346,7 +344,7 @@ export class ImportPanel {
     } catch (error) {
       if (codeOf(error) === 'too_much_loss') {
         this.#showOutcome(/** @type {Error} */ (error), summary);
-        return this.#offerToPublish('Replace despite max_loss', summary, true);
+        return this.#offerToPublish('Replace anyway', summary, true);
       }
       summary.abandon?.();
       this.#preview(true, { keepsOutcome: true });

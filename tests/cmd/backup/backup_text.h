@@ -14,7 +14,7 @@ namespace trifecta::cmd {
 
 using WeightedWords = std::map<std::string, uint64_t>;
 
-inline const BackupHead kSomeHead{"words", "46a7c62a", "2026-12-23T16:30:00Z"};
+inline const BackupHead kSomeHead{"words", "46a7c62a", "2026-12-23T16:30:00Z", 10};
 
 // As `trifecta backup` writes them.
 inline std::string PackedBackup(const WeightedWords& words) {
@@ -96,7 +96,7 @@ inline std::string RewrittenBackup(std::string_view text) {
     const Status written =
         item.kind == BackupItem::Kind::kCollection
             ? writer.BeginCollection(item.collection)
-            : writer.Add(item.word, item.weight,
+            : writer.Add(item.word, item.is_absent ? kNoWeight : item.weight,
                          item.item ? ItemField(*item.item) : std::string(item.value),
                          item.kind == BackupItem::Kind::kBlock, item.expiry);
     if (!written.ok()) return "";

@@ -256,6 +256,24 @@ TEST_CASE("a backup with a large item is the golden file") {
   CheckGoldenBackup("backup-10-large", text + EndLine({1, "", 0, 1}, Crc32c(text)));
 }
 
+TEST_CASE("a backup with the block of an absent word is the golden file") {
+  const auto text_in = [](uint64_t format) {
+    std::string packed;
+    BackupHead head = kSomeHead;
+    head.format = format;
+    BackupWriter writer(head, [&](std::string_view piece) {
+      packed += piece;
+      return Status::Ok();
+    });
+    for (const Status& status : {writer.Add("absent", kNoWeight, "", true),
+                                 writer.Add("spam", 0, "", true), writer.Finish("")})
+      REQUIRE(status.ok());
+    return Unpacked(packed);
+  };
+  CheckGoldenBackup("backup-11", text_in(11));
+  CHECK(ReadPlainBackup(text_in(10)).lines == "absent\t0\nspam\t0\n");
+}
+
 TEST_CASE("a backup refuses an item that is invalid or not as it is written") {
   const auto read = [](const std::string& field) {
     return ReadPlainBackup(

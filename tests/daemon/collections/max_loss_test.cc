@@ -49,15 +49,36 @@ TEST_CASE("max_loss is a share from 0 to 1, and allows a loss of exactly that sh
     CHECK_THAT(setting.Parse(*ParseJson(bad)).status().message(), Catch::Contains("max_loss"));
   for (uint64_t percent = 0; percent < 100; ++percent) {
     const std::string share = StrCat(percent, "e-2");
-    CHECK(net::CheckLoss("c", share, 100, 100 - percent).ok());
-    CHECK(net::CheckLoss("c", share, 100, 99 - percent).code() == StatusCode::kTooMuchLoss);
+    CHECK(net::CheckLoss({"c", share, 100, percent}).ok());
+    CHECK(net::CheckLoss({"c", share, 100, percent + 1}).code() == StatusCode::kTooMuchLoss);
   }
-  CHECK(net::CheckLoss("c", "", 100, 0).ok());
-  CHECK(net::CheckLoss("c", "0", 0, 0).ok());
+  CHECK(net::CheckLoss({"c", "1", 100, 100}).ok());
+  CHECK(net::CheckLoss({"c", "0", 0, 0}).ok());
 }
 
-TEST_CASE_METHOD(LossApi,
-                 "without max_loss, a publish removes any share, and tells the former count") {
+TEST_CASE("by default a collection may lose a quarter or ten entries, but not all") {
+  for (const auto& [before, most] :
+       {std::pair<uint64_t, uint64_t>(100, 25), {43, 10}, {11, 10}, {3, 2}, {1, 0}}) {
+    CHECK(net::CheckLoss({"c", "", before, most}).ok());
+    CHECK(net::CheckLoss({"c", "", before, most + 1}).code() == StatusCode::kTooMuchLoss);
+  }
+}
+
+TEST_CASE_METHOD(LossApi, "by default a short publish, sync or move changes nothing") {
+  SaveNumbered(100, "old");
+  SaveNumbered(60, "new", "tmp");
+  CHECK(ProblemOf(Post("publish", Staged(0))) == "409 too_much_loss");
+  CHECK(ProblemOf(Post("publish", Staged(60))) == "409 too_much_loss");
+  CHECK(ProblemOf(Upload("sync=true", 60)) == "409 too_much_loss");
+  CHECK_THAT(Refusal("POST", "tmp/operation", R"({"operation":"move","destination":"Team-A"})"),
+             Says("409", "max_loss"));
+  CHECK(Hits() == "100 0");
+  Limit("1");
+  CHECK(Post("publish", Staged(0)).status == 200);
+  CHECK(Hits() == "0 0");
+}
+
+TEST_CASE_METHOD(LossApi, "a publish may remove a few entries, and tells the former count") {
   const std::string body = Staged(1);
   CHECK(Json(Post("publish", body))["replaced"].number() == 10);
   CHECK(Hits() == "0 1");

@@ -36,13 +36,13 @@ struct LoneNode {
   }
   // How many of the words were there before.
   uint64_t Write(MutationKind kind, std::vector<std::string_view> words) {
-    std::vector<bool> done;
+    std::vector<daemon::MutationResult> done;
     REQUIRE(coordinator.Write(PlainWrites(words, kind == MutationKind::kDelete), {}, &done).ok());
     REQUIRE(done.size() == words.size());
-    return std::ranges::count(done, true);
+    return std::ranges::count(done, true, &daemon::MutationResult::existed);
   }
   StatusCode TryAdd(std::vector<std::string_view> words, const daemon::CallOptions& options = {}) {
-    std::vector<bool> done;
+    std::vector<daemon::MutationResult> done;
     return coordinator.Write(PlainWrites(words), options, &done).code();
   }
   bool Contains(std::string_view word) {

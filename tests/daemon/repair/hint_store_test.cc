@@ -299,6 +299,35 @@ TEST_CASE("A disk that is full drops hints, and keeps those that it has") {
   CHECK(TakeAll(store.get(), 3) == Words{"a", "d"});
 }
 
+TEST_CASE("Hints never use the reserve of the disk, and make room for it") {
+  constexpr uint64_t kReserve = 1 << 20;
+  MemoryFileSystem memory;
+  FaultFileSystem files(&memory);
+  const auto store =
+      MustOpen({.folder = "hints", .file_system = &files, .reserve = [] { return kReserve; }});
+  Add(store.get(), {HintOf(3, "a")});
+  REQUIRE(store->hints() == 1);
+  files.SetFreeBytes(kReserve - 1);
+  SECTION("when another comes") { Add(store.get(), {HintOf(4, "b")}); }
+  SECTION("by themselves") { store->Expire(kNow, kMany); }
+  CHECK(store->hints() == 0);
+  CHECK(memory.List("hints")->empty());
+}
+
+TEST_CASE("A partial word that follows other hints is kept over a restart") {
+  MemoryFileSystem files;
+  Hint partial = HintOf(3, "b");
+  partial.state.set_erased(Version{5, 2});
+  {
+    const auto store = MustOpen(&files);
+    Add(store.get(), {HintOf(3, "a")});
+    Add(store.get(), {partial});
+  }
+  const auto store = MustOpen(&files);
+  store->Done(store->Next(3, 1, 1));
+  CHECK(store->Next(3, 1, 1).entries.state(0) == partial.state);
+}
+
 TEST_CASE("The number of hints is told while a disk holds up the writing of others") {
   // Asks in the middle of each write, when the store has its lock: it would wait for itself.
   class AskingFileSystem : public MemoryFileSystem {

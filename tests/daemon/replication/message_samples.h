@@ -14,12 +14,14 @@ inline constexpr Version kOtherVersion{0x018bcfe568000001, 2};
 
 inline std::vector<std::string> SampleRequests() {
   const PartitionFence fence{253, 300};
-  WriteRequest write{{fence, {5, 1}}, 7, {}, 1'000};
+  WriteRequest write{{fence, {5, 1}}, 7, {}, true};
   write.entries = {{"trial", kSampleVersion, false},
                    {"tribe", kSampleVersion, true},
                    {"\xc3\xa4", kOtherVersion, false},
                    {"heavy", {kOtherVersion, false, kWeightMax, kOtherVersion}},
                    {"clicked", {kOtherVersion, false, 7, kSampleVersion}}};
+  write.entries[3].set_erased(Version());
+  write.entries[4].set_erased(kSampleVersion);
   ScanRequest scan{{fence}, {"tri", storage::ByteRange{.descending = true}, {"trial"}}};
   ScanRequest ranked{{fence}, {"tri", storage::PrefixQuery(), {"trial", 120}}};
   return {Encode(write),
@@ -40,6 +42,7 @@ inline std::vector<std::string> SampleReplies() {
                     {true, true, kSampleVersion, kOtherVersion},
                     {true, false, kOtherVersion, kOtherVersion},
                     {false, true, kSampleVersion, {}, true}};
+  write.outcomes.back().met_block = true;
   ScanReply scan;
   scan.page.Add({"trial", kSampleVersion, false});
   scan.page.Add({"triathlon", kSampleVersion, true});

@@ -381,6 +381,22 @@ TEST_CASE("Where an owner cannot tell what was there before a write, the others 
   cluster.Forget(&write);
 }
 
+TEST_CASE("A write leaves a block in force, also on a replica that had missed it") {
+  MiniCluster cluster;
+  const Entry block("trial", WordState::Blocked({5, 2}));
+  storage::WriteOutcome outcome;
+  for (const NodeNumber node : Nodes{2, 3})
+    REQUIRE(StoreOf(&cluster, node)->Write({&block, 1}, {&outcome, 1}).ok());
+  const Mutation given{.kind = GENERATE(MutationKind::kPut, MutationKind::kDelete),
+                       .key = "trial",
+                       .keeps = kKeepsBlockAndAbsence};
+  WriteOperation write({&given, 1}, Consistency::kQuorum, kDeadline, cluster.node(1).stamper.get());
+  cluster.Run(&write);
+  REQUIRE(write.status().ok());
+  CHECK(write.MetBlocks() == Flags{true});
+  for (const NodeNumber node : Nodes{1, 2, 3}) CHECK(cluster.Held(node, "trial").blocked);
+}
+
 TEST_CASE("A word given again counts as the first time made it") {
   MiniCluster cluster;
   const bool tombstone = GENERATE(false, true);

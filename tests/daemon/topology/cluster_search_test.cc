@@ -18,13 +18,12 @@ const Address kA = "a:8000", kB = "b:8000", kC = "c:8000";
 // Nodes that search, and the hellos and replies between them.
 class Searching {
  public:
-  void Add(uint64_t id, const Address& address, std::vector<Address> seeds, Address contact = {}) {
+  void Add(uint64_t id, const Address& address, std::vector<Address> seeds) {
     Node& node = nodes_[address];
     node.options.self = SampleId(id);
     node.options.process = 100 + id;
     node.options.address = address;
     node.options.seeds = std::move(seeds);
-    node.options.contact = std::move(contact);
     node.options.constants.cluster_name = "sample";
     node.options.interval = kRound;
     node.search = std::make_unique<ClusterSearch>(&node.options);
@@ -40,7 +39,7 @@ class Searching {
   // Each asks all of its seeds once; those that are not there are silent.
   void Round(Millis now) {
     for (auto& [address, asking] : nodes_) {
-      for (const Address& seed : asking.options.Places()) {
+      for (const Address& seed : asking.options.SeedPlaces()) {
         const auto alias = aliases_.find(seed);
         const auto asked = nodes_.find(alias == aliases_.end() ? seed : alias->second);
         if (asked == nodes_.end()) continue;
@@ -250,36 +249,6 @@ TEST_CASE("once no member is alive or heard the search begins anew, and founds b
   nodes.Add(7, kB, {kA});
   for (Millis round = 17; round < 20; ++round) nodes.Round(round * kRound);
   CHECK(search.Judge(19 * kRound) == Verdict::kFound);
-}
-
-TEST_CASE("a node that gave way goes on after ten minutes when nobody of that cluster is left") {
-  Searching nodes;
-  nodes.Add(5, kA, {kA, kB}, kC);
-  nodes.Add(7, kB, {kA, kB});
-  constexpr Millis kWait = 10 * 60'000;
-  SECTION("it is silent") {
-    for (Millis now = 0; now < kWait; now += kRound) {
-      nodes.Round(now);
-      REQUIRE(nodes.at(kA).Judge(now) == Verdict::kGoOn);
-      REQUIRE(nodes.at(kB).Judge(now) == Verdict::kGoOn);
-    }
-    CHECK(nodes.at(kA).reason().find("after 10 minutes") != std::string::npos);
-    for (const Millis now : {kWait, kWait + kRound}) nodes.Round(now);
-    CHECK(nodes.at(kA).Judge(kWait + kRound) == Verdict::kFound);
-  }
-  SECTION("it answers that it is of no cluster now, and waits for this one") {
-    nodes.Add(3, kC, {kA, kB});
-    for (Millis round = 0; round < 4; ++round) {
-      CHECK(nodes.at(kC).Judge(round * kRound) == Verdict::kGoOn);
-      nodes.Round(round * kRound);
-    }
-    CHECK(nodes.at(kA).Judge(3 * kRound) == Verdict::kFound);
-    CHECK(nodes.at(kC).Judge(3 * kRound) == Verdict::kGoOn);
-  }
-  SECTION("it is of that cluster") {
-    nodes.at(kA).OnHello(SampleId(3), Reply(kC, SampleId(0xffff)), 0);
-    CHECK(nodes.at(kA).Judge(0) == Verdict::kJoin);
-  }
 }
 
 TEST_CASE("seeds of another name or of two clusters, and a copy, end the search with a sentence") {

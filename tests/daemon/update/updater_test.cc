@@ -344,18 +344,6 @@ TEST_CASE_METHOD(Updaters, "below the floor an update is refused, and can be rep
   CHECK(Click(2) == 1);
 }
 
-TEST_CASE_METHOD(Updaters, "a replica refuses the sums that an increment of protocol 2 writes") {
-  const net::Ring& ring = *node(1).ring;
-  const uint32_t partition = ring.PartitionOf(kKey);
-  const std::string sum = Encode(WriteRequest{
-      {{partition, ring.partitions[partition].changed}}, 0, {{kKey, {5, 1}, false}}, 1'000});
-  const std::string_view requests[] = {sum};
-  std::vector<std::string> replies;
-  node(1).replica->Answer(node(1).ring, 1, requests, &replies);
-  CHECK(replies.at(0).ends_with("a write has no lifetime"));
-  CHECK_FALSE(Held(1, kKey).known);
-}
-
 TEST_CASE_METHOD(Updaters, "a leader that missed a value or a block does not undo it") {
   const WordState newer =
       GENERATE(WordState::Added({6, 1}, 3, Value("Leeds")), WordState::Blocked({6, 1}));

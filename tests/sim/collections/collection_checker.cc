@@ -67,9 +67,9 @@ std::string DescribeValue(const Value& value, uint64_t weight) {
 using ItemRank = std::tuple<unsigned, uint64_t, uint32_t, std::string_view>;
 
 std::string Describe(const CollectionRequest& request) {
-  constexpr std::string_view kVerbs[] = {"put",     "delete", "block",          "increment",
-                                         "insert",  "lookup", "search",         "count",
-                                         "counter", "drop",   "new generation", "publish"};
+  constexpr std::string_view kVerbs[] = {
+      "put",   "delete",  "block", "increment", "insert",         "lookup", "search",
+      "count", "counter", "parts", "drop",      "new generation", "publish"};
   constexpr std::string_view kOutcomes[] = {"open", "ok", "failed", "unknown"};
   std::string text =
       StrCat(request.began_at, "..", request.ended_at, " ms #", request.begin, "..", request.end,
@@ -81,6 +81,10 @@ std::string Describe(const CollectionRequest& request) {
               request.after.score, " ");
     for (const auto& clause : request.items->clauses().list())
       StrAppend(&text, StrJoin(clause.strings, "|"), " ");
+  }
+  if (request.verb == Verb::kParts) {
+    StrAppend(&text, "kind ", static_cast<int>(request.update), " names ", unsigned{request.named},
+              " removes ", unsigned{request.removed});
   }
   if (request.verb == Verb::kSearch) {
     text += StrCat("order ", static_cast<int>(request.order), " limit ", request.limit, " typos ",
@@ -218,6 +222,10 @@ class CollectionJudge {
       if (!IsAcknowledged(request) || request.verb == Verb::kNewGeneration ||
           request.verb == Verb::kCounter)
         continue;
+      if (request.verb == Verb::kParts) {
+        CheckParts(request);
+        continue;
+      }
       CheckGeneration(request);
       if (request.not_found || ReplacesGeneration(request.verb) || MayBePurged(request)) continue;
       if (!CheckOrigins(request)) continue;
@@ -305,6 +313,37 @@ class CollectionJudge {
         if (const auto rule = RuleAgainstUndoing(*repeat, *found->second))
           return Report(*rule, *read, Describe(*found->second) + Describe(*repeat));
       }
+    }
+  }
+
+  // The value and the expiry of a word are each a register, of the writes that name them.
+  void CheckParts(const CollectionRequest& read) {
+    if (!LeftLive(read)) return;
+    const Item found = ItemView("", read.entries.state(0).value.bytes()).ToItem();
+    for (const WordParts part : {kValuePart, kExpiryPart}) {
+      Requests writes;
+      const CollectionRequest* last = nullptr;
+      for (const CollectionRequest& write : history_.requests) {
+        if (write.begin > read.end) break;
+        if (write.verb != Verb::kParts || write.words != read.words || (write.named & part) == 0 ||
+            write.outcome == Outcome::kFailed ||
+            (write.update == replication::MutationKind::kPatch && IsAcknowledged(write) &&
+             !LeftLive(write)))
+          continue;
+        writes.push_back(&write);
+        if (EndOf(write) < read.begin) last = &write;
+      }
+      const auto has = [&](const Item& word) {
+        return part == kValuePart ? word.value == found.value : word.expiry() == found.expiry();
+      };
+      const auto explains = [&](const CollectionRequest* write) {
+        return (last == nullptr || EndOf(*write) > last->begin) && has(write->parts());
+      };
+      if ((last == nullptr && has(Item())) || std::ranges::any_of(writes, explains)) continue;
+      std::string text = StrCat("part ", unsigned{part}, " of '", found.value, "' ", found.expiry(),
+                                "; its writes:\n");
+      for (const CollectionRequest* write : writes) text += "  " + Describe(*write);
+      return Report(Rule::kPartLost, read, text);
     }
   }
 

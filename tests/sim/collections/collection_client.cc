@@ -68,6 +68,7 @@ void CollectionClient::Begin() {
       {workload_.insert_races, [this] { Race(Verb::kInsert, Verb::kInsert); }},
       {workload_.block_races, [this] { Race(Verb::kBlock, Verb::kIncrement); }},
       {workload_.counter_races, [this] { RaceForCounter(); }},
+      {workload_.part_races, [this] { RaceForParts(); }},
       {workload_.publishes, [this] { Replace(); }}};
   uint64_t sum = 0;
   for (const auto& choice : choices) sum += choice.first;
@@ -192,6 +193,27 @@ void CollectionClient::RaceForCounter() {
   }
 }
 
+void CollectionClient::RaceForParts() {
+  using enum replication::MutationKind;
+  constexpr replication::MutationKind kKinds[] = {kPut,    kPut,    kPut,       kPut,
+                                                  kPut,    kPatch,  kIncrement, kDelete,
+                                                  kSettle, kSettle, kSettle,    kSettle};
+  CollectionRequest request{
+      .verb = Verb::kParts, .name = "parts", .words = {random_.Below(2) == 0 ? "link" : "sale"}};
+  for (int rival = 0; rival < 3; ++rival) {
+    request.update = kKinds[random_.Below(std::size(kKinds))];
+    request.named =
+        static_cast<WordParts>(random_.Below(2) == 0 ? 0 : 1 + random_.Below(kBothParts));
+    request.removed = static_cast<WordParts>(
+        random_.Below(4) == 0 ? request.named & (1 + random_.Below(kBothParts)) : 0);
+    if (request.update == kDelete) request.named = request.removed = kBothParts;
+    if (request.update == kIncrement) request.named &= kExpiryPart;
+    if (request.update == kSettle) request.named = 0;
+    Send(
+        request, rival == 0 ? next_ : [](const CollectionRequest&) {});
+  }
+}
+
 // Loads a hidden generation and publishes it.
 void CollectionClient::Replace() {
   Send(Draw(Verb::kNewGeneration), [this](const CollectionRequest& made) {
@@ -256,7 +278,7 @@ void CollectionClient::SendTo(NodeIndex node, Millis patience, CollectionRequest
   } else if (workload_.items && request->verb == Verb::kIncrement && random_.Below(2) == 0) {
     request->value = DrawItem(StrCat("v", request->begin));
   }
-  if (request->update == replication::MutationKind::kPatch) {
+  if (request->verb == Verb::kCounter && request->update == replication::MutationKind::kPatch) {
     const std::string text =
         StrCat(R"({"value":{")", request->patched_member(), "\":", request->begin, "}}");
     request->patch = ParseItemPatch(text, request->words.front())->patch;

@@ -24,7 +24,7 @@ struct CollectionWorkload {
   uint64_t impatient = 0;
   // Relative frequencies.
   uint64_t puts = 50, deletes = 20, blocks = 15, increments = 40, inserts = 15;
-  uint64_t lookups = 60, searches = 60, counts = 15, counter_races = 25;
+  uint64_t lookups = 60, searches = 60, counts = 15, counter_races = 25, part_races = 25;
   uint64_t insert_races = 8, block_races = 8;
   uint64_t drops = 1, publishes = 1;
   Millis think_max = 100;
@@ -56,6 +56,7 @@ class CollectionClient {
   std::span<const std::string_view> names() const;
   void Race(Verb first, Verb others);
   void RaceForCounter();
+  void RaceForParts();
   void Replace();
   // Sends the request to any node.
   void Send(const CollectionRequest& request, const Then& then);

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "daemon/update/update.h"
+#include "storage/base/item.h"
 #include "storage/base/key.h"
 #include "storage/base/page.h"
 #include "storage/query/item_query.h"
@@ -34,6 +35,7 @@ enum class Verb : uint8_t {
   kSearch,
   kCount,
   kCounter,  // any update that keeps the weight, or a lookup, of a key that nothing else writes
+  kParts,    // a write that names some parts of a word, or a lookup; likewise
   kDrop,
   kNewGeneration,
   kPublish,
@@ -67,7 +69,8 @@ struct CollectionRequest {
   storage::Cursor after{};                            // of a page of items; its key is an ID
   size_t node = 0;
   Millis deadline = 0;
-  replication::MutationKind update{};        // of a counter; kSettle is a lookup
+  replication::MutationKind update{};        // of kCounter and kParts; kSettle is a lookup
+  WordParts named = 0, removed = 0;          // of kParts; it sets the other named parts to `begin`
   std::shared_ptr<const ItemPatch> patch{};  // sets patched_member() of the value to `begin`
 
   // Set by the client, as in Record.
@@ -88,6 +91,13 @@ struct CollectionRequest {
   uint64_t count = 0;
   std::string failure{};
 
+  // What a request of kParts gives the word. The expiry lies beyond the end of the simulation.
+  Item parts() const {
+    Item word{
+        .id{}, .text{}, .value = (named & ~removed & kValuePart) != 0 ? std::to_string(begin) : ""};
+    if ((named & ~removed & kExpiryPart) != 0) word.set_expiry(8'000'000'000 + begin);
+    return word;
+  }
   std::string patched_member() const { return std::to_string(begin % 16); }
 };
 

@@ -55,6 +55,10 @@ TEST_CASE("an increment that adds its word again loses the value") {
             [](Flaws* flaws) { flaws->increment_adds = true; });
 }
 
+TEST_CASE("a write that removes what it does not name loses values and expiries") {
+  MustBreak(Rule::kPartLost, CollectionsAlone(), [](Flaws* flaws) { flaws->whole_writes = true; });
+}
+
 TEST_CASE("acknowledging before the sync loses values when all lose power") {
   Scenario scenario = CollectionsAlone();
   scenario.climate.blackout = 1;

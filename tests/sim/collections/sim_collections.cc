@@ -130,6 +130,11 @@ Status SimCollections::Serve(CollectionRequest* request) {
     return reads ? Read(request, lead, OptionsOf(*request))
                  : Update(request->update, request, lead);
   }
+  if (request->verb == Verb::kParts) {
+    const std::string lead = LeadOfWords(request->name, 0);
+    return request->update == MutationKind::kSettle ? Read(request, lead, OptionsOf(*request))
+                                                    : WriteParts(request, lead);
+  }
   using enum daemon::Access;
   daemon::CollectionRef collection{request->name, request->hidden};
   if (request->name == kItemsCollection) collection.type = daemon::CollectionType::kItems;
@@ -249,7 +254,7 @@ Status SimCollections::WriteAndWait(daemon::Mutations mutations, const CallOptio
       mutations, options.consistency, options.DeadlineMillis(), node_.stamper());
   if (!mutations.empty()) TRIFECTA_RETURN_IF_ERROR(Await(write));
   *written = std::move(applied.results);
-  FillResults(write->existed(), write->abandoned(), written);
+  FillResults(write->existed(), write->abandoned(), write->MetBlocks(), written);
   return OutcomeFor(Status::Ok(), *written);
 }
 
@@ -339,6 +344,28 @@ Status SimCollections::Update(MutationKind kind, CollectionRequest* request,
   const daemon::MutationResult& first = results.front();
   request->inserted = kind == MutationKind::kInsert && !first.existed;
   if (first.state.known) request->entries.Add({batch.all()[0].key, first.state});
+  return Status::Ok();
+}
+
+Status SimCollections::WriteParts(CollectionRequest* request, const std::string& lead) {
+  const std::string& word = request->words.front();
+  const Item parts = request->parts();
+  daemon::Mutation write{.kind = request->update, .key = word, .amount = 1};
+  write.keeps = replication::kKeepsBlockAndAbsence;
+  if (!flaws_.whole_writes) write.keeps |= kBothParts & ~request->named;
+  if (write.kind == MutationKind::kPatch) {
+    write.patch = ParseWordPatch(
+                      WordJson({word, {}, {}, parts.value, {}, {parts.expiry()}, request->removed}))
+                      ->patch;
+  } else {
+    write.value = EncodeWordValue(parts);
+  }
+  daemon::MutationBatch batch;
+  batch.set_client(&request->link);
+  batch.Add(lead, std::move(write));
+  std::vector<daemon::MutationResult> results;
+  TRIFECTA_RETURN_IF_ERROR(WriteAndWait(batch.all(), OptionsOf(*request), &results));
+  if (results[0].state.known) request->entries.Add({batch.all()[0].key, results[0].state});
   return Status::Ok();
 }
 

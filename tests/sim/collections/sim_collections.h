@@ -86,6 +86,7 @@ class SimCollections final : daemon::CatalogRuntime, daemon::KeySpace {
   Status Put(const CollectionRequest& request, const std::string& lead, Verb verb);
   Status Update(replication::MutationKind kind, CollectionRequest* request,
                 const std::string& lead);
+  Status WriteParts(CollectionRequest* request, const std::string& lead);
   Status Increment(CollectionRequest* request, const std::string& lead);
   Status Insert(CollectionRequest* request, const std::string& lead);
   Status Read(CollectionRequest* request, const std::string& lead, const CallOptions& options);

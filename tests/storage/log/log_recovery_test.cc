@@ -237,7 +237,7 @@ TEST_CASE("A format version that is not known, a renamed segment and unknown rec
     Put(image, &disk);
     CHECK(OpenLog(&disk, kLogFolder).status.message() ==
           StrCat(PathInLog(name),
-                 ": offset 8: log format version 2; this program reads versions 1 and 3 to 7"));
+                 ": offset 8: log format version 2; this program reads versions 1 and 3 to 8"));
   }
   SECTION("name") {
     Put({{LogName(2), whole[0].second}}, &disk);

@@ -268,7 +268,7 @@ TEST_CASE(
   CHECK(*DecodeManifest(bytes) == manifest);
   bytes[8] = 1;
   CHECK_FALSE(DecodeManifest(Sealed(bytes)).ok());
-  manifest.tablets[0].format = kLargeBaseFormat + 1;
+  manifest.tablets[0].format = kPartialBaseFormat + 1;
   CHECK_FALSE(DecodeManifest(EncodeManifest(manifest)).ok());
 }
 

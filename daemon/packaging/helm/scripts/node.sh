@@ -87,8 +87,8 @@ run_daemon() {
   wait $logger
 }
 
-# Status 77 has other causes, which need an operator. So does `former`: it has words from before a
-# cluster merge.
+# Status 77 has other causes, which need an operator. So does `former`: it has words that an
+# earlier release had not finished merging.
 has_left() {
   [ "$status" = 77 ] && [ ! -e "$data/former" ] &&
     grep -q 'has permanently left the cluster' $run/last-error
