@@ -54,7 +54,8 @@ std::string AdviceOnFinding(const Finding& finding) {
     case Finding::kOneCoordinate:
       return "name the other with a second --location-field";
     case Finding::kPublicValue:
-      return "to keep them private, use --update without flags for columns";
+      return "only a collection that keeps records can store them privately, in an update without "
+             "flags for columns";
     case Finding::kUnpublished:
       return StrCat("or to filter by it, add --tag-field ", ShellWord(finding.column));
   }

@@ -208,8 +208,8 @@ bool NamesLifetime(std::string_view value) {
 Result<WordObject> ParseLoadedWord(std::string_view value) {
   Result<WordObject> word = ParseWordObject(value);
   if (!word.ok()) return word;
-  const bool is_own =
-      word->lifetime.empty() || (word->weight && !word->increment && word->lifetime.ttl == 0);
+  const bool is_own = word->lifetime.empty() || !word->value.empty() ||
+                      (word->weight && !word->increment && word->lifetime.ttl == 0);
   if (is_own) return word;
   return InvalidArgument("an expiry is read only with --expires-field");
 }

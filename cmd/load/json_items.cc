@@ -55,6 +55,7 @@ std::vector<std::string> UnreadMembers(const RecordSample& sample, const Fields&
   if (fields.whole_record) return unread;
   if (is_native)
     named.insert(named.end(), {"id", "blocked", "increment", std::string(kNamedDetailsName)});
+  named.emplace_back(kHiddenByName);
   if (is_dump) named.insert(named.end(), {"record", "origin"});
   for (const SampledColumn& column : sample.columns()) {
     const auto reads = [&column](const std::string& path) {

@@ -78,7 +78,10 @@ Error ExplainLoad(const LoadFailure& failure, const LoadOptions& options, bool n
   if (failure.reading.code() == StatusCode::kCancelled) {
     if (options.is_stream && !failure.problem)
       return {kExitInterrupted, "interrupted", "interrupted",
-              "Every line that was read is stored."};
+              "Every line that was read is stored." +
+                  (options.terse ? ""
+                                 : " If the input can be repeated, continue" +
+                                       CommandHint(options, failure.stored))};
     return {kExitInterrupted, "interrupted", "interrupted", hint};
   }
   if (failure.problem) {

@@ -318,6 +318,7 @@ Status RecordParser::TakeJson(const Line& line, std::string_view text) {
     if (adds && object.status().code() == StatusCode::kInvalidValue && !HasForeignMember(text)) {
       return object.status();
     }
+    if (options_.updates_words && !object.ok() && NamesLifetime(text)) return object.status();
     object = WordOfJson(text, "");
     if (object.ok() && adds) NoteIgnoredMembers(line, text);
   }

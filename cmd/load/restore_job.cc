@@ -413,7 +413,7 @@ class RestoreJob {
     stored_.line = batch.end_line;
     const uint64_t taken = summary.changed + summary.unchanged + batch.kept;
     if (batch.blocks) {
-      totals_.blocks += taken;
+      totals_.blocks += taken - batch.kept;
       return;
     }
     words_ += taken;

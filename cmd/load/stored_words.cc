@@ -4,7 +4,7 @@ namespace trifecta::cmd {
 
 Result<bool> StoredWords::Has(std::string_view word) {
   Result<bool> is_live = Has(word, &live_);
-  return !is_live.ok() || *is_live || !client_.scope().items ? is_live : Has(word, &blocks_);
+  return !is_live.ok() || *is_live ? is_live : Has(word, &blocks_);
 }
 
 Result<bool> StoredWords::Has(std::string_view word, List* list) {
@@ -12,7 +12,8 @@ Result<bool> StoredWords::Has(std::string_view word, List* list) {
     while (list->at < list->page.words.size() && list->page.words[list->at] < word) ++list->at;
     if (list->at < list->page.words.size()) return list->page.words[list->at] == word;
     if (list->ended) return false;
-    TRIFECTA_RETURN_IF_ERROR(client_.scope().items ? ReadIds(list) : ReadWords(list));
+    TRIFECTA_RETURN_IF_ERROR(client_.scope().items || list->of_blocks ? ReadIds(list)
+                                                                      : ReadWords(list));
     list->at = 0;
     list->after = list->page.next;
     list->ended = list->after.empty();
@@ -30,8 +31,8 @@ Status StoredWords::ReadWords(List* list) {
   return page.status();
 }
 
-// Only an export lists items by id. Abandoning it wastes what the node sent ahead, so pages are
-// large.
+// Only an export lists blocks, and items by id. Abandoning it wastes what the node sent ahead, so
+// pages are large.
 Status StoredWords::ReadIds(List* list) {
   constexpr size_t kPageIds = 20'000;
   list->page = {};

@@ -1,5 +1,5 @@
 // Which words of an ordered list the cluster has: its words are read beside the list, a page at a
-// time, so that each page is asked for once. In a scope of items, the words are ids, and blocked
+// time, so that each page is asked for once. In a scope of items, the words are ids. Blocked
 // ones count, because a write would change what their blocks remember.
 #pragma once
 

@@ -71,7 +71,7 @@ std::string WithLaterParts(std::string word, std::string_view later) {
   for (const MemberText& member : MembersOf(later)) {
     if (member.name == "expires" || member.name == "ttl")
       word = WithMember(WithMember(word, "expires", ""), "ttl", "");
-    word = WithMember(word, member.name, member.value);
+    if (member.name != "word") word = WithMember(word, member.name, member.value);
   }
   return word;
 }
@@ -89,6 +89,8 @@ bool HasBaseWeight(std::string_view stored, uint64_t weight) {
 bool HaveSameContent(std::string_view given, std::string_view stored) {
   if (given == stored) return true;
   if (given.starts_with(R"({"word":)")) return NamesStoredParts(given, stored);
+  if (!JsonMember(given, kHiddenByName).empty())
+    return HaveSameContent(StrCat(PartBefore(given, kHiddenByName), '}'), stored);
   const std::string_view origin = JsonMember(stored, "origin");
   if (origin.empty() || !JsonMember(origin, kOnlyEndsName).empty()) return false;
   const std::string_view own = PartBefore(given, "origin");

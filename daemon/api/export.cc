@@ -4,10 +4,10 @@
 #include <memory>
 #include <utility>
 
-#include "daemon/api/bulk/hidden_by.h"
 #include "daemon/api/collection_request.h"
 #include "daemon/api/current_weight.h"
 #include "daemon/api/entry_pages.h"
+#include "daemon/api/hidden_by.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/routes.h"
 #include "daemon/coordinator/block_list.h"

@@ -40,8 +40,8 @@ struct ClusterParts {
   std::function<void()> on_drain;                        // it is to take no more requests
   // This node has handed over all that it had, and is not a member any more.
   std::function<void()> on_left;
-  // This node is alone and gives way to another cluster, which has a node at `contact`: its data
-  // folder is to be set aside (daemon/cluster/former_folder.h), and the node to start anew.
+  // This node is alone and gives way to another cluster, which has a node at `contact`: its
+  // files are to be discarded (daemon/cluster/node_files.h), and the node to start anew.
   std::function<void(const net::Address& contact)> on_yield;
 };
 

@@ -148,6 +148,7 @@ Status BlockList::WriteIndex(std::span<Mutation> mutations,
     } else if (is_only_indexed && ChangesBlock(one.kind)) {
       if (one.weight == kNoWeight) one.weight = indexed.weight;
       one.value = replication::GivenValueOr(one, indexed.value);
+      one.keeps &= replication::kKeepsBlockAndAbsence;  // it names all parts now
     }
     if (!ApplyUpdate(one, 0, &state, &unused) || !state.blocked) continue;
     const WordState hidden = IndexedContents(RememberedBy(state));

@@ -79,7 +79,6 @@ Coordinator::Coordinator(const CoordinatorParts& parts)
              std::bind_front(&Coordinator::Execute, this)),
       search_threads_("search", parts.search_threads),
       write_threads_("write", kWriteThreadsMax),
-      block_threads_("block", kWriteThreadsMax),
       runtime_(parts, &catch_up_) {}
 
 void Coordinator::OnView(const replication::ViewPtr& view) {
@@ -90,7 +89,6 @@ void Coordinator::OnView(const replication::ViewPtr& view) {
 void Coordinator::Stop() {
   alarm_.Stop();
   write_threads_.Drain();
-  block_threads_.Drain();
 }
 
 void Coordinator::CatchUpFor(std::span<std::string_view> requests,
@@ -142,8 +140,8 @@ void Coordinator::WriteIn(const Scope& scope, Mutations mutations, const CallOpt
         spared.emplace_back(mutations[i]).spares_block = true;
     }
     if (spared.empty()) return done(status, written);
-    block_threads_.Post([this, spared = std::move(spared), options, done,
-                         results = std::vector(written.begin(), written.end())] {
+    runtime_.Post([this, spared = std::move(spared), options, done,
+                   results = std::vector(written.begin(), written.end())] {
       std::vector<MutationResult> unused;
       BlockList blocks(this, std::string(LeadOf(spared[0].key)), options);
       done(AfterPartStored(blocks.Write(spared, &unused)), results);

@@ -127,7 +127,6 @@ class Coordinator final : public KeySpace {
   SearchGroups groups_;
   TaskPool search_threads_;
   TaskPool write_threads_;
-  TaskPool block_threads_;  // they wait for those
   Collections collections_{&runtime_, this};
   SystemRuntime runtime_;
 };

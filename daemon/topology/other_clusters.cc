@@ -128,12 +128,13 @@ void OtherClusters::Strand() {
 
 std::string OtherClusters::Stranded() const {
   if (!is_stranded()) return options_.stranded;
-  return StrCat("this node holds entries, so it does not join the other cluster named '",
-                options_.constants.cluster_name, "' at ", stronger_->address,
-                ", and rejects writes. To move its data, run 'trifecta --node ", options_.address,
-                " backup FILE' and 'trifecta --node ", stronger_->address,
-                " restore --merge FILE', then start it with an empty data directory. To keep it "
-                "apart, remove its seeds");
+  return StrCat(
+      "this node holds entries, so it does not join the other cluster named '",
+      options_.constants.cluster_name, "' at ", stronger_->address,
+      ", and rejects writes. To move its data, run 'trifecta --node ", options_.address,
+      " backup FILE' and 'trifecta --node ", stronger_->address,
+      " restore --merge FILE', then start it with an empty data directory. Keep FILE, because that "
+      "cluster keeps its own version of what both have. To keep the node apart, remove its seeds");
 }
 
 // Neither gives way by itself.

@@ -71,6 +71,11 @@ ChosenTable ChooseTable(TableShape shape, const TableText& text, const RecordRul
   if (given.has_records() && history.is_first && !choice.is_recalled)
     plan.fields.decimal = choice.fields.decimal =
         plan.weight ? plan.weights.DecimalMark() : sample.usual_mark;
+  // A merge reads no text, except to tell the rows of variants.
+  if (const SampledColumn* title =
+          given.merges && history.stored ? sample.Find(history.stored->word) : nullptr;
+      title != nullptr && title->filled < sample.size())
+    plan.word = static_cast<size_t>(title - sample.columns().data());
   if (plan.id && plan.word && plan.id != plan.word && (use == TableUse::kAdd || given.patches))
     plan.has_variants =
         plan.source != nullptr || sample.columns()[*plan.word].filled < sample.size();

@@ -69,7 +69,7 @@ struct ItemObject {
   // The names of the numbers that RecordRules::file_styles have read differently.
   std::vector<std::string> restyled_numbers{};
   WordParts removed = 0;    // of a word: the members that are null
-  std::string hidden_by{};  // of an exported item: JSON, see daemon/api/bulk/hidden_by.h
+  std::string hidden_by{};  // of an exported item: JSON, see daemon/api/hidden_by.h
 
   Lifetime lifetime() const { return {item.expiry(), ttl}; }
   void set_lifetime(const Lifetime& lifetime) {

@@ -48,14 +48,14 @@ TEST_CASE("invalid collections, values and combinations of options send nothing"
                                             {"-C", "a", "collection", "drop", "b", "--yes"},
                                             {"collection", "drop", "a"},
                                             {"add", "a", "--value", "1", "--value-json", "1"},
-                                            {"add", "-", "--if-absent"},
-                                            {"block", "-"},
+                                            {"add", "a", "--value", "1", "--no-value"},
+                                            {"block", "-", "a"},
                                             {"add", "a", "--id", "1"},
                                             {"search", "a", "b"},
                                             {"search", "a", "--tag", "t"},
                                             {"-C", "a", "add", "New", "York", "--id", "1"},
                                             {"-C", "a", "add", "a", "--id", ""},
-                                            {"-C", "a", "add", "-", "--tag", "t"},
+                                            {"-C", "a", "add", "-", "--id", "1"},
                                             {"get", "a", "--value", "-w"},
                                             {"dump", "--ndjson", "--json"}}) {
     CHECK(RunAt(node, line).status == 2);

@@ -120,10 +120,11 @@ TEST_CASE("a block hides a word until unblock, which adds no other word") {
   CHECK(node.Run({"unblock", "spam"}).status == 1);
   CHECK(node.Ok({"dump", "--ndjson"}) == "{\"word\":\"spam\",\"weight\":3,\"value\":\"v\"}\n");
 
-  // Enough arguments for a bulk request, which by itself would keep the block.
+  // Enough arguments for a bulk request.
   node.Ok({"block", "a"});
-  CHECK(node.Run({"add", "a", "b", "c", "d", "e"}).error == "5 added\n");
-  CHECK(node.Ok({"dump", "--blocked"}).empty());
+  CHECK(node.Run({"add", "a", "b", "c", "d", "e"}).error ==
+        "4 added, 1 still blocked, until 'trifecta unblock'\n");
+  CHECK(node.Ok({"dump", "--blocked"}) == "a\n");
 }
 
 TEST_CASE("load reports lines that block a word as blocked, not as added or already present") {
@@ -188,9 +189,9 @@ TEST_CASE("load --replace of a collection changes everything or nothing, and kee
   };
   node.Ok({"add", "default"});
   CHECK(Mentions(replace("old\n", {"--dry-run"}).error, "1 added, 0 deleted"));
-  CHECK(replace("").status == 2);
   CHECK(node.Ok({"collection", "list"}).empty());
   REQUIRE(replace("old\n").status == 0);
+  CHECK(replace("").status == 4);
   node.Ok({"-C", "a", "block", "spam"});
 
   CHECK(replace("new\nbad\x01\n", {"--format", "lines"}).status == 6);
@@ -275,7 +276,7 @@ TEST_CASE("restore checks each collection first, and -C and --merge touch nothin
   node.Ok({"restore", "--merge", path});
   CHECK(node.Contents() ==
         "d\t1\n" + a +
-            SectionOf("b", StrCat("s\t0\t2\nx\t0\t2\ny\t1\t1\n", kBlocksLine, "\nt\t0\nz\t0\n")));
+            SectionOf("b", StrCat("s\t0\t2\nx\t0\t2\ny\t1\t1\n", kBlocksLine, "\nt\t0\nz\t-\n")));
 }
 
 TEST_CASE("a large collection of a truncated, piped backup does not appear") {

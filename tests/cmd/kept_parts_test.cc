@@ -62,6 +62,23 @@ TEST_CASE_METHOD(LinkNode,
   }
 }
 
+TEST_CASE_METHOD(LinkNode, "a word keeps its parts through a block, a replacement and an unblock") {
+  const std::string before = Dump();
+  Ok({"-C", "links", "load"}, before);
+  Ok({"-C", "links", "block", "sale"});
+  for (int times = 0; times < 2; ++times) Ok({"-C", "links", "load", "--replace"}, "sale\n");
+  Ok({"-C", "links", "unblock", "sale"});
+  CHECK(Ok({"-C", "links", "dump", "--ndjson"}) == before);
+}
+
+TEST_CASE("a loaded word with a value has its expiry, even without a weight") {
+  LiveNode node;
+  const std::string parts = R"("value":"https://x.org","expires":"2200-01-01T00:00:00Z")";
+  node.Ok({"load"}, Sale(parts));
+  CHECK(node.Run({"load", "--update"}, {.input = Sale(R"("ttl":5)")}).status == 6);
+  CHECK(node.Ok({"dump", "--ndjson"}) == Sale(R"("weight":0,)" + parts));
+}
+
 struct ShopNode : LiveNode {
   ShopNode() {
     Shop({"load", "--items", "--weight-field=popularity", "--tag-field=brand",
@@ -94,6 +111,9 @@ TEST_CASE_METHOD(ShopNode, "a dump keeps the records of its items, and hides the
   const std::string before = Shop({"dump", "--records"}), dump = Shop({"dump"});
   Shop({"load"}, dump);
   CHECK(Shop({"dump", "--records"}) == before);
+  CHECK(Mentions(Shop({"load", "--sync", "--json"}, dump), R"("unchanged":1,)"));
+  Shop({"load", "--sync"}, std::string(dump).replace(dump.find("Drill"), 5, "Auger"));
+  CHECK(Mentions(Shop({"dump", "--records"}), R"("cost":"31")"));
   Ok({"-C", "copy", "load"}, dump);
   CHECK(Mentions(Ok({"collection", "show", "copy"}), R"("hidden":["price"])"));
   Ok({"-C", "open", "load", "--items", "--number-field=price"}, kTable);

@@ -67,7 +67,7 @@ class LiveNode {
     Decay decay(0);
     uint64_t read_at = 0;
     for (std::string line; std::getline(lines, line); contents += line + '\n') {
-      if (const size_t tab = line.find('\t'); tab != std::string::npos) {
+      if (const size_t tab = line.find('\t'); tab != std::string::npos && !line.ends_with("\t-")) {
         size_t digits = 0;
         const uint64_t weight = std::stoull(line.substr(tab + 1), &digits);
         line.replace(tab + 1, digits, std::to_string(decay.CountOf(weight, read_at)));

@@ -8,9 +8,9 @@
 namespace trifecta::cmd {
 namespace {
 
-// The collection "c" has ten words. `command` makes it have the first `count` of them.
+// The collection "c" has `stored` words. `command` makes it have the first `count` of them.
 struct Shrinking : LiveNode {
-  Shrinking(const std::string& how, int count) {
+  Shrinking(const std::string& how, int count, int stored = 10) {
     const std::string list = files.Write("list", Numbers(1, count)), backup = files.dir.File("b");
     command = {"-C", "c", "load", how, list};
     if (how == "restore") {
@@ -18,7 +18,7 @@ struct Shrinking : LiveNode {
       Ok({"backup", backup});
       command = {"-C", "c", "restore", "--replace", backup};
     }
-    Ok({"-C", "c", "load"}, Numbers(1, 10));
+    Ok({"-C", "c", "load"}, Numbers(1, stored));
   }
 
   ToolResult With(const std::vector<std::string>& flags) {
@@ -32,39 +32,26 @@ struct Shrinking : LiveNode {
   std::vector<std::string> command;
 };
 
-TEST_CASE("a script's replacement of most entries succeeds, warns, and tells the former count") {
-  Shrinking node(GENERATE("--replace", "restore"), 3);
-  if (GENERATE(false, true)) {
-    const ToolResult result = node.With({"--json"});
-    CHECK(result.status == 0);
-    CHECK(Mentions(result.output, R"("replaced":10,)"));
-    CHECK(Mentions(result.output, "more than half"));
-  } else {
-    const ToolResult result = node.With({});
-    CHECK(result.status == 0);
-    CHECK(Mentions(result.error, "10 entries of collection 'c' with 3 removes more than half"));
-    CHECK(Mentions(result.error, "replaced 10 entries\n"));
-  }
-  CHECK(node.Count() == "3\n");
+TEST_CASE("a replacement may remove a quarter of the entries, and tells the former count") {
+  Shrinking node(GENERATE("--replace", "restore"), 75, 100);
+  const bool is_json = GENERATE(false, true);
+  const ToolResult result = is_json ? node.With({"--json"}) : node.With({});
+  CHECK(result.status == 0);
+  CHECK(Mentions(result.output + result.error,
+                 is_json ? R"("replaced":100,)" : "replaced 100 entries\n"));
+  CHECK(node.Count() == "75\n");
 }
 
-TEST_CASE("on a terminal, a replacement of more than half asks first") {
-  Shrinking node(GENERATE("--replace", "restore"), 4);
-  CHECK(node.OnTerminal(node.command, "no\n").status == 1);
-  CHECK(node.Count() == "10\n");
-  const bool has_yes = GENERATE(false, true);
-  if (has_yes) node.command.emplace_back("--yes");
-  const ToolResult result = node.OnTerminal(node.command, has_yes ? "no\n" : "yes\n");
-  CHECK(result.status == 0);
-  CHECK(Mentions(result.error, "[yes/no]") != has_yes);
-  CHECK(node.Count() == "4\n");
-}
-
-TEST_CASE("a replacement of half of the entries neither warns nor asks") {
-  Shrinking node("--replace", 5);
-  const ToolResult result = node.OnTerminal(node.command, "no\n");
-  CHECK(result.status == 0);
-  CHECK_FALSE(Mentions(result.error, "half"));
+TEST_CASE("by default a short feed is refused, also on a terminal, unless it has --yes") {
+  const int rows = GENERATE(2, 74);
+  Shrinking node(GENERATE("--replace", "restore", "--sync"), rows, 100);
+  const ToolResult refused = node.With({});
+  CHECK(refused.status == 4);
+  CHECK(Mentions(refused.error, StrCat("would lose ", 100 - rows, " of its 100 entries")));
+  CHECK(node.OnTerminal(node.command, "yes\n").status == 4);
+  CHECK(node.Count() == "100\n");
+  CHECK(node.With({"--yes"}).status == 0);
+  CHECK(node.Count() == StrCat(rows, '\n'));
 }
 
 TEST_CASE("a replacement, a restore and a sync obey max_loss, unless they have --yes") {
@@ -101,7 +88,7 @@ TEST_CASE("a dry run tells that max_loss would refuse, and a loss within it pass
   node.Ok({"collection", "set", "c", "max_loss", "0.2"});
   const ToolResult dry = node.With({"--dry-run"});
   CHECK(dry.status == 0);
-  CHECK(Mentions(dry.error, "needs --yes, because collection 'c' would shrink from 10 to 7"));
+  CHECK(Mentions(dry.error, "needs --yes, because collection 'c' would lose 3 of its 10 entries"));
   node.Ok({"collection", "set", "c", "max_loss", "0.3"});
   CHECK(node.With({}).status == 0);
   CHECK(node.Count() == "7\n");
@@ -121,13 +108,11 @@ TEST_CASE("a replacement of the default collection has the same guards") {
   LiveNode node;
   Files files;
   const std::string list = files.Write("list", Numbers(1, 3));
-  node.Ok({"load"}, Numbers(1, 10));
+  node.Ok({"load"}, Numbers(1, 100));
   CHECK(node.Run({"load", "--replace", "--expect", "10", list}).status == 2);
-  CHECK(node.OnTerminal({"load", "--replace", list}, "no\n").status == 1);
-  CHECK(node.Ok({"count"}) == "10\n");
-  const ToolResult result = node.Run({"load", "--replace", list});
-  CHECK(result.status == 0);
-  CHECK(Mentions(result.error, "more than half"));
+  CHECK(node.Run({"load", "--replace", list}).status == 4);
+  CHECK(node.Ok({"count"}) == "100\n");
+  node.Ok({"load", "--replace", "--yes", list});
   CHECK(node.Ok({"count"}) == "3\n");
 }
 

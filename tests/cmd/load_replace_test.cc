@@ -48,22 +48,20 @@ TEST_CASE("nothing is deleted unless the whole list was read and stored") {
   const std::string whole = Compressed(Numbers(1, 100'000), Compression::kGzip);
   const ToolResult cut =
       node.Run({"load", "--replace", files.Write("cut.gz", whole.substr(0, whole.size() / 2))});
-  CHECK(cut.status == 6);
-  CHECK(
-      cut.error.ends_with("No word was deleted. Fix the input and run the same command again.\n"));
-  CHECK(node.words.contains("old"));
+  CHECK(cut.status == 2);
+  CHECK(cut.error.ends_with("Nothing was changed.\n"));
+  CHECK(node.words == Words{"old"});
 
   // An archive with a block for its header, one for the list, and no end.
   const std::string tar = Tar({{"list", "new\n"}});
-  CHECK(node.Run({"load", "--replace", files.Write("cut.tar", tar.substr(0, 1024))}).status == 6);
+  CHECK(node.Run({"load", "--replace", files.Write("cut.tar", tar.substr(0, 1024))}).status == 2);
   CHECK(node.words.contains("old"));
 
   node.failure = test::Answer(507, R"({"code":"disk_full","detail":"no room left"})");
   node.fails = [](int) { return true; };
   const ToolResult full = node.Run({"load", "--replace"}, {.input = "a\n"});
   CHECK(full.status == 5);
-  CHECK(full.error.ends_with(
-      "No word was deleted. Run the same command again: adding a word twice is harmless.\n"));
+  CHECK(full.error.ends_with("Nothing was deleted. Run the same command again.\n"));
   CHECK(node.words.contains("old"));
 }
 
@@ -73,8 +71,9 @@ TEST_CASE("a rejected line keeps the other words, unless such lines are to be sk
   const std::string list = GENERATE("a\n!b\n", "a\nb\xff\n");
   const ToolResult kept = node.Run({"load", "--replace"}, {.input = list});
   CHECK(kept.status == 6);
-  CHECK(kept.error.find("trifecta: no word was deleted because 1 line of the list could not be "
-                        "stored\nFix the list") != std::string::npos);
+  CHECK(kept.error.find(
+            "trifecta: nothing was deleted, because 1 line was rejected\nFix the input") !=
+        std::string::npos);
   CHECK(node.words == Words{"a", "old"});
   CHECK(node.Run({"load", "--replace", "--on-error", "stop"}, {.input = list}).status == 6);
   CHECK(node.words == Words{"a", "old"});
@@ -90,10 +89,10 @@ TEST_CASE("an empty list deletes every word only with --yes") {
   node.words = {"a", "b"};
   const std::string list = GENERATE("", "\n\n", "[]");
   const ToolResult refused = node.Run({"load", "--replace"}, {.input = list});
-  CHECK(refused.status == 2);
+  CHECK(refused.status == 4);
   CHECK(
-      refused.error.ends_with("trifecta: the list is empty, so every word would be deleted\n"
-                              "Nothing was deleted. If that is what you want, add --yes.\n"));
+      refused.error.ends_with("trifecta: the default collection would lose all of its 2 entries\n"
+                              "Nothing was changed. If the input is right, add --yes.\n"));
   CHECK(node.words.size() == 2);
   CHECK(node.Run({"load", "--replace", "--yes"}, {.input = list}).status == 0);
   CHECK(node.words.empty());
@@ -123,22 +122,20 @@ TEST_CASE("an interrupted replacement has deleted nothing too early, and says to
   };
   node.fails = [&](int request) { return request >= interrupted; };
   node.failure = {"", false, false, true};
-  const ToolResult result = node.Run({"load", "--replace", "--batch", "10", "--parallel", "1"},
-                                     {.input = "a\nb\n", .cancel_fd = fds[0]});
+  const ToolResult result =
+      node.Run({"load", "--replace", "--yes", "--batch", "10", "--parallel", "1"},
+               {.input = "a\nb\n", .cancel_fd = fds[0]});
   CHECK(result.status == 130);
   CHECK(node.words.size() == (interrupted == 0 ? 100 : 100 - 30 + 2));
   CHECK(result.error.ends_with(
       interrupted == 0
-          ? "trifecta: interrupted\nNo word was deleted. Run the same command again: adding a word "
-            "twice is harmless.\n"
-          : "trifecta: interrupted\nThe whole list is stored; 30 of the other words were deleted. "
-            "Run "
-            "the same command again to delete the rest.\n"));
+          ? "trifecta: interrupted\nNothing was deleted. Run the same command again.\n"
+          : "trifecta: interrupted\nRun the same command again to delete the rest.\n"));
   close(fds[0]);
   close(fds[1]);
 
   node.fails = [](int) { return false; };
-  CHECK(node.Run({"load", "--replace"}, {.input = "a\nb\n"}).status == 0);
+  CHECK(node.Run({"load", "--replace", "--yes"}, {.input = "a\nb\n"}).status == 0);
   CHECK(node.words == Words{"a", "b"});
 }
 
@@ -154,7 +151,7 @@ TEST_CASE("with --json a replacement says what was added, deleted and kept") {
   CHECK((*json)["complete"].boolean());
 }
 
-TEST_CASE("a batch that is sent again is counted as far as that can be known, and says so") {
+TEST_CASE("a batch that is sent again is counted once") {
   BulkNode node;
   node.words = {"old", "older"};
   // Each time the node stores a part, and says only that it may have.
@@ -165,7 +162,7 @@ TEST_CASE("a batch that is sent again is counted as far as that can be known, an
     };
     node.fails = [](int request) { return request == 0; };
     const ToolResult result = node.Run({"load", "--replace"}, {.input = "a\nb\nc\n"});
-    CHECK(result.error.ends_with(": at least 2 added, 2 deleted, at most 1 kept\n"));
+    CHECK(result.error.ends_with(": 3 added, 2 deleted, 0 kept\n"));
     const ToolResult json = node.Run({"load", "--json"}, {.input = "a\n"});
     CHECK((*ParseJson(json.output))["exact"].boolean());
   }

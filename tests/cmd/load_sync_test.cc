@@ -79,9 +79,8 @@ TEST_CASE("an empty, broken or wrong file changes nothing, however often it is s
   const std::string before = shop.Dump(), packed = Compressed(most, Compression::kGzip);
   const std::string other = "id,name\na,A\nb,B\nc,C\nd,D\ne,E\n";
   for (int attempt = 0; attempt < 2; ++attempt) {
-    for (const std::string& wrong :
-         SyncFlags{"", "[]", "id,name\n", "id,name\n1,Light\n", other, other + "f,\n"}) {
-      shop.Sync(wrong, {}, 2, "more than half");
+    for (const std::string& wrong : SyncFlags{"", "[]", "id,name\n", other, other + "f,\n"}) {
+      shop.Sync(wrong, {}, 4, "would lose all of its 4 entries");
     }
     for (const std::string& cut :
          SyncFlags{most + "4,Be", most + "4,\"Bed\n", most + "4,Bed,\"1",
@@ -144,7 +143,7 @@ TEST_CASE("a sync with --tag adds the tag, and leaves all other items alone") {
   shop.In({"add", "v=a", "--id", "9", "--tag", "v=ab"});
   const std::string others = shop.Dump();
   shop.Sync("id,name,tags\na,Anvil,v=a\nb,Bolt,\nc,Cog,new\n", {"--tag", "v=a"}, 0, "3 added");
-  shop.Sync("id,name\na,Anvil\n", {"--tag", "v=a"}, 2, "lacks 2 of 3");
+  shop.Sync("id,name\nd,Dowel\n", {"--tag", "v=a"}, 4, "all of its 3 entries with the tag 'v=a'");
   shop.Sync("id,name\na,Anvil\nb,Bolt\n1,Mine\n",
             {"--tag", "v=a", "--rejects", files.dir.File("bad")}, 6,
             ":4: the id '1' is stored without the tag 'v=a'");

@@ -60,8 +60,8 @@ TEST_CASE(
       R"(:2: the item is stored without its location: the location in "Lat" and "Lng" is invalid: the latitude)"));
   CHECK(node.Places() == "1= 2= 3=5,6 ");
   node.In({"load"}, "id,name,lat,lng\n1,Lima,3,4\n2,Online,0,0\n");
-  CHECK(Mentions(node.In({"load"}, "id;name;lat\n1;Lima;5,5\n").error, "are removed"));
-  CHECK(node.Places() == "1= 2=0,0 3=5,6 ");
+  CHECK(Mentions(node.In({"load"}, "id;name;lat\n1;Lima;5,5\n").error, "lacks the column 'Lng'"));
+  CHECK(node.Places() == "1=3,4 2=0,0 3=5,6 ");
 }
 
 TEST_CASE("a path finds members whose names have dots, and a note names the path of a property") {

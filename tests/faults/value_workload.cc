@@ -50,20 +50,19 @@ void ValueWorkload::Write(std::string* word, CollectionClient* client) {
     after.blocked = !before.blocked;
     request.body += StrCat(R"("blocked":)", after.blocked ? "true" : "false", "}");
   } else if (choice == 3 && !before.value.empty()) {
-    after = State();
+    after.value.clear();
     request = {"DELETE", StrCat(route_, "/", *word)};
+  } else if (choice == 4 && !before.value.empty() && !has_items_) {
+    request.body += R"("weight":7})";
   } else {
     const std::string padding(random.Below(4) == 0 ? random.Below(kPaddingMax) : 0, '.');
-    after = {StrCat(collection_, "#", ++attempts_, padding)};
+    after.value = StrCat(collection_, "#", ++attempts_, padding);
     if (has_items_) request.body += StrCat(R"("text":"edit )", attempts_, " of ", *word, "\",");
     request.body += StrCat(R"("value":")", after.value, "\"}");
   }
 
   const CollectionResponse response = client->Send(request);
-  // Deleting a blocked word lifts the block, and reports that there was no word.
-  const bool deleted_block = request.method == "DELETE" && before.blocked;
-  if (deleted_block ? response.Is(has_items_ ? "item_not_found" : "word_not_found")
-                    : response.ok()) {
+  if (response.ok()) {
     states_[*word] = {after};
     values_ += after.value != before.value && !after.value.empty() ? 1 : 0;
     blocks_ += after.blocked && !before.blocked ? 1 : 0;

@@ -142,7 +142,7 @@ class Recording:
             self._require_match(entries, recorded, self._fade(node, collection),
                                 f"{node.address}: {name}")
             for entry, former in zip(entries, recorded):
-                require(set(entry) == set(former),
+                require(set(entry) - {"hidden_by"} == set(former),
                         f"{node.address}: {name}: {entry} has a member that {former} lacks")
 
         for exchange in parse_lines(self._read("responses.jsonl")):

@@ -92,7 +92,7 @@ TEST_CASE("No power loss leaves a value in a log segment of version 1") {
     store = test::MustOpen(test::SmallStore(&files, dir.path()));
     REQUIRE(store->Get(std::string(600, 'a'))->live());
     if (!store->Get("b")->known) continue;
-    REQUIRE(version == kLogFormatVersion);
+    REQUIRE(version == kWholeLogFormatVersion);
     ++survived;
   }
   CHECK(survived > 0);

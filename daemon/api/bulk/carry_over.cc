@@ -20,8 +20,8 @@ bool HasRecord(const Value& body) {
   return IsItemBody(body.bytes()) && !RecordOf(ItemView({}, body.bytes())).empty();
 }
 
-bool IsDumpedItem(const Mutation& put) {
-  return put.weight != kNoWeight && IsItemBody(put.value.bytes()) && !HasRecord(put.value);
+bool LacksRecord(const Mutation& put) {
+  return IsItemBody(put.value.bytes()) && !HasRecord(put.value);
 }
 
 // Its differences from the stored item become edits, as those of a patch do.
@@ -34,7 +34,8 @@ void KeepStoredRecord(const Lookup& state, const RecordRules& fields, Mutation* 
     item.set_field(field, stored.field(field));
   NoteEdits(stored, &item);
   const uint32_t half_life = HalfLifeOf(put->value.bytes());
-  if (put->weight != state.weight && half_life == 0) NoteGivenWeight(put->weight, &item);
+  if (put->weight != kNoWeight && put->weight != state.weight && half_life == 0)
+    NoteGivenWeight(put->weight, &item);
   if (Origin origin = Origin::Of(item); origin.edited != Origin::Of(stored).edited) {
     origin.sources.reset();
     SetOrigin(std::move(origin), RecordOf(item), &item);
@@ -54,13 +55,15 @@ bool HasSameBaseWeight(const Lookup& state, const Mutation& put) {
 
 // Of a weight that search keys must not learn, only the clicks stay.
 uint64_t WeightToKeep(const Lookup& state, const Scope& scope, const RecordRules& published) {
-  if (!published.order.empty()) return 0;
+  const Origin origin = Origin::Of(ItemView({}, state.value.bytes()));
+  const bool may_be_order = !published.order.empty() || origin.revision > published.revision ||
+                            !JsonMember(scope.record.Get(net::kWithheldSetting), "order").empty();
+  if (may_be_order) return 0;
   const bool is_private = WithholdsWeights(scope) ||
                           AnyOverlaps(published.hidden, published.weight) ||
                           AnyOverlaps(scope.schema->rules->hidden, published.weight) ||
                           AnyOverlaps(scope.schema->rules->discarded_paths(), published.weight);
   if (!is_private) return state.weight;
-  const Origin origin = Origin::Of(ItemView({}, state.value.bytes()));
   const bool is_known =
       HasRecord(state.value) && !origin.IsEdited("weight") && HalfLifeOf(state.value.bytes()) == 0;
   return is_known ? state.weight - std::min(state.weight, origin.weight) : 0;
@@ -85,7 +88,7 @@ Status CarryOver(KeySpace* keys, const Scope& scope, bool is_sync, uint64_t reac
   for (size_t i = 0; i < batch->size(); ++i) {
     Mutation& one = batch->at(i);
     if (one.kind != MutationKind::kPut || !one.keeps_block()) continue;
-    if (!lacks_parts(one) && !(has_records && IsDumpedItem(one)) && !keeps_clicks) continue;
+    if (!lacks_parts(one) && !(has_records && LacksRecord(one)) && !keeps_clicks) continue;
     puts.push_back(&one);
     reads.Add(lead, {.key = TextOf(one.key)});
   }
@@ -96,12 +99,13 @@ Status CarryOver(KeySpace* keys, const Scope& scope, bool is_sync, uint64_t reac
     Mutation& put = *puts[i];
     ExpireIfDue(put.key, reached, &state);
     if (!state.live() || (state.weight == 0 && state.value.empty())) return Status::Ok();
-    if (has_records && HasRecord(state.value) && IsDumpedItem(put)) {
+    if (has_records && HasRecord(state.value) && LacksRecord(put)) {
       KeepStoredRecord(state, fields, &put);
     } else if (keeps_clicks && !replaces && put.weight != state.weight && HasRecord(state.value) &&
                HasRecord(put.value) && HasSameBaseWeight(state, put)) {
       put.weight = kNoWeight;  // so that concurrent clicks stay too
-    } else if (lacks_parts(put)) {
+    }
+    if (lacks_parts(put)) {
       const bool is_item = IsItemBody(state.value.bytes());
       const uint64_t weight = is_item ? WeightToKeep(state, scope, *published) : state.weight;
       surviving.push_back(put.key);

@@ -11,7 +11,7 @@ namespace trifecta::daemon {
 //
 // - In a generation that is not published, an entry gets the weight, and a word also the value and
 //   the expiry, that it does not name.
-// - An item that has a weight and no record, as in a dump, keeps the stored record.
+// - An item without a record, as in a dump, keeps the stored record.
 // - With `is_sync`, a record whose weight has not changed keeps its clicks.
 //
 // `reached` is a result of Clock::ReachedMilliseconds. The earlier batches must be stored.

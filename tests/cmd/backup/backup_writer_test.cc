@@ -360,8 +360,8 @@ TEST_CASE("what is no backup, or one of a later format, is said to be that") {
   CHECK(ReadPlainBackup("trial\n").status.message() == "text: not a Trifecta backup");
   CHECK(ReadPlainBackup("").status.message() == "text: not a Trifecta backup");
   CHECK(
-      ReadPlainBackup("{\"trifecta_backup\":11}\n").status.message() ==
-      "text: the backup has format 11, but this version supports only formats 1 to 10; restore it "
+      ReadPlainBackup("{\"trifecta_backup\":12}\n").status.message() ==
+      "text: the backup has format 12, but this version supports only formats 1 to 11; restore it "
       "with a "
       "newer trifecta");
 }

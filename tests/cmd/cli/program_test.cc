@@ -145,7 +145,7 @@ TEST_CASE("Ctrl-C ends a load with 130 and the line to go on with") {
   CHECK(result.error.find(" with: trifecta load --batch 10 ") != std::string::npos);
 }
 
-TEST_CASE("a replacement that is killed has deleted nothing, and the next one ends right") {
+TEST_CASE("a replacement that is killed has changed nothing, and the next one ends right") {
   DaemonProcess daemon;
   REQUIRE(daemon.running());
   RunAt(daemon, {"load"}, Numbers(1000));
@@ -153,11 +153,11 @@ TEST_CASE("a replacement that is killed has deleted nothing, and the next one en
   options.keep_input_open = true;
   Process load(options);
   REQUIRE(load.WriteInput("new1\nnew2\nnew3\nnew4\nnew5\nnew6\nnew7\nnew8\nnew9\nword1\n"));
-  while (RunAt(daemon, {"count", "new"}).output != "9\n") REQUIRE_FALSE(load.Ended());
+  REQUIRE_FALSE(load.WaitForError("standard input: ").empty());
   load.Kill();
-  CHECK(RunAt(daemon, {"count", "word"}).output == "1000\n");
-  const ProcessResult again = RunAt(daemon, {"load", "--replace"}, "new1\nword2\nword1\n");
-  CHECK(again.error.ends_with(": 0 added, 1,006 deleted, 3 kept\n"));
+  CHECK(RunAt(daemon, {"count"}).output == "1000\n");
+  const ProcessResult again = RunAt(daemon, {"load", "--replace", "--yes"}, "new1\nword2\nword1\n");
+  CHECK(again.error.ends_with(": 1 added, 998 deleted, 2 kept\n"));
   CHECK(RunAt(daemon, {"dump"}).output == "new1\nword1\nword2\n");
 }
 
@@ -173,7 +173,7 @@ TEST_CASE("a table whose rows follow a pause in the pipe deletes nothing") {
   REQUIRE(load.WriteInput("query,count\nlamp,900\ndesk,70\n"));
   load.CloseInput();
   const ProcessResult result = load.Wait();
-  CHECK(result.status == 6);
+  CHECK(result.status == 2);
   CHECK(result.error.find("looks like a table") != std::string::npos);
   CHECK(RunAt(daemon, {"get", "lamp"}).output == "lamp\n");
 }
@@ -188,11 +188,11 @@ TEST_CASE("Ctrl-C, which reaches the programs that a replacement uses, too, inte
   // What sort is given waits in a buffer; so much of it is written that sort must read on.
   const std::string words = Numbers(50'000);
   REQUIRE(load.WriteInput(words));
-  while (RunAt(daemon, {"count"}).output == "0\n") REQUIRE_FALSE(load.Ended());
+  REQUIRE_FALSE(load.WaitForError("standard input: ").empty());
   REQUIRE(kill(-load.pid(), SIGINT) == 0);
   const ProcessResult result = load.Wait();
   CHECK(result.status == 130);
-  CHECK(result.error.find("trifecta: interrupted\nNo word was deleted.") != std::string::npos);
+  CHECK(result.error.find("trifecta: interrupted\nNothing was changed.") != std::string::npos);
 }
 
 TEST_CASE("Ctrl-C ends any command that waits with 130") {

@@ -205,7 +205,7 @@ TEST_CASE("later loads use the stored fields in any letter case, and a dump load
     }
   }
   CHECK(loader.Again("", "no,label,price\n1,Saw,3\n", {"--sync"})
-            .Says("lacks 'brand', so it is removed from the tags"));
+            .Says("lacks the column 'brand', which has the role tags"));
   CHECK(loader.Again("", "no,label\n1,Saw\n", {"--items", "--delete"}).dump.empty());
   CHECK(loader.Again("", "id,name\n1,Saw\n", {"--items"}).status == 0);
   CHECK(Mentions(loader.node.Ok({"collection", "show", "c1"}), R"({"id":"id","text":"name"})"));
@@ -222,7 +222,7 @@ TEST_CASE("a sync of the same records in another order changes nothing") {
 
 TEST_CASE("an update keeps the text, and the spelling and types of the value") {
   CatalogLoader loader;
-  loader.Items(R"({"id":1,"name":"Lamp","value":{"price":3}})");
+  loader.Items(R"({"id":1,"name":"Lamp","value":{"price":3}})", {"--no-records"});
   for (const auto& [text, name, value] :
        {std::tuple("id,Price\n1,4\n", "Lamp", R"({"price":4})"),
         {R"({"id":1,"name":"New"})", "New", R"({"price":4})"},
@@ -240,7 +240,7 @@ TEST_CASE("an update keeps the text, and the spelling and types of the value") {
 
 TEST_CASE("an update with a part of a joined text names the column that it lacks") {
   CatalogLoader loader;
-  loader.Items("id,name,city\n1,Old,York\n", {"--join-field", "city"});
+  loader.Items("id,name,city\n1,Old,York\n", {"--join-field", "city", "--no-records"});
   CHECK(loader.Again("", "id,name\n1,New\n", {"--update"})
             .Says("lacks 'city', so the texts are not updated"));
   CHECK_FALSE(loader.Again("", "id,price\n1,4\n", {"--update"}).Says("not updated"));

@@ -31,7 +31,7 @@ TEST_CASE("an object with both a word and results behind the judged beginning fa
   node.words = {"trident"};
   const ToolResult result = node.Run({"load", "--replace"}, {.input = list});
   INFO(result.error);
-  CHECK(result.status == 6);
+  CHECK(result.status == 2);
   CHECK(result.error.find("--field word or --field results") != std::string::npos);
   CHECK(node.words.contains("trident"));
 }
@@ -44,7 +44,7 @@ TEST_CASE("weights behind so many words that they were not seen at first fail th
   node.words = {"trident"};
   const ToolResult result = node.Run({"load", "--replace"}, {.input = list});
   INFO(result.error);
-  CHECK(result.status == 6);
+  CHECK(result.status == 2);
   CHECK(result.error.find("'trifecta search -w' without --json") != std::string::npos);
   CHECK(node.words.contains("trident"));
 }

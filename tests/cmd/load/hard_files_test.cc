@@ -118,7 +118,7 @@ TEST_CASE("a table that ends within a row replaces nothing") {
   const std::string before = loader.Items(table).dump;
   const auto cut = loader.Again("", table.substr(0, table.find("cks")), {"--replace"});
   CHECK((cut.status != 0 && cut.dump == before));
-  CHECK(cut.Says("check that the file is complete"));
+  CHECK(cut.Says("the input ends in the middle of this row"));
 }
 
 TEST_CASE("a table without a usual header is refused, and --format lines stores its lines") {

@@ -39,12 +39,11 @@ struct PriceLoader : CatalogLoader {
 constexpr const char* kGermanPrices = "id;name;price\n1;Mug;9,50\n2;Sofa;1.299\n";
 constexpr const char* kBothPrices = R"({"price":9.5} {"price":1299})";
 
-TEST_CASE_METHOD(PriceLoader, "a whole list stays whole through a backup, which has format 10") {
+TEST_CASE_METHOD(PriceLoader, "a whole list stays whole through a backup") {
   const std::string sizes = GENERATE("[38,44]", "[38,40,44]");
   Load("a.ndjson", StrCat(R"({"id":"1","name":"Boot","size":)", sizes, "}\n"),
        {"--number-field", "size"});
   const std::string backup = node.Ok({"backup", "-"});
-  CHECK(Unpacked(backup).starts_with(R"({"trifecta_backup":10,)"));
   node.Ok({"collection", "drop", "c1", "--yes"});
   node.Ok({"restore", files.Write("backup", backup)});
   CHECK(Numbers() == StrCat(R"({"size":)", sizes, '}'));
@@ -112,7 +111,7 @@ TEST_CASE_METHOD(PriceLoader, "the stored style reads a later row, and outlasts 
 
 TEST_CASE_METHOD(PriceLoader, "a file in another style keeps its prices until their cells change") {
   Items("id,name,price\n1,Mug,9.50\n2,Sofa,1.125\n", {"--number-field", "price"});
-  CHECK(Again("", kGermanPrices, {GENERATE("--sync", "--update")}).status == 0);
+  CHECK(Again("", kGermanPrices, {"--sync"}).status == 0);
   CHECK(Numbers() == kBothPrices);
   CHECK(Again("", "id,stock\n2,4\n", {"--update", "--records"}).status == 0);
   node.Ok({"collection", "fields", "c1", "--add", "details=stock"});

@@ -164,11 +164,11 @@ TEST_CASE_METHOD(KeptShop, "a dump has records only on request, and then loads w
   CHECK(node.Ok({"-C", "b", "dump", "--records"}) == dump);
 }
 
-TEST_CASE_METHOD(KeptShop, "a whole item removes the record with a note, and a sync supplies it") {
-  CHECK(Mentions(Run({"add", "--id", "L1", "Lamp"}).error, "dump --records"));
-  CHECK(Mentions(Run({"load"}, Drill()).error, "dump --records"));
-  CHECK(Mentions(Set(R"(,"weight":"sales")").error, "2 items without a record"));
-  CHECK(Mentions(Run({"load", "--sync", "--keep-weights"}, kTable).error, "2 changed"));
+TEST_CASE_METHOD(KeptShop, "only a single whole item removes the record, and a sync supplies it") {
+  CHECK(Mentions(Run({"add", "--id", "L1", "Lamp"}).error, "use 'update'"));
+  Ok({"load"}, Drill());
+  CHECK(Mentions(Set(R"(,"weight":"sales")").error, "1 item without a record"));
+  Ok({"load", "--sync", "--keep-weights"}, kTable);
   CHECK(Mentions(Run({"load", "--sync", "--keep-weights"}, kTable).error, "2 unchanged"));
   CHECK(Mentions(Ok({"dump", "--records"}), "secret9"));
 }
@@ -186,7 +186,7 @@ TEST_CASE_METHOD(KeptShop, "a partial file is refused with the command that merg
   const std::string stock = "sku,supplier,stock\nD1,Südwerk,4\nX9,None,1\n";
   const ToolResult refused = Run({"load"}, stock);
   CHECK(refused.status == 2);
-  CHECK(Mentions(refused.error, "--update --records"));
+  CHECK(Mentions(refused.error, " --update -\n"));
   CHECK(Set(R"(,"tags":["supplier"],"weight":"sales")").status == 0);
   Ok({"load", "--update", "--records"}, stock);
   Ok({"load", "--update", "--records"}, R"({"sku":"D1","sales":3})");
@@ -217,7 +217,7 @@ TEST_CASE("searched, hidden and discarded columns are not shown, also after late
     const std::string found = shop.Ok({"search", "nordwerk", "--json", "--values"});
     CHECK(Mentions(found, "Drill"));
     CHECK_FALSE(Mentions(found, "secret"));
-    CHECK_FALSE(Mentions(shop.Ok({"dump", "--records"}), "views"));
+    CHECK_FALSE(Mentions(shop.Ok({"dump", "--records"}), R"("views":)"));
   };
   check();
   shop.Ok({"load", "--items", "--replace", "--whole-record", "--tag-field", "cost"}, shop.kTable);
@@ -262,7 +262,7 @@ TEST_CASE("whatever would show a hidden column again says so") {
 }
 
 TEST_CASE_METHOD(KeptShop, "what an update has shown can be discarded, and then stays out") {
-  CHECK(Mentions(Run({"load", "--update"}, "sku,cost\nD1,secret5\n").error, "--records"));
+  Ok({"load", "--update", "--value-field", "cost"}, "sku,cost\nD1,secret5\n");
   CHECK(Set(R"(,"discard":["cost"])").status == 0);
   Ok({"load", "--update"}, "sku,cost,stock\nD1,secret6,1\n");
   CHECK_FALSE(Mentions(Ok({"dump", "--records"}), "secret"));

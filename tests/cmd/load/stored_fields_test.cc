@@ -63,7 +63,8 @@ TEST_CASE_METHOD(ToolShop, "a file with other headers gets the flags for them, a
 TEST_CASE("further columns of an update replace no value that is not an object") {
   CatalogLoader loader;
   const std::string dump =
-      loader.Items("sku,name,country\nD1,Drill,USA\n", {"--value-field=country"}).dump;
+      loader.Items("sku,name,country\nD1,Drill,USA\n", {"--value-field=country", "--no-records"})
+          .dump;
   for (const char* text : {"sku,stock\nD1,4\n", R"({"sku":"D1","stock":4})"}) {
     const auto loaded = loader.Again("", text, {"--update"});
     INFO(loaded.said);
@@ -184,9 +185,10 @@ TEST_CASE("an exact tag outlasts every load that does not name it") {
     CHECK(loader.Again("", table, {mode, "--items", "--tag-field=team"}).dump == dump);
     CHECK(loader.Again("", table, {mode, "--items", "--tag-field=team=name"}).status == 2);
   }
-  CHECK(loader.Again("", "id,team,tags\n1,red,\n", {"--update"}).status == 6);
+  CHECK(loader.Again("", "id,team,tags\n1,red,\n", {"--update", "--tag-field=team"}).status == 6);
   CHECK(loader.Again("", table, {"--update"}).status == 0);
-  CHECK(loader.Again("", "id,name,team\n2,b,blue\n", {"--sync", "--tag=team=red"}).status == 6);
+  CHECK(loader.Again("", "id,name,team,tags\n2,b,blue,\n", {"--sync", "--tag=team=red"}).status ==
+        6);
   CHECK(loader.Again("", table, {"--exact-tag-field==tags"}).status == 2);
   CHECK(loader.Again("", table, {"--replace", "--exact-tag-field=none"}).status == 0);
   CHECK_FALSE(Mentions(loader.node.Ok({"collection", "show", "c1"}), "exact"));

@@ -37,6 +37,8 @@ struct MoveApi : IndexApi {
     SaveNumbered(40, "new", "tmp");
   }
 
+  void AcceptLoss(std::string_view collection) { Admin("PATCH", collection, R"({"max_loss":1})"); }
+
   net::Response Operate(std::string_view operation, std::string_view source = "tmp",
                         std::string_view destination = "Team-A", std::string_view more = "") {
     return Send("POST", StrCat(source, "/operation"),
@@ -197,6 +199,7 @@ TEST_CASE_METHOD(MoveApi, "a move whose seal was lifted does not drop its source
 
 TEST_CASE_METHOD(MoveApi,
                  "a move that is refused lifts its seal, so crossing moves can be repeated") {
+  AcceptLoss("tmp");
   REQUIRE(coordinator->collections().Seal("tmp", 0, "team-a", {}).ok());
   REQUIRE(coordinator->collections().Seal("team-a", 0, "tmp", {}).ok());
   CHECK(Operate("move").status == 409);
@@ -335,6 +338,7 @@ TEST_CASE_METHOD(MoveApi, "a move finishes if its client leaves after the seal")
 }
 
 TEST_CASE_METHOD(MoveApi, "a repeated move changes nothing, unless its source was filled again") {
+  AcceptLoss("team-a");
   REQUIRE(Operate("move").status == 200);
   Save({R"({"objectID":"later","name":"later"})"});
   CHECK(Operate("move").status == 200);
@@ -420,6 +424,7 @@ TEST_CASE_METHOD(MoveApi, "a copy only reads its source, and a move also writes 
 }
 
 TEST_CASE_METHOD(MoveApi, "a temporary name leaves a few hundred bytes in the catalog") {
+  AcceptLoss("team-a");
   const auto catalog_bytes = [this] {
     storage::Page page;
     REQUIRE(

@@ -66,7 +66,9 @@ TEST_CASE("Settings change in place, survive a publish, and go with a drop") {
   CHECK(Json(api.In("PATCH", "/c", R"({"clicks":null})"))["clicks"].is_null());
   REQUIRE(api.In("DELETE", "/c").status == 200);
   REQUIRE(api.In("POST", "/c/items", R"({"text":"a"})").status == 200);
-  REQUIRE(api.Publish("c", api.NewGeneration("c")).status == 200);
+  REQUIRE(api.In("POST", "/c/publish?force=true",
+                 StrCat(R"({"generation":")", api.NewGeneration("c"), R"("})"))
+              .status == 200);
   CHECK(api.Read("/c") ==
         R"({"name":"c","type":"items","records":true,"tolerance":"normal","count":0})");
   api.Load("words", "a\n");

@@ -203,7 +203,7 @@ TEST_CASE_METHOD(FormerApi, "a bulk request on an outdated basis stores nothing"
     SetRoles(hidden);
   } else {
     const std::string generation(Admin("POST", "team-a/generations")["generation"].string());
-    Admin("POST", "team-a/publish", StrCat(R"({"generation":")", generation, R"("})"));
+    Admin("POST", "team-a/publish?force=true", StrCat(R"({"generation":")", generation, R"("})"));
   }
   CHECK(write_on(basis) == 412);
   CHECK(Found("q=saw") == "[]");

@@ -198,8 +198,8 @@ struct MergedRow : KeptApi {
   MergedRow() {
     SetFields(R"({"id":"sku","text":"name","tags":["team","owner.city","sizes.name"],)"
               R"("exact":["team","owner.city"],"aliases":["also"],"value":["sku","price"]})");
-    Post("team-a/bulk?records=true", "sku,name,team,owner.city,also,price\nA,Lamp,red,Ulm,a;b,4\n",
-         "text/csv");
+    Post("team-a/bulk?records=true",
+         "sku,name,team,owner.city,also,price,sizes.name\nA,Lamp,red,Ulm,a;b,4,\n", "text/csv");
   }
   net::Response Merge(std::string_view merged) {
     return Post("team-a/bulk?records=true&op=update", StrCat(R"([{"sku":"A",)", merged, "}]"),

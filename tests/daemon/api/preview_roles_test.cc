@@ -129,7 +129,7 @@ TEST_CASE_METHOD(RolesApi,
   CHECK(Has(preview, "tags", "kind"));
   CHECK(Has(preview, "numbers", "year"));
   CHECK(ColumnOf(preview, "cost")["exposure"].string() == "private");
-  CHECK_THAT(Part(preview, "notes"), Catch::Contains("lacks 'fans', so all weights become 0"));
+  CHECK_THAT(Part(preview, "notes"), Catch::Contains("lacks 'fans', so the stored weights stay"));
 }
 
 TEST_CASE_METHOD(RolesApi, "malformed changes of roles are refused by the parameter's name") {

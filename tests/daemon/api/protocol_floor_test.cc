@@ -74,7 +74,8 @@ TEST_CASE_METHOD(BelowFloor, "below the floor, every write is refused, and store
         Ask("PATCH", "team-a", R"({"clicks":true})"), Ask("PUT", "team-b"), Ask("DELETE", "team-a"),
         Ask("PUT", "team-b/words/a"), Ask("PUT", "team-a/synonyms", R"({"synonyms":[["a","b"]]})"),
         Ask("POST", "team-a/generations?temporary=true"),
-        Ask("POST", "team-a/publish", StrCat(R"({"generation":")", generation, R"("})"))})
+        Ask("POST", "team-a/publish?force=true",
+            StrCat(R"({"generation":")", generation, R"("})"))})
     CHECK(ProblemOf(response) == "503 unavailable");
   CHECK(Send("POST", "New", "{}").status == 503);
   CHECK(Stored() == stored);
@@ -86,7 +87,7 @@ TEST_CASE_METHOD(BeforeSwitch, "a setting that the previous release lacks awaits
   CheckAwaitsSwitch("PATCH", "team-a", R"({"max_loss":0.5})");
   CheckAwaitsSwitch("PUT", "team-b", R"({"max_loss":0.5})");
   CheckAwaitsSwitch("POST", "team-a/generations?temporary=true", R"({"max_loss":0.5})");
-  CheckAwaitsSwitch("POST", "team-a/publish",
+  CheckAwaitsSwitch("POST", "team-a/publish?force=true",
                     StrCat(R"({"max_loss":0.5,"generation":")", generation, R"("})"));
   CHECK(Ask("PATCH", "team-a", R"({"key_reach":5})").status == 200);
   UseProtocol(net::kProtocolVersion);

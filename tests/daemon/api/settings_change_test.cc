@@ -128,7 +128,8 @@ TEST_CASE_METHOD(SettingsApi,
   Save({R"({"objectID":"1","name":"Drill"})"});
   const auto reindex = [&](std::string_view hidden) {
     Set(StrCat(R"("unretrievableAttributes":)", hidden), moves ? "tmp" : "Team-A");
-    if (moves) Must("POST", "tmp/operation", R"({"operation":"move","destination":"Team-A"})");
+    if (moves)
+      Must("POST", "tmp/operation?force=true", R"({"operation":"move","destination":"Team-A"})");
   };
   if (!owner_is_first) reindex(R"(["cost"])");
   Admin("PATCH", "team-a",

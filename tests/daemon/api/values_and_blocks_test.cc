@@ -42,13 +42,14 @@ TEST_CASE("A value comes back as it was written, without white space") {
   CHECK(api.Word("a") == R"({"word":"a","weight":7,"value":""})");
 }
 
-TEST_CASE("A write replaces the value, and an increment keeps it") {
+TEST_CASE("A write keeps the value unless it names another one, or null") {
   ValuesApi api;
   api.Post(R"({"word":"a","value":1})");
   api.Post(R"({"word":"b","value":2})");
   api.Post(R"({"word":"c","value":3})");
   api.Post(R"({"word":"a","increment":5})");
-  api.Post(R"({"word":"b"})");
+  api.Post(R"({"word":"a"})");
+  api.Post(R"({"word":"b","value":null})");
   api.Call("PUT", "/api/v1/words/c?weight=2", R"({"value":[4]})");
   CHECK(api.Call("GET", "/search?values=true").body ==
         R"({"results":["a","c","b"],"values":[1,[4],null]})");
@@ -101,9 +102,11 @@ TEST_CASE("A block hides a word from everything until it is lifted, which restor
   }
   CHECK(Json(api.Post(R"({"word":"rude","increment":1})"))["blocked"].boolean());
   CHECK(Json(api.Call("PUT", "/api/v1/words/rude?increment=1&existing=true"))["blocked"].boolean());
-  for (const char* query : {"", "?op=increment", "?op=delete"}) {
-    CHECK(Json(api.Bulk(R"({"word":"rude","weight":1})", query))["blocked"].number() == 1);
-  }
+  CHECK(Json(api.Call("DELETE", "/api/v1/words/rude"))["blocked"].boolean());
+  CHECK(Json(api.Post(R"({"word":"rude","weight":1})"))["blocked"].boolean());
+  for (const char* query : {"?op=delete", "", "?op=increment"})
+    CHECK(Json(api.Bulk(R"({"word":"rude","weight":9})", query))["blocked"].number() == 1);
+  CHECK(Json(api.Post(R"({"word":"rude","value":"x"})"))["blocked"].boolean());
   CHECK(Json(api.Call("GET", "/api/v1/words/rude"))["blocked"].boolean());
   CHECK(api.Call("GET", "/search").body == R"({"results":[]})");
   CHECK(api.Call("GET", "/api/v1/count").body == R"({"prefix":"","count":0})");
@@ -125,7 +128,7 @@ TEST_CASE("Bulk lines block and unblock in the order in which they come") {
 {"word":"a","blocked":true}
 {"word":"b","blocked":true}
 {"word":"a","weight":2}
-{"word":"b","blocked":false}
+{"word":"b","blocked":false,"weight":0}
 {"word":"c"})"));
   CHECK(result["added"].number() + result["existing"].number() == 6);
   CHECK(result["blocked"].number() == 1);

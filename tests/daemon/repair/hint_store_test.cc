@@ -383,7 +383,7 @@ TEST_CASE("Hints keep values and blocks over a restart") {
   for (const std::string& name : names) {
     versions.push_back(storage::DecodeSegmentHeader(*files.ReadAll("hints/" + name))->version);
   }
-  CHECK(versions == std::vector<uint32_t>{storage::kLogFormatVersion});
+  CHECK(versions == std::vector<uint32_t>{storage::kWholeLogFormatVersion});
 
   store = MustOpen(&files, 2);
   for (size_t next = 0; next < hints.size();) {

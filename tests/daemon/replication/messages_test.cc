@@ -101,6 +101,10 @@ TEST_CASE("A write request keeps its entries' words, versions and tombstones") {
   CHECK_FALSE(request.entries[2].tombstone);
   CHECK(request.entries[1].weight_version == kSampleVersion);
   CHECK(request.entries[2].weight_version == Version());
+  CHECK(request.spares_blocks);
+  CHECK((request.entries[3].is_partial && request.entries[3].erased() == Version()));
+  CHECK((request.entries[4].is_partial && request.entries[4].erased() == kSampleVersion));
+  for (Entry& entry : request.entries) entry.set_erased(std::nullopt);
   CHECK(request.entries[3] == Entry("heavy", {kOtherVersion, false, kWeightMax, kOtherVersion}));
   CHECK(request.entries[4] == Entry("clicked", {kOtherVersion, false, 7, kSampleVersion}));
 }

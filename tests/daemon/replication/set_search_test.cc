@@ -323,21 +323,24 @@ TEST_CASE_METHOD(ReplicaSets, "A replica that cannot catch up counts nothing") {
     fill_disk(1);
     CHECK(Counts(1, level) == "5 a=new:5");
   }
-  SECTION("and if none can, only the page is counted") {
+  SECTION("and if none can, the matches of a quorum are merged") {
     for (const NodeNumber node : {1, 2, 3}) {
       Put({node}, id(10 + node), Item(0, "York", "a=other"));
       fill_disk(node);
     }
-    CHECK(Counts(1, level) == "2+ a=new:2");
+    CHECK(Counts(1, level) == (level == Consistency::kAll ? "8 a=new:5" : "7 a=new:5"));
     storage::SearchPlan sorted = SetPlan("york", 1);
     sorted.count =
         std::make_shared<storage::CountRequest>(storage::CountRequest{.sort = {{{"n"}}, 2}});
-    CHECK(routed.Search(1, sorted, {level}).status.code() == StatusCode::kUnavailable);
+    const auto outcome = routed.Search(1, sorted, {level});
+    REQUIRE(outcome.status.ok());
+    CHECK(outcome.page.size() == 2);
   }
   SECTION("and a sort waits until one can") {
     for (const NodeNumber node : {1, 2, 3}) {
       Put({node}, id(10 + node), Item(0, "York", "a=other"));
-      fill_disk(node);
+      dynamic_cast<test::FakeStore&>(*cluster.node(node).store)
+          .FailWrites({StatusCode::kUnavailable, "busy"});
     }
     storage::SearchPlan sorted = SetPlan("york", 1);
     sorted.count =

@@ -77,7 +77,8 @@ TEST_CASE("a node alone that was told of no others gives way to none, and says w
   CHECK(node.others.standing() == Standing::kAlone);
   CHECK_FALSE(node.YieldsTo(kOlder, Standing::kSeveral));
   REQUIRE(node.outbox.log.size() == 1);
-  CHECK(node.outbox.log[0].text.find("set its `seeds`") != std::string::npos);
+  CHECK(node.outbox.log[0].text.find("back up its data, and restart it with `seeds`") !=
+        std::string::npos);
 }
 
 TEST_CASE("a cluster of several nodes never gives way, and says once that there is another one") {

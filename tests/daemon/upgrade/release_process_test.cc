@@ -368,8 +368,8 @@ TEST_CASE("any file of a newer release is refused as such, and the directory sta
     char newer = 2;
     if (name == "marks" || name == "ring" || name == "node") newer = 3;
     if (name.starts_with("manifest-")) newer = 5;
-    if (name.starts_with("log-")) newer = 8;
-    if (name.starts_with("base-")) newer = 11;
+    if (name.starts_with("log-")) newer = 9;
+    if (name.starts_with("base-")) newer = 12;
     image.at(name) = WithVersion(name, image.at(name), newer);
     WriteFolder(directory, image);
     const ProcessResult daemon = DaemonProcess({.data_dir = directory, .flags = {}}).Wait();

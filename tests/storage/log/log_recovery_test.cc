@@ -249,7 +249,7 @@ TEST_CASE("A format version that is not known, a renamed segment and unknown rec
     const std::span<const Entry> group(&entry, 1);
     REQUIRE(encoder.Encode({&group, 1}).ok());
     std::string frame(encoder.Seal(1, 1));
-    frame[kFrameHeaderBytes] = 0x40;
+    frame[kFrameHeaderBytes] = kPartial | kTombstone;
     std::string salted;
     PutFixed(&salted, uint64_t{1});
     const size_t checked = kFrameHeaderBytes + LoadFixed<uint32_t>(frame.data() + 4);

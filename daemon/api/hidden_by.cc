@@ -1,4 +1,4 @@
-#include "daemon/api/bulk/hidden_by.h"
+#include "daemon/api/hidden_by.h"
 
 #include <algorithm>
 
@@ -55,8 +55,8 @@ Status CheckHidesAlike(const net::SettingValues& settings, const Scope& scope) {
     return Status::Ok();
   return {StatusCode::kInvalidItem,
           StrCat("the item comes from a collection that hides '", StrJoin(source.hidden, "', '"),
-                 "', which this one might show; give it the settings in \"hidden_by\", load a new "
-                 "collection, or remove that member")};
+                 "', which this one might show; load it into a new collection, or remove "
+                 "\"hidden_by\" to show that")};
 }
 
 }  // namespace trifecta::daemon
