@@ -66,8 +66,8 @@ std::string Outcome(const LoadTotals& totals, const LoadOptions& options) {
     text += StrCat(", ", most, Thousands(unchanged), same);
   }
   if (missing > 0) text += StrCat(", ", Thousands(missing), " not found");
-  if (totals.blocks > 0 && !options.dry_run)
-    text += StrCat(", ", Thousands(totals.blocks), " blocked");
+  if (totals.blocks > totals.skipped_blocks && !options.dry_run)
+    text += StrCat(", ", Thousands(totals.blocks - totals.skipped_blocks), " blocked");
   return text + Skipped(totals);
 }
 

@@ -39,6 +39,7 @@ struct LoadTotals {
   // Something was sent again after a lost answer: at least so many were changed, and at most so
   // many were not.
   bool repeated = false;
+  uint64_t skipped_blocks = 0;  // of `blocks`: a merge has found their words present
   double seconds = 0;
   std::optional<uint64_t> former;  // entries before a replacement, once that is done
   std::optional<Synced> synced;    // once a sync has passed its guards

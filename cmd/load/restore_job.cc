@@ -413,7 +413,8 @@ class RestoreJob {
     stored_.line = batch.end_line;
     const uint64_t taken = summary.changed + summary.unchanged + batch.kept;
     if (batch.blocks) {
-      totals_.blocks += taken - batch.kept;
+      totals_.blocks += taken;
+      totals_.skipped_blocks += batch.kept;
       return;
     }
     words_ += taken;

@@ -203,7 +203,7 @@ groups:
           summary: Collection {{ $labels.collection }} has lost half of its entries within an hour.
           description: >-
             'journalctl -u trifectad | grep collection' on each node shows who replaced or synced it. Load a
-            complete file or restore a backup, and set the collection's max_loss.
+            complete file or restore a backup, and check the collection's max_loss.
 
       # 'trifecta backup --metrics-file' writes this metric for the textfile collector of the node exporter.
       - alert: TrifectaBackupOld

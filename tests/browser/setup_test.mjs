@@ -273,19 +273,19 @@ test('a finding has a control that settles it, and a choice that the node has ma
   await results('Настольная лампа', 'Торшер');
 });
 
-test('a sync keeps clicks and deletes what the file lacks, but asks before it deletes most items', async () => {
+test('a sync keeps clicks and deletes what the file lacks, but asks before it deletes all items', async () => {
   await open(await create('shop-sync'));
   await call('POST', 'shop-sync/items', { id: 'L2', increment: 5 });
   await offer(saved('two.csv', 'sku,name,brand\nL2,Floor Lamp,Acme\nL1,Desk Lamp,Lux\nK1,Kettle,Lux\n'), 'sync');
   await click('#import-confirm');
   await says('#notice', /1 item added, 2 rows replaced an item with the same id, 1 item deleted/);
   assert.equal((await call('GET', 'shop-sync/items/L2')).weight, 5);
-  await offer(saved('one.csv', 'sku,name,brand\nK1,Kettle,Lux\n'), 'sync');
+  await offer(saved('one.csv', 'sku,name,brand\nK2,Kettle,Lux\n'), 'sync');
   await click('#import-confirm');
-  await says('#import-status', /the 2 items that the file lacks stayed, because that is more than half/);
+  await says('#import-status', /would lose all of its 3 entries; nothing was changed/);
   assert.deepEqual(await textsOf('shop-sync'), ['Desk Lamp', 'Floor Lamp', 'Kettle']);
   await click('#import-anyway');
-  await says('#notice', /2 items deleted/);
+  await says('#notice', /3 items deleted/);
   assert.deepEqual(await textsOf('shop-sync'), ['Kettle']);
 });
 
@@ -431,15 +431,13 @@ test('a replacement with other columns keeps hidden ones hidden, and waits for c
   assert.deepEqual((await call('GET', 'shop-replace')).fields.hidden, ['cost']);
 });
 
-test('a replacement asks before it removes most items, and again if that exceeds max_loss', async () => {
+test('a replacement asks before it exceeds max_loss', async () => {
   await open(await create('shop-cut'));
   await call('PATCH', 'shop-cut', { max_loss: 0.2 });
   await offer(saved('cut.csv', 'sku,name,brand\nK1,Kettle,Lux\n'), 'replace');
   await results('Kettle');
   await click('#import-confirm');
-  await says('#import-status', /1 item in place of 3 would remove more than half/);
-  await click('#import-anyway');
-  await says('#import-status', /would shrink from 3 to 1 entries, .* nothing was published/);
+  await says('#import-status', /would lose 2 of its 3 entries, .* nothing was published/);
   assert.deepEqual(await textsOf('shop-cut'), ['Desk Lamp', 'Floor Lamp', 'Torch']);
   await click('#import-anyway');
   await says('#notice', /1 item in place of 3/);
@@ -451,7 +449,7 @@ test('a sync asks before it exceeds max_loss', async () => {
   await call('PATCH', 'shop-loss', { max_loss: 0.2 });
   await offer(saved('loss.csv', 'sku,name,brand\nL1,Kettle,Lux\nL2,Toaster,Lux\n'), 'sync');
   await click('#import-confirm');
-  await says('#import-status', /would shrink from 3 to 2 entries, .* nothing was changed/);
+  await says('#import-status', /would lose 1 of its 3 entries, .* nothing was changed/);
   assert.deepEqual(await textsOf('shop-loss'), ['Desk Lamp', 'Floor Lamp', 'Torch']);
   await click('#import-anyway');
   await says('#notice', /1 item deleted/);

@@ -294,7 +294,7 @@ tests:
               summary: Collection shop has lost half of its entries within an hour.
               description: >-
                 'journalctl -u trifectad | grep collection' on each node shows who replaced or synced it. Load a
-                complete file or restore a backup, and set the collection's max_loss.
+                complete file or restore a backup, and check the collection's max_loss.
       - {alertname: TrifectaCollectionHalved, eval_time: 153m}
 
   - name: An index that stays behind is told; the lag of a load is not

@@ -137,7 +137,7 @@ class FilesOfDebian(World):
     def test_another_list_each_day(self):
         for name in ("american-english-huge", "french", "italian"):
             with self.subTest(name):
-                self.run_ok(f"shuf {DICT}{name} | gzip > today.gz && trifecta load --replace today.gz")
+                self.run_ok(f"shuf {DICT}{name} | gzip > today.gz && trifecta load --replace --yes today.gz")
                 self.check_words(lines(DICT + name))
 
     def test_words_that_nobody_could_type(self):

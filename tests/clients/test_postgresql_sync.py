@@ -121,15 +121,13 @@ class PostgresqlSync(World):
                  "SELECT sku AS id, name AS text, labels AS tags, "
                  "to_json(price < 19000 OR pg_terminate_backend(pg_backend_pid())) AS value "
                  "FROM products")
-        self.check_sync(4, "max_loss")
-        self.run_ok("trifecta collection set shop-products max_loss 1")
-        self.check_sync(2, "terminating connection")
+        self.check_sync(4, "terminating connection")
         self.sql("DELETE FROM products WHERE price > 5000")
-        self.check_sync(2, "more than half")
+        self.check_sync(4, "more than a quarter")
         self.sql("TRUNCATE products")
-        self.check_sync(2, "Nothing was sent")
+        self.check_sync(4, "would lose all")
         self.sql("ALTER ROLE shop_sync PASSWORD 'other'")
-        self.check_sync(2, "authentication failed")
+        self.check_sync(4, "authentication failed")
         self.assertEqual(self.dump(), before)
 
 

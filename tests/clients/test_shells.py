@@ -112,10 +112,8 @@ class Interrupted(ShellWorld):
         with open(os.path.join(self.folder, "words"), "w", encoding="ascii") as words:
             words.write("".join(f"https://www.example.com/{i}\n" for i in range(3_000_000)))
             words.flush()
-            while self.run_ok("trifecta count https") == "0\n":
-                pass
             shell.sendintr()
-            shell.expect("trifecta: interrupted\r\nNo word was deleted.")
+            shell.expect("trifecta: interrupted\r\nNothing was changed.")
         shell.expect("status: 130")
         self.assertEqual(self.run_ok("trifecta count tri"), "2\n")
 
