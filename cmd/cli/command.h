@@ -64,8 +64,6 @@ class Context {
   // Asks at the terminal whether to `act`, a verb and its object, unless --yes was given. Nothing:
   // go on; else the exit status, where the answer is no or nobody can be asked.
   std::optional<int> Confirm(std::string_view act);
-  // The same for an act that a script may do unasked. True only if the answer is no.
-  bool Declines(std::string_view act);
 
   // Reports why a call of `client` failed, and returns the exit status.
   int Fail(const net::Client& client);

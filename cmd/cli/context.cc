@@ -207,17 +207,12 @@ std::optional<int> Context::Confirm(std::string_view act) {
                       StrCat("confirmation is required to ", act,
                              ", but standard input is not a terminal; add --yes")});
   }
-  if (!Declines(act)) return std::nullopt;
-  out_.Note("nothing was changed");
-  return kExitNo;
-}
-
-bool Context::Declines(std::string_view act) {
-  if (arguments_.Has("yes") || isatty(process_.in_fd) == 0) return false;
   std::string question = StrCat(act, "? [yes/no] ");
   question[0] = static_cast<char>(std::toupper(question[0]));
   out_.RawError(question);
-  return !SaysYes(process_);
+  if (SaysYes(process_)) return std::nullopt;
+  out_.Note("nothing was changed");
+  return kExitNo;
 }
 
 int Context::Fail(const net::Client& client) {

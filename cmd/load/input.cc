@@ -481,7 +481,7 @@ class PackedInput final : public Input {
     return tar_->NextFile();
   }
 
-  void set_on_idle(OnIdle on_idle) override { file_.on_idle = std::move(on_idle); }
+  void set_on_idle(const OnIdle& on_idle) override { file_.on_idle = on_idle; }
   std::string FileName() const override { return tar_ ? tar_->file() : ""; }
   std::string UnpackCommand() const override {
     return packing_ == nullptr ? "" : packing_->command;

@@ -52,7 +52,7 @@ class Input {
   // Read calls it when no byte is there, and again after the time that it returns. Its failure
   // ends the input.
   using OnIdle = std::function<Result<std::chrono::milliseconds>()>;
-  virtual void set_on_idle(OnIdle /*on_idle*/) {}
+  virtual void set_on_idle(const OnIdle& /*on_idle*/) {}
 
   // Goes to the next file of an archive, after the end of the one before. False when there is none,
   // or this is not an archive.

@@ -165,8 +165,8 @@ class LoadJob {
 
   // After an atomic load.
   std::optional<Error> Publish() {
-    constexpr std::string_view kUnchanged = "The collection is unchanged.";
-    if (auto refusal = CheckExpectedRows(options_.sync.expect, parser_.rows(), kUnchanged))
+    if (auto refusal =
+            CheckExpectedRows(options_.sync.expect, parser_.rows(), "The collection is unchanged."))
       return refusal;
     if (auto refusal = publication_->Refusal(report_.rejected())) return refusal;
     return publication_->Publish(&totals_, [this](std::string_view line) { report_.Note(line); });

@@ -10,6 +10,7 @@
 #include "storage/json/json.h"
 #include "storage/json/json_source.h"
 #include "storage/record/entry_json.h"
+#include "storage/record/fields_setting.h"
 #include "storage/record/origin_json.h"
 
 namespace trifecta::cmd {

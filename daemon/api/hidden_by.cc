@@ -5,6 +5,7 @@
 #include "storage/base/text.h"
 #include "storage/json/json_source.h"
 #include "storage/record/fields_history.h"
+#include "storage/record/fields_setting.h"
 
 namespace trifecta::daemon {
 

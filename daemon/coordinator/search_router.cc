@@ -7,11 +7,11 @@
 #include <utility>
 
 #include "daemon/coordinator/local_read.h"
+#include "daemon/coordinator/merged_count.h"
 #include "daemon/coordinator/operation_runner.h"
 #include "daemon/replication/pause_operation.h"
 #include "daemon/replication/set_server.h"
 #include "daemon/replication/states_operation.h"
-#include "daemon/search/merged_count.h"
 #include "daemon/search/quorum_scan.h"
 #include "daemon/search/search_operation.h"
 #include "daemon/search/set_search.h"
@@ -101,7 +101,7 @@ struct SearchRouter::Pending {
   int recounts_left = 6;                 // enough for the rings of a partition's move
   std::vector<net::NodeNumber> lagging;  // replicas that are too stale to count
   bool is_lagging_full = false;          // the disk of one of those
-  std::optional<replication::MergedCount> merged;
+  std::optional<MergedCount> merged;
   replication::Millis pause = 25;  // the next one while all replicas are
   Status failure;                  // of the other routes, if a mirror is the last resort
   std::vector<Lookup> pinned;      // empty, or one for each key of the plan's pins

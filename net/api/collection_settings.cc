@@ -302,11 +302,4 @@ SettingValues EffectiveSettings(SettingValues values) {
   return values;
 }
 
-SettingValues ChangeableSettings(SettingValues values) {
-  for (const Setting& setting : kSettings) {
-    if (!setting.can_change()) values.erase(std::string(setting.name));
-  }
-  return values;
-}
-
 }  // namespace trifecta::net

@@ -181,6 +181,5 @@ Vocabulary VocabularyOf(const SettingValues& values);
 SettingValues ShownSettings(const SettingValues& values);
 // The same with the defaults that apply to its type.
 SettingValues EffectiveSettings(SettingValues values);
-SettingValues ChangeableSettings(SettingValues values);
 
 }  // namespace trifecta::net

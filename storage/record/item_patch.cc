@@ -10,6 +10,7 @@
 #include "storage/base/word.h"
 #include "storage/json/json_source.h"
 #include "storage/record/entry_member.h"
+#include "storage/record/fields_setting.h"
 #include "storage/record/numbers_json.h"
 
 namespace trifecta {

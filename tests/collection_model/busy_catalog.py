@@ -70,7 +70,8 @@ class BusyCatalog:
             caller = Caller(self.deployment, random.randrange(self.deployment.size), incident)
             incident = None
             with contextlib.closing(caller), contextlib.suppress(Refused, Unknown):
-                return caller.command("-C", self.name, "load", "--items", *flags, str(file))
+                caller.command("-C", self.name, "load", "--items", *flags, str(file))
+                return
         raise Failure(f"response: the load has failed {REPEATS_MAX} times")
 
     def _visit(self, before: dict[int, int], has_ended: threading.Event, random: Random) -> None:

@@ -1,7 +1,7 @@
 """Checks that each command and route that writes leaves alone the parts that it does not name.
 
-One client writes, so the model is exact: after each step, the entries and what their blocks remember
-must equal it.
+One client writes, so the model is exact: after each step, the entries and what their blocks
+remember must equal it.
 """
 import contextlib
 import json
@@ -19,7 +19,7 @@ Entries = dict[str, Json]
 
 
 class Parts:
-    """`entries` also has what the blocks remember. A step is a method whose name begins with by_."""
+    """`entries` also has what the blocks remember. Each method by_* is a step."""
 
     settings: Json = {}
     key = route_of_one = ""
@@ -154,7 +154,8 @@ class WordParts(Parts):
 
     def draw(self, least: int = 0) -> Json:
         """The parts that a write names. None removes one."""
-        parts = {"weight": self.number(), "value": self.random.choice([f"v{self.number()}"] * 2 + [None]),
+        parts = {"weight": self.number(),
+                 "value": self.random.choice([f"v{self.number()}"] * 2 + [None]),
                  "expires": self.random.choice([self.time()] * 2 + [None])}
         return {name: parts[name]
                 for name in self.random.sample(list(parts), self.random.randint(least, 3))}
@@ -179,7 +180,8 @@ class WordParts(Parts):
 
     def load(self, *flags: str) -> list[Json]:
         """Loads a list or a table, and returns the lines that it amounts to."""
-        names = self.random.choice([[], ["weight"], ["value"], ["weight", "expires"], ["value", "expires"]])
+        header = self.random.choice(["", "weight", "value", "weight expires", "value expires"])
+        names = header.split()
         lines = [{"word": word} | {name: parts[name] for name in names}
                  for word in self.some_keys() for parts in [self.draw(3)]]
         rows = [[str(cell or "") for cell in line.values()] for line in lines]
@@ -272,7 +274,8 @@ class ItemParts(Parts):
                 "flags": sorted(tag for tag in tags if tag.startswith("flag="))}
 
     def draw_records(self) -> list[Json]:
-        return [{"objectID": key, **{name: f"{name}{self.number()}" for name in ("name", "brand", "cost")}}
+        names = ("name", "brand", "cost")
+        return [{"objectID": key, **{name: f"{name}{self.number()}" for name in names}}
                 for key in self.some_keys()]
 
     def write(self, records: list[Json]) -> None:
@@ -282,7 +285,8 @@ class ItemParts(Parts):
                                                 "expires": None, "flags": []}
 
     def replace(self, records: list[Json], skips_blocked: bool = False) -> None:
-        self.write([one for one in records if not (skips_blocked and one["objectID"] in self.blocked)])
+        skipped = self.blocked if skips_blocked else set()
+        self.write([one for one in records if one["objectID"] not in skipped])
         self.delete_others([one["objectID"] for one in records])
 
     def load(self, records: list[Json], *flags: str) -> None:
@@ -306,7 +310,7 @@ class ItemParts(Parts):
         records = [{name: one[name] for name in one if name != "brand"}
                    for one in self.draw_records()]
         with contextlib.suppress(Refused):
-            self.load(records, *self.random.choice([[], ["--sync", "--yes"]]))
+            self.load(records, *self.random.choice(["", "--sync --yes"]).split())
             raise Failure("parts: a table without the column of a tag was loaded")
 
     def by_put(self) -> None:
@@ -316,7 +320,8 @@ class ItemParts(Parts):
 
     def by_patch(self) -> None:
         key, tag, expires = self.random.choice(KEYS), f"flag={self.number()}", self.time()
-        self.one_of(partial(self.send, "PATCH", f"/items/{key}", {"add_tags": [tag], "expires": expires}),
+        patch = {"add_tags": [tag], "expires": expires}
+        self.one_of(partial(self.send, "PATCH", f"/items/{key}", patch),
                     partial(self.command, "update", key, "--add-tag", tag, "--expires", expires))
         if self.is_live(key):
             entry = self.entries[key]

@@ -33,7 +33,8 @@ from sequence import MODES, Sequence
 STEPS = {1: 14, 3: 7}
 THREADS = {1: 8, 3: 12}
 SEEDS_PER_CLUSTER_SEED = 8
-SHARED_RUNS: dict[str, Callable[[int, Deployment], independence.Twins | laws.Laws | parts.Parts]] = {
+SharedRun = independence.Twins | laws.Laws | parts.Parts
+SHARED_RUNS: dict[str, Callable[[int, Deployment], SharedRun]] = {
     "twins": independence.Twins, "laws": laws.Laws, "parts": parts.parts_of}
 
 

@@ -6,7 +6,7 @@
 #include "storage/query/match_counts.h"
 #include "storage/query/search_plan.h"
 
-namespace trifecta::replication {
+namespace trifecta::daemon {
 
 // Search by next(), put the result into page(), and call CountPage, until that returns false.
 class MergedCount {
@@ -27,4 +27,4 @@ class MergedCount {
   storage::MatchCounts counts_;
 };
 
-}  // namespace trifecta::replication
+}  // namespace trifecta::daemon

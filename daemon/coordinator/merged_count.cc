@@ -1,4 +1,4 @@
-#include "daemon/search/merged_count.h"
+#include "daemon/coordinator/merged_count.h"
 
 #include <utility>
 
@@ -6,7 +6,7 @@
 #include "storage/collect/item_count.h"
 #include "storage/query/ranker.h"
 
-namespace trifecta::replication {
+namespace trifecta::daemon {
 
 using storage::MatchCounts;
 
@@ -49,4 +49,4 @@ std::shared_ptr<const MatchCounts> MergedCount::Take() {
   return std::make_shared<MatchCounts>(std::move(counts_));
 }
 
-}  // namespace trifecta::replication
+}  // namespace trifecta::daemon
