@@ -128,6 +128,21 @@ TEST_CASE_METHOD(
   CHECK(HasWeight(75));
 }
 
+TEST_CASE("a replacement with other fields keeps no weight that a hidden column has given") {
+  LiveNode node;
+  node.Ok({"collection", "create", "c", "--type", "items"});
+  const auto set_fields = [&](std::string_view roles) {
+    node.Ok({"collection", "set", "c", "fields",
+             StrCat(R"({"id":"id","text":"name","hidden":["cost"])", roles, '}')});
+  };
+  set_fields(GENERATE(R"(,"order":["-cost"])", R"(,"weight":"cost")"));
+  const std::string record = R"({"id":"1","name":"Lamp","cost":77,"geo":"x"})";
+  node.Ok({"-C", "c", "load"}, record);
+  set_fields("");
+  node.Ok({"-C", "c", "load", "--replace", "--items", "--id-field=id", "--hide-field=geo"}, record);
+  CHECK(Mentions(node.Ok({"-C", "c", "dump"}), R"("weight":0,)"));
+}
+
 TEST_CASE_METHOD(ShopNode, "a merge does not bring back a tag that a patch has removed") {
   Shop({"update", "D1", "--remove-tag", "brand=Acme"});
   Shop({"load", "--update"}, "sku,price\nD1,49\n");

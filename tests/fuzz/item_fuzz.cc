@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "daemon/api/hidden_by.h"
 #include "storage/base/check.h"
 #include "storage/base/expiry.h"
 #include "storage/base/key.h"
@@ -136,6 +137,24 @@ void CheckDetailNames(std::string_view joined, std::string_view names) {
   TRIFECTA_CHECK(StrJoin(texts, " ") == joined);
 }
 
+void CheckWordParts(std::string_view input) {
+  // A write that names nothing keeps the parts, whatever a peer has sent as their versions.
+  WordState stored = WordState::Added({5, 1}, 3, Value(StrCat(kTaggedWordMark, input)));
+  stored.set_erased(Version{2, 1});
+  WordState added = WordState::Added({9, 1}, kNoWeight);
+  added.set_erased(Version());
+  WordState merged = Merged(stored, added);
+  TRIFECTA_CHECK(merged == Merged(added, stored) && merged.weight == 3);
+  TRIFECTA_CHECK(JsonValueOf(merged.value).empty() ||
+                 JsonValueOf(merged.value) == JsonValueOf(stored.value));
+  if (RemoveExpiredParts(&merged)) TRIFECTA_CHECK(ExpiryOf(merged.value.bytes()) == 0);
+
+  if (const auto word = ParseWordPatch(input); word.ok())
+    TRIFECTA_CHECK(word->patch != nullptr && ValidateWord(word->item.id).ok());
+  if (const auto settings = daemon::SettingsOfHiddenBy(input); settings.ok())
+    TRIFECTA_CHECK(!net::kFieldsSetting.In(*settings).empty());
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
@@ -158,6 +177,9 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     SetDetails({{"a", "text b"}, {"b", item.text}}, &detailed);
     CheckValidItem(detailed, lead, &matcher);
   }
+
+  // As the versions of a word's parts, the patch of a word, and "hidden_by".
+  CheckWordParts(rest);
 
   // As a patch.
   const Value stored = EncodeItem({"id", "text", {"alias"}, {"tag"}, R"({"a":{"b":1}})"});

@@ -158,8 +158,15 @@ Status BulkWriter::SubmitNext(uint64_t last_line) {
       next_ = WithCurrentFields(next_.all(), scope_);
   }
   if (carries_over_ && !next_.empty()) {
-    const Status read = CarryOver(coordinator_, scope_, is_sync_, clock_->ReachedMilliseconds(),
-                                  options_.ForPart(batch_time_), &next_);
+    // The record of a temporary generation has its future fields.
+    const CallOptions options = options_.ForPart(batch_time_);
+    const Result<Scope> published =
+        scope_.generation == scope_.record.generation || !scope_.record.exists
+            ? scope_
+            : coordinator_->collections().ResolveAndWait({scope_.name}, Access::kInspect, options);
+    const Status read = published.ok() ? CarryOver(coordinator_, scope_, *published, is_sync_,
+                                                   clock_->ReachedMilliseconds(), options, &next_)
+                                       : published.status();
     if (!read.ok()) return failure_ = read.WithNothingDone();
   }
   std::swap(storing_, next_);

@@ -54,12 +54,13 @@ bool HasSameBaseWeight(const Lookup& state, const Mutation& put) {
 }
 
 // Of a weight that search keys must not learn, only the clicks stay.
-uint64_t WeightToKeep(const Lookup& state, const Scope& scope, const RecordRules& published) {
+uint64_t WeightToKeep(const Lookup& state, const Scope& scope, const Scope& former) {
+  const RecordRules& published = *former.schema->rules;
   const Origin origin = Origin::Of(ItemView({}, state.value.bytes()));
   const bool may_be_order = !published.order.empty() || origin.revision > published.revision ||
-                            !JsonMember(scope.record.Get(net::kWithheldSetting), "order").empty();
+                            !JsonMember(former.record.Get(net::kWithheldSetting), "order").empty();
   if (may_be_order) return 0;
-  const bool is_private = WithholdsWeights(scope) ||
+  const bool is_private = WithholdsWeights(former) ||
                           AnyOverlaps(published.hidden, published.weight) ||
                           AnyOverlaps(scope.schema->rules->hidden, published.weight) ||
                           AnyOverlaps(scope.schema->rules->discarded_paths(), published.weight);
@@ -71,9 +72,9 @@ uint64_t WeightToKeep(const Lookup& state, const Scope& scope, const RecordRules
 
 }  // namespace
 
-Status CarryOver(KeySpace* keys, const Scope& scope, bool is_sync, uint64_t reached,
-                 const CallOptions& options, MutationBatch* batch) {
-  const bool replaces = scope.generation != scope.record.generation;
+Status CarryOver(KeySpace* keys, const Scope& scope, const Scope& published, bool is_sync,
+                 uint64_t reached, const CallOptions& options, MutationBatch* batch) {
+  const bool replaces = scope.generation != published.generation;
   const RecordRules& fields = *scope.schema->rules;
   const bool has_records = scope.schema->has_fields() && fields.has_records();
   if (!scope.record.exists || (!replaces && !has_records)) return Status::Ok();
@@ -84,7 +85,7 @@ Status CarryOver(KeySpace* keys, const Scope& scope, bool is_sync, uint64_t reac
 
   std::vector<Mutation*> puts;
   MutationBatch reads;
-  const std::string lead = LeadOfWords(scope.name, scope.record.generation);
+  const std::string& lead = published.lead;
   for (size_t i = 0; i < batch->size(); ++i) {
     Mutation& one = batch->at(i);
     if (one.kind != MutationKind::kPut || !one.keeps_block()) continue;
@@ -94,7 +95,6 @@ Status CarryOver(KeySpace* keys, const Scope& scope, bool is_sync, uint64_t reac
   }
   std::vector<std::string_view> surviving;
   std::vector<std::pair<Mutation*, WordState>> formers;
-  const auto published = scope.record.mapping().Parse();
   const auto take = [&](size_t i, Lookup state) {
     Mutation& put = *puts[i];
     ExpireIfDue(put.key, reached, &state);
@@ -107,7 +107,7 @@ Status CarryOver(KeySpace* keys, const Scope& scope, bool is_sync, uint64_t reac
     }
     if (lacks_parts(put)) {
       const bool is_item = IsItemBody(state.value.bytes());
-      const uint64_t weight = is_item ? WeightToKeep(state, scope, *published) : state.weight;
+      const uint64_t weight = is_item ? WeightToKeep(state, scope, published) : state.weight;
       surviving.push_back(put.key);
       formers.emplace_back(&put, WordState::Added({}, weight, is_item ? Value() : state.value));
     }

@@ -14,8 +14,9 @@ namespace trifecta::daemon {
 // - An item without a record, as in a dump, keeps the stored record.
 // - With `is_sync`, a record whose weight has not changed keeps its clicks.
 //
-// `reached` is a result of Clock::ReachedMilliseconds. The earlier batches must be stored.
-Status CarryOver(KeySpace* keys, const Scope& scope, bool is_sync, uint64_t reached,
-                 const CallOptions& options, MutationBatch* batch);
+// `published` is the scope that searches see. `reached` is a result of Clock::ReachedMilliseconds.
+// The earlier batches must be stored.
+Status CarryOver(KeySpace* keys, const Scope& scope, const Scope& published, bool is_sync,
+                 uint64_t reached, const CallOptions& options, MutationBatch* batch);
 
 }  // namespace trifecta::daemon

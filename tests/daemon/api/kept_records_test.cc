@@ -120,7 +120,7 @@ TEST_CASE_METHOD(KeptApi, "the node derives a line without a text, and merges ro
   CHECK(Get("team-a/items/1?records=true") ==
         R"({"id":"1","text":"Drill","weight":3,"record":{"sku":"1","name":"Drill","stock":5},)"
         R"("origin":{"edited":["weight"]}})");
-  Post("team-a/bulk", R"({"id":"1","text":"Drill"})", kLines);
+  Post("team-a/bulk?whole=true", R"({"id":"1","text":"Drill"})", kLines);
   CHECK(Json(Post("team-a/bulk?records=true&op=update", R"({"sku":"1","stock":1})",
                   kLines))["rejected"]
             .number() == 1);
