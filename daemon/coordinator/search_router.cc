@@ -82,6 +82,8 @@ struct SearchRouter::Pending {
     if (next) result.plan = std::move(*next);
     return next.has_value();
   }
+  // Whether the client has asked for a count or a sort, which a quorum can give if no replica can.
+  bool NeedsCount() const { return plan.set || !plan.count->sort.empty(); }
   // Whether the request has used up its budget, or its client has left.
   bool MustStop(Clock& clock) const {
     return plan.deadline.budget != nullptr && !plan.deadline.budget->AllowsMore(clock.Monotonic());
@@ -363,10 +365,9 @@ void SearchRouter::AwaitCounter(const PendingPtr& search) {
   const storage::CountRequest& count = *search->plan.count;
   const replication::Millis now = catch_up_.Now(), pause = search->pause;
   if (search->is_lagging_full) return CountByMerge(search);
-  // A sort fails without its count, and other counts become lower bounds.
   if (count.is_mere_total() || pause > (count.sort.empty() ? kPauseMax : kPauseOfSortMax) ||
       now + 2 * pause >= search->options.DeadlineMillis())
-    return count.sort.empty() ? Finish(search) : CountByMerge(search);
+    return search->NeedsCount() ? CountByMerge(search) : Finish(search);
   search->pause *= 2;
   search->lagging.clear();
   search->pinned.clear();
@@ -384,7 +385,10 @@ void SearchRouter::CountByMerge(const PendingPtr& search) {
       search->merged->next(), false, options.consistency, options.DeadlineMillis());
   // The runner keeps the operation alive until it has called this.
   const auto merged = [this, search, merge = merge.get()] {
-    if (const Status status = OutcomeOf(*merge); !status.ok()) return Fail(search, status);
+    if (const Status status = OutcomeOf(*merge); !status.ok()) {
+      return search->plan.count->sort.empty() ? Resume(search, &SearchRouter::Finish)
+                                              : Fail(search, status);
+    }
     search->merged->page() = merge->page();
     Resume(search, &SearchRouter::CountMergedPage);
   };
@@ -393,8 +397,9 @@ void SearchRouter::CountByMerge(const PendingPtr& search) {
 
 void SearchRouter::CountMergedPage(const PendingPtr& search) {
   if (search->MustStop(catch_up_.clock())) return Fail(search, storage::Deadline::Exceeded());
-  // A count that is only a part of the response leaves time for that.
-  const bool is_late = catch_up_.Now() >= search->halfway;
+  // A count that is only a part of the response leaves time for that. It takes only one page if the
+  // replicas will soon count again.
+  const bool is_late = catch_up_.Now() >= search->halfway || !search->is_lagging_full;
   const Result<bool> has_more = search->merged->CountPage(is_late);
   if (!has_more.ok()) return Fail(search, has_more.status());
   if (*has_more) return CountByMerge(search);
@@ -423,6 +428,7 @@ void SearchRouter::ConcludeCount(const PendingPtr& search) {
                          "cannot count tags: a replica is unavailable or being rebuilt; retry "
                          "later, or on another node"});
   }
+  if (counts == nullptr && search->NeedsCount()) return CountByMerge(search);
   if (counts != nullptr &&
       (is_completion || !search->plan.count->sort.empty() || counts->total >= page.counts()->total))
     page.set_counts(std::move(counts));

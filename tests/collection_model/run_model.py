@@ -86,6 +86,11 @@ def describe(error: BaseException) -> str:
     return f"exception: {error!r}\n{''.join(traceback.format_exception(error))}"
 
 
+def shorten(line: str) -> str:
+    """A response ends with its counts."""
+    return line if len(line) <= 300 else f"{line[:150]}...{line[-150:]}"
+
+
 def report(sequence: Sequence, failure: str | None, arguments: argparse.Namespace) -> None:
     size = sequence.deployment.size
     print(f"seed {sequence.seed}, {size} node{'s' * (size > 1)}:")
@@ -134,7 +139,7 @@ def run_seeds(arguments: argparse.Namespace, directory: Path) -> bool:
             for node in range(deployment.size):
                 deployment.await_node(node)
     for seed, failure in sorted(failures.items(), key=lambda one: (one[1].split(":")[0], one[0])):
-        print(f"seed {seed}: {failure.splitlines()[0][:200]}")
+        print(f"seed {seed}: {shorten(failure.splitlines()[0])}")
     print("acknowledged:", ", ".join(f"{name} {acknowledged[name]}" for name in OPERATIONS))
     print(f"{len(sizes) - len(failures)} of {len(sizes)} seeds passed in "
           f"{time.monotonic() - started:.0f} s, with {sum(one.kills for one in deployments)} kills")

@@ -53,13 +53,15 @@ bool HasSameBaseWeight(const Lookup& state, const Mutation& put) {
   return stored.weight == given.weight && !stored.IsEdited("weight") && !given.IsEdited("weight");
 }
 
-// Of a weight that search keys must not learn, only the clicks stay.
-uint64_t WeightToKeep(const Lookup& state, const Scope& scope, const Scope& former) {
+// Of a weight that search keys must not learn, only the clicks stay. A packed order has none.
+uint64_t WeightToKeep(const Lookup& state, const Scope& scope, const Scope& former,
+                      bool had_order) {
   const RecordRules& published = *former.schema->rules;
   const Origin origin = Origin::Of(ItemView({}, state.value.bytes()));
-  const bool may_be_order = !published.order.empty() || origin.revision > published.revision ||
-                            !JsonMember(former.record.Get(net::kWithheldSetting), "order").empty();
-  if (may_be_order) return 0;
+  const bool follows_fields = origin.revision == published.revision && HasRecord(state.value);
+  if (!published.order.empty() || origin.revision > published.revision ||
+      (had_order && (!follows_fields || WithholdsWeights(former))))
+    return 0;
   const bool is_private = WithholdsWeights(former) ||
                           AnyOverlaps(published.hidden, published.weight) ||
                           AnyOverlaps(scope.schema->rules->hidden, published.weight) ||
@@ -93,6 +95,9 @@ Status CarryOver(KeySpace* keys, const Scope& scope, const Scope& published, boo
     puts.push_back(&one);
     reads.Add(lead, {.key = TextOf(one.key)});
   }
+  const bool had_order =
+      replaces &&
+      FieldsHistory(published.record.provenance().history).All().reads.contains("order");
   std::vector<std::string_view> surviving;
   std::vector<std::pair<Mutation*, WordState>> formers;
   const auto take = [&](size_t i, Lookup state) {
@@ -107,7 +112,8 @@ Status CarryOver(KeySpace* keys, const Scope& scope, const Scope& published, boo
     }
     if (lacks_parts(put)) {
       const bool is_item = IsItemBody(state.value.bytes());
-      const uint64_t weight = is_item ? WeightToKeep(state, scope, published) : state.weight;
+      const uint64_t weight =
+          is_item ? WeightToKeep(state, scope, published, had_order) : state.weight;
       surviving.push_back(put.key);
       formers.emplace_back(&put, WordState::Added({}, weight, is_item ? Value() : state.value));
     }
