@@ -117,6 +117,10 @@ ExitStatus Daemon::Listen() {
   if (config_.tls()) {
     metrics_.SetCertificateExpiry(credentials_.tls().Get()->Expiry());
     options.tls = [this] { return credentials_.tls().Get(); };
+  } else {
+    const AccessToken* const token = &credentials_.token();
+    options.peer_tls = [token] { return token->peer_tls(); };
+    options.on_unknown_key = [token](std::string_view remote) { token->NoteRefusedPeer(remote); };
   }
   options.more_headers = [this](const net::HttpHead& head) {
     return AnswerHeaders(context_, head);

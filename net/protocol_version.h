@@ -23,6 +23,8 @@ inline constexpr ProtocolVersion kProtocolVersion = 8;
 // That of the previous release. An older ring rises to it without waiting for dead members. Until
 // then, reads follow the rules of this version, and writes are refused.
 inline constexpr ProtocolVersion kProtocolFloor = 7;
+// The last one whose nodes send their token in clear if they have no certificates.
+inline constexpr ProtocolVersion kClearTextProtocol = 7;
 
 // How many rows of each table a release knows, or a request needs. The tables only grow, so a row
 // beyond those of the previous release waits for kProtocolVersion without a check of its own.

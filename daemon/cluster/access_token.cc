@@ -1,6 +1,7 @@
 #include "daemon/cluster/access_token.h"
 
 #include <chrono>
+#include <stdexcept>
 #include <utility>
 
 #include "net/tls/hmac.h"
@@ -84,6 +85,14 @@ bool AccessToken::Set(TokenLists lists) {
   for (auto& [token, grant] : grants)
     grants_[token] = std::make_shared<net::Grant>(std::move(grant));
   const bool differ = lists_ != lists;
+  if (lists.of_peers().empty()) {
+    peer_tls_ = nullptr;
+  } else if (lists.of_peers() != lists_.of_peers()) {
+    Result<net::TlsContextPtr> tls = net::TlsContext::ForPeers(lists.of_peers());
+    // Going on without it would send the token in clear.
+    if (!tls.ok()) throw std::runtime_error(tls.status().message());
+    peer_tls_ = std::move(*tls);
+  }
   lists_ = std::move(lists);
   search_keys_ = lists_.search_secrets.empty() ? nullptr
                                                : std::make_shared<const net::SearchKeys>(
@@ -94,8 +103,13 @@ bool AccessToken::Set(TokenLists lists) {
 
 std::string AccessToken::ForPeers() const {
   MutexLock lock(&mutex_);
-  const std::vector<std::string>& list = lists_.peer.empty() ? lists_.all : lists_.peer;
+  const std::vector<std::string>& list = lists_.of_peers();
   return list.empty() ? "" : list.front();
+}
+
+net::TlsContextPtr AccessToken::peer_tls() const {
+  MutexLock lock(&mutex_);
+  return peer_tls_;
 }
 
 AccessToken::Verdict AccessToken::Judge(std::string_view authorization, Right right) const {
@@ -107,7 +121,7 @@ AccessToken::Verdict AccessToken::Judge(std::string_view authorization, Right ri
     return grant->everywhere >= net::Permission::kRead ? Verdict::kAllowed : Verdict::kTooWeak;
   }
   MutexLock lock(&mutex_);
-  const std::vector<std::string>& peers = lists_.peer.empty() ? lists_.all : lists_.peer;
+  const std::vector<std::string>& peers = lists_.of_peers();
   return peers.empty() || IsAmong(peers, token) ? Verdict::kAllowed : Verdict::kUnknown;
 }
 

@@ -13,6 +13,7 @@
 #include "daemon/config/scoped_tokens.h"
 #include "net/api/grant.h"
 #include "net/api/search_key.h"
+#include "net/tls/tls_context.h"
 #include "storage/base/mutex.h"
 
 namespace trifecta::daemon {
@@ -33,6 +34,7 @@ struct TokenLists {
   ScopedTokens scoped{};
   net::RevokedKeys revoked_keys{};
 
+  const std::vector<std::string>& of_peers() const { return peer.empty() ? all : peer; }
   bool operator==(const TokenLists&) const = default;
 };
 
@@ -63,6 +65,9 @@ class AccessToken {
 
   // What this node itself sends to the others; "" where none is asked for.
   std::string ForPeers() const;
+
+  // What nodes without certificates use for TLS; null where they have no token.
+  net::TlsContextPtr peer_tls() const;
 
   // What a client's token allows; null if it is not one of ours.
   net::GrantPtr GrantOf(std::string_view token) const;
@@ -95,6 +100,7 @@ class AccessToken {
   std::unordered_map<std::string, net::GrantPtr, TokenHash, TokenEqual> grants_
       TRIFECTA_GUARDED_BY(mutex_);
   std::shared_ptr<const net::SearchKeys> search_keys_ TRIFECTA_GUARDED_BY(mutex_);
+  net::TlsContextPtr peer_tls_ TRIFECTA_GUARDED_BY(mutex_);
   mutable std::string refused_peer_ TRIFECTA_GUARDED_BY(mutex_);
 };
 

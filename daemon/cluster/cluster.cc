@@ -7,6 +7,7 @@
 #include "daemon/admin/cluster_setting.h"
 #include "daemon/cluster/node_files.h"
 #include "daemon/cluster/own_status.h"
+#include "daemon/cluster/saved_ring.h"
 #include "net/peer/peer_refusal.h"
 #include "storage/base/check.h"
 #include "storage/base/file_names.h"
@@ -78,7 +79,11 @@ Status Cluster::Begin() {
   net::PeerTransportOptions transport;
   transport.self = parts_.self;
   transport.token = [token = parts_.token] { return token->ForPeers(); };
-  if (parts_.tls != nullptr) transport.tls = [tls = parts_.tls] { return tls->Get(); };
+  may_use_clear_text_ = SavedProtocol(parts_.config->data_dir) == net::kClearTextProtocol;
+  transport.tls = [this] {
+    if (parts_.tls != nullptr) return parts_.tls->Get();
+    return may_use_clear_text_ ? nullptr : parts_.token->peer_tls();
+  };
   transport.fence = &fence_;
   transport.logger = parts_.logger;
   transport.connections_max = parts_.peer_connections_max;
@@ -246,6 +251,7 @@ void Cluster::OnView(const ViewPtr& view) {
                          hints_.get(),     runner_.get(),   &lacks_words_};
     member_ = std::make_unique<RingMember>(parts_, node, *view);
   }
+  if (view->protocol() > net::kClearTextProtocol) may_use_clear_text_ = false;
   // A deletion stamped below the horizon would be forgotten before all owners have had it.
   parts_.clock->Observe(view->ring->horizon);
   // From here on requests begin under the new view; operations that wait for its ring go on.

@@ -69,6 +69,7 @@ class Cluster {
   void Pull(net::NodeNumber node, net::Epoch epoch);
 
   const ClusterParts parts_;
+  std::atomic<bool> may_use_clear_text_ = false;  // to other nodes, although it has a token
   net::MarkFence fence_;
   std::unique_ptr<net::PeerTransport> transport_;
   std::unique_ptr<replication::HintStore> hints_;

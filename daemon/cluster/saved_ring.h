@@ -21,4 +21,7 @@ inline constexpr size_t kRingFileBytesMax = 3 * net::kRingBytesMax + 4096;
 // of the folder may be touched, so that the right release can go on with it.
 Result<bool> EachWordHasCopies(const std::string& data_dir, net::ProtocolVersion speaks);
 
+// The protocol of that document; 0 if there is none that can be read.
+net::ProtocolVersion SavedProtocol(const std::string& data_dir);
+
 }  // namespace trifecta::daemon

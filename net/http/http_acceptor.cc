@@ -126,7 +126,7 @@ void HttpAcceptor::HandleEvent(ServerConnection* connection) {
     if (!ServerConnection::Parked(state)) return;  // it was closed earlier in this turn
     connection->state = State::kOwned;
   }
-  if (state == State::kHandshaking) {
+  if (state == State::kHandshaking || (connection->may_be_peer && BeginsPeerTls(connection))) {
     BeginHandshake(connection);
   } else if (state == State::kWriting) {
     Write(connection, wake_at);
@@ -215,6 +215,7 @@ void HttpAcceptor::Admit(Socket socket, std::string remote) {
                " connections are open and all are busy; consider raising max_connections"));
   }
   ServerConnection* const connection = Add(std::move(socket), std::move(remote));
+  connection->may_be_peer = !options_.tls && options_.peer_tls;
   if (!options_.tls) return ParkForInput(connection);
   connection->input_deadline = Clock::now() + options_.handshake_timeout;
   Park(connection, State::kHandshaking, connection->input_deadline);

@@ -47,6 +47,8 @@ class HttpAcceptor {
     int64_t bytes_max = kLoopBytesMax;
     size_t handshakes_max = kHandshakesMax;
     MemoryPool* memory = nullptr;
+    std::function<TlsContextPtr()> peer_tls = nullptr;  // these two as in HttpServerOptions
+    std::function<void(std::string_view remote)> on_unknown_key = nullptr;
 
     int64_t bytes_spare() const { return bytes_max / kLoopSpareShare; }
   };
@@ -121,6 +123,7 @@ class HttpAcceptor {
   void Admit(Socket socket, std::string remote);
   ServerConnection* Add(Socket socket, std::string remote);
   void TakeAdopted();
+  bool BeginsPeerTls(ServerConnection* connection);
   void BeginHandshake(ServerConnection* connection);
   bool MayHandshake(const ServerConnection& newcomer);
   void EndHandshake(ServerConnection* connection);

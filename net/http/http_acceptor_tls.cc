@@ -1,6 +1,7 @@
 // The part of HttpAcceptor that begins TLS on connections.
 #include <sys/socket.h>
 
+#include <array>
 #include <cerrno>
 #include <utility>
 
@@ -23,6 +24,17 @@ constexpr size_t kFewHandshakes = 8;
 
 }  // namespace
 
+// A client that tries https:// is left to the HTTP parser, which tells it to use http://.
+bool HttpAcceptor::BeginsPeerTls(ServerConnection* connection) {
+  std::array<char, 4096> first;
+  const ssize_t count = recv(connection->socket.fd(), first.data(), first.size(), MSG_PEEK);
+  if (count <= 0) return false;
+  connection->may_be_peer = false;
+  connection->input_deadline = Clock::now() + options_.handshake_timeout;
+  return TlsContext::MayBeFromPeer({first.data(), static_cast<size_t>(count)}) &&
+         options_.peer_tls() != nullptr;
+}
+
 // Something has come: the beginning of a handshake, or what its next step waits for. A session,
 // with all its memory, is made only for a client that has begun to speak TLS.
 void HttpAcceptor::BeginHandshake(ServerConnection* connection) {
@@ -40,7 +52,9 @@ void HttpAcceptor::BeginHandshake(ServerConnection* connection) {
   connection->deferred = !MayHandshake(*connection);
   if (connection->deferred)
     return Park(connection, State::kHandshaking, connection->input_deadline);
-  std::unique_ptr<TlsSession> session = options_.tls()->Accept(connection->socket.fd());
+  const TlsContextPtr context = options_.tls ? options_.tls() : options_.peer_tls();
+  std::unique_ptr<TlsSession> session =
+      context ? context->Accept(connection->socket.fd()) : nullptr;
   if (session == nullptr) return Close(connection, true);
   connection->socket.StartTls(std::move(session));
   connection->handshaking = true;
@@ -83,6 +97,8 @@ void HttpAcceptor::Handshake(ServerConnection* connection) {
     connection->socket.tls()->ReleaseBuffers();  // browsers connect long before they ask
     return ParkForInput(connection);
   }
+  if (connection->socket.tls()->lacks_key() && options_.on_unknown_key)
+    options_.on_unknown_key(connection->remote);
   WarnOfRefusal(*connection);
   Linger(connection);  // closing at once might destroy what tells the client why
 }

@@ -130,7 +130,7 @@ HttpServer::Impl::Impl(HttpServerOptions options, Router router, std::vector<Rou
       client_(NewLane("client", options_.client)),
       upload_(NewLane("upload", options_.stream)),
       download_(NewLane("download", options_.stream)) {
-  if (!options_.tls) return;
+  if (!options_.tls && !options_.peer_tls) return;
   const LaneOptions& lane = options_.handshake;
   handshake_ = std::make_unique<WorkerLane>("http-tls", lane.workers, lane.queue, lane.look,
                                             [this](WorkerLane* self, ServerConnection* connection) {
@@ -154,7 +154,8 @@ Status HttpServer::Impl::Listen() {
       std::move(*listener),
       {options_.connections_max, options_.idle_timeout, options_.least_rate, options_.rate_window,
        options_.handshake_timeout, options_.tls, options_.logger,
-       static_cast<int64_t>(options_.buffer_bytes_max), options_.handshakes_max, options_.memory},
+       static_cast<int64_t>(options_.buffer_bytes_max), options_.handshakes_max, options_.memory,
+       options_.peer_tls, options_.on_unknown_key},
       this);
   if (!acceptor.ok()) return acceptor.status();
   acceptor_ = std::move(*acceptor);

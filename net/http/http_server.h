@@ -92,6 +92,9 @@ struct HttpServerOptions {
   // What connections that begin now use for TLS, never null; asked by the event loop. Empty: plain
   // HTTP is served. With it, whoever speaks plain HTTP is told so with 400.
   std::function<TlsContextPtr()> tls = nullptr;
+  // Without that: the same for the connections of other nodes, beside plain HTTP. It may give null.
+  std::function<TlsContextPtr()> peer_tls = nullptr;
+  std::function<void(std::string_view remote)> on_unknown_key = nullptr;  // of such a node
   std::chrono::milliseconds handshake_timeout{10'000};  // from the connection to its first request
   size_t handshakes_max = kHandshakesMax;
   // Handshakes take up to a millisecond of processor time each: a flood of them must delay neither

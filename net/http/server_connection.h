@@ -103,7 +103,8 @@ struct ServerConnection final : ClientLink {
   TimePoint input_deadline{};          // for the rest of the handshake or request that has begun
   // It is not through the TLS handshake that it has begun. The loop may read this at any time.
   std::atomic<bool> handshaking = false;
-  bool deferred = false;  // it may not begin one yet: the next sweep looks again
+  bool may_be_peer = false;  // nothing has been read, and it may begin TLS with a shared key
+  bool deferred = false;     // it may not begin one yet: the next sweep looks again
   PendingRequest request;
   MemoryClaim memory;  // of the request, and then of its response in `output`
   DepartureProbe probe;

@@ -83,6 +83,15 @@ bool PeerChannel::unused() const {
 // all waiting items fail.
 PeerChannel::Next PeerChannel::PickNext(TimePoint now, PeerCallbacks* callbacks) {
   if (queue_.empty() || closed_) return {};
+  if (const auto& tls = host_->options().tls) {
+    const TlsContextPtr present = tls();
+    const auto is_outdated = [&present](const ConnectionPtr& one) {
+      return one->state == State::kIdle && !one->Suits(present.get());
+    };
+    for (auto at = connections_.begin();
+         (at = std::ranges::find_if(connections_, is_outdated)) != connections_.end();)
+      Remove(at->get());
+  }
   bool connecting = false;
   for (const ConnectionPtr& connection : connections_) {
     if (connection->state == State::kIdle && StartBatch(connection.get(), now)) {
@@ -293,9 +302,9 @@ void PeerChannel::HandleAnswer(const ConnectionPtr& connection, PeerCallbacks* c
 // With TLS 1.3 a node hears that its certificate is refused only once it takes itself for
 // connected. So what counts as reached is not, and the next attempt has to wait as after any that
 // failed.
-void PeerChannel::Refused(const std::string& problem) {
+void PeerChannel::Refused(const std::string& problem, int refusal) {
   peer_->backoff.Failed(Failure(StatusCode::kUnavailable, problem), Clock::now());
-  peer_->refusal = kNoTls;
+  peer_->refusal = refusal;
   WarnAbout(
       StrCat("cannot establish TLS with the node at ", peer_->address.address, ": ", problem));
 }

@@ -17,6 +17,7 @@
 
 #include "net/peer/peer_connection.h"
 #include "net/peer/peer_queue.h"
+#include "net/peer/peer_refusal.h"
 #include "net/peer/peer_transport.h"
 #include "net/send_burst.h"
 #include "storage/base/mutex.h"
@@ -156,7 +157,7 @@ class PeerChannel {
   void WarnAbout(const std::string& refusal);
   // What answers there is no node; `why` that is known.
   void NoteOtherProgram(std::string_view why);
-  void Refused(const std::string& problem);
+  void Refused(const std::string& problem, int refusal = kNoTls);
 
   void Deliver(std::vector<PendingItem> batch, const PeerAnswers& answers,
                PeerCallbacks* callbacks);

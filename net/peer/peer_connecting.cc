@@ -87,8 +87,10 @@ void PeerChannel::FinishConnect(const ConnectionPtr& connection, PeerCallbacks* 
       connection->FinishConnect(tls ? tls().get() : nullptr, peer_->endpoint);
   if (!connected.ok()) {
     const std::string problem = connection->tls_problem();
+    const int refusal = connection->lacks_key() ? kTokenRefused : kNoTls;
     TryConnect(connection, connected.status(), callbacks);
-    if (!problem.empty()) Refused(problem);  // now, since a connection that fails has no refusal
+    // Now, since a connection that fails has no refusal.
+    if (!problem.empty()) Refused(problem, refusal);
     return;
   }
   if (!*connected) return;

@@ -66,6 +66,12 @@ class PeerConnection {
   const std::string& problem() const { return problem_; }
   // Why TLS failed, which lasts until somebody mends it; "" where it did not.
   std::string tls_problem() const { return socket_.tls() ? socket_.tls()->problem() : ""; }
+  bool lacks_key() const { return socket_.tls() != nullptr && socket_.tls()->lacks_key(); }
+  // Whether it may carry the token that belongs to `present`, which may be null.
+  bool Suits(const TlsContext* present) const {
+    const TlsContext* const own = socket_.tls() == nullptr ? nullptr : socket_.tls()->context();
+    return present == nullptr || own == present || !present->has_shared_keys();
+  }
   int fd() const { return socket_.fd(); }
 
   PeerChannel* const channel;

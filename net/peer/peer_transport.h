@@ -74,8 +74,8 @@ struct PeerTransportOptions {
   // Outlives the transport. Null: requests tell no marks, and all answers are used.
   const MarkFence* fence = nullptr;
 
-  // What connections that begin now use for TLS, never null; asked by the transport's thread.
-  // Empty: plain HTTP. There is no way back from one to the other.
+  // What connections that begin now use for TLS; asked by any thread. Empty or null: plain HTTP.
+  // A connection without a certificate is not used again once the result changes.
   std::function<TlsContextPtr()> tls = nullptr;
 
   std::chrono::milliseconds connect_timeout{1'000};  // lookup of a name and handshake included

@@ -5,12 +5,15 @@
 #include <openssl/x509v3.h>
 #include <sys/socket.h>
 
+#include <algorithm>
+#include <cassert>
 #include <cerrno>
 #include <charconv>
 #include <cstdlib>
 #include <utility>
 
 #include "net/tls/certificate.h"
+#include "net/tls/hmac.h"
 #include "storage/base/descriptor.h"
 #include "storage/base/small_file.h"
 #include "storage/base/text.h"
@@ -106,6 +109,24 @@ SSL_CTX* NewContext() {
   return context;
 }
 
+// DO NOT CHANGE: see docs/internals/wire-protocol.md.
+constexpr std::string_view kPeerIdentityPrefix = "trifecta-peer-1:",
+                           kPeerKeyLabel = "trifecta peer key 1",
+                           kPeerIdentityLabel = "trifecta peer identity 1";
+
+// OpenSSL takes a pre-shared key as a session. Null if memory is short.
+SSL_SESSION* SessionWithKey(SSL* ssl, const std::string& secret) {
+  constexpr unsigned char kAes128GcmSha256[] = {0x13, 0x01};
+  TlsSessionTicket session(SSL_SESSION_new());
+  const bool is_made =
+      session &&
+      SSL_SESSION_set1_master_key(session.get(), reinterpret_cast<const uint8_t*>(secret.data()),
+                                  secret.size()) == 1 &&
+      SSL_SESSION_set_cipher(session.get(), SSL_CIPHER_find(ssl, kAes128GcmSha256)) == 1 &&
+      SSL_SESSION_set_protocol_version(session.get(), TLS1_3_VERSION) == 1;
+  return is_made ? session.release() : nullptr;
+}
+
 Status OpenSslFault(const std::string& file, std::string_view what) {
   const std::string reason = ErrorText(ERR_peek_last_error());
   ERR_clear_error();
@@ -180,6 +201,58 @@ Result<TlsContextPtr> TlsContext::ForClient(const std::string& ca_file) {
   if (made->client_ == nullptr) return OpenSslFault("OpenSSL", "could not be initialized");
   TRIFECTA_RETURN_IF_ERROR(made->Trust(ca_file));
   return TlsContextPtr(std::move(made));
+}
+
+Result<TlsContextPtr> TlsContext::ForPeers(std::span<const std::string> tokens) {
+  assert(!tokens.empty());
+  std::shared_ptr<TlsContext> made(new TlsContext("tls_ca_file"));
+  for (const std::string& token : tokens) {
+    const HmacSha256 hmac(token);
+    made->shared_keys_.push_back(
+        {StrCat(kPeerIdentityPrefix, EncodeBase64Url(hmac.Sign(kPeerIdentityLabel))),
+         hmac.Sign(kPeerKeyLabel)});
+  }
+  for (Handle* const context : {&made->server_, &made->client_}) {
+    context->reset(NewContext());
+    if (*context == nullptr || SSL_CTX_set_min_proto_version(context->get(), TLS1_3_VERSION) != 1 ||
+        SSL_CTX_set_ciphersuites(context->get(), "TLS_AES_128_GCM_SHA256") != 1)
+      return OpenSslFault("OpenSSL", "could not be initialized");
+    SSL_CTX_set_session_cache_mode(context->get(), SSL_SESS_CACHE_OFF);
+  }
+  SSL_CTX_set_num_tickets(made->server_.get(), 0);  // one would outlive its token
+  SSL_CTX_set_psk_find_session_callback(
+      made->server_.get(),
+      [](SSL* ssl, const unsigned char* identity, size_t bytes, SSL_SESSION** session) {
+        auto* const self = static_cast<TlsSession*>(SSL_get_app_data(ssl));
+        const std::vector<SharedKey>& keys = self->context_->shared_keys_;
+        const auto key = std::ranges::find(
+            keys, std::string_view(reinterpret_cast<const char*>(identity), bytes),
+            &SharedKey::identity);
+        *session = key == keys.end() ? nullptr : SessionWithKey(ssl, key->secret);
+        return 1;
+      });
+  // It trusts no CA, so a server that shows a certificate in place of the key is refused.
+  SSL_CTX_set_verify(made->client_.get(), SSL_VERIFY_PEER, TlsSession::Verify);
+  SSL_CTX_set_psk_use_session_callback(
+      made->client_.get(), [](SSL* ssl, const EVP_MD*, const unsigned char** identity,
+                              size_t* bytes, SSL_SESSION** session) {
+        const SharedKey& key =
+            static_cast<TlsSession*>(SSL_get_app_data(ssl))->context_->shared_keys_.front();
+        *identity = reinterpret_cast<const uint8_t*>(key.identity.data());
+        *bytes = key.identity.size();
+        *session = SessionWithKey(ssl, key.secret);
+        return *session == nullptr ? 0 : 1;
+      });
+  return TlsContextPtr(std::move(made));
+}
+
+bool TlsContext::MayBeFromPeer(std::string_view bytes) {
+  constexpr size_t kRecordHeadBytes = 5;
+  if (!bytes.starts_with(kTlsFirstByte)) return false;
+  const auto byte = [bytes](size_t at) -> size_t { return static_cast<uint8_t>(bytes[at]); };
+  return bytes.size() < kRecordHeadBytes ||
+         bytes.size() < kRecordHeadBytes + (byte(3) << 8 | byte(4)) ||
+         bytes.find(kPeerIdentityPrefix) != std::string_view::npos;
 }
 
 Status TlsContext::Trust(const std::string& ca_file) {

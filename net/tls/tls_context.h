@@ -10,8 +10,10 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "net/tls/tls_session.h"
 #include "storage/base/mutex.h"
@@ -41,6 +43,12 @@ class TlsContext : public std::enable_shared_from_this<TlsContext> {
   static Result<TlsContextPtr> ForNode(const TlsFiles& files);
   // For a client without a certificate. `ca_file` "": whom the system trusts.
   static Result<TlsContextPtr> ForClient(const std::string& ca_file);
+  // For nodes without certificates: TLS 1.3 with a key that is derived from a token. It connects
+  // with the first of `tokens`, and accepts each. There is at least one.
+  static Result<TlsContextPtr> ForPeers(std::span<const std::string> tokens);
+  // Whether a connection's first bytes may be the greeting of such a context.
+  static bool MayBeFromPeer(std::string_view bytes);
+  bool has_shared_keys() const { return !shared_keys_.empty(); }
   ~TlsContext();
   TlsContext(const TlsContext&) = delete;
   TlsContext& operator=(const TlsContext&) = delete;
@@ -71,6 +79,10 @@ class TlsContext : public std::enable_shared_from_this<TlsContext> {
   };
   using Handle = std::unique_ptr<ssl_ctx_st, Free>;
 
+  struct SharedKey {
+    std::string identity, secret;
+  };
+
   explicit TlsContext(std::string_view ca_setting) : ca_setting_(ca_setting) {}
   Status Trust(const std::string& ca_file);
   std::unique_ptr<TlsSession> Begin(ssl_ctx_st* context, int fd, std::string server) const;
@@ -81,6 +93,7 @@ class TlsContext : public std::enable_shared_from_this<TlsContext> {
   const std::string_view ca_setting_;  // what the user sets to trust somebody: "--ca"
   Handle server_, client_;             // server_ is null for a client
   std::string certificate_file_;       // "" for a client
+  std::vector<SharedKey> shared_keys_;
 
   mutable Mutex sessions_mutex_;
   mutable std::map<std::string, TlsSessionTicket> sessions_ TRIFECTA_GUARDED_BY(sessions_mutex_);

@@ -110,6 +110,24 @@ int TlsSession::Verify(int right, x509_store_ctx_st* store) {
 void TlsSession::Fail() {
   // Without an error there the connection broke.
   const unsigned long reason = ERR_peek_last_error();
+  if (context_->has_shared_keys() && reason != 0 && SSL_in_init(ssl_.get()) == 1) {
+    const int cause = ERR_GET_REASON(reason);
+    const bool is_server = SSL_is_server(ssl_.get()) == 1;
+    lacks_key_ = cause == SSL_R_SSLV3_ALERT_HANDSHAKE_FAILURE || cause == SSL_R_NO_SHARED_CIPHER ||
+                 cause == SSL_R_NO_SUITABLE_SIGNATURE_ALGORITHM;
+    if (lacks_key_) {
+      problem_ = is_server ? "its token is not in peer_token_file (or token_file, if that is unset)"
+                           : "it rejects this node's token, which is not in that node's "
+                             "peer_token_file (or token_file, if that is unset)";
+    } else if (!problem_.empty()) {
+      problem_ = "it has a certificate, but this node has none; set tls_cert_file on both";
+    } else if (!is_server &&
+               (cause == SSL_R_WRONG_VERSION_NUMBER || cause == SSL_R_PACKET_LENGTH_TOO_LONG)) {
+      problem_ =
+          "it has no token, runs release 0.7.0 or older, or is another program; this node never "
+          "sends its token in clear, so give that node the token, or upgrade it first";
+    }
+  }
   if (problem_.empty() && reason != 0) {
     problem_ = TlsFailureText(reason, SSL_is_server(ssl_.get()) == 1, context_->ca_setting_);
   }

@@ -68,6 +68,9 @@ class TlsSession {
   // Why TLS failed, as the end of a sentence about the other side: "its certificate expired on
   // 2026-11-30"; with what to do. "" where it did not, or only the connection broke.
   const std::string& problem() const { return problem_; }
+  // Whether that problem is that the two sides share no key.
+  bool lacks_key() const { return lacks_key_; }
+  const TlsContext* context() const { return context_.get(); }
 
  private:
   friend class TlsContext;
@@ -85,7 +88,8 @@ class TlsSession {
   const std::unique_ptr<ssl_st, Free> ssl_;
   const std::string server_;  // HOST:PORT, of a client's session
   std::string problem_;
-  int failure_ = 0;       // the errno of all further calls
+  int failure_ = 0;  // the errno of all further calls
+  bool lacks_key_ = false;
   bool ended_ = false;    // the other side sends no more
   bool drained_ = false;  // what is buffered is the beginning of a record, whose rest has not come
 };
