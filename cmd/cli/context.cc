@@ -83,8 +83,8 @@ std::string AnswerHint(const net::Problem& problem) {
     case 401:
     case 403:
       return "Supply an access token for that node with --token-file or TRIFECTA_TOKEN_FILE. The "
-             "node has one in its token_file; with --create-secrets, that is the file token in its "
-             "data directory.";
+             "node has one in its token_file, which by default is the file token in its data "
+             "directory.";
     case 429:
     case 503:
       if (problem.retry_after > std::chrono::seconds(1)) {

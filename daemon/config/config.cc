@@ -129,6 +129,8 @@ Status TakeStaleness(Text text, Duration* bound) {
   return Take(parsed, bound);
 }
 
+constexpr std::array<Text, 2> kBooleans = {"false", "true"};
+
 constexpr auto kText = ValueKind::kText;
 constexpr auto kNumber = ValueKind::kNumber;
 constexpr auto kEither = ValueKind::kTextOrNumber;
@@ -260,6 +262,9 @@ const Key kKeys[] = {
     {"token_file", kText, "FILE", "require one of these bearer tokens, one per line", true,
      [](Config* c, Text t) { return TakePath(t, true, &c->token_file); },
      [](const Config& c) { return c.token_file; }},
+    {"allow_anonymous", ValueKind::kBoolean, "BOOL", "serve other machines without a token", true,
+     [](Config* c, Text t) { return TakeOneOf(kBooleans, t, &c->allow_anonymous); },
+     [](const Config& c) { return std::string(kBooleans[c.allow_anonymous ? 1 : 0]); }},
     {"allow_hosts", kList, "NAME,...", "additional host names that clients may use", false,
      [](Config* c, Text t) { return Take(ParseHosts(t), &c->allow_hosts); },
      [](const Config& c) { return JoinList(c.allow_hosts); }},
@@ -444,10 +449,20 @@ void CheckTokens(Effective* effective) {
 
 void CheckExposure(Effective* effective) {
   const Config& config = effective->config;
-  if (config.listen.IsLoopback() || !config.token_file.empty()) return;
-  effective->warnings.push_back(StrCat(
-      "listening on ", config.listen.ToString(), " without a token: anyone who can reach this ",
-      "address can read and change all data; set token_file, or listen on 127.0.0.1"));
+  if (!config.token_file.empty() || AnyFaulty(*effective, {"token_file", "allow_anonymous"}))
+    return;
+  const auto refuse = [&](Text key, std::string cause) {
+    cause += " can read and change all data";
+    if (config.allow_anonymous) return effective->warnings.push_back(StrCat(key, ": ", cause));
+    AddError(key,
+             StrCat(cause, "; add --create-secrets or set token_file, or accept that with ",
+                    EnvironmentName("allow_anonymous"), "=true"),
+             effective);
+  };
+  if (!config.listen.IsLoopback() && !AnyFaulty(*effective, {"listen"}))
+    refuse("listen", StrCat("without a token, anyone who reaches ", config.listen.ToString()));
+  if (std::ranges::count(config.allow_origins, "*") > 0)
+    refuse("allow_origins", "with * and without a token, any web page");
 }
 
 void CheckWildcards(Effective* effective) {
@@ -457,11 +472,6 @@ void CheckWildcards(Effective* effective) {
     effective->warnings.push_back(StrCat(
         "allow_hosts: '", host,
         "' matches no name: * must be the whole first label; use a pattern such as *.example.com"));
-  }
-  if (config.token_file.empty() && std::ranges::count(config.allow_origins, "*") > 0) {
-    effective->warnings.emplace_back(
-        "allow_origins is * without a token: any web page can read and change all data; set "
-        "token_file, or list the origins");
   }
 }
 
@@ -504,7 +514,8 @@ std::string ShowTomlLine(const Key& key, const Config& config) {
   const std::string text = key.show(config);
   const bool digits = !text.empty() && text.find_first_not_of("0123456789") == std::string::npos;
   std::string value = TomlString(text);
-  if (key.kind == ValueKind::kNumber || (key.kind == ValueKind::kTextOrNumber && digits)) {
+  if (key.kind == ValueKind::kNumber || key.kind == ValueKind::kBoolean ||
+      (key.kind == ValueKind::kTextOrNumber && digits)) {
     value = text;
   } else if (key.kind == ValueKind::kList) {
     value = "[";

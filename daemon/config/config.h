@@ -83,6 +83,7 @@ struct Config {
   std::vector<std::string> trusted_proxies;  // valid for net::ParseIpNetworks
   std::vector<std::string> allow_hosts;      // names, without ports
   std::vector<std::string> allow_origins;    // "https://shop.example"
+  bool allow_anonymous = false;
   std::string tls_cert_file, tls_key_file, tls_ca_file;
 
   // No keys, but facts about where the daemon runs.
@@ -95,7 +96,7 @@ struct Config {
 };
 
 // What a key's value is in TOML.
-enum class ValueKind { kText, kNumber, kTextOrNumber, kList };
+enum class ValueKind { kText, kNumber, kTextOrNumber, kList, kBoolean };
 
 struct Key {
   std::string_view name;  // "data_dir"

@@ -39,6 +39,8 @@ std::string_view KindName(ValueKind kind) {
       return "an integer or a quoted string";
     case ValueKind::kList:
       return "an array of strings";
+    case ValueKind::kBoolean:
+      return "true or false";
   }
   return "";
 }
@@ -55,7 +57,9 @@ std::optional<std::string> ListText(const toml::array& array) {
 }
 
 std::optional<std::string> ValueText(const toml::node& value, ValueKind kind) {
-  const bool text = kind != ValueKind::kNumber;
+  if (const auto* flag = value.as_boolean(); flag != nullptr && kind == ValueKind::kBoolean)
+    return **flag ? "true" : "false";
+  const bool text = kind != ValueKind::kNumber && kind != ValueKind::kBoolean;
   const bool number = kind == ValueKind::kNumber || kind == ValueKind::kTextOrNumber;
   if (const auto* string = value.as_string(); string != nullptr && text) return **string;
   if (const auto* integer = value.as_integer(); integer != nullptr && number) {

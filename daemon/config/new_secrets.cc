@@ -8,6 +8,7 @@
 #include <cassert>
 #include <cerrno>
 #include <filesystem>
+#include <utility>
 
 #include "storage/base/file_system.h"
 #include "storage/base/text.h"
@@ -51,22 +52,15 @@ bool IsSecretFileName(std::string_view name) {
   return name == kTokenName || name == kSearchSecretName;
 }
 
-void NameDefaultSecrets(Effective* effective) {
-  const auto name_file = [effective](std::string_view key, std::string* path,
-                                     std::string_view name) {
-    if (!path->empty() || effective->faulty.contains(key)) return;
-    *path = StrCat(effective->config.data_dir, "/", name);
-    effective->origins[key] = "--create-secrets";
+void NameDefaultSecrets(bool creates, Effective* effective) {
+  const auto name_file = [&](std::string_view key, std::string* path, std::string_view name) {
+    std::string own = StrCat(effective->config.data_dir, "/", name);
+    if (!path->empty() || effective->faulty.contains(key) || !(creates || HasPath(own))) return;
+    *path = std::move(own);
+    effective->origins[key] = creates ? "--create-secrets" : "the data directory";
   };
   name_file("token_file", &effective->config.token_file, kTokenName);
   name_file("search_key_file", &effective->config.search_key_file, kSearchSecretName);
-}
-
-std::string WarningAboutUnusedToken(const Config& config) {
-  const std::string path = StrCat(config.data_dir, "/", kTokenName);
-  if (!config.token_file.empty() || !HasPath(path)) return "";
-  return StrCat("this node requires no token, although ", path,
-                " exists; to use that token, start the node with --create-secrets");
 }
 
 Result<std::vector<std::string>> CreateSecrets(const Config& config) {

@@ -13,11 +13,9 @@ namespace trifecta::daemon {
 // Whether a file of the data directory is one of these secrets, or a draft of one.
 bool IsSecretFileName(std::string_view name);
 
-// Sets `token_file` and `search_key_file` to files in the data directory, unless they are set.
-void NameDefaultSecrets(Effective* effective);
-
-// Says that the data directory has a token which `config` does not use. Otherwise it is empty.
-std::string WarningAboutUnusedToken(const Config& config);
+// Sets `token_file` and `search_key_file` to the files in the data directory, unless they are set.
+// Without `creates`, only to those that exist.
+void NameDefaultSecrets(bool creates, Effective* effective);
 
 // Creates those of the two files that are absent, with mode 0600, and returns their paths. Nodes
 // that start at once with the same paths get the same secrets.

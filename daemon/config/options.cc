@@ -106,6 +106,8 @@ Status SplitArguments(std::vector<std::string> given, std::vector<std::string>* 
       split->push_back(given[i].substr(equals + 1));
     } else if (i + 1 < given.size() && !given[i + 1].starts_with("--")) {
       split->push_back(given[++i]);
+    } else if (flag == FlagName("allow_anonymous")) {
+      split->emplace_back("true");
     } else {
       return Usage(StrCat("option '", flag, "' needs a value"));
     }
@@ -318,9 +320,7 @@ Effective LoadConfig(const CommandLine& command_line, const Environment& environ
   settings.insert(settings.end(), command_line.settings.begin(), command_line.settings.end());
   Apply(settings, &effective);
   effective.config.in_pod = IsInPod(environment);
-  if (command_line.creates_secrets) NameDefaultSecrets(&effective);
-  if (std::string warning = WarningAboutUnusedToken(effective.config); !warning.empty())
-    effective.warnings.push_back(std::move(warning));
+  NameDefaultSecrets(command_line.creates_secrets, &effective);
   CheckTogether(&effective);
   if (depth == CheckDepth::kWithFiles) {
     CheckTokenFiles(command_line.creates_secrets, &effective);

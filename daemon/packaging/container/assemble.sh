@@ -9,7 +9,7 @@ user=10001
 mkdir -p "$root"/{etc/ssl/certs,usr/lib,usr/lib64,var/lib/dpkg/status.d}
 for directory in bin lib lib64; do ln -s "usr/$directory" "$root/$directory"; done
 install -d -m 1777 "$root/tmp"
-install -d -m 750 -o $user -g $user "$root/var/lib/trifecta"
+install -d -m 750 -o $user -g $user "$root/var/lib/trifecta" "$root/var/lib/trifecta-secrets"
 printf '%s\n' root:x:0:0::/:/bin/sh "trifecta:x:$user:$user::/var/lib/trifecta:/bin/sh" >"$root/etc/passwd"
 printf '%s\n' root:x:0: "trifecta:x:$user:" >"$root/etc/group"
 echo 'hosts: files dns' >"$root/etc/nsswitch.conf"

@@ -3,7 +3,7 @@
 # Succeeds if the node in this container is ready (the default), or merely responds. The address and
 # scheme come from the node's environment and configuration file.
 set -eu
-config=$(trifectad --print-config)
+config=$(trifectad --print-config --allow-anonymous)  # the token may come from an option
 setting() { echo "$config" | sed -n "s/^$1 *= *\"\([^\"]*\)\".*/\1/p"; }
 
 address=$(setting listen | sed 's/^0\.0\.0\.0:/127.0.0.1:/; s/^\[::\]:/[::1]:/')

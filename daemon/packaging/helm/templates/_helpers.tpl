@@ -66,7 +66,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
       "data_dir" "persistence" "drain_wait" "drainWaitSeconds" "token_file" $auth "scoped_token_file" $auth
       "read_token_file" $auth "peer_token_file" $auth "search_key_file" $auth "revoked_key_file" $auth
       "tls_cert_file" $tls "tls_certificate_file" $tls "tls_key_file" $tls "tls_ca_file" $tls
-      "role" "searchReplicas" -}}
+      "role" "searchReplicas" "allow_anonymous" "auth.enabled" -}}
 {{- if eq .group.component "search" }}
 - "--role=search"
 {{- else -}}

@@ -64,6 +64,8 @@ spec:
             - {name: TRIFECTAD_DRAIN_WAIT, value: {{ int $.Values.drainWaitSeconds }}s}
             {{- if $.Values.auth.enabled }}
             - {name: TRIFECTAD_TOKEN_FILE, value: /etc/trifecta/auth/token}
+            {{- else }}
+            - {name: TRIFECTAD_ALLOW_ANONYMOUS, value: "true"}
             {{- end }}
             {{- if $.Values.tls.existingSecret }}
             - {name: TRIFECTAD_TLS_CERT_FILE, value: /etc/trifecta/tls/tls.crt}
