@@ -53,12 +53,16 @@ Highlighter::Highlighter(const Query& query, const storage::TermQuery& terms, Re
       matcher_(terms.parsed.get(), terms.typos.allowed) {}
 
 Highlighter::Pieces Highlighter::MarkOutsideTags(std::string_view text) {
-  if (!HasMarkup(text)) return matcher_.Mark(text);
-  blanked_ = WithBlankedMarkup(text);
+  if (text.find('&') == std::string_view::npos && !HasMarkup(text)) return matcher_.Mark(text);
+  DecodeWithOffsets(text, &decoded_, &offsets_);
   pieces_.clear();
-  for (const std::string_view piece : matcher_.Mark(blanked_)) {
-    pieces_.push_back(text.substr(0, piece.size()));
-    text.remove_prefix(piece.size());
+  size_t at = 0, taken = 0;
+  for (const std::string_view piece : matcher_.Mark(decoded_)) {
+    // A piece that ends inside a reference gets all of it.
+    size_t end = at += piece.size();
+    while (end > 0 && offsets_[end] == offsets_[end - 1]) ++end;
+    pieces_.push_back(text.substr(taken, offsets_[end] - taken));
+    taken = offsets_[end];
   }
   return pieces_;
 }
@@ -120,7 +124,8 @@ std::string_view Highlighter::SnippetOf(std::string_view text, Pieces pieces, si
   for (size_t i = 1, next = 1, end = 0; i < pieces.size(); i += 2) {
     const size_t begin = words_before(pieces[i]);
     for (; next < pieces.size(); next += 2) {
-      const size_t last = words_before(pieces[next].substr(pieces[next].size() - 1));
+      const size_t last =
+          words_before(pieces[next].substr(std::max<size_t>(pieces[next].size(), 1) - 1));
       if (last >= begin + words && next > i) break;
       end = last < begin + words ? last + 1 : begin + 1;
       ++run[storage::Fold(pieces[next])];

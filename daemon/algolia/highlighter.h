@@ -49,7 +49,8 @@ class Highlighter {
   const size_t tag_bytes_;  // of both tags, in JSON
   storage::ItemMatcher matcher_;
   bool is_refused_ = false;  // the rest of the hit is then not matched
-  std::string marked_, blanked_;
+  std::string marked_, decoded_;
+  std::vector<size_t> offsets_;  // of the bytes of `decoded_`
   std::vector<std::string_view> pieces_;
   std::vector<std::string_view> words_;
 };

@@ -91,9 +91,13 @@ void ReadBeforeAmount(std::string_view* before, WrittenAmount* amount) {
     amount->currency = found;
   }
   if (!amount->currency.empty() && *before == "US") *before = {};
-  if (sign.empty() && std::ranges::count(kSigns, *before) > 0) sign = std::exchange(*before, {});
-  amount->is_negative = !sign.empty() && sign != "+";
   if (!sign.empty() && !before->empty()) *before = "-";  // a hyphen, as in AB-100
+  // The sign may precede a currency that is not listed, as in -R 35,50.
+  if (const std::string_view symbol = before->substr(std::min<size_t>(before->size(), 1));
+      sign.empty() && (std::ranges::count(kSigns, *before) > 0 ||
+                       (symbol.size() == 1 && symbol[0] >= 'A' && symbol[0] <= 'Z')))
+    sign = TakeFirstWord(kSigns, before);
+  amount->is_negative = !sign.empty() && sign != "+";
 }
 
 void ReadAfterAmount(std::string_view* after, WrittenAmount* amount) {
@@ -178,6 +182,11 @@ std::optional<WrittenAmount> WrittenAmount::Of(std::string_view text) {
   std::ranges::replace_if(
       spaced, [](char c) { return c >= '\t' && c <= '\r'; }, ' ');
   const std::string_view all = Trim(spaced);
+  // As accountants write a loss.
+  if (all.starts_with('(') && all.ends_with(')') && all[1] != '(') {
+    std::optional<WrittenAmount> inner = Of(all.substr(1, all.size() - 2));
+    if (inner && !inner->currency.empty() && !std::exchange(inner->is_negative, true)) return inner;
+  }
   const auto is_mark = [all](size_t at) { return all[at] == '.' || all[at] == ','; };
   size_t begin = all.find_first_of(kAmountDigits), end = begin;
   while (end < all.size() &&

@@ -42,6 +42,12 @@ class DateReader {
     // Without a day, a code such as 0209-02 would pass.
     if (!day.ok() || (!has_day && (year_ < 1000 || year_ > 2999))) return std::nullopt;
     seconds_ = std::chrono::sys_seconds(std::chrono::sys_days(day)).time_since_epoch().count();
+    if (rest_.empty()) {
+      const std::chrono::year_month_day last =
+          has_day ? day : std::chrono::year_month_day(day.year() / day.month() / std::chrono::last);
+      const auto days = std::chrono::sys_days(last) - std::chrono::sys_days(day);
+      date_.span = static_cast<double>((days.count() + 1) * 24 * kSecondsPerHour);
+    }
     if (!rest_.empty() && !(has_day && ReadTimeAndZone() && rest_.empty())) return std::nullopt;
     date_.seconds = static_cast<double>(seconds_);
     // Rounding must not reach another second.
@@ -133,11 +139,12 @@ class DateReader {
     return ReadYear();
   }
 
-  // 2026-03-01, 2026/3/1, 2026-03 and 2026年3月1日.
+  // 2026-03-01, 2026/3/1, 2026-03, 2026. 3. 1. and 2026年3月1日.
   bool ReadFromYear() {
     ReadYear();
     if (Take("年"))
       return Number(1, 2, &month_) && Take("月") && (!Number(1, 2, &day_) || Take("日"));
+    if (Take(". ")) return Number(1, 2, &month_) && Take(". ") && Number(1, 2, &day_) && Take(".");
     const std::string_view mark = rest_.substr(0, 1);
     const size_t before = rest_.size();
     if (mark.find_first_of("-/.") != 0 || !Take(mark) || !Number(1, 2, &month_)) return false;
@@ -188,15 +195,17 @@ class DateReader {
     const bool is_basic = digits == 4 || digits == 6;
     if (digits > 2 && !is_basic) return false;
     unsigned hour = TakeDigits(std::min<size_t>(digits, 2)), minute = 0, second = 0;
-    const bool has_minute = is_basic || Take(":");
+    // After the hour alone, a point would begin its fraction.
+    const std::string_view mark = rest_.starts_with('.') && rest_.find('.', 1) == 3 ? "." : ":";
+    const bool has_minute = is_basic || Take(mark);
     if (has_minute && CountDigits() != (digits == 6 ? 4 : 2)) return false;
     if (has_minute) minute = TakeDigits(2);
-    if (digits == 6 || (has_minute && !is_basic && Take(":"))) {
+    if (digits == 6 || (has_minute && !is_basic && Take(mark))) {
       if (!Number(2, 2, &second) || !ReadFraction()) return false;
     }
     const std::string_view after_clock = rest_;
     Take(" ") || Take("\u202f");
-    const bool is_am = Take("am") || Take("a.m."), is_pm = !is_am && (Take("pm") || Take("p.m."));
+    const bool is_am = TakeHalfOfDay("a"), is_pm = !is_am && TakeHalfOfDay("p");
     if (is_am || is_pm) {
       if (hour == 0 || hour > 12) return false;
       hour = hour % 12 + (is_pm ? 12 : 0);
@@ -207,6 +216,11 @@ class DateReader {
     seconds_ += kSecondsPerHour * hour + int64_t{60} * minute + second;
     const bool ends_day = hour == 24 && has_minute && minute + second == 0 && fraction_ == 0;
     return ends_day || (hour < 24 && minute < 60 && second <= 60);
+  }
+
+  bool TakeHalfOfDay(std::string_view letter) {
+    constexpr std::string_view kEnds[] = {"m", ".m.", ". m.", ".\u00a0m.", ".\u202fm."};
+    return std::ranges::any_of(kEnds, [&](auto end) { return Take(StrCat(letter, end)); });
   }
 
   bool ReadFraction() {

@@ -16,6 +16,7 @@ struct WrittenDate {
   static std::optional<WrittenDate> Of(std::string_view text, bool day_first = false);
 
   double seconds = 0;  // since 1970; without a zone, in UTC
+  double span = 0;     // without a time: the seconds of its day or month
   Order order = kEvident;
   bool is_iso = false;  // the day has the form of ISO 8601
   bool has_zone = false;

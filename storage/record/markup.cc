@@ -26,6 +26,7 @@ bool IsTagLetter(char c) { return LowerCase(c) >= 'a' && LowerCase(c) <= 'z'; }
 // The offset after the bracket that closes the tag in which `at` lies; npos if there is none.
 size_t EndOfTag(std::string_view text, size_t at) {
   while ((at = text.find_first_of(">=", at)) < text.size() && text[at++] == '=') {
+    at = text.find_first_not_of(" \t\r\n", at);
     if (at < text.size() && (text[at] == '"' || text[at] == '\'')) at = text.find(text[at], at + 1);
   }
   return at;
@@ -47,12 +48,15 @@ void VisitHtmlTags(std::string_view text, const auto& visit) {
     HtmlTag tag{at++};
     if (text.substr(at).starts_with("!--")) {
       tag.end = std::min(text.find("-->", at), text.size() - 3) + 3;
+    } else if (text.substr(at, 1).find_first_of("!?") == 0) {  // as <!DOCTYPE html> and <?xml ?>
+      tag.end = std::min(text.find('>', at), text.size()) + 1;
+      if (tag.end > text.size()) return;
     } else {
       tag.is_end = text.substr(at).starts_with('/');
       at += tag.is_end ? 1 : 0;
       if (at == text.size() || !IsTagLetter(text[at])) continue;
-      while (at < text.size() &&
-             (IsTagLetter(text[at]) || (text[at] >= '0' && text[at] <= '9') || text[at] == '-'))
+      while (at < text.size() && (IsTagLetter(text[at]) || (text[at] >= '0' && text[at] <= '9') ||
+                                  text[at] == '-' || text[at] == ':'))
         tag.name += LowerCase(text[at++]);
       if (at == text.size() ||
           std::string_view(" \t\r\n/>").find(text[at]) == std::string_view::npos)
@@ -157,13 +161,27 @@ std::string WithoutMarkup(std::string text) {
   return std::string(Trim(shown));
 }
 
-std::string WithBlankedMarkup(std::string_view text) {
-  std::string blanked(text);
-  VisitHtmlTags(text, [&blanked](const HtmlTag& tag) {
-    blanked.replace(tag.begin, tag.end - tag.begin, tag.end - tag.begin, ' ');
+void DecodeWithOffsets(std::string_view text, std::string* shown, std::vector<size_t>* offsets) {
+  shown->clear();
+  offsets->clear();
+  size_t done = 0;
+  const auto take_text = [&](size_t end) {
+    for (std::string_view rest = text.substr(done, end - done); !rest.empty();) {
+      const size_t at = end - rest.size();
+      *shown += TakeShownText(&rest);
+      offsets->resize(shown->size(), at);
+    }
+  };
+  const auto take_tag = [&](const HtmlTag& tag) {
+    take_text(tag.begin);
+    *shown += ' ';
+    offsets->push_back(tag.begin);
+    done = tag.end;
     return true;
-  });
-  return blanked;
+  };
+  if (HasMarkup(text)) VisitHtmlTags(text, take_tag);
+  take_text(text.size());
+  offsets->push_back(text.size());
 }
 
 }  // namespace trifecta

@@ -1,8 +1,10 @@
 // HTML tags in a searched string. They are no words of its text.
 #pragma once
 
+#include <cstddef>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace trifecta {
 
@@ -13,7 +15,8 @@ bool HasMarkup(std::string_view text);
 // The text as a page shows it: "<p>Any <b>k</b>ind&nbsp;of</p>" becomes "Any kind of". Without
 // markup, only its character references are decoded. Comments, scripts and styles count as tags.
 std::string WithoutMarkup(std::string text);
-// For a text that HasMarkup: a space for each byte of its tags, so that each word keeps its offset.
-std::string WithBlankedMarkup(std::string_view text);
+// The same with a space for each tag. `offsets` receives where each byte of `shown`, and then its
+// end, is in `text`. The bytes of a reference all have its beginning.
+void DecodeWithOffsets(std::string_view text, std::string* shown, std::vector<size_t>* offsets);
 
 }  // namespace trifecta

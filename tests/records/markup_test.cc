@@ -29,7 +29,11 @@ TEST_CASE("a text without its markup has the words that a page shows") {
   CHECK(WithoutMarkup("<p>Any <b>k</b>ind&nbsp;of</p><p>R&amp;D</p>") == "Any kind of R&D");
   CHECK(WithoutMarkup(R"(<a href="x>y" class='z'>link</a> 1 < 2)") == "link 1 < 2");
   CHECK(WithoutMarkup("a<!-- <b> -->b<script>if (a<b) c()</SCRIPT>d</p><!-- e") == "a b d");
-  CHECK(WithBlankedMarkup("<b>a</b>c") == "   a    c");
+  std::string shown;
+  std::vector<size_t> offsets;
+  DecodeWithOffsets("<b>a</b>&eacute;c", &shown, &offsets);
+  CHECK(shown == " a éc");
+  CHECK(offsets == std::vector<size_t>{0, 3, 4, 8, 8, 16, 17});
 }
 
 }  // namespace
