@@ -109,15 +109,17 @@ void TagTally::AddItem(std::string_view id, std::string_view body) {
   const ItemView item(id, body);
   const std::span<const std::string_view> tags = item.tags();
   if (!deadline_.Spend(tags.size() * (1 + request_.prefixes.size() / 4))) return;
-  // Each tag is compared with those before it.
-  const size_t tag_steps = kTalliedTagSteps + tags.size() / 4 +
-                           (of_items_.size() > kCachedValuesMax ? kUncachedTagSteps : 0);
-  for (auto tag = tags.begin(); tag != tags.end(); ++tag) {
-    const auto begins_tag = [tag](const std::string& prefix) { return tag->starts_with(prefix); };
-    if (std::ranges::any_of(request_.prefixes, begins_tag) &&
-        deadline_.Spend(tag_steps + tag->size() / 8) && std::find(tags.begin(), tag, *tag) == tag &&
-        Completes(*tag) && ++of_items_[tag_.assign(*tag)] == 1)
-      ChargeNewValue(*tag, 0);
+  const size_t tag_steps =
+      kTalliedTagSteps + (of_items_.size() > kCachedValuesMax ? kUncachedTagSteps : 0);
+  ++items_;
+  for (const std::string_view tag : tags) {
+    const auto begins_tag = [tag](const std::string& prefix) { return tag.starts_with(prefix); };
+    if (std::ranges::none_of(request_.prefixes, begins_tag) ||
+        !deadline_.Spend(tag_steps + tag.size() / 8) || !Completes(tag))
+      continue;
+    Tally& tally = of_items_[tag_.assign(tag)];
+    if (std::exchange(tally.last_item, items_) != items_ && ++tally.count == 1)
+      ChargeNewValue(tag, 0);
   }
   if (of_items_.size() > CountRequest::kValuesMax) FlushItems();
 }
@@ -167,7 +169,7 @@ void TagTally::BoundMemory(MatchCounts* counts) {
 }
 
 void TagTally::FlushItems() {
-  for (const auto& [tag, count] : of_items_) counts_.tags.push_back({tag, count});
+  for (const auto& [tag, tally] : of_items_) counts_.tags.push_back({tag, tally.count});
   of_items_.clear();
   BoundMemory(&counts_);
 }

@@ -39,6 +39,10 @@ class TagTally {
   MatchCounts Take();
 
  private:
+  struct Tally {
+    uint64_t count = 0, last_item = 0;  // an item may repeat a tag
+  };
+
   bool Completes(std::string_view tag);
   // Calls `visit(tag, list)`, which returns its steps. Returns false if a limit has stopped it.
   bool VisitLists(const SegmentPart& part, size_t steps_max, const auto& visit);
@@ -53,7 +57,8 @@ class TagTally {
   const std::vector<QueryTerm> typed_;
   ItemTerms terms_;
   std::string tag_;
-  std::unordered_map<std::string, uint64_t> of_items_;
+  std::unordered_map<std::string, Tally> of_items_;
+  uint64_t items_ = 0;
   MatchCounts counts_;
   size_t longest_ = 0;  // of the tags
 };
