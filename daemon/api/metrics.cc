@@ -221,9 +221,9 @@ void AppendStore(const storage::StoreStats& stats, std::vector<MetricFamily>* to
   AppendGauge(to, "trifecta_index_merge_pending",
               "1 if index segments are being merged, or wait for it.",
               stats.index.merge_pending ? 1 : 0);
-  AppendGauge(to, "trifecta_index_lag_milliseconds",
+  AppendGauge(to, "trifecta_index_lag_seconds",
               "Age of the oldest written item that searches still scan for.",
-              Number(stats.index.lag_ms));
+              Number(stats.index.lag_ms) / 1000);
   AppendCounter(to, "trifecta_index_base_files_indexed_total",
                 "Base files whose items were indexed after an upgrade, a crash or corruption.",
                 Number(stats.index.indexed_tablets));

@@ -181,7 +181,7 @@ groups:
             what it lacks, which is usually disk space.
 
       - alert: TrifectaIndexBehind
-        expr: trifecta_index_lag_milliseconds > 60 * 1000
+        expr: trifecta_index_lag_seconds > 60
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -192,11 +192,11 @@ groups:
 
       # Collections and backups.
 
-      # Each node counts the entries that it stores, so a node that is down must not count as a loss.
+      # Each node counts the entries that it stores, so a node that is down or removed must not count as a loss.
       - alert: TrifectaCollectionHalved
         expr: >-
           sum by (job, collection) (trifecta_collection_entries)
-          <= (sum by (job, collection) (trifecta_collection_entries offset 1h unless on (job, instance) up == 0) >= 100) / 2
+          <= (sum by (job, collection) (trifecta_collection_entries offset 1h and on (job, instance) up == 1) >= 100) / 2
         for: 2m
         labels: {severity: critical}
         annotations:

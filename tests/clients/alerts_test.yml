@@ -300,8 +300,8 @@ tests:
   - name: An index that stays behind is told; the lag of a load is not
     interval: 1m
     input_series:
-      - {series: 'trifecta_index_lag_milliseconds{job="trifecta",instance="db1:8000"}', values: '0+60000x10'}
-      - {series: 'trifecta_index_lag_milliseconds{job="trifecta",instance="db2:8000"}', values: '30000x10'}
+      - {series: 'trifecta_index_lag_seconds{job="trifecta",instance="db1:8000"}', values: '0+60x10'}
+      - {series: 'trifecta_index_lag_seconds{job="trifecta",instance="db2:8000"}', values: '30x10'}
     alert_rule_test:
       - alertname: TrifectaIndexBehind
         eval_time: 9m
