@@ -129,8 +129,6 @@ int RunCollectionSet(Context& context) {
   const bool rederives = arguments.Has("rederive");
   if ((rederives || arguments.Has("dry-run")) && !sets_fields)
     return context.FailUsage(InvalidArgument("--rederive and --dry-run need the setting fields"));
-  if (arguments.Has("no-wait") && !rederives)
-    return context.FailUsage(InvalidArgument("--no-wait requires --rederive"));
   std::string& text = values.begin()->second;
   if (rederives) text = WithMember(WithoutJsonSpace(text), "rederive", "true");
   if (arguments.Has("dry-run")) return PreviewFields(context, name, text);
@@ -143,7 +141,9 @@ int RunCollectionSet(Context& context) {
     out.Note(StrCat("collection '", name, "': ", key, " is ",
                     text.empty() ? "not set" : Escaped(sets_fields ? changed->fields() : text)));
   }
-  if (rederives && !arguments.Has("no-wait")) {
+  const bool derives =
+      (sets_fields || key == net::kStaleItemsSetting.name) && Derives(*changed, &context.client());
+  if (derives && !arguments.Has("no-wait")) {
     const int status =
         AwaitDerivation(context, name, changed->settings.contains(net::kWithheldSetting.name),
                         CollectionJson(*changed));
@@ -154,8 +154,8 @@ int RunCollectionSet(Context& context) {
     out.Note("note: " + note);
   if (out.json()) {
     out.Data(CollectionJson(*changed).EndObject().Take() + "\n");
-  } else if (sets_fields && !Rederives(changed->fields())) {
-    out.Note("note: only later writes follow these fields; for the stored items, add --rederive");
+  } else if (sets_fields && !derives) {
+    out.Note("note: the stored items do not follow these fields yet; add --rederive");
   }
   return kExitDone;
 }

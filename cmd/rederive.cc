@@ -56,16 +56,24 @@ Result<std::string> PollDerivation(Context& context, const std::string& name) {
     if (stale.exchange(left) == left) {
       const auto found = client.FindCollection(name);
       if (!found.ok()) return found.status();
-      if (*found && !Rederives((*found)->fields()))
+      if (*found && !Derives(**found, &client))
         return Status(StatusCode::kConflict,
-                      "another change has set fields without rederive, which stops the derivation; "
-                      "check the roles, and repeat the command");
+                      "another change has stopped the derivation; check the roles, and repeat the "
+                      "command");
     }
     if (!context.Pause(pause)) return Status(StatusCode::kCancelled, "interrupted");
   }
 }
 
 }  // namespace
+
+bool Derives(const net::CollectionInfo& collection, net::Client* client) {
+  if (collection.fields().empty() || Rederives(collection.fields()))
+    return !collection.fields().empty();
+  const Result<uint64_t> protocol = client->Protocol();
+  return protocol.ok() && *protocol > net::kProtocolFloor &&
+         net::kStaleItemsSetting.In(collection.settings) == "derive";
+}
 
 void PrintNotesOf(std::string_view preview, Output* out) {
   const Result<JsonValue> notes = ParseJson(JsonMember(preview, "notes"));

@@ -35,6 +35,7 @@ struct BackupCollection {
   // If not 0, the weights are those of Decay, and were read at this time, in milliseconds since
   // 1970.
   uint64_t raw_weights_at = 0;
+  bool may_await_survey = false;  // not stored: the cluster has the setting `stale_items`
 
   bool has_items() const { return net::HasItems(settings); }
   net::CollectionInfo info() const { return {name, settings}; }

@@ -69,6 +69,7 @@ class RestoreJob {
     BackupItem item;
     bool more = backup.Next(&item);
     precedes_names_ = backup.head().format < kDetailsBackupFormat;
+    precedes_surveys_ = backup.head().format < kAbsenceBackupFormat;
     marks_ends_ = backup.head().format == kDetailsBackupFormat;
     if (backup.status().ok() && !Prepare(contents)) return FailEarly();
     if (!contents && !out_.json()) {
@@ -316,9 +317,20 @@ class RestoreJob {
     collection->settings.emplace(net::kPrivateDetailsSetting.name, "true");
   }
 
+  // The nodes decide whether its stale items can be derived unasked. Before the protocol switch,
+  // they do so for every collection at the switch.
+  void AskForSurvey(BackupCollection* collection) const {
+    const std::string name(net::kStaleItemsSetting.name);
+    collection->may_await_survey = knows_whole_;
+    const bool awaits = collection->settings.erase(name) > 0 ||
+                        (precedes_surveys_ && NeedsSurvey(collection->info().fields()));
+    if (awaits && knows_whole_) collection->settings[name] = "check";
+  }
+
   bool BeginCollection(BackupCollection collection) {
     begun_ = true;
     if (IsSelected(collection)) KeepDetailsPrivate(&collection);
+    AskForSurvey(&collection);
     collection_ = collection;
     scope_ = {collection.name, "", collection.has_items(), collection.raw_weights_at != 0};
     scope_.is_whole = knows_whole_;
@@ -510,10 +522,11 @@ class RestoreJob {
   bool merges_items_ = false;  // the collection has yet to learn what they may hold
   bool has_awaited_leases_ = false;
   std::unique_ptr<Input> input_;
-  bool precedes_names_ = false;  // it may be from a release whose details had no names
-  bool marks_ends_ = false;      // its lists have only their ends, and the cluster must be told so
-  bool sends_json_ = false;      // until an entry needs it, the backup's own lines load faster
-  bool checked_ = false;         // all target collections were checked in advance
+  bool precedes_names_ = false;    // it may be from a release whose details had no names
+  bool precedes_surveys_ = false;  // its release derived items again only if asked
+  bool marks_ends_ = false;  // its lists have only their ends, and the cluster must be told so
+  bool sends_json_ = false;  // until an entry needs it, the backup's own lines load faster
+  bool checked_ = false;     // all target collections were checked in advance
   std::set<std::string> existing_;  // named collections that the cluster is known to have
   std::vector<Pending> pending_;
   // What to set at the end.
@@ -555,7 +568,7 @@ int RunRestoreJob(Context& context, const LoadOptions& options, RestoreMode mode
 Error NotInBackup(const Context& context) {
   return {kExitUsage, "not_in_backup",
           StrCat("the backup has no collection '", context.settings().collection, "'"),
-          "Without -C and TRIFECTA_COLLECTION, all of the backup is restored."};
+          "Without -C, all of the backup is restored."};
 }
 
 }  // namespace trifecta::cmd

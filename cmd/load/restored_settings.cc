@@ -31,7 +31,9 @@ net::SettingValues DifferencesOf(const net::SettingValues& wanted,
   net::SettingValues changes;
   for (const net::Setting& setting : net::kSettings) {
     const bool is_given = wanted.contains(setting.name);
-    const bool follows_fields = IsImplied(setting) || (is_given && &setting == &net::kIndexSetting);
+    const bool follows_fields =
+        IsImplied(setting) ||
+        (is_given && (&setting == &net::kIndexSetting || &setting == &net::kStaleItemsSetting));
     if (!setting.can_change() || &setting == &net::kWithheldSetting ||
         (setting.In(wanted) == setting.In(stored) && !(names_implied && follows_fields)) ||
         (is_given && &setting == &net::kQueryLogSetting) ||
@@ -71,6 +73,12 @@ net::SettingValues PolicyToMerge(const BackupCollection& collection,
       fields = WithMember(fields, list, JsonMember(own, list));
   }
   if (fields != present.fields()) changes.emplace(net::kFieldsSetting.name, fields);
+  // The present records keep what is discarded now, and an earlier restore may not have ended.
+  if (collection.may_await_survey &&
+      (JsonMember(fields, "discard") != JsonMember(present.fields(), "discard") ||
+       present.settings.contains(net::kStaleItemsSetting.name) ||
+       collection.settings.contains(net::kStaleItemsSetting.name)))
+    changes.emplace(net::kStaleItemsSetting.name, "check");
   if (HasPrivateDetails(collection.settings) && !HasPrivateDetails(present.settings))
     changes.emplace(net::kPrivateDetailsSetting.name, "true");
   return changes;
@@ -95,7 +103,8 @@ std::vector<std::string_view> SettingsNotMerged(const BackupCollection& collecti
   std::vector<std::string_view> names;
   for (const net::Setting& setting : net::kSettings) {
     if (collection.settings.contains(setting.name) && &setting != &net::kWithheldSetting &&
-        &setting != &net::kQueryLogSetting && setting.In(collection.settings) != setting.In(after))
+        &setting != &net::kStaleItemsSetting && &setting != &net::kQueryLogSetting &&
+        setting.In(collection.settings) != setting.In(after))
       names.push_back(setting.name);
   }
   return names;
@@ -104,7 +113,10 @@ std::vector<std::string_view> SettingsNotMerged(const BackupCollection& collecti
 net::CollectionInfo SettingsToCreate(const BackupCollection& collection) {
   net::CollectionInfo info = collection.info();
   info.settings.erase(std::string(net::kQueryLogSetting.name));
-  if (Rederives(info.fields())) info.settings["fields"] = WithMember(info.fields(), "rederive", "");
+  if (info.has_items()) info.settings.emplace(net::kRankingSetting.name, "weight");
+  if (const auto stale = info.settings.find(net::kStaleItemsSetting.name);
+      stale != info.settings.end())
+    stale->second = "keep";
   return info;
 }
 
@@ -151,7 +163,7 @@ std::string UsesOfHiddenPaths(std::string_view own, std::string_view both) {
   return uses.empty() ? ""
                       : StrCat(". Its fields have ", StrJoin(uses, ", "),
                                ", so the searches of keys depend on hidden paths; to end that, "
-                               "change the fields with --rederive");
+                               "change the fields");
 }
 
 bool ClearPolicy(net::Client* client, const BackupCollection& collection, RestoreMode mode) {

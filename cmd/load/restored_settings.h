@@ -16,11 +16,11 @@ enum class RestoreMode {
 };
 constexpr bool Replaces(RestoreMode mode) { return mode >= RestoreMode::kReplace; }
 
-// What to create it with. Items that are still to come must not count as derived.
+// What to create it with. A survey of stale items must wait for those that are still to come.
 net::CollectionInfo SettingsToCreate(const BackupCollection& collection);
 
 // The changes that give an existing collection the backup's settings. They leave the query log to
-// the caller, unless the mode removes it. While `items_follow`, they derive no items. For a merge,
+// the caller, unless the mode removes it. While `items_follow`, no survey begins. For a merge,
 // they only add the backup's policy, and tell what its items may hold.
 SettingsFor SettingsToRestore(BackupCollection collection, RestoreMode mode, bool items_follow);
 // That of a merge, but `withheld` spares the present items.

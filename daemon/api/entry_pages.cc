@@ -35,6 +35,7 @@ Result<storage::Page> EntryPager::Next(bool values, const CallOptions& options, 
     plan.prefix = scope_.lead;
     plan.query = storage::TermQuery{std::move(*listing)};
     plan.values = true;
+    TRIFECTA_RETURN_IF_ERROR(coordinator_->collections().AwaitNewRoles(scope_, plan, options));
   }
   Result<SearchResult> found = coordinator_->SearchAndWait(std::move(plan), options);
   if (!found.ok()) return found.status();

@@ -58,7 +58,7 @@ Value BodyOf(const Item& item, const Scope& scope, uint64_t* weight) {
   const uint32_t half_life = scope.settings.half_life_seconds;
   const RecordRules& fields = *scope.schema->rules;
   const bool drops = (IsPublished(scope) || scope.is_temporary) && !fields.discard.empty();
-  const bool stamps = fields.revision != 0 && (!RecordOf(item).empty() || fields.rederives);
+  const bool stamps = fields.revision != 0 && (!RecordOf(item).empty() || fields.derives);
   const uint64_t revision = drops || stamps ? Origin::Of(item).revision : 0;
   const bool is_final = (!drops && !stamps) ||
                         (revision != 0 && (revision >= fields.revision || !IsPublished(scope)));
@@ -68,7 +68,7 @@ Value BodyOf(const Item& item, const Scope& scope, uint64_t* weight) {
   stamped.set_field(kInternalNumbersField, "");
   if (!is_final) {
     if (drops) DropDiscarded(fields, &stamped);
-    if (fields.rederives && IsPublished(scope) && !RecordOf(stamped).empty()) {
+    if (fields.derives && IsPublished(scope) && !RecordOf(stamped).empty()) {
       uint64_t fading = kNoWeight;  // such a weight never follows the record
       RederiveWritten(fields, &stamped, half_life == 0 ? weight : &fading);
     } else if (stamps) {
@@ -166,7 +166,8 @@ void CompileWrite(std::string_view id, const ItemObject& record, const CheckedWr
   if (MayKeepHiddenWeight(mutation, record.item, scope)) derive(0);
   batch->Add(scope.lead, std::move(mutation));
   // The sweep may not have reached what the block remembered.
-  if (write.kind == MutationKind::kUnblockItem && fields.rederives) derive(kNoWeight);
+  if (write.kind == MutationKind::kUnblockItem && fields.derives && fields.revision != 0)
+    derive(kNoWeight);
 }
 
 MutationBatch WithCurrentFields(Mutations mutations, const Scope& scope) {

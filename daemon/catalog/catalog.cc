@@ -159,9 +159,11 @@ Mapping CatalogRecord::mapping() const {
   if (mapping.fields.empty()) return mapping;
   mapping.search_gives_aliases = Get(net::kRankingSetting) == "weight";
   mapping.keeps_records = Get(net::kRecordsSetting) == "true";
-  if (!mapping.keeps_records && !Rederives(mapping.fields) && !ConcealsParts(mapping.fields))
-    return mapping;
-  mapping.revision = mapping_revision();
+  const bool is_asked = Rederives(mapping.fields), is_upgraded = fields_version() == kFieldsVersion;
+  mapping.derives = is_asked || (is_upgraded && Get(net::kStaleItemsSetting) == "derive");
+  if (mapping.keeps_records || is_asked || ConcealsParts(mapping.fields) ||
+      (is_upgraded && !Get(Option::kHistory).text.empty()))
+    mapping.revision = mapping_revision();
   return mapping;
 }
 
@@ -216,14 +218,13 @@ void CatalogRecord::Change(net::SettingValues values, Generation revision,
     return values.contains(setting.name) ? setting.In(values) : Get(setting);
   };
   const std::string_view fields = text_of(net::kFieldsSetting);
-  const bool changes_ranking = RederivesSearchedAliases(fields) &&
-                               text_of(net::kRankingSetting) != Get(net::kRankingSetting);
+  const bool changes_ranking =
+      SearchesShownPaths(fields) && text_of(net::kRankingSetting) != Get(net::kRankingSetting);
   const std::string before(fields_of_items.value_or(Get(net::kFieldsSetting)));
   const std::string_view withheld = net::kWithheldSetting.In(values);
   const bool names_withheld =
       values.contains(net::kWithheldSetting.name) && withheld != Get(net::kWithheldSetting);
-  const bool changes_only_fields = !fields_of_items && !names_withheld &&
-                                   text_of(net::kTagStringsSetting) == Get(net::kTagStringsSetting);
+  const bool changes_strings = text_of(net::kTagStringsSetting) != Get(net::kTagStringsSetting);
   if (Get(net::kFieldsSetting).empty() && !fields.empty()) SetFieldsVersion(protocol, revision);
   FieldsHistory history(provenance().history);
   if (names_withheld) history.Release(Get(net::kFieldsSetting));
@@ -233,8 +234,8 @@ void CatalogRecord::Change(net::SettingValues values, Generation revision,
   if (mapping_revision() == former && !names_withheld) return;
   history.NoteChange(before, fields_of_items ? mapping_revision() : former,
                      Get(net::kFieldsSetting), mapping_revision());
-  if (changes_only_fields)
-    history.NoteIfSameTags(before, Get(net::kFieldsSetting), mapping_revision());
+  if (fields_version() == kFieldsVersion)
+    history.NoteRoles(before, Get(net::kFieldsSetting), changes_strings, mapping_revision());
   if (names_withheld) history.Add(withheld, mapping_revision());
   SetHistory(history, revision);
 }

@@ -66,8 +66,8 @@ constexpr Option OptionOf(const net::RuleList& list) {
 inline constexpr uint8_t kRuleChunksMax = 32;
 
 // The version of a collection's fields says which rules its items have followed: 0 those of
-// releases before 0.6.0, and 1 those of 0.6.0 or later. See record_upgrade.h. Protocol 7 carries at
-// most 1.
+// releases before 0.6.0, and 1 those of 0.6.0 or 0.7.0, which derived again only with `rederive`.
+// See record_upgrade.h. Protocol 7 carries at most 1.
 inline constexpr uint8_t kFieldsVersion = 2;
 constexpr uint8_t FieldsVersionUnder(net::ProtocolVersion protocol) {
   return protocol < 8 ? 1 : kFieldsVersion;

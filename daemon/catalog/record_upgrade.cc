@@ -29,7 +29,7 @@ bool MayFollowRelease6(const CatalogRecord& record) {
                                [](char byte) { return static_cast<uint8_t>(byte) < 0x80; });
   };
   return record.Get(OptionOf(net::kRankingSetting)).revision != record.mapping_revision() + 1 &&
-         ((record.mapping().search_gives_aliases && RederivesSearchedAliases(fields)) ||
+         ((record.mapping().search_gives_aliases && SearchesShownPaths(fields)) ||
           !is_ascii("hidden") || !is_ascii("discard") || !record.Get(net::kIndexSetting).empty());
 }
 
@@ -60,11 +60,15 @@ Status UpgradeRecord(net::ProtocolVersion protocol, Generation revision,
   if (!AwaitsUpgrade(*record, protocol)) return Status::Ok();
   const std::string fields(record->Get(net::kFieldsSetting));
   const bool is_final = FieldsVersionUnder(protocol) == kFieldsVersion;
+  // Release 0.7.0 told groups apart by the spelling of their JSON.
   const bool derives =
-      Rederives(fields) && (HasUnnamedDetails(*record) || (is_final && MayFollowRelease6(*record)));
+      HasUnnamedDetails(*record) ||
+      (is_final && (MayFollowRelease6(*record) || !JsonMember(fields, kGroupName).empty()));
   Result<net::SettingValues> values =
       derives ? RenewedIndexSettings(*record, read_index) : net::SettingValues();
   if (!values.ok()) return values.status();
+  if (is_final && record->mapping().revision != 0 && NeedsSurvey(fields))
+    values->emplace(net::kStaleItemsSetting.name, "check");
   const bool shows_details = record->provenance().shows_details;
   if (!shows_details) values->emplace(net::kPrivateDetailsSetting.name, "true");
   record->Change(*values, revision, protocol,

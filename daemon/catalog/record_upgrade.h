@@ -17,8 +17,9 @@ using ReadIndexSetting = std::function<Result<net::IndexSetting>(const std::stri
 // Whether the record's fields have an earlier version than a cluster of this protocol gives them.
 bool AwaitsUpgrade(const CatalogRecord& record, net::ProtocolVersion protocol);
 
-// Gives them that version. Details that searches have omitted become private, and items that follow
-// their fields become stale if they would now be derived differently. `revision` is as for Change.
+// Gives them that version. Details that searches have omitted become private, items become stale if
+// they would now be derived differently, and await a StaleSurvey if they may need one. `revision`
+// is as for Change.
 Status UpgradeRecord(net::ProtocolVersion protocol, Generation revision,
                      const ReadIndexSetting& read_index, CatalogRecord* record);
 

@@ -18,8 +18,7 @@ Schema::Schema(CatalogRecord record)
       veil_of_keys(veil_of_tokens.ForKeys()),
       mask(MakeMask(false)),
       rejecting_mask(MakeMask(true)),
-      revisions_of_tags(
-          FieldsHistory(record_.provenance().history).RevisionsWithTagsOf(mapping.revision)),
+      history(record_.provenance().history),
       index(net::IndexSetting::Of(record_.Get(net::kIndexSetting))),
       index_sort(index.Sort()),
       index_criteria(index.Criteria()),
@@ -28,19 +27,29 @@ Schema::Schema(CatalogRecord record)
       is_wide(record_.Get(net::SettingNamed("tolerance")) == "wide"),
       language(record_.Get(net::SettingNamed("language"))),
       key_reach(ParseDecimal<size_t>(record_.Get(net::kKeyReachSetting))),
-      names_no_text_(JsonMember(mapping.fields, "text").empty()) {
+      names_no_text_(JsonMember(mapping.fields, "text").empty()),
+      awaits_stale_items_(mapping.revision != 0 &&
+                          (mapping.derives || record_.fields_version() == kFieldsVersion)) {
   assert(has_fields() || !veil_of_keys.hides_any());
-  assert(veil_of_keys.hides_any() == !rules->hidden.empty());
+  assert(veil_of_keys.hides_any() || rules->hidden.empty());
 }
 
 std::shared_ptr<const storage::ItemMask> Schema::MakeMask(bool rejects) const {
   const Provenance provenance = record_.provenance();
-  if (!provenance.withholds) return nullptr;
+  if (!provenance.withholds && veil_of_keys.interim() == nullptr) return nullptr;
   return std::make_shared<const VeilMask>(mapping, provenance.history, rejects);
 }
 
 std::vector<storage::Clause> Schema::ClausesOfCleanItems() const {
   return replication::ClausesOfCleanItems(veil_of_keys);
+}
+
+std::vector<std::string> Schema::MarksSince(uint64_t revision) const {
+  std::vector<std::string> marks = {RevisionMark(mapping.revision)};
+  for (const auto& [one, change] : history.changes()) {
+    if (one >= revision && one < mapping.revision) marks.push_back(RevisionMark(one));
+  }
+  return marks;
 }
 
 SchemaPtr Schema::None() {
@@ -58,19 +67,22 @@ size_t Schema::bytes() const {
   constexpr size_t kBytesPerTextByte = 32, kOverheadBytes = 512;
   size_t text = 0;
   for (const OptionState& option : record_.options) text += option.text.size();
-  const size_t copies = mask == nullptr ? 1 : 3;
+  const size_t copies = (mask == nullptr ? 1 : 3) * (veil_of_keys.interim() == nullptr ? 1 : 2);
   return sizeof(Schema) +
          copies * (sizeof(RecordRules) + kOverheadBytes + kBytesPerTextByte * text);
 }
 
-storage::Clause ClauseOfStaleItems(uint64_t revision) {
-  return storage::Clause::LacksMark(RevisionMark(revision));
+std::vector<storage::Clause> ClausesOfStaleItems(const RecordRules& rules,
+                                                 std::vector<std::string> marks) {
+  if (marks.empty()) marks = {RevisionMark(rules.revision)};
+  std::vector<storage::Clause> clauses = {{storage::Clause::kNoMark, std::move(marks)}};
+  if (!rules.has_records()) clauses.push_back(storage::Clause::HasMark(kRecordMark));
+  return clauses;
 }
 
-storage::SearchPlan PlanOfStaleItems(std::string lead, uint64_t revision, bool is_listing,
+storage::SearchPlan PlanOfStaleItems(std::string lead, const RecordRules& rules, bool is_listing,
                                      size_t limit) {
-  return storage::PlanOfMarkedItems(std::move(lead), ClauseOfStaleItems(revision), is_listing,
-                                    limit);
+  return storage::PlanOfMarkedItems(std::move(lead), ClausesOfStaleItems(rules), is_listing, limit);
 }
 
 SchemaPtr SchemaCache::Get(const std::string& name, const CatalogRecord& record) {

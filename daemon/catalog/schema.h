@@ -43,7 +43,20 @@ class Schema {
   // Only while `veil_of_keys` has former reads: see replication::ClausesOfCleanItems.
   std::vector<storage::Clause> ClausesOfCleanItems() const;
 
+  // The marks of the revisions from this one on.
+  std::vector<std::string> MarksSince(uint64_t revision) const;
+  // Whether the generation may have stale items that count as being derived.
+  bool MayBeDeriving(Generation generation) const {
+    return awaits_stale_items_ && derived_generation != generation;
+  }
+  // Whether it may have items that need the interim veil. Those without a record do for good.
+  bool MayNeedInterim(Generation generation) const {
+    return veil_of_keys.interim() != nullptr &&
+           (!rules->has_records() || MayBeDeriving(generation));
+  }
+
   bool has_fields() const { return !mapping.fields.empty(); }
+  bool is_log() const { return record_.is_log(); }
   // Whether it has the setting `algolia`.
   bool is_index() const { return !record_.Get(net::kIndexSetting).empty(); }
   // Whether Algolia's routes have made the collection, and its records alone are its items. Its
@@ -53,10 +66,9 @@ class Schema {
   const Mapping mapping;
   const std::shared_ptr<const RecordRules> rules;  // never null
   const Veil veil_of_tokens, veil_of_keys;
-  // See VeilMask, without and with rejections. Null unless items may hold a hidden path.
+  // See VeilMask, without and with rejections. Null unless items may hold a hidden or lost path.
   const std::shared_ptr<const storage::ItemMask> mask, rejecting_mask;
-  // Their items have the tags that the fields give now. There is at least one.
-  const std::vector<uint64_t> revisions_of_tags;
+  const FieldsHistory history;
   const net::IndexSetting index;
   const std::vector<std::string> index_sort, index_criteria, filter_only;  // of `index`
   const storage::Ranking ranking;
@@ -69,14 +81,16 @@ class Schema {
  private:
   std::shared_ptr<const storage::ItemMask> MakeMask(bool rejects) const;
 
-  const bool names_no_text_;
+  const bool names_no_text_, awaits_stale_items_;
 };
 
-// Selects the items that this revision of the fields has not derived.
-storage::Clause ClauseOfStaleItems(uint64_t revision);
+// Selects the items that have none of these marks of revisions; by default, that of `rules`. Where
+// no records are kept, an item without one retains its revision until it is written again.
+std::vector<storage::Clause> ClausesOfStaleItems(const RecordRules& rules,
+                                                 std::vector<std::string> marks = {});
 // The search for those items under `lead`.
-storage::SearchPlan PlanOfStaleItems(std::string lead, uint64_t revision, bool is_listing = false,
-                                     size_t limit = 1);
+storage::SearchPlan PlanOfStaleItems(std::string lead, const RecordRules& rules,
+                                     bool is_listing = false, size_t limit = 1);
 
 // Keeps the schemas that were used last, within kBytesMax. Thread-safe.
 class SchemaCache {

@@ -77,6 +77,7 @@ Result<CatalogRecord> Collections::Commit(const std::string& name, const CallOpt
     Report(name, *record, next, stored, options);
     if (!stored.ok()) return AfterPartStored(stored);
     if (next.mapping().revision != record->mapping().revision ||
+        next.mapping().derives != record->mapping().derives ||
         next.generation != record->generation)
       ++mapping_changes_;
     return next;

@@ -10,7 +10,16 @@ namespace trifecta::daemon {
 namespace {
 
 constexpr size_t kKeeperPageEntries = 1'000;
-constexpr Option kWithheldOption = replication::OptionOf(net::kWithheldSetting);
+constexpr Option kWithheldOption = replication::OptionOf(net::kWithheldSetting),
+                 kStaleItemsOption = replication::OptionOf(net::kStaleItemsSetting);
+
+// It changes with the option, and with the items or their fields.
+OptionState WatchedState(const CatalogRecord& record, Option option) {
+  OptionState state = record.Get(option);
+  state.origin = record.generation;
+  state.revision = std::max(state.revision, record.mapping_revision());
+  return state;
+}
 
 }  // namespace
 
@@ -26,15 +35,17 @@ replication::Millis CatalogKeeper::Step() {
   for (const auto& [name, watch] : seals_) {
     if (now_() >= watch.due) LiftSeal(name, watch);
   }
-  for (auto& [name, watch] : withheld_) {
-    const replication::Millis began = now_();
-    if (began < watch.due) continue;
-    if (!CheckWithheld(name, &watch)) {
-      watch.after.clear();
-      watch.due =
-          now_() + (watch.patience = std::min<replication::Millis>(2 * watch.patience, 600'000));
+  for (const auto& [watches, check] : {std::pair(&checked_, &CatalogKeeper::CheckStaleItems),
+                                       {&withheld_, &CatalogKeeper::CheckWithheld}}) {
+    for (auto& [name, watch] : *watches) {
+      const replication::Millis began = now_();
+      if (began < watch.due) continue;
+      if (!(this->*check)(name, &watch)) {
+        watch.patience = std::clamp<replication::Millis>(2 * watch.patience, 1'000, 600'000);
+        watch = {watch.state, now_() + watch.patience, watch.patience};
+      }
+      return std::min(survey_at_, now_() + kRestFactor * (now_() - began));
     }
-    return std::min(survey_at_, now_() + kRestFactor * (now_() - began));
   }
   return survey_at_;
 }
@@ -45,7 +56,7 @@ std::vector<std::string> CatalogKeeper::sealed() const {
 }
 
 Status CatalogKeeper::Survey() {
-  Watches seals, withheld;
+  Watches seals, withheld, checked;
   storage::SearchPlan plan{
       .prefix = std::string(kOptionsPrefix), .limit = kKeeperPageEntries, .values = true};
   for (storage::Page page;; plan.after.key = page.word(page.size() - 1)) {
@@ -56,34 +67,34 @@ Status CatalogKeeper::Survey() {
       const std::string name(key.substr(begin, key.rfind('/') - begin));
       if (key == Collections::DecisionKey(name) && !page.state(i).value.empty())
         (void)collections_->Commit(name, {}, [](CatalogRecord*) { return Status::Ok(); });
-      if (key == OptionKey(name, replication::OptionOf(net::kFieldsSetting))) Upgrade(name);
       const bool is_seal = key == OptionKey(name, Option::kSeal);
-      if (!is_seal && key != OptionKey(name, kWithheldOption)) continue;
+      if (!is_seal && key != OptionKey(name, replication::OptionOf(net::kFieldsSetting))) continue;
+      if (!is_seal) Upgrade(name);
       const Result<CatalogRecord> record = replication::StoredRecord(*store_, name);
       if (!record.ok()) continue;
       if (is_seal && record->is_sealed())
-        Observe(name, record->Get(Option::kSeal), &seals_, &seals);
-      if (!is_seal && record->provenance().withholds) {
-        OptionState state = record->Get(kWithheldOption);
-        state.revision = std::max(state.revision, record->mapping_revision());
-        Observe(name, state, &withheld_, &withheld);
-      }
+        Observe(name, record->Get(Option::kSeal), kSealPatience, &seals_, &seals);
+      if (!is_seal && record->provenance().withholds)
+        Observe(name, WatchedState(*record, kWithheldOption), kSealPatience, &withheld_, &withheld);
+      if (!is_seal && record->Get(net::kStaleItemsSetting) == "check")
+        Observe(name, WatchedState(*record, kStaleItemsOption), 0, &checked_, &checked);
     }
     if (!plan.HasMoreAfter(page)) break;
   }
   seals_ = std::move(seals);
   withheld_ = std::move(withheld);
+  checked_ = std::move(checked);
   const MutexLock lock(&mutex_);
   sealed_.clear();
   for (const auto& [name, watch] : seals_) sealed_.push_back(name);
   return Status::Ok();
 }
 
-void CatalogKeeper::Observe(const std::string& name, const OptionState& state, Watches* former,
-                            Watches* next) {
+void CatalogKeeper::Observe(const std::string& name, const OptionState& state,
+                            replication::Millis delay, Watches* former, Watches* next) {
   const auto known = former->find(name);
   const bool stays = known != former->end() && known->second.state == state;
-  next->emplace(name, stays ? known->second : Watch{state, now_() + kSealPatience, kSealPatience});
+  next->emplace(name, stays ? known->second : Watch{state, now_() + delay, delay});
 }
 
 void CatalogKeeper::Upgrade(const std::string& name) {
@@ -108,22 +119,53 @@ void CatalogKeeper::LiftSeal(const std::string& name, const Watch& watch) {
   });
 }
 
+Result<SearchResult> CatalogKeeper::NextPage(storage::SearchPlan plan, Watch* watch) {
+  plan.after.key = watch->after;
+  plan.limit = kKeeperPageEntries;
+  plan.values = true;
+  plan.bytes_max = kPageBytesMax;
+  Result<SearchResult> found = keys_->SearchAndWait(std::move(plan), {});
+  if (found.ok() && !found->page.empty()) watch->after = found->page.word(found->page.size() - 1);
+  return found;
+}
+
+bool CatalogKeeper::CheckStaleItems(const std::string& name, Watch* watch) {
+  const Result<CatalogRecord> record = collections_->ReadRecord(name, {});
+  if (!record.ok() || WatchedState(*record, kStaleItemsOption) != watch->state) return false;
+  const Mapping mapping = record->mapping();
+  if (!watch->survey) watch->survey = std::make_shared<StaleSurvey>(mapping, record->provenance());
+  StaleSurvey& survey = *watch->survey;
+  const std::string lead = LeadOfWords(name, record->generation);
+  const Result<SearchResult> found =
+      NextPage(survey.reads_all() ? storage::SearchPlan{.prefix = lead}
+                                  : replication::PlanOfStaleItems(lead, *mapping.Parse(), true),
+               watch);
+  if (!found.ok()) return false;
+  const storage::Page& page = found->page;
+  for (size_t i = 0; i < page.size(); ++i)
+    survey.Add(ItemView(TextOf(page.word(i)), page.state(i).value.bytes()));
+  if (found->plan.HasMoreAfter(page)) return true;
+  (void)collections_->Commit(name, {}, [&](CatalogRecord* latest) {
+    if (WatchedState(*latest, kStaleItemsOption) != watch->state) return Status::Ok();
+    const Generation revision = collections_->NextRevision(*latest);
+    FieldsHistory history(latest->provenance().history);
+    history.Add(survey.change(), latest->mapping_revision());
+    latest->SetHistory(history, revision);
+    const char* const next = mapping.derives || survey.is_harmless() ? "derive" : "keep";
+    latest->SetValues({{std::string(net::kStaleItemsSetting.name), next}}, revision, false);
+    return Status::Ok();
+  });
+  return false;
+}
+
 bool CatalogKeeper::CheckWithheld(const std::string& name, Watch* watch) {
   const Result<CatalogRecord> record = collections_->ReadRecord(name, {});
-  const auto is_watched = [&](const CatalogRecord& one) {
-    return one.generation == record->generation &&
-           std::max(one.Get(kWithheldOption).revision, one.mapping_revision()) ==
-               watch->state.revision;
+  const auto is_watched = [watch](const CatalogRecord& one) {
+    return WatchedState(one, kWithheldOption) == watch->state;
   };
   if (!record.ok() || !is_watched(*record)) return false;
-  const std::string lead = LeadOfWords(name, record->generation);
-  if (!watch->after.starts_with(lead)) watch->after.clear();
-  const Result<SearchResult> found = keys_->SearchAndWait({.prefix = lead,
-                                                           .after = {watch->after},
-                                                           .limit = kKeeperPageEntries,
-                                                           .values = true,
-                                                           .bytes_max = kPageBytesMax},
-                                                          {});
+  const Result<SearchResult> found =
+      NextPage({.prefix = LeadOfWords(name, record->generation)}, watch);
   if (!found.ok()) return false;
   const storage::Page& page = found->page;
   const Veil veil(record->mapping(), true, record->provenance());
@@ -131,10 +173,7 @@ bool CatalogKeeper::CheckWithheld(const std::string& name, Watch* watch) {
     const ItemView item(TextOf(page.word(i)), page.state(i).value.bytes());
     if (veil.MayHoldFormerRead(item, page.state(i).weight)) return false;
   }
-  if (found->plan.HasMoreAfter(page)) {
-    watch->after = page.word(page.size() - 1);
-    return true;
-  }
+  if (found->plan.HasMoreAfter(page)) return true;
   (void)collections_->Commit(name, {}, [&](CatalogRecord* latest) {
     if (!is_watched(*latest)) return Status::Ok();
     FieldsHistory history(latest->provenance().history);

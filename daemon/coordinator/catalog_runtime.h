@@ -20,9 +20,12 @@ class CatalogRuntime : public Clock {
   virtual replication::ViewPtr view() = 0;
   virtual replication::CatchUp& catch_up() = 0;
 
-  // Both return before they run the task. Only a task of Post may block.
+  static constexpr std::chrono::milliseconds kPause{50};
+
+  // These return before they run the task. Only a task of Post may block.
   virtual void Post(Task task) = 0;
   virtual void AfterLeaseWait(Task task) = 0;
+  virtual void AfterPause(Task task) = 0;
 
   // The following methods block.
 

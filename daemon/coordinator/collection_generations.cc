@@ -257,8 +257,12 @@ Status Collections::SwitchTo(const std::string& name, const PublishIntent& inten
             StrCat("the settings of '", name, "' have changed during the copy; repeat it")};
   }
   if (!record->exists) record->Create(created, runtime_->WallMilliseconds(), 0);
+  // The items that have waited for the owner are gone, but the new ones may be as old.
+  net::SettingValues given = intent.settings;
+  if (record->Get(net::kStaleItemsSetting) != "derive")
+    given.emplace(net::kStaleItemsSetting.name, "check");
   const Result<net::SettingValues> values =
-      is_copy ? copy.settings : ValuesOf(name, {intent.settings, intent.if_match}, *record);
+      is_copy ? copy.settings : ValuesOf(name, {given, intent.if_match}, *record);
   if (!values.ok()) return values.status();
 
   CatalogRecord staged = *record;

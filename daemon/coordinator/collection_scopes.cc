@@ -11,29 +11,8 @@
 #include "storage/base/text.h"
 
 namespace trifecta::daemon {
-namespace {
 
-using storage::Clause;
 using storage::MatchCounts;
-
-// Which of the plan's counts stay exact if some items have the words, tags and numbers of former
-// fields. Ids and records do not depend on the fields.
-MatchCounts::Exact ExactWithStaleItems(const storage::SearchPlan& plan) {
-  const auto* const terms = std::get_if<storage::TermQuery>(&plan.query);
-  if (terms == nullptr || plan.count == nullptr) return MatchCounts::kAll;
-  const auto filters = [](const Clause& clause) {
-    return !clause.has_ids() && !clause.lifts() && clause.kind != Clause::kMask;
-  };
-  const storage::CountRequest& count = *plan.count;
-  if (!terms->parsed->text().empty() ||
-      std::ranges::any_of(terms->parsed->clauses().list(), filters) ||
-      (count.grouping && count.grouping->source != Grouping::kMember))
-    return MatchCounts::kNothing;
-  return count.prefixes.empty() && !count.has_numbers() ? MatchCounts::kAll
-                                                        : MatchCounts::kAllButTags;
-}
-
-}  // namespace
 
 Status Collections::StaleGeneration(std::string_view name) {
   return {
@@ -206,24 +185,93 @@ void Collections::SearchScope(const std::shared_ptr<PendingSearch>& search, Scop
   Result<storage::SearchPlan> plan = search->plan_for(scope);
   if (!plan.ok()) return search->done(plan.status(), {});
   const Schema& schema = *scope.schema;
-  const bool may_be_stale = schema.rules->rederives && schema.mapping.revision != 0 &&
-                            schema.derived_generation != scope.generation;
-  const MatchCounts::Exact most = may_be_stale ? ExactWithStaleItems(*plan) : MatchCounts::kAll;
-  if (most == MatchCounts::kAll) return RunPlan(search, scope, std::move(*plan), most);
-  // This search comes first, because the last stale item may vanish during the count. A partial
-  // search waits for a silent replica until its deadline, so half of the time stays for the count.
-  const CallOptions options = scope.ForRead(search->options);
-  coordinator_->Search(
-      replication::PlanOfStaleItems(scope.lead, schema.mapping.revision),
-      options.ForPart((options.deadline - std::chrono::steady_clock::now()) / 2),
-      [this, search, scope, most, plan = std::move(*plan)](const Status& status,
-                                                           SearchResult&& stale) mutable {
-        const bool is_derived = status.ok() && stale.page.empty() && stale.missing.empty();
-        if (is_derived) scope.schema->derived_generation = scope.generation;
-        RunPlan(search, scope, std::move(plan), is_derived ? MatchCounts::kAll : most);
-      });
+  if (!schema.MayBeDeriving(scope.generation))
+    return RunPlan(search, scope, std::move(*plan), MatchCounts::kAll);
+  const MatchCounts::Exact most = replication::ExactWithStaleItems(*plan);
+  const auto role = NewRoleIn(scope, *plan);
+  if (most == MatchCounts::kAll && !role && !schema.MayNeedInterim(scope.generation))
+    return RunPlan(search, scope, std::move(*plan), most);
+  const bool waits = plan->count == nullptr || !plan->count->sorts_ties;
+  // This comes first, because the last stale item may vanish during the count.
+  const auto run = [this, search, scope, most, plan = std::move(*plan)](const Status& status) {
+    if (!status.ok()) return search->done(status, {});
+    RunPlan(search, scope, plan,
+            scope.schema->MayBeDeriving(scope.generation) ? most : MatchCounts::kAll);
+  };
+  LookForStaleItems(BeginWait(scope, role, waits, search->options, run), 0);
 } catch (const std::exception& exception) {
   search->done({StatusCode::kInternal, exception.what()}, {});
+}
+
+struct Collections::StaleWait {
+  Scope scope;
+  std::optional<replication::NewRole> role;
+  bool waits;
+  CallOptions options;
+  std::function<void(const Status&)> done;
+};
+
+// No sweep covers a generation that is not published.
+std::optional<replication::NewRole> Collections::NewRoleIn(const Scope& scope,
+                                                           const storage::SearchPlan& plan) {
+  if (scope.generation != scope.record.generation) return std::nullopt;
+  return replication::NewRoleOf(plan, scope.schema->history);
+}
+
+std::shared_ptr<Collections::StaleWait> Collections::BeginWait(
+    const Scope& scope, std::optional<replication::NewRole> role, bool waits,
+    const CallOptions& options, std::function<void(const Status&)> done) {
+  // A partial search waits for a silent replica until its deadline, so half of the time stays.
+  const auto patience = std::min<std::chrono::steady_clock::duration>(
+      (options.deadline - runtime_->Monotonic()) / 2, std::chrono::seconds(5));
+  CallOptions part = scope.ForRead(options);
+  part.deadline = runtime_->Monotonic() + patience;
+  part.trace = nullptr;
+  return std::make_shared<StaleWait>(StaleWait{
+      scope, std::move(role), waits && scope.schema->mapping.derives, part, std::move(done)});
+}
+
+void Collections::LookForStaleItems(const std::shared_ptr<StaleWait>& wait, uint64_t before) {
+  const Schema& schema = *wait->scope.schema;
+  const auto found = [this, wait, before](const Status& status, SearchResult&& stale) {
+    const auto& [scope, role, waits, options, done] = *wait;
+    if (status.ok() && stale.page.empty()) {
+      if (before == 0 && stale.missing.empty()) scope.schema->derived_generation = scope.generation;
+      return done(status);
+    }
+    if (!role) return done(Status::Ok());
+    if (!status.ok() && status.code() != StatusCode::kTimeout) return done(status);
+    if (status.ok() && before == 0 && role->revision < scope.schema->mapping.revision)
+      return LookForStaleItems(wait, role->revision);
+    if (waits && options.CheckTime(runtime_->Monotonic() + 2 * CatalogRuntime::kPause).ok())
+      return runtime_->AfterPause([this, wait] { LookForStaleItems(wait, 0); });
+    done({StatusCode::kUnavailable,
+          StrCat(role->name, " is new, and some items of collection '", scope.name, "' lack it; ",
+                 scope.schema->mapping.derives
+                     ? "retry once they have been derived again"
+                     : "to derive them again, run 'trifecta collection set NAME stale_items "
+                       "derive'")});
+  };
+  auto clauses = replication::ClausesOfStaleItems(
+      *schema.rules, before == 0 ? std::vector<std::string>() : schema.MarksSince(before));
+  coordinator_->Search(storage::PlanOfMarkedItems(wait->scope.lead, std::move(clauses), false, 1),
+                       wait->options, found);
+}
+
+Status Collections::AwaitNewRoles(const Scope& scope, const storage::SearchPlan& plan,
+                                  const CallOptions& options) {
+  Status outcome;
+  const auto role =
+      scope.schema->MayBeDeriving(scope.generation) ? NewRoleIn(scope, plan) : std::nullopt;
+  if (!role) return outcome;
+  runtime_->Wait([&](CatalogRuntime::Task wake) {
+    const auto done = [&outcome, wake = std::move(wake)](const Status& status) {
+      outcome = status;
+      wake();
+    };
+    LookForStaleItems(BeginWait(scope, role, true, options, done), 0);
+  });
+  return outcome;
 }
 
 void Collections::RunPlan(const std::shared_ptr<PendingSearch>& search, const Scope& scope,

@@ -254,14 +254,15 @@ Result<CatalogRecord> Collections::ChangeAtOnce(const std::string& name,
 Status Collections::CheckIdsStay(const std::string& name, const CatalogRecord& record,
                                  std::string_view fields, const CallOptions& options) {
   const std::vector<std::string> stored = KeyFieldsOf(record.Get(net::kFieldsSetting));
-  if (!Rederives(fields) || stored.empty() ||
-      std::ranges::equal(stored, KeyFieldsOf(fields), IsSameName))
+  const bool derives = Rederives(fields) || (protocol() > net::kProtocolFloor && !fields.empty() &&
+                                             record.mapping().Parse()->has_records());
+  if (!derives || stored.empty() || std::ranges::equal(stored, KeyFieldsOf(fields), IsSameName))
     return Status::Ok();
   const Result<uint64_t> count = coordinator_->Count(LeadOfWords(name, record.generation), options);
   if (!count.ok() || *count == 0) return count.status().WithNothingDone();
   return {StatusCode::kConflict,
           StrCat("the ids come from '", StrJoin(stored, "' and '"),
-                 "', and rederive cannot change them; keep that as \"id\", or save 'trifecta dump "
+                 "', and stored items keep theirs; keep that as \"id\", or save 'trifecta dump "
                  "--records' and load it with --replace and --id-field, after which pins and "
                  "blocks still have the old ids")};
 }

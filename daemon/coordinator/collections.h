@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "daemon/catalog/schema.h"
+#include "daemon/catalog/stale_items.h"
 #include "daemon/coordinator/catalog_client.h"
 #include "daemon/coordinator/collection_counters.h"
 #include "daemon/coordinator/copy_progress.h"
@@ -124,7 +125,7 @@ class Collections {
   using PlanFor = std::function<Result<storage::SearchPlan>(const Scope& scope)>;
 
   // Resolves the collection, and runs Coordinator::Search with the plan for it. Like Read, it
-  // starts over if the collection is replaced meanwhile.
+  // starts over if the collection is replaced meanwhile. It also does what AwaitNewRoles does.
   void Search(CollectionRef collection, PlanFor plan_for, CallOptions options, OnFound done);
 
   // Calls `done` once no node trusts a record from before a change that has just returned.
@@ -149,6 +150,10 @@ class Collections {
   // Extends the scope's safe time if it is over. kStaleGeneration: the generation is dead, and what
   // was read since the last success may be incomplete.
   Status Confirm(Scope* scope, const CallOptions& options);
+
+  // Waits until all items have the roles that the plan uses. kUnavailable if that takes too long.
+  Status AwaitNewRoles(const Scope& scope, const storage::SearchPlan& plan,
+                       const CallOptions& options);
 
   // Returns `read(scope)`, which gives a Result, from one generation: it is repeated if the
   // collection is replaced meanwhile.
@@ -271,11 +276,20 @@ class Collections {
 
  private:
   struct PendingSearch;
+  struct StaleWait;
   static Status StaleGeneration(std::string_view name);
   static Status AbandonedGeneration(std::string_view name);
   Result<Scope> ScopeOf(const CollectionRef& collection, Access access,
                         const LeasedRecord& leased) const;
   void SearchScope(const std::shared_ptr<PendingSearch>& search, Scope&& scope);
+  static std::optional<replication::NewRole> NewRoleIn(const Scope& scope,
+                                                       const storage::SearchPlan& plan);
+  // Unless it `waits`, it fails at once if an item lacks the role.
+  std::shared_ptr<StaleWait> BeginWait(const Scope& scope, std::optional<replication::NewRole> role,
+                                       bool waits, const CallOptions& options,
+                                       std::function<void(const Status&)> done);
+  // Looks for an item of a revision below `before`; with 0, for any stale one.
+  void LookForStaleItems(const std::shared_ptr<StaleWait>& wait, uint64_t before);
   // Lowers the exactness of the counts to `most`.
   void RunPlan(const std::shared_ptr<PendingSearch>& search, const Scope& scope,
                storage::SearchPlan plan, storage::MatchCounts::Exact most);

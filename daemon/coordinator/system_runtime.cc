@@ -10,13 +10,22 @@ namespace trifecta::daemon {
 
 using replication::Millis;
 
-void SystemRuntime::AfterLeaseWait(Task task) {
-  const auto end = Monotonic() + std::chrono::milliseconds(replication::kCatalogLeaseWait);
-  timer_.Post([end, task = std::move(task)] {
+namespace {
+
+void RunLater(std::chrono::milliseconds delay, CatalogRuntime::Task task, TaskPool* timer) {
+  timer->Post([end = SystemClock()->Monotonic() + delay, task = std::move(task)] {
     std::this_thread::sleep_until(end);
     task();
   });
 }
+
+}  // namespace
+
+void SystemRuntime::AfterLeaseWait(Task task) {
+  RunLater(std::chrono::milliseconds(replication::kCatalogLeaseWait), std::move(task), &timer_);
+}
+
+void SystemRuntime::AfterPause(Task task) { RunLater(kPause, std::move(task), &pause_timer_); }
 
 void SystemRuntime::Wait(const std::function<void(Task)>& start) {
   // Shared, because set_value may still be running when this thread returns.

@@ -25,6 +25,7 @@ class SystemRuntime final : public CatalogRuntime {
   replication::CatchUp& catch_up() override { return *catch_up_; }
   void Post(Task task) override { threads_.Post(std::move(task)); }
   void AfterLeaseWait(Task task) override;
+  void AfterPause(Task task) override;
   void Wait(const std::function<void(Task)>& start) override;
   Result<std::vector<replication::CatalogRecord>> ReadRecords(
       Reader read, std::span<const std::string_view> names, replication::Millis deadline) override;
@@ -36,7 +37,8 @@ class SystemRuntime final : public CatalogRuntime {
   const CoordinatorParts parts_;
   replication::CatchUp* const catch_up_;
   TaskPool threads_{"catalog", 16};
-  TaskPool timer_{"lease-timer", 1};  // its tasks come in the order of their times
+  // The tasks of each come in the order of their times.
+  TaskPool timer_{"lease-timer", 1}, pause_timer_{"pause-timer", 1};
 };
 
 }  // namespace trifecta::daemon

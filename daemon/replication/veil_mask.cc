@@ -20,8 +20,12 @@ VeilMask::VeilMask(const Mapping& mapping, std::string_view history, bool reject
     : veil_(mapping, true, {history, true}), rejects_(rejects), bytes_(1, rejects ? '\1' : '\0') {
   PutBytes(&bytes_, history);
   bytes_.append(MergeSettings{0, mapping}.Encode().bytes());
-  if (!rejects && veil_.MasksOnlyStaleItems())
-    whole_items_ = *storage::Clauses::Of(ClausesOfCleanItems(veil_));
+  if (rejects || (veil_.MatchesFormerRead() && !veil_.MasksOnlyStaleItems())) return;
+  std::vector<storage::Clause> whole;
+  if (veil_.MatchesFormerRead()) whole = ClausesOfCleanItems(veil_);
+  if (veil_.interim() != nullptr)
+    whole.push_back(storage::Clause::HasMark(RevisionMark(mapping.revision)));
+  if (!whole.empty()) whole_items_ = *storage::Clauses::Of(std::move(whole));
 }
 
 std::shared_ptr<const VeilMask> VeilMask::Decode(std::string_view bytes) {

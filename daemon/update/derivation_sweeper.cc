@@ -25,8 +25,10 @@ storage::SearchPlan PlanOfPass(std::string_view name, const CatalogRecord& recor
                                bool is_listing, size_t limit) {
   std::string lead = LeadOfWords(name, record.generation);
   if (of_blocks) return {.prefix = LeadOfBlocks(lead), .limit = limit};
-  return PlanOfStaleItems(std::move(lead), record.mapping().revision, is_listing, limit);
+  return PlanOfStaleItems(std::move(lead), *record.mapping().Parse(), is_listing, limit);
 }
+
+bool IsSwept(const Mapping& mapping) { return mapping.derives && mapping.revision != 0; }
 
 bool IsResponsible(const ClusterView& view, uint32_t partition) {
   return FirstLeaderOf(view, QuorumSetOf(view.partition(partition))) == view.self;
@@ -79,7 +81,7 @@ Status DerivationSweeper::Survey() {
     if (!records.ok()) return records.status();
     for (size_t i = 0; i < names.size(); ++i) {
       const CatalogRecord& record = (*records)[i];
-      if (!Rederives(record.mapping().fields)) continue;
+      if (!IsSwept(record.mapping())) continue;
       for (const bool of_blocks : {false, true}) {
         const auto is_same = [&](const Pass& pass) {
           return pass.name == names[i] && pass.of_blocks == of_blocks;
@@ -136,7 +138,7 @@ bool DerivationSweeper::Advance(Pass* pass) {
   const CatalogRecord& record = records->front();
   const ViewPtr view = parts_.view();
   const Mapping mapping = record.mapping();
-  if (!Rederives(mapping.fields)) return false;
+  if (!IsSwept(mapping)) return false;
   if (record.generation != pass->record.generation ||
       mapping.revision != pass->record.mapping().revision)
     *pass = {pass->name, record, pass->of_blocks};

@@ -1,6 +1,6 @@
 // Finds the stale items in this node's index, and has their leaders derive them again. It covers
-// the published collections whose fields have `rederive`, in the replica sets that this node is
-// responsible for. Blocked items are in no index of items, so it reads all that it has in the index
+// the published collections that derive them, in the replica sets that this node is responsible
+// for. Blocked items are in no index of items, so it reads all that it has in the index
 // of blocks.
 //
 // There is no job to store or resume: after any crash, the stale items are what remains to do.

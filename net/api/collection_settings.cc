@@ -244,6 +244,12 @@ Result<SettingValues> WithImpliedSettings(SettingValues given, const SettingValu
                     "each of those to []");
     }
     Result<std::string> replaced = kFieldsSetting.Parse(after);
+    if (replaced.ok() && !replaced->empty() && kStaleItemsSetting.In(stored) != "derive" &&
+        (*replaced != kFieldsSetting.In(stored) || Rederives(*replaced)) &&
+        given.emplace(kStaleItemsSetting.name, "check").second) {
+      std::get<JsonValue::Object>(after.value_)["rederive"].value_ = true;
+      replaced = kFieldsSetting.Parse(after);
+    }
     if (!replaced.ok()) return replaced.status();
     text->second = std::move(*replaced);
     if (Rederives(text->second)) given.emplace(kRecordsSetting.name, "true");

@@ -83,7 +83,8 @@ inline constexpr Setting kSettings[] = {
     {"half_life", Setting::kFixed, Setting::kDuration, "", Setting::kItems, "--half-life TIME",
      "with --type items: half-life of weights, such as 7d", "7d"},
     {"ranking", 'r', Setting::kString, "weight|relevance", Setting::kItems, "--ranking RANKING",
-     "with --type items: weight (default) or relevance", "relevance"},
+     "with --type items: relevance (default) or weight", "relevance", nullptr, nullptr,
+     "relevance"},
     {"clicks", 'c', Setting::kBoolean, "false|true", Setting::kItems, "--clicks BOOL",
      "with --type items: true to count clicks (default: false)", "true"},
     {"fields", 'f', Setting::kObject, "", Setting::kItems, "--fields JSON",
@@ -114,6 +115,9 @@ inline constexpr Setting kSettings[] = {
      "the share of the entries, from 0 to 1, that a replacement or a sync may remove (default: a "
      "quarter, or ten entries)",
      "0.2", CheckMaxLoss},
+    {"stale_items", 'v', Setting::kString, "derive|check|keep", Setting::kItems,
+     "--stale-items HOW", "with --fields: what becomes of items that earlier fields have derived",
+     "keep"},
 };
 
 // An unknown name does not compile.
@@ -133,8 +137,9 @@ inline constexpr const Setting& kFieldsSetting = SettingNamed("fields");
 inline constexpr const Setting& kTagStringsSetting = SettingNamed("tag_strings");
 inline constexpr const Setting& kRecordsSetting = SettingNamed("records");
 inline constexpr const Setting& kIndexSetting = SettingNamed("algolia");
-// The node maintains this one, see storage/record/fields_history.h.
+// The node maintains these two, see fields_history.h and stale_survey.h in storage/record/.
 inline constexpr const Setting& kWithheldSetting = SettingNamed("withheld");
+inline constexpr const Setting& kStaleItemsSetting = SettingNamed("stale_items");
 inline constexpr const Setting& kRankingSetting = SettingNamed("ranking");
 inline constexpr const Setting& kPrivateDetailsSetting = SettingNamed("private_details");
 inline constexpr const Setting& kKeyReachSetting = SettingNamed("key_reach");
@@ -167,9 +172,10 @@ bool LimitsLoss(std::string_view max_loss);
 // a new collection has.
 Result<SettingValues> ParseSettings(const JsonValue& object, bool is_new);
 // What the results of ParseSettings change in a collection with the `stored` settings. See
-// ReplacedFields. Fields that rederive make it keep records. Fields that begin to give tags get
-// whole strings, so the default of that setting is left to the fields of earlier releases, whose
-// tags are in issued keys. kConflict: null would remove fields that hide paths.
+// ReplacedFields. Fields with `rederive` make it keep records, and get that member while stale
+// items wait for the owner. Fields that begin to give tags get whole strings, so the default of
+// that setting is left to the fields of earlier releases, whose tags are in issued keys. kConflict:
+// null would remove fields that hide paths.
 Result<SettingValues> WithImpliedSettings(SettingValues given, const SettingValues& stored);
 // The settings among the members of a response, unchecked.
 SettingValues SettingsOfJson(const JsonValue& object);

@@ -43,6 +43,7 @@ struct CountRequest {
   NumberSort sort{};
   std::optional<Grouping> grouping{};  // for MatchCounts::groups
   bool lists_groups = false;           // so that further items can be added to them
+  bool sorts_ties = false;             // the client can do without the sort. Not encoded.
 
   bool has_numbers() const { return !stats.empty() || !sort.empty(); }
   bool is_mere_total() const { return prefixes.empty() && !has_numbers() && !grouping; }

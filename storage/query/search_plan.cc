@@ -225,9 +225,10 @@ size_t EndOfCounted(const SearchPlan& plan, const Page& page, size_t begin, unsi
   return begin;
 }
 
-SearchPlan PlanOfMarkedItems(std::string lead, Clause clause, bool is_listing, size_t limit) {
-  auto query = is_listing ? ItemQuery::Listing("", {std::move(clause)})
-                          : ItemQuery::Parse("", {std::move(clause)});
+SearchPlan PlanOfMarkedItems(std::string lead, std::vector<Clause> clauses, bool is_listing,
+                             size_t limit) {
+  auto query = is_listing ? ItemQuery::Listing("", std::move(clauses))
+                          : ItemQuery::Parse("", std::move(clauses));
   return {.prefix = std::move(lead),
           .query = TermQuery{std::move(*query)},
           .limit = limit,

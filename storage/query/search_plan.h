@@ -145,6 +145,7 @@ struct SearchPlan {
 size_t EndOfCounted(const SearchPlan& plan, const Page& page, size_t begin, unsigned cost);
 
 // The search for the items under `lead` that pass the clause: the best ones, or all by their ids.
-SearchPlan PlanOfMarkedItems(std::string lead, Clause clause, bool is_listing, size_t limit);
+SearchPlan PlanOfMarkedItems(std::string lead, std::vector<Clause> clauses, bool is_listing,
+                             size_t limit);
 
 }  // namespace trifecta::storage

@@ -49,6 +49,35 @@ std::vector<std::string_view> PathsOfEdit(const Origin& origin, std::string_view
   return paths;
 }
 
+// Those of `sources` that the collection's `fields` do not read.
+std::vector<std::string> SourcesBeyond(std::vector<std::string> sources, const Fields& fields) {
+  const std::vector<std::string> own = SourcesInFields(fields, fields.hidden);
+  std::erase_if(sources, [&own](const std::string& source) {
+    return std::ranges::any_of(own, [&source](const auto& one) { return IsSameName(one, source); });
+  });
+  return sources;
+}
+
+// Marks the parts that such sources have given as edited, even if `fields` give the same. Otherwise
+// the content of a private column would decide which parts follow later fields.
+void NoteEditsFrom(std::span<const std::string> sources, const Fields& fields, Item* item) {
+  if (sources.empty() || RecordOf(*item).empty()) return;
+  Origin origin = Origin::Of(*item);
+  for (const std::string& source : sources) {
+    const std::string_view role = RoleOfSource(source);
+    if (role == kTagsMember.name) {
+      for (const std::string& tag : item->tags) {
+        if (!fields.IsExact(tag) && IsSourceOfEdit(source, '+' + tag)) origin.AddEdit('+' + tag);
+      }
+    } else if (role != kDetailsMember.name && role != kNumbersMember.name &&  // see NamesItsPath
+               (role != kValueMember.name || !origin.Has(Origin::kValueIsRecord))) {
+      origin.AddEdit(role == "order" ? "weight" : role);
+    }
+  }
+  item->set_field(kOriginField, origin.Encode());
+  DropOversizedRecord(item);
+}
+
 }  // namespace
 
 std::string_view RoleOfSource(std::string_view source) {
@@ -81,32 +110,6 @@ std::vector<std::string> SourcesInFields(const Fields& fields,
   if (fields.has_weight())
     add(AnyCovers(hidden, fields.weight) ? "order" : "weight", fields.weight);
   return sources;
-}
-
-std::vector<std::string> SourcesBeyond(std::vector<std::string> sources, const Fields& fields) {
-  const std::vector<std::string> own = SourcesInFields(fields, fields.hidden);
-  std::erase_if(sources, [&own](const std::string& source) {
-    return std::ranges::any_of(own, [&source](const auto& one) { return IsSameName(one, source); });
-  });
-  return sources;
-}
-
-void NoteEditsFrom(std::span<const std::string> sources, const Fields& fields, Item* item) {
-  if (sources.empty() || RecordOf(*item).empty()) return;
-  Origin origin = Origin::Of(*item);
-  for (const std::string& source : sources) {
-    const std::string_view role = RoleOfSource(source);
-    if (role == kTagsMember.name) {
-      for (const std::string& tag : item->tags) {
-        if (!fields.IsExact(tag) && IsSourceOfEdit(source, '+' + tag)) origin.AddEdit('+' + tag);
-      }
-    } else if (role != kDetailsMember.name && role != kNumbersMember.name &&  // see NamesItsPath
-               (role != kValueMember.name || !origin.Has(Origin::kValueIsRecord))) {
-      origin.AddEdit(role == "order" ? "weight" : role);
-    }
-  }
-  item->set_field(kOriginField, origin.Encode());
-  DropOversizedRecord(item);
 }
 
 std::string SourceOfRestyled(std::string_view name) {

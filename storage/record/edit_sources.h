@@ -23,12 +23,6 @@ bool MayGiveTag(std::string_view entry, std::string_view tag);
 std::vector<std::string> SourcesInFields(const Fields& fields, std::span<const std::string> hidden);
 std::string_view RoleOfSource(std::string_view source);
 
-// Those of `sources` that the collection's `fields` do not read.
-std::vector<std::string> SourcesBeyond(std::vector<std::string> sources, const Fields& fields);
-// Marks the parts that such sources have given as edited, even if `fields` give the same. Otherwise
-// the content of a private column would decide which parts follow later fields.
-void NoteEditsFrom(std::span<const std::string> sources, const Fields& fields, Item* item);
-
 // A number that a file's own style has read is an edit with such a source. It lasts as long as its
 // cell and its role.
 std::string SourceOfRestyled(std::string_view name);

@@ -95,6 +95,22 @@ std::string_view FindName(std::span<const std::string> names, std::string_view n
   return found == names.end() ? std::string_view() : *found;
 }
 
+std::string_view Renamed(const Renames& renames, std::string_view name) {
+  const auto found = std::ranges::find_if(
+      renames, [name](const auto& one) { return IsSameName(one.first, name); });
+  return found == renames.end() ? name : found->second;
+}
+
+std::string WithMembersRenamed(const Renames& renames, std::string_view json) {
+  const std::string_view object = WithoutJsonSpace(json);
+  if (!object.starts_with('{') || !CheckJson(object).ok()) return std::string(json);
+  JsonWriter renamed;
+  renamed.BeginObject();
+  for (const MemberText& member : MembersOf(object))
+    renamed.Key(Renamed(renames, member.name)).Raw(member.value);
+  return renamed.EndObject().Take();
+}
+
 bool PathCovers(std::string_view outer, std::string_view inner) {
   if (outer == kEveryPath) return true;
   SkipSameLetters(&outer, &inner);

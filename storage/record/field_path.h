@@ -6,6 +6,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "storage/base/letter_case.h"
@@ -16,6 +17,12 @@ inline constexpr std::string_view kEveryPath = "*";
 
 // The one of `names` that is the same as `name`; empty if there is none.
 std::string_view FindName(std::span<const std::string> names, std::string_view name);
+
+// The names of an input's columns or members, each with the name that it is read under.
+using Renames = std::vector<std::pair<std::string, std::string>>;
+std::string_view Renamed(const Renames& renames, std::string_view name);
+// Any text other than a JSON object stays as it is.
+std::string WithMembersRenamed(const Renames& renames, std::string_view json);
 
 // Whether `inner` is `outer`, or lies below it.
 bool PathCovers(std::string_view outer, std::string_view inner);

@@ -8,7 +8,9 @@
 
 #include "storage/base/key.h"
 #include "storage/base/text.h"
+#include "storage/record/column_roles.h"
 #include "storage/record/field_path.h"
+#include "storage/record/fields.h"
 #include "storage/record/fields_setting.h"
 
 namespace trifecta {
@@ -21,12 +23,11 @@ constexpr auto kMatchedRoles = std::span(kReadingRoles).first<4>();
 constexpr auto kRankedRoles = std::span(kReadingRoles).subspan<4, 2>();
 // Beside a former "search":"*", the paths that it has skipped.
 constexpr std::string_view kSkippedPaths = "hidden";
-// Lists the roles that a change has left as they were.
-constexpr std::string_view kSameRoles = "same";
-// The members of the fields that cannot affect a tag.
-constexpr std::string_view kMembersBesideTags[] = {
-    "text",     "aliases", "details", "search", "weight",   "order",   "value",
-    "location", "expires", "numbers", "hidden", "rederive", kGroupName};
+constexpr std::string_view kNotesOfChange[] = {kSkippedPaths, kLostPaths,   kNewTags,
+                                               kNewNumbers,   kNewLocation, kNewGroup};
+// The roles through which a key sees a path, unless that is hidden.
+constexpr std::string_view kShowingRoles[] = {"id",    "text",     "aliases", "details", "tags",
+                                              "value", "location", "numbers", "weight"};
 // Precedes a role whose paths only the items of a hidden generation may still hold.
 constexpr char kReleasedMark = '-';
 // Each clean revision is a list that a search reads.
@@ -41,15 +42,28 @@ RoleReads RoleReadsIn(const JsonValue& object) {
   RoleReads reads;
   for (const auto& [role, paths] : object.object()) {
     const std::string_view name = std::string_view(role).substr(role.starts_with(kReleasedMark));
-    if (role != kSkippedPaths && role != kSameRoles && std::ranges::count(kReadingRoles, name) == 0)
+    if (std::ranges::count(kNotesOfChange, role) + std::ranges::count(kReadingRoles, name) == 0)
       continue;
     for (std::string& path : NamesInSetting(paths)) reads[role].insert(std::move(path));
   }
   return reads;
 }
 
-bool IsInForce(std::string_view role) {
-  return role != kSkippedPaths && role != kSameRoles && !role.starts_with(kReleasedMark);
+bool IsInForce(std::string_view role) { return std::ranges::count(kReadingRoles, role) > 0; }
+
+std::vector<std::string> PathsOfRole(const JsonValue& fields, std::string_view role) {
+  std::vector<std::string> paths = NamesInSetting(fields[role]);
+  for (std::string& path : paths) path = std::string(ColumnOfEntry(role, path));
+  if (role == "numbers") std::erase(paths, kEveryPath);
+  if (role == "weight") std::erase(paths, kNoWeightField);
+  return paths;
+}
+
+std::vector<std::string> ShownPathsOf(const JsonValue& fields) {
+  std::vector<std::string> shown;
+  for (const std::string_view role : kShowingRoles)
+    std::ranges::move(PathsOfRole(fields, role), std::back_inserter(shown));
+  return shown;
 }
 
 void WidenToEveryPath(RoleReads* reads) {
@@ -190,8 +204,6 @@ void FieldsHistory::MergeOldest() {
   assert(changes_.size() > 1);
   RoleReads oldest = std::move(changes_.extract(changes_.begin()).mapped());
   RoleReads& next = changes_.begin()->second;
-  // It refers to the preceding revision, which is gone.
-  for (RoleReads* reads : {&oldest, &next}) reads->erase(std::string(kSameRoles));
   if (oldest.contains("search") && next.contains("search")) {
     for (RoleReads* reads : {&oldest, &next}) reads->erase(std::string(kSkippedPaths));
   }
@@ -223,28 +235,44 @@ void FieldsHistory::NoteChange(std::string_view before, uint64_t former, std::st
   }
 }
 
-void FieldsHistory::NoteIfSameTags(std::string_view before, std::string_view after,
-                                   uint64_t revision) {
-  const auto change = changes_.find(revision);
-  if (before.empty() || after.empty() || change == changes_.end()) return;
-  std::string a(before), b(after);
-  for (const std::string_view member : kMembersBesideTags) {
-    a = WithMember(a, member, "");
-    b = WithMember(b, member, "");
+void FieldsHistory::NoteRoles(std::string_view before, std::string_view after,
+                              bool changes_tag_strings, uint64_t revision) {
+  if (before.empty() || after.empty()) return;
+  const JsonValue old_fields = ObjectIn(before), fields = ObjectIn(after);
+  const auto differs = [&](std::string_view member) {
+    return NamesInSetting(old_fields[member]) != NamesInSetting(fields[member]);
+  };
+  RoleReads change;
+  const auto note_new = [&](std::string_view member, std::string_view note) {
+    const std::vector<std::string> former = NamesInSetting(old_fields[member]);
+    for (const std::string& entry : NamesInSetting(fields[member])) {
+      if (std::ranges::count(former, entry) == 0) change[std::string(note)].insert(entry);
+    }
+  };
+  note_new("tags", kNewTags);
+  note_new("exact", kNewTags);
+  note_new("numbers", kNewNumbers);
+  note_new("location", kNewLocation);
+  note_new(kGroupName, kNewGroup);
+  if (!NamesInSetting(old_fields["tags"]).empty() &&
+      (changes_tag_strings || differs("separator") || differs("split")))
+    change[std::string(kNewTags)] = {"=*"};
+  const std::vector<std::string> shown = ShownPathsOf(fields);
+  std::vector<std::string> former = ShownPathsOf(old_fields);
+  std::ranges::move(PathsOfRole(old_fields, "order"), std::back_inserter(former));
+  for (std::string& path : former) {
+    if (!AnyCovers(shown, path) && !AnyCovers(PathsOfRole(fields, "order"), path))
+      change[std::string(kLostPaths)].insert(std::move(path));
   }
-  if (a == b) change->second[std::string(kSameRoles)] = {"tags"};
-}
-
-std::vector<uint64_t> FieldsHistory::RevisionsWithTagsOf(uint64_t revision) const {
-  std::vector<uint64_t> revisions = {revision};
-  for (auto at = changes_.find(revision); at != changes_.end() && at != changes_.begin() &&
-                                          RoleReadsPath(at->second, kSameRoles, "tags");)
-    revisions.push_back((--at)->first);
-  return revisions;
+  Add(std::move(change), revision);
 }
 
 void FieldsHistory::Add(std::string_view withheld, uint64_t revision) {
-  for (auto& [role, paths] : RoleReadsIn(ObjectIn(withheld))) changes_[revision][role].merge(paths);
+  Add(RoleReadsIn(ObjectIn(withheld)), revision);
+}
+
+void FieldsHistory::Add(RoleReads change, uint64_t revision) {
+  for (auto& [role, paths] : change) changes_[revision][role].merge(paths);
 }
 
 void FieldsHistory::ForgetBefore(uint64_t revision) {
@@ -284,15 +312,36 @@ FormerReads FieldsHistory::All() const {
   return all;
 }
 
+LostPaths FieldsHistory::LostBy(std::string_view fields) const {
+  const std::vector<std::string> shown = ShownPathsOf(ObjectIn(fields));
+  LostPaths lost;
+  for (const auto& [revision, change] : changes_) {
+    const auto paths = change.find(kLostPaths);
+    if (paths == change.end()) continue;
+    for (const std::string& path : paths->second) {
+      if (AnyCovers(shown, path)) continue;
+      lost.revision = revision;
+      path == kEveryPath ? void(lost.has_whole_record = true) : lost.paths.push_back(path);
+    }
+  }
+  return lost;
+}
+
 FormerReads FieldsHistory::ReadsHiddenBy(std::string_view fields) const {
   const JsonValue json = ObjectIn(fields);
   const std::vector<std::string> hidden = NamesInSetting(json["hidden"]);
+  // Only a copy from an unknown path can outlast the derivation that discards the path.
+  std::vector<std::string> unseen = NamesInSetting(json["discard"]);
+  std::erase(unseen, kEveryPath);
+  unseen.insert(unseen.end(), hidden.begin(), hidden.end());
   const RoleReads present = RoleReadsOfFields(json);
   FormerReads found;
   for (const auto& [revision, change] : changes_) {
     for (const auto& [role, reads] : change) {
       for (const std::string& read : reads) {
-        if (IsInForce(role) && AddHiddenRead(role, read, change, present, hidden, &found))
+        const bool is_copy = read.ends_with(kEveryPath) && role != "search";
+        if (IsInForce(role) &&
+            AddHiddenRead(role, read, change, present, is_copy ? unseen : hidden, &found))
           found.clean_revisions.clear();
       }
     }

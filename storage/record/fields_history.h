@@ -45,6 +45,18 @@ struct FormerReads {
   std::string Text() const;
 };
 
+// Beside its former reads, a change lists the paths that have lost a role, and the entries that
+// these roles have gained, as in {"lost":["cost"],"+tags":["brand"]}.
+inline constexpr std::string_view kLostPaths = "lost", kNewTags = "+tags", kNewNumbers = "+numbers",
+                                  kNewLocation = "+location", kNewGroup = "+group";
+
+// The paths that stale items may show, although the present fields do not.
+struct LostPaths {
+  std::vector<std::string> paths;
+  bool has_whole_record = false;  // their value may be all of their record
+  uint64_t revision = 0;          // from which on items are free of them; 0 if there are none
+};
+
 class FieldsHistory {
  public:
   // `text` is a result of Text, or "".
@@ -57,10 +69,12 @@ class FieldsHistory {
   // Notes that the fields `before`, of revision `former`, have become `after` at `revision`.
   void NoteChange(std::string_view before, uint64_t former, std::string_view after,
                   uint64_t revision);
-  // After NoteChange, notes whether both fields give a record the same tags.
-  void NoteIfSameTags(std::string_view before, std::string_view after, uint64_t revision);
+  // After NoteChange, notes which roles are new, and which paths have lost one.
+  void NoteRoles(std::string_view before, std::string_view after, bool changes_tag_strings,
+                 uint64_t revision);
   // Notes that items from before `revision` may hold the paths of the setting `withheld`.
   void Add(std::string_view withheld, uint64_t revision);
+  void Add(RoleReads change, uint64_t revision);
   // Forgets the changes before `revision`, once no item is older.
   void ForgetBefore(uint64_t revision);
   // Forgets what ReadsHiddenBy returns, once no item holds it.
@@ -71,13 +85,13 @@ class FieldsHistory {
   // The same in the form of the setting `withheld`.
   std::string AllReads() const { return All().Text(); }
   FormerReads ReadsHiddenBy(std::string_view fields) const;
-  // `revision`, and the earlier ones whose items are known to have the same tags.
-  std::vector<uint64_t> RevisionsWithTagsOf(uint64_t revision) const;
+  LostPaths LostBy(std::string_view fields) const;
+  // By revision: what the fields stopped or began reading with it.
+  const std::map<uint64_t, RoleReads>& changes() const { return changes_; }
 
  private:
   void MergeOldest();
 
-  // By revision: what the fields stopped reading with it.
   std::map<uint64_t, RoleReads> changes_;
 };
 

@@ -127,8 +127,11 @@ Status CheckSomeFields(std::string_view json, bool is_whole) {
           StrCat("unknown member \"", role, "\": expected ", StrJoin(known, ", ")));
     }
     if (member->type == FieldsMember::kFlag) {
-      if (std::holds_alternative<bool>(names.value_)) continue;
-      return InvalidArgument(StrCat('"', role, "\" must be true or false"));
+      if (!std::holds_alternative<bool>(names.value_))
+        return InvalidArgument(StrCat('"', role, "\" must be true or false"));
+      if (role != kRederiveName || names.boolean()) continue;
+      return InvalidArgument(
+          R"("rederive" cannot be false, because stored items always follow the fields; omit it)");
     }
     if (member->type == FieldsMember::kStyles) {
       TRIFECTA_RETURN_IF_ERROR(NumberStyles::Of(names).status());
@@ -181,8 +184,8 @@ bool SearchesAllButHidden(std::string_view text) {
          std::ranges::count(ListInSetting(text, "search"), kEveryPath) > 0;
 }
 
-bool RederivesSearchedAliases(std::string_view text) {
-  return Rederives(text) && HasFilledMember(text, "value") &&
+bool SearchesShownPaths(std::string_view text) {
+  return HasFilledMember(text, "value") &&
          std::ranges::any_of(ListInSetting(text, "search"),
                              [](const std::string& path) { return path != kEveryPath; });
 }

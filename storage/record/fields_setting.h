@@ -47,8 +47,8 @@ bool ConcealsParts(std::string_view text);
 bool DiscardsPaths(std::string_view text);
 // Whether it has `hidden` beside "search":"*".
 bool SearchesAllButHidden(std::string_view text);
-// Whether it has `rederive`, and `search` names a path that can become an alias.
-bool RederivesSearchedAliases(std::string_view text);
+// Whether `search` names a path that can become an alias.
+bool SearchesShownPaths(std::string_view text);
 // The paths that `stored` hides or discards, and `next` neither.
 std::vector<std::string> LiftedPaths(std::string_view stored, std::string_view next);
 // The fields that make the id.
@@ -60,6 +60,10 @@ std::string NamingLastingLists(std::string text, std::string_view stored);
 bool HasLastingLists(std::string_view text);
 // Whether one of those lists more than "discard":"*", which only saves space.
 bool ProtectsPaths(std::string_view text);
+// Whether the items that an earlier release has stored under it need a StaleSurvey.
+inline bool NeedsSurvey(std::string_view text) {
+  return !text.empty() && (!Rederives(text) || ProtectsPaths(text));
+}
 // The paths in those lists that `other` lacks, each like "hidden 'cost'".
 std::vector<std::string> LastingPathsBeyond(std::string_view text, std::string_view other);
 

@@ -32,7 +32,7 @@ struct Finding {
     kAbsentExactTag,  // `value` is the name of the tag
     kAbsentRole,      // a table lacks `column`, which has `role`
     kOneCoordinate,
-    kPublicValue,  // an update would show `column` to visitors
+    kPublicValue,  // visitors would see `column`
     kUnpublished,  // the private `column` has `value`, such as "draft"
     kOtherSheets,  // a workbook has several, and none was named
     // About all records.

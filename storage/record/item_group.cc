@@ -7,7 +7,10 @@
 
 #include "storage/base/letter_case.h"
 #include "storage/base/tags.h"
+#include "storage/base/text.h"
+#include "storage/json/json.h"
 #include "storage/record/json_fields.h"
+#include "storage/record/record_tags.h"
 
 namespace trifecta {
 namespace {
@@ -49,7 +52,12 @@ GroupHash ReadGroup(const Grouping& grouping, const ItemView& item, size_t* step
                                      ? LeastTagNamed(grouping.name, item, steps)
                                      : MemberAt(grouping.name, item.value(), steps);
   *steps += value.size() / 4;
-  return value.empty() || value == "null" ? kNoGroup : HashOfGroup(value);
+  if (value.empty() || value == "null") return kNoGroup;
+  if (grouping.source == Grouping::kTag) return HashOfGroup(value);
+  if (!value.starts_with('"')) return HashOfGroup(TagOfNumber(value).value_or(std::string(value)));
+  if (value.find('\\') == std::string_view::npos) return HashOfGroup(value);
+  const Result<JsonValue> decoded = ParseJson(value);
+  return HashOfGroup(decoded.ok() ? StrCat('"', decoded->string(), '"') : std::string(value));
 }
 
 }  // namespace

@@ -13,6 +13,7 @@ std::shared_ptr<const RecordRules> Mapping::Parse() const {
   parsed.revision = revision;
   parsed.search_gives_aliases = search_gives_aliases;
   parsed.gives_leaves = gives_leaves;
+  parsed.derives = derives;
   return std::make_shared<const RecordRules>(std::move(parsed));
 }
 

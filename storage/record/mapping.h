@@ -17,6 +17,7 @@ struct Mapping {
   uint64_t revision = 0;
   bool search_gives_aliases = false;
   bool gives_leaves = true;
+  bool derives = false;  // stale items are derived again
 
   // Requests take the result from their collection's Schema instead.
   std::shared_ptr<const RecordRules> Parse() const;

@@ -28,6 +28,10 @@ uint64_t OrderKeyOf(double number, int bits) {
 
 }  // namespace
 
+bool AgreeInOrderKeys(uint64_t a, uint64_t b, size_t keys, size_t count) {
+  return (a ^ b) >> (keys - count) * (kOrderBits / keys) == 0;
+}
+
 uint64_t OrderWeight(const std::vector<MemberText>& record, const Fields& fields, bool is_row) {
   const int bits = kOrderBits / static_cast<int>(fields.order.size());
   uint64_t keys = 0;

@@ -13,4 +13,9 @@ namespace trifecta {
 // have an order. DO NOT CHANGE the result: stored items compare with new ones.
 uint64_t OrderWeight(const std::vector<MemberText>& record, const Fields& fields, bool is_row);
 
+// No key rounds a whole number below this.
+inline constexpr double kExactOrderKeyEnd = 1024;
+// Whether two such weights of `keys` keys are equal in the first `count` of them.
+bool AgreeInOrderKeys(uint64_t a, uint64_t b, size_t keys, size_t count);
+
 }  // namespace trifecta

@@ -35,6 +35,7 @@ struct RecordRules : Fields {
   Leniency leniency = Leniency::kNone;
   // Those in which one file differs from `styles`.
   NumberStyles file_styles{};
+  Renames renames{};
   // Further names that no whole tag may have, besides those of tags().
   std::vector<std::string> reserved{};
 
@@ -46,6 +47,7 @@ struct RecordRules : Fields {
   bool search_gives_aliases = false;
   // An object in an exact tag gives a tag for each member, as the facets of an index need.
   bool gives_leaves = true;
+  bool derives = false;
 
   // Whether a new item keeps its record.
   bool has_records() const { return keeps_records && (whole_record || !discards_all()); }

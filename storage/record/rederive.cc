@@ -472,7 +472,7 @@ void DropDiscarded(const RecordRules& fields, Item* item) {
 
 void StampIfDerived(const RecordRules& fields, Item* item) {
   if (RecordOf(*item).empty()) {
-    if (fields.rederives) SetOrigin({fields.revision, Origin::Of(*item).flags}, "", item);
+    if (fields.derives) SetOrigin({fields.revision, Origin::Of(*item).flags}, "", item);
     return;
   }
   constexpr uint64_t kAnyWeight = kWeightMax / 2;
@@ -502,7 +502,7 @@ void StampIfDerived(const RecordRules& fields, Item* item) {
 }
 
 void RederiveWritten(const RecordRules& fields, Item* item, uint64_t* weight) {
-  assert(fields.rederives && !RecordOf(*item).empty());
+  assert(fields.derives && !RecordOf(*item).empty());
   const uint64_t former = Origin::Of(*item).weight;
   StoredItem stored{std::move(*item), *weight == kNoWeight ? former : *weight};
   Rederive(fields, &stored);

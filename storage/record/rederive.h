@@ -30,7 +30,7 @@ Status MergeRecord(RecordText changes, const RecordRules& fields, StoredItem* st
 // For an item that a client has written whole.
 void DropDiscarded(const RecordRules& fields, Item* item);
 // For such an item too. It gets the revision of `fields` if they would leave
-// it as it is, or if they rederive and it has no record.
+// it as it is, or if they derive stale items and it has no record.
 void StampIfDerived(const RecordRules& fields, Item* item);
 // Rederive for such an item with a record, before it is stored. `weight` may be kNoWeight.
 void RederiveWritten(const RecordRules& fields, Item* item, uint64_t* weight);

@@ -35,14 +35,38 @@ std::vector<std::string> DetailsOnceConcealedBy(std::string_view fields) {
 }
 
 Veil::Veil(const std::shared_ptr<const RecordRules>& rules, std::string_view fields,
-           const Provenance& provenance)
-    : fields_(rules->hidden.empty() && !rules->reads_any_member() ? nullptr : rules),
-      hidden_(rules->hidden),
+           const Provenance& provenance, std::span<const std::string> lost)
+    : fields_(rules),
       shows_details_(provenance.shows_details),
       known_from_(FieldsHistory::FirstRevision(provenance.history)) {
-  if (!hides_any() || !provenance.withholds) return;
-  FormerReads former = FieldsHistory(provenance.history).ReadsHiddenBy(fields);
+  // A copy of a discarded path is withheld as if the path were hidden.
+  const auto discarded = rules->discarded_paths();
+  if (!lost.empty() || (provenance.withholds && !discarded.empty())) {
+    auto hiding = std::make_shared<RecordRules>(*rules);
+    hiding->hidden.insert(hiding->hidden.end(), lost.begin(), lost.end());
+    hiding->hidden.insert(hiding->hidden.end(), discarded.begin(), discarded.end());
+    fields_ = std::move(hiding);
+  }
+  hidden_ = PathSet(fields_->hidden);
+  if (!hides_any() || (!provenance.withholds && lost.empty())) return;
+  const std::string hiding =
+      lost.empty() ? std::string(fields)
+                   : WithMember(fields, "hidden", JsonWriter().Strings(fields_->hidden).Take());
+  FormerReads former = FieldsHistory(provenance.history).ReadsHiddenBy(hiding);
   if (!former.reads.empty()) former_ = std::make_shared<const FormerReads>(std::move(former));
+}
+
+Veil::Veil(const std::shared_ptr<const RecordRules>& rules, std::string_view fields,
+           const Provenance& provenance)
+    : Veil(rules, fields, provenance, {}) {
+  const LostPaths lost = FieldsHistory(provenance.history).LostBy(fields);
+  if (lost.revision != 0 && !fields.empty()) {
+    interim_ = std::make_shared<const Veil>(Veil(rules, fields, provenance, lost.paths).ForKeys());
+    interim_end_ = lost.revision;
+    cuts_values_ = lost.has_whole_record;
+  } else if (!hides_any() && !rules->reads_any_member()) {
+    fields_ = nullptr;
+  }
 }
 
 Veil::Veil(const Mapping& mapping, bool is_for_key, const Provenance& provenance)
@@ -84,6 +108,7 @@ bool Veil::HidesTag(std::string_view tag) const {
 }
 
 std::string Veil::ShownValue(std::string_view value) const {
+  if (!hides_any()) return std::string(value);
   const std::vector<std::string>& paths = fields_->values();
   if (paths.size() != 1) return hidden_.RemoveFrom(value);
   if (AnyCovers(fields_->hidden, paths[0])) return "";
@@ -121,7 +146,8 @@ bool Veil::MayHoldFormerRead(const ItemView& item, const Origin& origin,
     const bool is_merged = edit == kValueMember.name || edit == kDetailsMember.name;
     if (!is_merged && origin.sources && !IsEditFrom(origin, edit, fields_->hidden)) return false;
     if (edit.starts_with('='))
-      return role == kDetailsMember.name && AnyOverlaps(fields_->hidden, edit.substr(1));
+      return role == kDetailsMember.name &&
+             (!origin.sources || AnyOverlaps(fields_->hidden, edit.substr(1)));
     if (role != kTagsMember.name)
       return edit == role && (role == "text" || FindItemMember(role) != nullptr);
     return edit.starts_with('+') && WasTagRead(edit.substr(1));
@@ -162,6 +188,7 @@ bool Veil::HasPresentText(const ItemView& item, const Origin& origin, size_t* st
 }
 
 std::optional<Item> Veil::Mask(const ItemView& item, size_t* steps) const {
+  if (const Veil* const stricter = InterimFor(item)) return stricter->Mask(item, steps);
   if (former_ == nullptr || !former_->affects_matches) return std::nullopt;
   const Origin origin = Origin::Of(item);
   const auto may_hold = [&](std::string_view role) {
@@ -176,7 +203,8 @@ std::optional<Item> Veil::Mask(const ItemView& item, size_t* steps) const {
   std::string details;
   if (is_stale || may_hold(kDetailsMember.name)) {
     for (const DetailView& one : DetailsOf(item)) {
-      if (!one.name.empty() && !WasDetailRead(one.name)) continue;
+      if (!one.name.empty() && !WasDetailRead(one.name) && !IsCopiedDetail(origin, one.name))
+        continue;
       if (details.empty()) details = item.details();
       details.replace(one.text.data() - item.details().data(), one.text.size(), one.text.size(),
                       ' ');
@@ -197,6 +225,11 @@ bool Veil::WasDetailRead(std::string_view name) const {
              return AnyOverlaps({&path, 1}, name);
            });
   });
+}
+
+bool Veil::IsCopiedDetail(const Origin& origin, std::string_view name) const {
+  return WasRead(kDetailsMember.name) && !origin.sources &&
+         (origin.IsEdited(kDetailsMember.name) || origin.IsEdited(StrCat('=', name)));
 }
 
 void Veil::CoverFormerReads(const ItemView& item, const Origin& origin, Item* shown) const {
@@ -272,6 +305,8 @@ bool Veil::IsCurrent(const ItemView& item, const Origin& origin) const {
 }
 
 size_t Veil::StepsToCover(const ItemView& item) const {
+  if (const Veil* const stricter = InterimFor(item))
+    return stricter->StepsToCover(item) + (cuts_values_ ? DerivationStepsOf(item) : 0);
   const Origin origin = Origin::Of(item);
   const bool reads_record = hides_any() && !RecordOf(item).empty() &&
                             ((!origin.edited.empty() && !origin.sources) || IsAhead(origin) ||
@@ -288,6 +323,7 @@ bool Veil::ConcealsDetails(const ItemView& item) const {
 }
 
 std::vector<DetailView> Veil::ShownDetails(const ItemView& item) const {
+  if (const Veil* const stricter = InterimFor(item)) return stricter->ShownDetails(item);
   std::vector<DetailView> details = DetailsOf(item);
   if (!ConcealsDetails(item)) return details;
   if (!shows_details_) return {};
@@ -298,8 +334,9 @@ std::vector<DetailView> Veil::ShownDetails(const ItemView& item) const {
   bool is_shown = false;  // nothing tells where those without one are from
   std::erase_if(details, [&](const DetailView& one) {
     if (std::exchange(name, one.name) != one.name) {
-      is_shown = !name.empty() && (fields_ == nullptr || !(AnyOverlaps(fields_->hidden, name) ||
-                                                           fields_->OnlySearches(name)));
+      is_shown = !name.empty() && !IsCopiedDetail(origin, name) &&
+                 (fields_ == nullptr ||
+                  !(AnyOverlaps(fields_->hidden, name) || fields_->OnlySearches(name)));
     }
     return !is_shown || one.is_private || scalars.AreIn(one.text);
   });
@@ -307,6 +344,16 @@ std::vector<DetailView> Veil::ShownDetails(const ItemView& item) const {
 }
 
 std::optional<Item> Veil::Cover(const ItemView& item, bool* hides_weight) const {
+  if (const Veil* const stricter = InterimFor(item)) {
+    std::optional<Item> shown = stricter->Cover(item, hides_weight);
+    if (hides_weight != nullptr) *hides_weight |= stricter->hides_weights();
+    if (!cuts_values_) return shown;
+    if (!shown) SetOrigin({}, "", &shown.emplace(item.ToItem()));
+    const Result<ItemObject> derived = Derive({RecordOf(item), Origin::Of(item).Has(Origin::kRow)},
+                                              *fields_, Leniency::kAll, IgnoreNote);
+    shown->value = derived.ok() ? stricter->ShownValue(derived->item.value) : "";
+    return shown;
+  }
   if (!hides_any() && !ConcealsDetails(item)) return std::nullopt;
   Item shown{std::string(item.id()),
              std::string(item.text()),
@@ -314,7 +361,7 @@ std::optional<Item> Veil::Cover(const ItemView& item, bool* hides_weight) const 
   for (const std::string_view tag : item.tags()) {
     if (!HidesTag(tag)) shown.tags.emplace_back(tag);
   }
-  shown.value = hides_any() ? ShownValue(item.value()) : std::string(item.value());
+  shown.value = ShownValue(item.value());
   for (const ItemMember& member : kTaggedMembers) {
     if (member == kNumbersMember) {
       std::vector<NamedNumber> numbers = NumbersIn(item.numbers());

@@ -39,6 +39,12 @@ class Veil {
   Veil(const Mapping& mapping, bool is_for_key, const Provenance& provenance = {});
   Veil ForKeys() const;
 
+  // For the items that may show a path which has lost its role: the veil that also hides those
+  // paths. Null if there are none, and for tokens. Cover and Mask apply it by themselves.
+  const Veil* interim() const { return is_for_key_ ? interim_.get() : nullptr; }
+  // The revision from which on items do not need it.
+  uint64_t interim_end() const { return interim_end_; }
+
   bool hides_weights() const {
     return is_for_key_ && (!fields_->order.empty() || Hides({&fields_->weight, 1}) || HadWeights());
   }
@@ -46,10 +52,13 @@ class Veil {
   bool refuses_locations() const { return is_for_key_ && Hides(fields_->members[kLocationMember]); }
   bool hides_any() const { return fields_ != nullptr && !fields_->hidden.empty(); }
   bool HidesTag(std::string_view tag) const;
+  bool HidesOrHadTag(std::string_view tag) const { return HidesTag(tag) || WasTagRead(tag); }
   // The name of a number is its path, so this also holds for items of earlier fields.
   bool HidesNumber(std::string_view name) const {
     return hides_any() && AnyOverlaps(fields_->hidden, name);
   }
+
+  std::string ShownValue(std::string_view value) const;
 
   // The item as searches show it, without its record. Nothing if they show all of its members.
   // Sets `hides_weight` if they must not show this item's weight.
@@ -89,6 +98,11 @@ class Veil {
   bool MayHoldFormerRead(const ItemView& item, uint64_t weight) const;
 
  private:
+  Veil(const std::shared_ptr<const RecordRules>& rules, std::string_view fields,
+       const Provenance& provenance, std::span<const std::string> lost);
+  const Veil* InterimFor(const ItemView& item) const {
+    return interim() != nullptr && Origin::Of(item).revision < interim_end_ ? interim() : nullptr;
+  }
   bool Hides(std::span<const std::string> paths) const;
   bool ConcealsDetails(const ItemView& item) const;
   // None unless the item has edits of unknown sources.
@@ -98,7 +112,6 @@ class Veil {
   bool IsAhead(const Origin& origin) const {
     return fields_->revision != 0 && origin.revision > fields_->revision;
   }
-  std::string ShownValue(std::string_view value) const;
   bool WasRead(std::string_view role) const {
     return former_ != nullptr && former_->reads.contains(role);
   }
@@ -108,6 +121,8 @@ class Veil {
   bool WasTagRead(std::string_view tag) const;
   bool MayHoldFormerRead(const ItemView& item, const Origin& origin, std::string_view role) const;
   bool WasDetailRead(std::string_view name) const;
+  // Whether an edit of unknown source may have put such a path under this name.
+  bool IsCopiedDetail(const Origin& origin, std::string_view name) const;
   bool HasPresentText(const ItemView& item, const Origin& origin, size_t* steps) const;
   // The text that the fields make of the item's record, or else its id.
   std::string PresentTextOf(const ItemView& item, const Origin& origin) const;
@@ -119,12 +134,16 @@ class Veil {
   // Removes the edited parts that came from a hidden path. Returns whether the weight is one.
   bool CoverEdits(const ItemView& item, const Origin& origin, Item* shown) const;
 
-  std::shared_ptr<const RecordRules> fields_;  // null if they have no `hidden`, `search` or `order`
+  // Null if they have no `hidden`, `search` or `order`, and no item needs `interim_`.
+  std::shared_ptr<const RecordRules> fields_;
   PathSet hidden_;
   bool is_for_key_ = false;                    // only with those
   std::shared_ptr<const FormerReads> former_;  // null if there are none
   bool shows_details_ = true;                  // see Provenance
   uint64_t known_from_ = UINT64_MAX;           // see FieldsHistory::FirstRevision
+  std::shared_ptr<const Veil> interim_;
+  uint64_t interim_end_ = 0;
+  bool cuts_values_ = false;  // those of the items that need `interim_` may be whole records
 };
 
 }  // namespace trifecta

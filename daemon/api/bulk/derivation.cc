@@ -17,6 +17,8 @@
 namespace trifecta::daemon {
 namespace {
 
+using Clauses = std::vector<storage::Clause>;
+
 class DerivationReport {
  public:
   DerivationReport(Coordinator* coordinator, const Scope& scope, const CallOptions& options)
@@ -27,8 +29,8 @@ class DerivationReport {
 
   Result<std::string> Write() {
     using storage::Clause;
-    const Clause stale = replication::ClauseOfStaleItems(mapping_.revision),
-                 failed = Clause::HasMark(kFailedMark);
+    const Clauses stale = replication::ClausesOfStaleItems(*scope_.schema->rules),
+                  failed = {Clause::HasMark(kFailedMark)};
     // Items get no revision from fields that have no use for one.
     const Result<SearchResult> first = mapping_.revision == 0 ? SearchResult() : Find(stale, 1);
     if (!first.ok()) return first.status();
@@ -42,30 +44,29 @@ class DerivationReport {
         WriteCount("stale", stale, first->page.size(), first->page.empty(), *blocks));
     TRIFECTA_RETURN_IF_ERROR(WriteCount("failed", failed, failures->page.size(),
                                         failures->page.size() < net::kBulkErrorsMax));
-    TRIFECTA_RETURN_IF_ERROR(WriteCount("no_record", Clause::LacksMark(kRecordMark), 0, false));
-    const Clause cut = Clause::HasMark(kCutMark);
-    TRIFECTA_RETURN_IF_ERROR(WriteCount("cut", cut, 0, false));
+    TRIFECTA_RETURN_IF_ERROR(WriteCount("no_record", {Clause::LacksMark(kRecordMark)}, 0, false));
+    TRIFECTA_RETURN_IF_ERROR(WriteCount("cut", {Clause::HasMark(kCutMark)}, 0, false));
     WriteErrors(failures->page);
     return json_.EndObject().Take();
   }
 
  private:
-  Result<SearchResult> Find(const storage::Clause& clause, size_t limit) const {
+  Result<SearchResult> Find(const Clauses& clauses, size_t limit) const {
     return coordinator_->SearchAndWait(
-        storage::PlanOfMarkedItems(scope_.lead, clause, false, limit), options_);
+        storage::PlanOfMarkedItems(scope_.lead, clauses, false, limit), options_);
   }
 
   // Only those that a sweep would derive.
   Result<uint64_t> CountStaleBlocks() const {
-    if (!Rederives(mapping_.fields)) return uint64_t{0};
+    if (!mapping_.derives || mapping_.revision == 0) return uint64_t{0};
     return BlockList(coordinator_, scope_.lead, options_).CountStale(mapping_.revision);
   }
 
   // During a sweep the replicas always differ, so one of them counts.
-  Status WriteCount(std::string_view name, const storage::Clause& clause, uint64_t found,
-                    bool is_all, uint64_t blocks = 0) {
+  Status WriteCount(std::string_view name, const Clauses& clauses, uint64_t found, bool is_all,
+                    uint64_t blocks = 0) {
     if (!is_all) {
-      storage::SearchPlan plan = storage::PlanOfMarkedItems(scope_.lead, clause, false, 1);
+      storage::SearchPlan plan = storage::PlanOfMarkedItems(scope_.lead, clauses, false, 1);
       plan.count = std::make_shared<storage::CountRequest>(
           storage::CountRequest{.matches_max = storage::CountRequest::kManyMatches});
       CallOptions options = options_;

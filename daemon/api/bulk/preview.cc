@@ -104,7 +104,7 @@ class Preview {
     NoteUnreadNumbers(items);
     for (size_t i = 0; i < items.size(); ++i) {
       const std::vector<RecordFault> faults = Rederive(*fields_, &items[i]);
-      if (RecordOf(items[i].item).empty() && fields_->rederives && !fields_->discards_all())
+      if (RecordOf(items[i].item).empty() && fields_->has_records())
         Note({"some items keep no record, and so stay as they are; load them again"});
       if (!faults.empty())
         Reject(i + 1, faults[0].cause.WithContext(StrCat("item ", Shown(items[i].item.id))));
@@ -160,14 +160,12 @@ class Preview {
 
   // Edits outlast a derivation unless their source is private. So does an item without a record.
   void NoteHeldPaths(std::span<const StoredItem> items) {
-    bool has_stale = false;
-    const bool rederives = Rederives(setting_);
+    bool lacks_record = false;
     for (const StoredItem& one : items) {
-      const Origin origin = Origin::Of(one.item);
-      AddEditedPaths(origin, &held_);
-      has_stale |= RecordOf(one.item).empty() || (!rederives && origin.revision < stored_.revision);
+      AddEditedPaths(Origin::Of(one.item), &held_);
+      lacks_record |= RecordOf(one.item).empty();
     }
-    if (!has_stale) return;
+    if (!lacks_record) return;
     for (const auto& [role, entries] :
          FieldsHistory(scope_.record.provenance().history).All().reads) {
       for (const std::string& entry : entries) held_[role].emplace(ColumnOfEntry(role, entry));

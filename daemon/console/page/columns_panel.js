@@ -60,7 +60,7 @@ export class ColumnsPanel {
         this.#drafts.delete(name);
         [this.#collection, this.#editor.fields, this.#editor.changes] = draft;
         this.#edited();
-      } else if (fields?.rederive && !$('settings-editor').hidden) this.#watch(signal, '');
+      } else if (fields && !$('settings-editor').hidden) this.#watch(signal, '');
     } catch (error) {
       if (!signal.aborted) report($('settings-status'), failure('cannot read the collection', error));
     }
@@ -98,7 +98,7 @@ export class ColumnsPanel {
       for (let awaited; awaited !== this.#previewed;) await (awaited = this.#previewed);
       signal.throwIfAborted();
       const { fields } = this.#editor;
-      const saved = await change('PATCH', pathOf(seen.name), { fields: settingOf(fields, true) }, await checkFieldsUnchanged(seen));
+      const saved = await change('PATCH', pathOf(seen.name), { fields: { ...settingOf(fields), rederive: true } }, await checkFieldsUnchanged(seen));
       signal.throwIfAborted();
       this.#collection = { ...saved, count: seen.count };
       this.#isEdited = fields !== this.#editor.fields || this.#editor.changes.length > 0;

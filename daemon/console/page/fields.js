@@ -18,7 +18,6 @@ export const spelledOut = fields => ({ ...Object.fromEntries(FIELD_LISTS.map(mem
 /**
  * The setting as it is stored, which inherits no hidden or discarded path.
  * @param {Fields} fields
- * @param {boolean} rederives
  * @returns {Fields}
  */
-export const settingOf = (fields, rederives) => ({ hidden: [], discard: [], ...fields, rederive: rederives });
+export const settingOf = fields => ({ hidden: [], discard: [], ...fields });

@@ -115,7 +115,7 @@ export class Upload {
    * @returns {Promise<Stored>}
    */
   async store(mode, collection, fields, onProgress, signal, acceptsLoss) {
-    const path = pathOf(collection.name), setting = settingOf(fields, false);
+    const path = pathOf(collection.name), setting = settingOf(fields);
     if (mode === 'create') await create(collection.name, setting);
     const unchanged = mode === 'create' ? {} : await checkFieldsUnchanged(collection);
     if (mode !== 'create' && mode !== 'replace' && !collection.fields) await change('PATCH', path, { fields: setting }, unchanged);

@@ -66,6 +66,8 @@ class SimCollections final : daemon::CatalogRuntime, daemon::KeySpace {
     After(replication::kCatalogLeaseWait, std::move(task));
   }
 
+  void AfterPause(Task task) override { After(kPause.count(), std::move(task)); }
+
   // The following methods wait, and so run in a fiber.
   void Wait(const std::function<void(Task)>& start) override;
   Result<std::vector<replication::CatalogRecord>> ReadRecords(
