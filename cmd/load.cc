@@ -38,6 +38,11 @@ RecordRules FieldsOf(const Arguments& arguments, bool of_items = false) {
                  arguments.Has(kLocationMember.load_option.key()) ||
                  arguments.Has(kNumbersMember.load_option.key()) ||
                  arguments.Has("exact-tag-field") || fields.has_policy();
+  for (const std::string& one : arguments.Values("rename"))
+    fields.renames.emplace_back(one.substr(0, one.rfind('=')), one.substr(one.rfind('=') + 1));
+  const bool adds = !arguments.Has("delete") && !arguments.Has("increment");
+  fields.items |= adds && (!fields.id.empty() || arguments.Has(kTagsMember.load_option.key()) ||
+                           arguments.Has(kAliasesMember.load_option.key()));
   fields.list_separator = arguments.Value("list-separator");
   for (const ItemMember& member : kItemMembers) {
     fields.members[member] = arguments.Values(member.load_option.key());
@@ -148,6 +153,10 @@ Result<LoadOptions> ReadOptions(const Arguments& arguments) {
   TRIFECTA_RETURN_IF_ERROR(CheckRecordOptions(arguments, options));
   if (options.fields.IsExact(""))
     return Usage("--exact-tag-field needs a named tag: COLUMN or NAME=COLUMN");
+  for (const std::string& one : arguments.Values("rename")) {
+    if (const size_t at = one.rfind('='); at == 0 || at >= one.size() - 1 || !IsValidUtf8(one))
+      return Usage(StrCat("--rename ", Quoted(one), ": expected OLD=NEW, as in Title=name"));
+  }
   options.sheet = arguments.Value("sheet");
   for (const char* key : {"sheet", "list-separator", "join-field", "hide-field", "discard-field"}) {
     if (arguments.Has(key) && arguments.Value(key).empty())
@@ -180,7 +189,7 @@ Result<LoadOptions> ReadOptions(const Arguments& arguments) {
   if (options.null && !lines && options.format != LoadFormat::kAuto) {
     return Usage(StrCat("-0 cannot be used with --format ", arguments.Value("format")));
   }
-  if (!options.fields.empty() && (lines || options.null)) {
+  if (!(options.fields.empty() && options.fields.renames.empty()) && (lines || options.null)) {
     return Usage(StrCat("fields apply only to tables and JSON, and cannot be used with ",
                         options.null ? "-0" : "--format lines or counts"));
   }

@@ -164,8 +164,8 @@ constexpr OptionSpec kProgressOption = {
     "auto|bar|log|none"};
 
 constexpr OptionSpec kSetOptions[] = {
-    {"--rederive", "", "with fields: make the stored items follow them too, and wait for that", ""},
-    {"--no-wait", "", "with --rederive: return once the setting is changed", ""},
+    {"--rederive", "", "with fields: keep records from now on, and derive any stale items", ""},
+    {"--no-wait", "", "with fields: return once the setting is changed", ""},
     {"--dry-run", "", "with fields: show what they make of stored records, but change nothing", ""},
     kProgressOption,
 };
@@ -232,6 +232,7 @@ constexpr OptionSpec kOwnLoadOptions[] = {
     {"--exact-tag-field", "[NAME=]COLUMN",
      "column or member with a tag that search keys rely on, taken byte for byte", ""},
     {"--whole-record", "", "keep each record as its item's value, which search keys can read", ""},
+    {"--rename", "OLD=NEW", "read the column or member OLD as NEW; may be repeated", ""},
     {"--search-all", "", "search all other texts of each record too, without showing them", ""},
     {"--hide-field", "COLUMN", "column or member that searches never show; may be repeated", ""},
     {"--discard-field", "COLUMN", "column or member that is not stored; may be repeated", ""},
@@ -473,7 +474,7 @@ constexpr CommandSpec kCommands[] = {
      "reload is needed, and every node "
      "obeys once the command succeeds.",
      "trifecta collection set shop ranking relevance\n"
-     R"(trifecta collection set shop fields '{"id":"sku","text":"name"}' --rederive)",
+     R"(trifecta collection set shop fields '{"id":"sku","text":"name"}')",
      3, 3, ArgumentKind::kCollection, kSetOptions, RunCollectionSet},
     {"collection fields", "NAME", "show or change the roles of a collection's columns",
      "The roles are the members of the setting fields: id, text, weight, order, aliases, tags, "

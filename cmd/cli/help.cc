@@ -42,7 +42,7 @@ constexpr HelpGroup kOptionGroups[] = {
      "field,"
      "whole-record,search-all,hide-field,discard-field,no-records",
      "load"},
-    {"The form of the input", "format,list-separator,sheet,encoding,null", "load"},
+    {"The form of the input", "format,rename,list-separator,sheet,encoding,null", "load"},
     {"Usual options", "type,half-life,ranking,clicks,fields,language,query-log,key-reach,max-loss",
      "collection create"},
     {"Usual options", "limit,all,fold,typos,tag,facet,sort,explain,ids,weights", "search"},

@@ -249,7 +249,7 @@ Result<net::BulkSummary> BatchSender::Bulk(net::Client* client, std::string_view
                                            bool stop, std::chrono::milliseconds patience) const {
   for (int attempts = 1;; ++attempts) {
     if (options_.renew_basis && (attempts > 1 || client->scope().basis.empty()))
-      TRIFECTA_RETURN_IF_ERROR(options_.renew_basis(client));
+      options_.renew_basis(client);
     auto summary = client->Bulk(options_.op, body, ndjson, stop, patience);
     if (summary.ok() || !options_.renew_basis || !AwaitsNewSettings(client, attempts))
       return summary;

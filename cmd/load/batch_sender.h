@@ -27,8 +27,8 @@ inline constexpr int kPatienceTimeouts = 2;
 // A node that is slow, but has stored earlier requests, gets this many times as long.
 inline constexpr int kSlowNodeFactor = 6;
 
-// Sets net::Scope::basis of a worker's client. It fails with the problem of that client.
-using RenewBasis = std::function<Status(net::Client* client)>;
+// Sets net::Scope::basis of a worker's client.
+using RenewBasis = std::function<void(net::Client* client)>;
 
 struct SendOptions {
   net::BulkOp op = net::BulkOp::kAdd;

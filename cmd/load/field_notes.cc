@@ -49,15 +49,15 @@ std::string AdviceOnFinding(const Finding& finding) {
     case Finding::kRenamedExactTag:
       return "name its column with --exact-tag-field";
     case Finding::kAbsentExactTag:
-      return StrCat("name the column of that exact tag with --exact-tag-field ",
-                    ShellWord(finding.value), "=COLUMN");
+      return "if the file has another name for that column, add --rename OLD=NEW";
     case Finding::kOneCoordinate:
       return "name the other with a second --location-field";
     case Finding::kPublicValue:
-      return "only a collection that keeps records can store them privately, in an update without "
-             "flags for columns";
+      return StrCat("remove that column, or to show it to visitors, add --value-field ",
+                    ShellWord(finding.column));
     case Finding::kUnpublished:
-      return StrCat("or to filter by it, add --tag-field ", ShellWord(finding.column));
+      return StrCat("in a first load, --tag-field ", ShellWord(finding.column),
+                    " lets searches filter by it, and --hide-field loads all records as they are");
   }
   return "";
 }
@@ -65,21 +65,15 @@ std::string AdviceOnFinding(const Finding& finding) {
 std::string AdviceOnUnfitInput(const FieldChoice& choice) {
   if (const Finding& doubt = choice.doubt; doubt.kind == Finding::kAbsentRole) {
     return StrCat(
-        "If it has another name, correct the header. If it is gone, first run 'trifecta collection "
+        "If it has another name, add --rename OLD=NEW. If it is gone, first run 'trifecta "
+        "collection "
         "fields NAME --remove ",
         Escaped(ShellWord(StrCat(doubt.role, '=', doubt.column))),
         "'. To change only the listed columns of the stored items, add --update");
   }
-  std::string advice = StrCat(
-      "If it has another name, give that with ", choice.lacks_id ? "--id-field" : "",
-      choice.lacks_id && choice.lacks_text ? " and " : "", choice.lacks_text ? "--field" : "",
-      choice.lacks_id ? ". Even --update needs the ids"
-                      : ". To change parts of the stored items by their ids, add --update");
-  if (choice.may_merge) advice += ", which shows visitors no further column";
-  if (!choice.exposed.empty())
-    StrAppend(&advice, "; it puts ", choice.exposed,
-              " into their values, which search keys can read");
-  return advice;
+  return StrCat("If it has another name, add --rename OLD=NEW. ",
+                choice.lacks_id ? "Even --update needs the ids"
+                                : "To change parts of the stored items by their ids, add --update");
 }
 
 }  // namespace
@@ -92,7 +86,7 @@ std::string WithAdvice(const Finding& finding) {
 std::string PrintedFinding(const Finding& finding) {
   const std::string advice = AdviceOnFinding(finding);
   const bool is_quoted =
-      finding.kind == Finding::kUnpublished || finding.kind == Finding::kAbsentExactTag;
+      finding.kind == Finding::kUnpublished || finding.kind == Finding::kPublicValue;
   return StrCat(Escaped(finding.sentence), advice.empty() ? "" : "; ",
                 is_quoted ? advice : Escaped(advice));
 }
@@ -199,16 +193,6 @@ void ReportChoice(const FieldChoice& choice, const RecordSample& sample, bool le
   }
   if (leaves_columns_out && !choice.fields.keeps_records)
     kind->AddNote("--whole-record keeps every column, as a value that search keys can read");
-  const LoadHistory& history = options.target.history;
-  if (!history.is_first && options.fields.has_column_flags() && history.stored &&
-      !IsSameName(SettingOfFields(*history.stored), kind->setting)) {
-    kind->AddNote(
-        "a load or sync without these flags uses the collection's fields, and so undoes "
-        "this choice; to keep it, run: "
-        "trifecta collection set " +
-        options.target.collection.value_or(net::CollectionInfo()).name + " fields " +
-        ShellWord(kind->setting));
-  }
 }
 
 void NoteItemsFlag(std::span<const std::string> names, std::string_view weight,

@@ -113,7 +113,12 @@ void CheckNewIds(const RecordSample& sample, FieldChoice* choice) {
 std::optional<JudgedJson> JudgeJsonItems(JsonValues values, const JsonInput& input, ListKind kind) {
   const LoadOptions& options = input.options;
   const RecordRules& flags = options.fields;
-  std::vector<std::string> records;
+  std::vector<std::string> renamed, records;
+  if (!flags.renames.empty()) {
+    for (const std::string& value : values)
+      renamed.push_back(WithMembersRenamed(flags.renames, value));
+    values = renamed;
+  }
   if (flags.has_column_flags() && options.op == net::BulkOp::kAdd) {
     std::ranges::transform(values, std::back_inserter(records), RecordInDump);
     std::erase(records, "");

@@ -5,6 +5,8 @@
 #include <vector>
 
 #include "cmd/load/field_notes.h"
+#include "cmd/load/role_flags.h"
+#include "cmd/rederive.h"
 #include "storage/base/origin.h"
 #include "storage/base/text.h"
 #include "storage/json/json_source.h"
@@ -21,14 +23,6 @@ Result<std::string> CheckedFields(const std::string& setting) {
   return json.ok() ? net::kFieldsSetting.Parse(*json) : json.status();
 }
 
-bool HasReads(const net::CollectionInfo& collection, std::string_view reads) {
-  return UnitedWithheld(collection.former, reads) == collection.former;
-}
-
-bool AddReads(net::Client* client, const std::string& name, std::string_view reads) {
-  return client->ChangeCollection(name, {{"withheld", WithMember(reads, kEditsName, "true")}}).ok();
-}
-
 }  // namespace
 
 LoadFields::LoadFields(Context* context, const LoadOptions& options, Note note)
@@ -37,14 +31,6 @@ LoadFields::LoadFields(Context* context, const LoadOptions& options, Note note)
       note_(std::move(note)),
       stored_(options.target.collection ? options.target.collection->fields() : "") {}
 
-bool LoadFields::StopsDeriving(std::string_view stored) const {
-  Fields policy = options_.fields;
-  const Fields present = FieldsOfSetting(stored);
-  policy.AdoptPolicyOf(present);
-  return policy.discard != present.discard && present.rederives && !options_.replace;
-}
-
-// Unlike the flags of columns, those of the policy always change the collection.
 std::string LoadFields::SettingOver(std::string_view stored) const {
   std::string setting = roles_.empty() ? std::string(stored) : roles_;
   if (options_.fields.has_policy()) {
@@ -53,7 +39,6 @@ std::string LoadFields::SettingOver(std::string_view stored) const {
     const std::string lists = SettingOfFields(policy);
     for (const std::string_view name : {"search", "hidden", "discard"})
       setting = WithMember(setting, name, JsonMember(lists, name));
-    if (StopsDeriving(stored)) setting = WithMember(setting, "rederive", "");
   }
   return setting;
 }
@@ -62,13 +47,10 @@ std::optional<Error> LoadFields::Choose(const Inputs& inputs) {
   const bool has_policy = options_.fields.has_policy();
   unsearched_ = inputs.unsearched();
   offered_ = inputs.offered();
-  read_ = inputs.all_chosen();
   if (options_.target.history.is_first || (has_policy && stored_.empty()))
     roles_ = inputs.setting();
-  if (roles_.empty() && !has_policy) return std::nullopt;
-  if (StopsDeriving(stored_))
-    note_("the stored records keep what is now discarded, until 'collection set' has --rederive");
-  const Result<std::string> text = CheckedFields(SettingOver(stored_));
+  const Result<std::string> text =
+      roles_.empty() && !has_policy ? stored_ : CheckedFields(SettingOver(stored_));
   if (text.ok()) {
     if (*text != stored_) chosen_ = *text;
   } else if (has_policy) {
@@ -78,6 +60,12 @@ std::optional<Error> LoadFields::Choose(const Inputs& inputs) {
   } else if (!options_.dry_run) {
     note_("the collection cannot remember these columns, so repeat the flags in later loads: " +
           Escaped(text.status().message()));
+  }
+  if (setting().empty() || !text.ok()) return std::nullopt;
+  for (const std::string& chosen : inputs.all_chosen()) {
+    if (auto refused = RefuseNewRoles(FieldsOfSetting(chosen), true, FieldsOfSetting(setting()),
+                                      context_.settings().collection, options_))
+      return refused;
   }
   return std::nullopt;
 }
@@ -92,17 +80,17 @@ std::optional<RecordRules> LoadFields::InForce() const {
               .Parse();
 }
 
-bool LoadFields::WithholdsItems() const {
+bool LoadFields::KeepsStaleItems() const {
   const std::optional<net::CollectionInfo>& collection = options_.target.collection;
-  if (!collection || !options_.target.keeps_records || Rederives(stored_)) return false;
-  // The node also knows of earlier fields, but only tells once a path of those is hidden.
-  return collection->settings.contains(net::kWithheldSetting.name) ||
-         (!chosen_.empty() && JsonMember(chosen_, "hidden") != JsonMember(stored_, "hidden"));
+  return collection && options_.target.keeps_records &&
+         (collection->settings.contains(net::kWithheldSetting.name) ||
+          collection->settings.contains(net::kStaleItemsSetting.name)) &&
+         !Derives(*collection, &context_.client());
 }
 
 bool LoadFields::Create() {
-  net::CollectionInfo collection{context_.settings().collection, {{"type", "items"}}};
-  if (options_.fields.items) collection.settings["ranking"] = "relevance";
+  net::CollectionInfo collection{context_.settings().collection,
+                                 {{"type", "items"}, {"ranking", "relevance"}}};
   if (!chosen_.empty()) collection.settings["fields"] = chosen_;
   net::Client& client = context_.client();
   while (!client.CreateCollection(collection).ok()) {
@@ -137,54 +125,34 @@ SettingsFor LoadFields::ChangesWithReads() const {
   };
 }
 
-std::string LoadFields::ReadsBeyond(std::string_view present) const {
-  FieldsHistory history("");
-  history.NoteChange(setting(), 1, present, 2);
-  for (const std::string& fields : read_) history.NoteChange(fields, 1, present, 2);
-  std::string reads = WithoutUnseenReads(history.AllReads(), setting());
-  // An update only looks its ids up.
-  if (options_.fields.patches && !reads.empty()) reads = WithMember(reads, "id", "");
-  return MembersOf(reads).empty() ? "" : reads;
-}
-
-bool LoadFields::NoteEdits() {
-  const std::optional<net::CollectionInfo>& collection = options_.target.collection;
-  if (!collection || !options_.target.notes_edits || options_.dry_run) return true;
-  const std::string reads = ReadsBeyond(setting());
-  if (reads.empty()) return true;
-  net::Client& client = context_.client();
-  // It needs every partition, and only saves a change that would wait for the leases.
-  const Result<net::CollectionInfo> shown = client.ShowCollection(collection->name, true);
-  return (shown.ok() && HasReads(*shown, reads)) || AddReads(&client, collection->name, reads);
-}
-
 RenewBasis LoadFields::BasisRenewal() const {
-  if (!options_.target.notes_edits || options_.dry_run || options_.atomic || setting().empty())
+  const std::optional<RecordRules> fields = InForce();
+  if (!fields || (options_.target.keeps_records && !fields->discards_all()) ||
+      options_.op == net::BulkOp::kDelete || options_.dry_run || options_.atomic)
     return nullptr;
-  return [this](net::Client* client) -> Status {
+  return [this](net::Client* client) {
     net::Scope scope = client->scope();
     const Result<net::CollectionInfo> shown = client->ShowCollection(scope.collection, true);
     // A count needs every partition, and the load may not.
-    if (!shown.ok()) return Status::Ok();
-    scope.basis = shown->basis;
-    client->Use(scope);
-    const std::string reads = ReadsBeyond(shown->fields());
-    if (reads.empty() || HasReads(*shown, reads) || AddReads(client, scope.collection, reads))
-      return Status::Ok();
-    scope.basis.clear();  // so that the next attempt begins here
+    if (!shown.ok()) return;
+    FieldsHistory history("");
+    history.NoteChange(setting(), 1, shown->fields(), 2);
+    history.NoteRoles(setting(), shown->fields(), false, 2);
+    const bool reads_less =
+        !history.AllReads().empty() || history.LostBy(shown->fields()).revision != 0;
+    scope.basis = reads_less ? "none" : shown->basis;  // which the node then refuses
     client->Use(std::move(scope));
-    return {StatusCode::kUnavailable, client->problem().detail};
   };
 }
 
 bool LoadFields::Store() {
   if (!Changes()) {
-    if (options_.fields.has_policy() && options_.target.collection && !options_.dry_run)
+    if (options_.names_policy && options_.target.collection && !options_.dry_run)
       AwaitLeases(&context_.client(), options_.target.collection->name);
-    return NoteEdits();
+    return true;
   }
   const std::string& name = context_.settings().collection;
-  if (!ChangeSettings(&context_.client(), name, ChangesWithReads()) || !NoteEdits()) return false;
+  if (!ChangeSettings(&context_.client(), name, ChangesWithReads())) return false;
   if (const auto changed = context_.client().FindCollection(name); changed.ok() && *changed) {
     if (std::string note = WithheldNote(**changed); !note.empty()) note_(std::move(note));
   }

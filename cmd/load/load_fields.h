@@ -3,7 +3,6 @@
 
 #include <functional>
 #include <optional>
-#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -30,18 +29,15 @@ class LoadFields {
   // Those that the collection has after the load, if any.
   std::optional<RecordRules> InForce() const;
 
-  // Whether search keys would miss stored items, or parts of them, until those are written again.
-  bool WithholdsItems() const;
+  // Whether stored items may be stale, and stay so until they are written again.
+  bool KeepsStaleItems() const;
 
   // Creates the collection of items.
   bool Create();
   // For a collection that existed before.
   bool Store();
-  // Tells the collection which columns the load reads beyond its fields, so that `hidden` finds the
-  // parts that they give. Store does that too.
-  bool NoteEdits();
-  // An item without a record cannot tell which paths it holds, and a publish makes the collection
-  // forget them. The result tells the collection again. It is null if the load needs none.
+  // No node can derive an item without a record, so those must not be stored under other fields.
+  // Null if the items have records.
   RenewBasis BasisRenewal() const;
   // The changes of settings, which also tell what the load has derived its items by. May be null.
   SettingsFor ChangesWithReads() const;
@@ -53,8 +49,6 @@ class LoadFields {
  private:
   // The fields that the collection has after the load.
   const std::string& setting() const { return chosen_.empty() ? stored_ : chosen_; }
-  // The paths that the load reads and the fields `present` do not, in the form of `withheld`.
-  std::string ReadsBeyond(std::string_view present) const;
   // What the load makes of the fields `stored`. It may be invalid.
   std::string SettingOver(std::string_view stored) const;
   // Null if nothing changes.
@@ -62,15 +56,13 @@ class LoadFields {
   void DescribeVisible(const ItemObject& first) const;
   // The command that gives the columns that role.
   std::string CommandToAdd(std::string_view role, std::span<const std::string> columns) const;
-  bool StopsDeriving(std::string_view stored) const;
 
   Context& context_;
   const LoadOptions& options_;
   const Note note_;
   const std::string stored_;
-  std::set<std::string> read_;  // the fields by which the inputs are read
-  std::string roles_;           // of the inputs; empty if the collection keeps its own
-  std::string chosen_;          // empty if the load changes none
+  std::string roles_;   // of the inputs; empty if the collection keeps its own
+  std::string chosen_;  // empty if the load changes none
   std::string unsearched_;
   std::vector<std::string> offered_;
 };

@@ -13,6 +13,7 @@
 #include "cmd/load/load_report.h"
 #include "cmd/load/loss_guard.h"
 #include "cmd/load/publication.h"
+#include "cmd/load/role_flags.h"
 #include "cmd/load/sync.h"
 #include "storage/base/text.h"
 
@@ -39,6 +40,11 @@ class LoadJob {
     // The choice of columns depends on the collection, so advice on them could be wrong.
     if (problem && (problem->http_status == 401 || problem->http_status == 403))
       return out_.Fail(ExplainProblem(*problem, context_.settings().nodes_named));
+    if (const LoadHistory& history = options_.target.history; history.stored && !history.is_first) {
+      if (const auto refused = RefuseNewRoles(options_.fields, false, *history.stored,
+                                              context_.settings().collection, options_))
+        return out_.Fail(*refused);
+    }
     // A fault in a file is reported even if there is no node. Pipes are read only if there is one,
     // so that words are not typed in vain.
     if (const auto refused = inputs_.Check(Inputs::Which::kFiles, &out_))
@@ -154,12 +160,7 @@ class LoadJob {
 
   bool CreateItems(const std::string& name) {
     if (!fields_.Create()) return false;
-    report_.Note(options_.fields.items
-                     ? StrCat("created collection '", name, "' of items, ranked by relevance")
-                     : StrCat("note: '", name,
-                              "' ranks by weight; for relevance, create collections with load "
-                              "--items, or run: trifecta collection set ",
-                              name, " ranking relevance"));
+    report_.Note(StrCat("created collection '", name, "' of items, ranked by relevance"));
     return true;
   }
 
@@ -176,7 +177,7 @@ class LoadJob {
     const net::CollectionInfo collection{
         "", {{"type", totals_.of_items ? "items" : "words"}, {"half_life", half_life_}}};
     sync_ = std::make_unique<Sync>(
-        &context_, options_, collection, fields_.WithholdsItems(),
+        &context_, options_, collection, fields_.KeepsStaleItems(),
         [this](size_t input, const RejectedLine& line) { report_.RejectTaken(input, line); });
   }
 
@@ -222,8 +223,6 @@ class LoadJob {
         !(sync_creates_ ? CreateItems(context_.settings().collection) : fields_.Store())) {
       return ExplainProblem(context_.client().problem(), context_.settings().nodes_named);
     }
-    if (!sync_->adds() && !fields_.NoteEdits())
-      return ExplainProblem(context_.client().problem(), context_.settings().nodes_named);
     std::optional<Error> error = sync_->Apply(MakeSendOptions(net::BulkOp::kAdd));
     totals_.synced = sync_->result();
     totals_.blocked = sync_->result().blocked;
@@ -278,6 +277,8 @@ int RunLoadJob(Context& context, const LoadOptions& options) {
   if (all.is_stream) context.FinishCallsDespiteInterrupts();
   all.prints_json = context.out().json();
   all.target = FindLoadTarget(context.client(), context.settings().collection, options);
+  all.names_policy = options.fields.has_policy();
+  FollowStoredFields(&all);
   all.fields.splits_all = all.target.splits_tags;
   all.fields.search_gives_aliases = all.target.search_gives_aliases;
   all.fields.gives_leaves = all.target.gives_leaves;

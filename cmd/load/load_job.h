@@ -72,8 +72,10 @@ struct LoadOptions {
   uint64_t weight = kNoWeight;  // of each word whose line has none
   bool syncs = false;
   bool is_stream = false;  // an input is a pipe, and is stored as it comes; RunLoadJob finds out
-  bool updates_words = false;  // likewise
-  bool takes_patches = false;  // likewise: a line of JSON may be a patch, in the form of the API
+  bool updates_words = false;    // likewise
+  bool takes_patches = false;    // likewise: a line of JSON may be a patch, in the form of the API
+  bool has_known_flags = false;  // likewise: flags have named columns, as the collection does
+  bool names_policy = false;     // likewise: a flag has hidden, discarded or searched
   SyncOptions sync;
   LoadTarget target;  // RunLoadJob finds it
 

@@ -53,7 +53,8 @@ LoadTarget FindLoadTarget(net::Client& client, const std::string& name,
       return !weight.ok() || weight->has_value();
     };
     if (options.fields.patches) target.values = SampleValues(client);
-    if (adds && (options.fields.items || options.syncs)) {
+    history.shown = target.values.Members();
+    if (adds && (options.fields.items || options.syncs || options.fields.has_column_flags())) {
       const Result<net::CollectionInfo> counted = client.ShowCollection(name);
       // A count needs every partition, and the load may not.
       is_empty = counted.ok() && counted->count == 0;
@@ -64,7 +65,6 @@ LoadTarget FindLoadTarget(net::Client& client, const std::string& name,
   if (!client.Protocol().ok()) target.problem = client.problem();
   target.search_gives_aliases =
       target.collection && !target.collection->settings.contains("ranking");
-  target.notes_edits = adds || flags.patches;
   target.gives_leaves =
       target.collection && target.collection->settings.contains(net::kIndexSetting.name);
   if (!has_tags) target.splits_tags = false;

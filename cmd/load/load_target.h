@@ -19,7 +19,6 @@ struct LoadTarget {
   bool keeps_records = false;                     // likewise
   bool search_gives_aliases = false;              // likewise
   bool gives_leaves = false;                      // likewise
-  bool notes_edits = false;  // the collection is to learn which columns the flags read
   LoadHistory history;
   ValueShape values;  // with --update
 

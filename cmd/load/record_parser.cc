@@ -40,14 +40,15 @@ const RecordRules& ChosenFields(const ListKind& kind) {
 ImportPlan RecordParser::Begin(const ListKind& kind, bool of_items, const std::string& name) {
   kind_ = kind;
   if (kind_.fields.empty() && !kind_.fields.items) kind_.fields = options_.fields;
+  kind_.fields.renames = options_.fields.renames;
+  if (kind_.table) kind_.table->fields.renames = options_.fields.renames;
   if (kind_.chosen.empty()) kind_.fields.keeps_records = false;
   notes_edits_ =
       in_force_ && (!options_.sync.tag.empty() ||
                     (!kind_.chosen.empty() && kind_.chosen != SettingOfFields(*in_force_)));
   sources_.reset();
-  if (in_force_ && options_.target.notes_edits && !kind_.chosen.empty()) {
+  if (in_force_ && !kind_.chosen.empty()) {
     sources_ = SourcesInFields(FieldsOfSetting(kind_.chosen), in_force_->hidden);
-    flagged_ = SourcesBeyond(*sources_, *in_force_);
     for (const auto& [path, style] : ChosenFields(kind_).file_styles.list())
       sources_->push_back(SourceOfRestyled(path));
   }
@@ -280,10 +281,7 @@ Status RecordParser::TakeItem(const Line& line, std::string_view text, ItemLine*
   }
   if (notes_edits_ && !parsed->verbatim) {
     NoteEditsAgainst(*in_force_, &parsed->object);
-    if (sources_) {
-      NoteEditsFrom(flagged_, *in_force_, &parsed->object.item);
-      NoteSources(sources_, &parsed->object.item);
-    }
+    if (sources_) NoteSources(sources_, &parsed->object.item);
   }
   for (const RecordFault& fault : object.faults) {
     if (!fault.is_noted) sink_.ReportFault(line.number, DescribeFault(fault));

@@ -38,7 +38,7 @@ class RecordParser {
 
   RecordParser(const LoadOptions* options, Sink* sink) : options_(*options), sink_(*sink) {}
 
-  // Those of the collection after the load. Where a list is read by others, that is an edit.
+  // Those of the collection after the load. What a load leaves out or adds is an edit.
   void ExpectFields(std::optional<RecordRules> fields) { in_force_ = std::move(fields); }
   // Begins the next list, and returns the plan for its reader.
   ImportPlan Begin(const ListKind& kind, bool of_items, const std::string& name);
@@ -86,7 +86,6 @@ class RecordParser {
   std::vector<std::string> field_names_;
   std::optional<RecordRules> in_force_;
   std::optional<std::vector<std::string>> sources_;  // of the edits
-  std::vector<std::string> flagged_;                 // those that the fields in force do not read
   bool notes_edits_ = false, of_items_ = false;
   RecordReader* reader_ = nullptr;  // of the last Parse
   ItemLine row_;

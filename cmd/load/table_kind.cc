@@ -132,7 +132,7 @@ bool IsNamedTable(std::string_view file_name) {
 std::optional<ListKind> RecogniseTable(std::string_view lines, std::string_view file_name,
                                        const LoadOptions& options, const TextOrigin& origin) {
   const RecordRules& fields = options.fields;
-  TableHints hints{.names = fields.Names(), .items = fields.items};
+  TableHints hints{.names = fields.Names(), .items = fields.items, .renames = fields.renames};
   hints.fears_lines =
       fields.items || (options.target.collection && options.target.collection->has_items());
   hints.guesses_header = options.target.history.GuessesHeader(fields);
@@ -140,7 +140,8 @@ std::optional<ListKind> RecogniseTable(std::string_view lines, std::string_view 
   if (IsNamedTable(file_name) || origin.encoding == "UTF-16") {
     hints.evidence = TableHints::kFileName;
   }
-  if (options.format != LoadFormat::kAuto || !fields.empty()) {
+  if (options.format != LoadFormat::kAuto || !fields.empty() || !fields.renames.empty() ||
+      options.has_known_flags) {
     hints.evidence = TableHints::kCertain;
   }
   if (options.format == LoadFormat::kTsv) hints.separator = '\t';

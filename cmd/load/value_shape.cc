@@ -33,6 +33,12 @@ void ValueShape::Observe(std::string_view value) {
   for (const MemberText& member : MembersOf(value)) members_[member.name].Observe(member.value);
 }
 
+std::vector<std::string> ValueShape::Members() const {
+  std::vector<std::string> names;
+  for (const auto& [name, types] : members_) names.push_back(name);
+  return names;
+}
+
 std::string ValueShape::Fit(std::string_view value, bool cells) const {
   if (!value.starts_with('{')) return std::string(cells ? whole_.Fit(value) : value);
   const std::vector<MemberText> given = MembersOf(value);

@@ -4,6 +4,7 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace trifecta::cmd {
 
@@ -14,6 +15,7 @@ class ValueShape {
   // Spells each member as the stored ones do. If they are `cells`, which have no types, strings
   // become numbers or booleans where no stored value has a string.
   std::string Fit(std::string_view value, bool cells) const;
+  std::vector<std::string> Members() const;
   // Whether a stored value is no object, so that the members of a patch would replace it.
   bool has_plain_values() const { return has_plain_values_; }
 

@@ -1,6 +1,7 @@
 #include "storage/import/cell_kinds.h"
 
 #include <algorithm>
+#include <span>
 #include <string>
 
 #include "storage/base/ascii.h"
@@ -62,13 +63,24 @@ bool IsRoundedNumber(std::string_view cell) {
   return (has_fraction || digits == "9") && PatternOf(cell.substr(mark + 2)) == "99";
 }
 
-std::string_view UnpublishedStateOf(std::string_view cell) {
+std::string_view UnpublishedStateOf(std::string_view column, std::string_view cell) {
+  static constexpr std::string_view kPublic[] = {"published", "is_published", "ispublished",
+                                                 "public",    "is_public",    "visible",
+                                                 "is_visible"},
+                                    kDraft[] = {"draft", "is_draft", "isdraft"},
+                                    kNo[] = {"false", "f", "no", "0"},
+                                    kYes[] = {"true", "t", "yes", "1"};
+  const auto find = [](std::span<const std::string_view> words, std::string_view text) {
+    const auto found =
+        std::ranges::find_if(words, [text](auto word) { return EqualsIgnoringCase(text, word); });
+    return found == words.end() ? std::string_view() : *found;
+  };
+  if (!find(kDraft, column).empty()) return find(kYes, cell);
+  if (!find(kPublic, column).empty() && !find(kNo, cell).empty()) return find(kNo, cell);
   static constexpr std::string_view kStates[] = {"draft",    "archived", "hidden",      "disabled",
                                                  "inactive", "unlisted", "unpublished", "deleted",
                                                  "trash",    "-1",       "'-1"};
-  const auto* const found =
-      std::ranges::find_if(kStates, [cell](auto state) { return EqualsIgnoringCase(cell, state); });
-  return found == std::end(kStates) ? std::string_view() : *found;
+  return find(kStates, cell);
 }
 
 }  // namespace trifecta

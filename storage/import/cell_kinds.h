@@ -17,6 +17,6 @@ bool IsRoundedNumber(std::string_view cell);
 
 // The cell in lower case, if it says that its record is not published, as "Draft" does. Otherwise
 // empty. The result is static.
-std::string_view UnpublishedStateOf(std::string_view cell);
+std::string_view UnpublishedStateOf(std::string_view column, std::string_view cell);
 
 }  // namespace trifecta

@@ -50,8 +50,15 @@ class FieldChooser : FieldDraft {
     if (adds() && !choice_.is_recalled) choice_.unsearched = UnsearchedColumn(sample_, fields_);
     if (adds() && history_.creates) choice_.offered = OfferedNumbers(sample_, fields_);
     for (const Column& column : sample_.columns()) {
-      if (adds() && !column.unpublished.empty() && !IsRead(column))
-        NoteUnpublished(sample_, column, choice_.source, &choice_.notes);
+      if (!adds() || column.unpublished.empty() || IsRead(column) || IsPrivatePath(column.field))
+        continue;
+      const Finding found = FindUnpublished(sample_, column, choice_.source);
+      if (found.empty()) continue;
+      choice_.notes.push_back(found);
+      // Many other columns have 1, 0 and -1 too.
+      if (choice_.doubt.empty() && !found.value.ends_with("-1") &&
+          FindName(fields_.values(), column.field).empty())
+        choice_.doubt = found;
     }
     return std::move(choice_);
   }
@@ -269,6 +276,8 @@ class FieldChooser : FieldDraft {
          Finding::kRemark, role});
   }
 
+  bool IsSettled() const { return follows_ && history_.adds_no_roles; }
+
   void Guess() {
     if (fields_.id.empty() && HasStoredId(sample_, history_.first)) {
       fields_.id = history_.first.id;
@@ -276,9 +285,9 @@ class FieldChooser : FieldDraft {
       fields_.numbers_repeats = history_.first.numbers_repeats;
     }
     const bool guesses_id = fields_.id.empty() && !follows_;
-    GuessMembers();
+    if (!IsSettled()) GuessMembers();
     if (guesses_id) GuessId(*this);
-    if (fields_.weight.empty() && use_ != TableUse::kDelete) GuessWeight(*this);
+    if (fields_.weight.empty() && use_ != TableUse::kDelete && !IsSettled()) GuessWeight(*this);
     if (fields_.word.empty() && !follows_ && (adds() || given_.patches || fields_.id.empty()))
       GuessText(*this);
     if (follows_ && IsGiven(kDetailsMember)) GuessDetails();
@@ -395,17 +404,16 @@ class FieldChooser : FieldDraft {
     if (!given_.values().empty() || fields_.whole_record || !fields_.is_object_value ||
         (sample_.is_json() && !given_.empty()))
       return;
-    const size_t mapped = fields_.values().size();
     for (const Column& column : sample_.columns()) {
-      if (column.name == column.field && !IsRead(column) &&
-          FindName(fields_.values(), column.field).empty() &&
-          !AnyCovers(fields_.discarded_paths(), column.field))
+      if (column.name != column.field || IsRead(column) ||
+          !FindName(fields_.values(), column.field).empty() || IsPrivatePath(column.field))
+        continue;
+      if (!FindName(history_.shown, column.field).empty()) {
         fields_.members[kValueMember].push_back(column.field);
-    }
-    if (fields_.values().size() > mapped && given_.has_records() && stored_ != nullptr) {
-      choice_.notes.push_back({StrCat("visitors can see '", fields_.values().back(),
-                                      "' and any other column in the value"),
-                               Finding::kPublicValue, "value", fields_.values().back()});
+      } else if (stored_ == nullptr && choice_.doubt.empty()) {
+        choice_.doubt = {StrCat("the items have no place for '", column.field, "'"),
+                         Finding::kPublicValue, "value", column.field};
+      }
     }
   }
 

@@ -26,7 +26,9 @@ struct LoadHistory {
   bool replaces = false;     // all items, so its columns keep their roles even if it does not fit
   bool creates = false;      // the collection, so the rule of public_columns.h may apply
   bool may_be_part = false;  // it has items, and nothing says that the input has them all
-  Fields first{};            // as chosen for this load's first input
+  bool adds_no_roles = false;        // a usual name gives none beyond the stored ones
+  std::vector<std::string> shown{};  // the members of stored values, which an update may set
+  Fields first{};                    // as chosen for this load's first input
   // Whether the collection has an item with that id. May be null.
   std::function<bool(std::string_view id)> is_stored{};
 
@@ -51,8 +53,6 @@ struct FieldChoice {
   bool lacks_text = false;   // no column has a usual name for it
   bool is_unfit = false;     // the doubt is that the stored id or text is missing
   bool lacks_id = false;     // with that doubt
-  bool may_merge = false;    // likewise: an update could change the stored records
-  std::string exposed{};     // or else, what an update would put into the values
   std::vector<std::string> unread_location{};  // one field or two that seem to have locations
   std::vector<std::string> offered{};          // see OfferedNumbers
   std::string unsearched{};                    // see UnsearchedColumn

@@ -159,10 +159,12 @@ class ImportChooser {
 
 ImportOptions ImportOptions::Following(const RecordRules& stored, TableUse use, bool merges,
                                        Leniency leniency) {
-  ImportOptions options{
-      .history = {.stored = stored, .is_first = false, .must_fit = use == TableUse::kAdd},
-      .use = use,
-      .followed = stored};
+  ImportOptions options{.history = {.stored = stored,
+                                    .is_first = false,
+                                    .must_fit = use == TableUse::kAdd,
+                                    .adds_no_roles = true},
+                        .use = use,
+                        .followed = stored};
   RecordRules& given = options.given;
   given.patches = given.merges = merges;
   given.leniency = leniency;
@@ -170,10 +172,6 @@ ImportOptions ImportOptions::Following(const RecordRules& stored, TableUse use, 
   given.revision = stored.revision;
   given.search_gives_aliases = stored.search_gives_aliases;
   given.gives_leaves = stored.gives_leaves;
-  // No usual name adds to what the fields would derive again.
-  if (stored.has_records()) options.history.stored->only_named.fill(true);
-  if (stored.has_records() && stored.weight.empty())
-    options.history.stored->weight = kNoWeightField;
   return options;
 }
 

@@ -10,11 +10,13 @@
 
 namespace trifecta {
 
-RecordSample SampleJson(const Layout& layout, ByteSource source, const Fields& given,
+RecordSample SampleJson(const Layout& layout, ByteSource source, const RecordRules& given,
                         const LoadHistory& history,
                         const std::function<std::string(std::string_view)>& record_of) {
   RecordSample sample(SampledPathsOf(given, history));
-  RecordReader reader(std::move(source), {.layout = layout, .bytes_max = kJsonRecordBytesMax});
+  ImportPlan plan{.layout = layout, .bytes_max = kJsonRecordBytesMax};
+  plan.rules.renames = given.renames;
+  RecordReader reader(std::move(source), std::move(plan));
   size_t count = 0;
   while (count < kSampledRecords && reader.Next()) {
     if (reader.is_blank()) continue;

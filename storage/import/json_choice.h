@@ -17,7 +17,7 @@ std::vector<std::string> SampledPathsOf(const Fields& given, const LoadHistory& 
 
 // The first objects that `source` gives in that layout. `record_of`, unless it is null, finds the
 // record inside a value.
-RecordSample SampleJson(const Layout& layout, ByteSource source, const Fields& given,
+RecordSample SampleJson(const Layout& layout, ByteSource source, const RecordRules& given,
                         const LoadHistory& history,
                         const std::function<std::string(std::string_view)>& record_of = nullptr);
 

@@ -63,7 +63,12 @@ void RecordReader::Follow(const RecordRules& rules) {
 }
 
 bool RecordReader::Next() {
-  if (!table_) return lines_ ? lines_->Next(&line_) : json_->Next(&line_);
+  if (!table_) {
+    if (!(lines_ ? lines_->Next(&line_) : json_->Next(&line_))) return false;
+    if (!plan_.rules.renames.empty() && !line_.overlong())
+      line_.text = renamed_ = WithMembersRenamed(plan_.rules.renames, line_.text);
+    return true;
+  }
   if (!table_->Next()) return false;
   line_ = {table_->text(), table_->line(), row()->overlong ? UINT64_MAX : 0,
            table_->last_line() - table_->line(), row()->unterminated};

@@ -96,6 +96,7 @@ class RecordReader {
   ShopRows shop_;
   RepeatedIds repeated_ids_;
   Line line_;
+  std::string renamed_;      // its text
   size_t member_count_ = 0;  // of the previous object
   const NoteSink note_ = [this](Finding finding) {
     finding.line = line_.number;

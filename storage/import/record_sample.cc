@@ -170,7 +170,7 @@ void RecordSample::AddCell(size_t index, std::string_view cell, bool is_scalar) 
     const auto location = LocationOfFields({&field, 1}, false, false, IgnoreNote);
     column.has_locations = location.ok() && location->has_value();
   }
-  if (const std::string_view state = UnpublishedStateOf(cell); !state.empty()) {
+  if (const std::string_view state = UnpublishedStateOf(column.name, cell); !state.empty()) {
     if (column.unpublished.empty()) column.unpublished = state;
     column.unpublished_count += state == column.unpublished ? 1 : 0;
   }

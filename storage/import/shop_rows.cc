@@ -23,24 +23,24 @@ bool IsLeftToFilters(const KnownExport::State& state, const Fields& fields, bool
 
 }  // namespace
 
-void NoteUnpublished(const RecordSample& sample, const SampledColumn& column,
-                     const KnownExport* source, std::vector<Finding>* notes) {
+Finding FindUnpublished(const RecordSample& sample, const SampledColumn& column,
+                        const KnownExport* source) {
   constexpr size_t kStatesMax = 8, kFlagsMax = 3;
   const auto is_it = [&column](const auto& state) {
     return IsSameName(state.column, column.field);
   };
-  if (source != nullptr && std::ranges::any_of(source->states, is_it)) return;
+  if (source != nullptr && std::ranges::any_of(source->states, is_it)) return {};
   // Shops also write 1, 0 and -1.
   const bool is_flag = column.unpublished.ends_with("-1");
   if (column.CountDistinct() > (is_flag ? kFlagsMax : kStatesMax) ||
       (is_flag && std::ranges::count(column.examples, "1") == 0))
-    return;
-  notes->push_back(
-      {StrCat('\'', column.field, "' is '", column.unpublished, "' in ", column.unpublished_count,
-              " of ", sample.is_partial ? "the first " : "", sample.size(),
-              " records, which searches find too; remove them from the file if they are not "
-              "published"),
-       Finding::kUnpublished, kTagsMember.name, column.field, std::string(column.unpublished)});
+    return {};
+  return {
+      StrCat('\'', column.field, "' is '", column.unpublished, "' in ", column.unpublished_count,
+             " of ", sample.is_partial ? "the first " : "", sample.size(),
+             " records, which visitors would find too; remove them from the file, or give that "
+             "column a role"),
+      Finding::kUnpublished, kTagsMember.name, column.field, std::string(column.unpublished)};
 }
 
 bool FindTranslatedExport(TablePlan* plan) {

@@ -17,9 +17,9 @@
 namespace trifecta {
 
 // Only a known export's drafts are omitted. If another private column has a few values, of which
-// one is such as "draft", this adds a note. `source` may be null.
-void NoteUnpublished(const RecordSample& sample, const SampledColumn& column,
-                     const KnownExport* source, std::vector<Finding>* notes);
+// one is such as "draft", this says so. `source` may be null.
+Finding FindUnpublished(const RecordSample& sample, const SampledColumn& column,
+                        const KnownExport* source);
 
 // Knows WooCommerce by its cells, which are English under any headers. If the table is such an
 // export, this sets the source of `plan` and its columns.

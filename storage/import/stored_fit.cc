@@ -55,21 +55,7 @@ FieldChoice RefuseUnfit(const RecordSample& sample, const RecordRules& given,
       "it lacks the collection's ", lacks_id ? StrCat("id '", StrJoin(ids, "' and '"), "'") : "",
       lacks_id && choice.lacks_text ? " and " : "",
       choice.lacks_text ? StrCat("text '", StrJoin(texts, "' and '"), "'") : "")};
-  choice.may_merge = given.keeps_records && !stored.discards_all() && !lacks_id;
-  if (choice.may_merge) {
-    choice.suggested.patches = choice.suggested.merges = given.id.empty() && !stored.id.empty();
-    return choice;
-  }
-  RecordRules update = given;
-  update.patches = update.is_object_value = true;
-  const FieldChoice patch = ChooseFields(sample, update, {.stored = stored}, TableUse::kIncrement);
-  // Where the id has another name, the text probably has too.
-  choice.suggested.patches = !lacks_id && given.id.empty() && patch.doubt.empty();
-  std::vector<std::string> shown = patch.fields.values();
-  std::erase_if(shown,
-                [&](const auto& field) { return !FindName(stored.values(), field).empty(); });
-  if (!lacks_id && patch.doubt.empty() && (stored.whole_record || !shown.empty()))
-    choice.exposed = stored.whole_record ? "all columns" : StrCat("'", StrJoin(shown, "', '"), "'");
+  choice.suggested.patches = !lacks_id && given.id.empty() && !stored.id.empty();
   return choice;
 }
 

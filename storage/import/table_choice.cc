@@ -64,9 +64,11 @@ ChosenTable ChooseTable(TableShape shape, const TableText& text, const RecordRul
       PlanTable(std::move(shape), text.lines, choice.fields, use, text.sheet != nullptr);
   plan.source = choice.source;
   plan.checks_short_rows = use == TableUse::kAdd;
-  if (plan.source == nullptr && FindTranslatedExport(&plan))
+  if (plan.source == nullptr && FindTranslatedExport(&plan)) {
     std::erase_if(choice.notes,
                   [](const Finding& note) { return note.kind == Finding::kUnpublished; });
+    if (choice.doubt.kind == Finding::kUnpublished) choice.doubt = {};
+  }
   if (!plan.problem.empty()) return {std::move(sample), std::move(choice), std::move(plan)};
   if (given.has_records() && history.is_first && !choice.is_recalled)
     plan.fields.decimal = choice.fields.decimal =

@@ -86,6 +86,7 @@ void TableReader::GatherVariants() {
   Product product{std::string(text()), line(), last_line()};
   while ((is_ahead_ = Advance()) && IsVariant() &&
          product.text.size() + text().size() < kProductBytesMax) {
+    if (!(problem_ = CheckSameExactTags()).ok()) break;
     variants_.Add(held_.row(), row());
     StrAppend(&product.text, '\n', text());
     product.last_line = last_line();
@@ -121,6 +122,19 @@ bool TableReader::IsVariant() const {
            row().cells[index] == held_.row().cells[index];
   };
   return is_same(*plan_.id) && std::ranges::all_of(plan_.id_parts, is_same, &NamedColumn::index);
+}
+
+// The cells of one tenant must not join the item of another.
+Status TableReader::CheckSameExactTags() const {
+  const std::span<const std::string_view> own = row().cells, of_product = held_.row().cells;
+  for (size_t i = 0; i < std::min(own.size(), is_exact_.size()); ++i) {
+    if (!is_exact_[i] || own[i].empty() || (i < of_product.size() && own[i] == of_product[i]))
+      continue;
+    return {StatusCode::kInvalidItem,
+            StrCat("it is a variant of the product above, but has another ", plan_.Label(i),
+                   ", which is an exact tag; give it an id and a text of its own")};
+  }
+  return Status::Ok();
 }
 
 void TableReader::AddVariantFields(Record* record) const {
@@ -236,7 +250,10 @@ bool TableReader::RepeatsHeader() const {
       row().line == plan_.shape.first_line) {
     return Cell(*plan_.word) == columns[*plan_.word].name;
   }
-  return std::ranges::equal(row().cells, columns, {}, {}, &ColumnSample::name);
+  const auto renamed = [this](std::string_view cell) {
+    return Renamed(plan_.fields.renames, cell);
+  };
+  return std::ranges::equal(row().cells, columns, {}, renamed, &ColumnSample::name);
 }
 
 // "total" may also be a word, so its weight must be the sum. Analytics leaves the word empty, and

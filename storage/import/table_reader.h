@@ -63,6 +63,7 @@ class TableReader {
   bool Advance();
   void GatherVariants();
   bool IsVariant() const;
+  Status CheckSameExactTags() const;
   void AddVariantFields(Record* record) const;
   Status ResolveQuotes();
   Status CheckFailedCells() const;

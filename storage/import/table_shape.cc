@@ -194,6 +194,7 @@ class Reading {
                     std::string(read.text),
                     read.line,
                     read.last_line};
+      for (std::string& cell : row.cells) cell = std::string(Renamed(hints_.renames, cell));
       for (const std::string_view cell : read.cells) {
         row.filled += cell.empty() ? 0 : 1;
         row.has_figure |= IsFigure(cell);

@@ -9,6 +9,8 @@
 #include <string_view>
 #include <vector>
 
+#include "storage/record/field_path.h"
+
 namespace trifecta {
 
 bool HasFigureAfterTab(std::string_view line);
@@ -43,6 +45,7 @@ struct TableHints {
   bool fears_lines = false;
   // No flag and no stored field names a column by its number, so the cells may tell a header.
   bool guesses_header = false;
+  Renames renames{};
 };
 
 // What the first rows have in a column.

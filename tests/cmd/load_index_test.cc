@@ -21,7 +21,7 @@ TEST_CASE("when a load of items returns, the index has no lag") {
   node.Ok({"-C", "shop", "load", "--items", "--timeout", "30s"}, NumberedLamps(20'000));
   test::RawClient client(node.port());
   CHECK(client.Get("/api/v1/collections/shop/indexing").body == R"({"lag_ms":0})");
-  CHECK(Mentions(client.Get("/metrics").body, "\ntrifecta_index_lag_milliseconds 0\n"));
+  CHECK(Mentions(client.Get("/metrics").body, "\ntrifecta_index_lag_seconds 0\n"));
   CHECK(client.Get("/api/v1/collections/other/indexing").status == 404);
 }
 
