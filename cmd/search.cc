@@ -132,12 +132,20 @@ class Search {
     request_.tags = TagsAsStored(context_);
     AddContextOptions(context_, &request_);
     uint64_t offset = ParseDecimal<uint64_t>(context_.arguments().Value("offset")).value_or(0);
-    while (more_ && left_ > 0) {
+    for (uint64_t most = net::kSearchLimitMax; more_ && left_ > 0;) {
       // The node refuses an offset beyond that.
-      request_.limit =
-          std::min(left_, net::kSearchLimitMax - std::min(offset, net::kSearchLimitMax - 1));
-      offset = 0;
+      request_.limit = std::min(
+          {left_, most, net::kSearchLimitMax - std::min(offset, net::kSearchLimitMax - 1)});
       auto page = context_.client().Search(request_);
+      // No node and no client refuses so few of the largest entries.
+      constexpr uint64_t kFewEntries = 100;
+      if (const net::Problem& problem = context_.client().problem();
+          !page.ok() && request_.limit > kFewEntries &&
+          (problem.code == "response_too_large" || problem.http_status == 400)) {
+        most = kFewEntries;
+        continue;
+      }
+      offset = 0;
       if (!page.ok()) return context_.FailCall();
       if (!Print(*page)) return kExitPipeClosed;
       const auto drop = [this](net::ContextParameter::Kind kind) {

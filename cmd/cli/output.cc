@@ -74,7 +74,11 @@ std::string WithoutC1Controls(std::string_view json) {
 // The length of the character at the front that a terminal may be given; 0 when it is a control
 // character or not valid UTF-8.
 size_t CharacterLength(std::string_view text) {
-  if (BeginsWithC1Control(text)) return 0;
+  // Embeddings, overrides and isolates would reorder the rest of the line.
+  const std::string_view next = text.substr(0, 3);
+  if (BeginsWithC1Control(text) || (next >= "\xe2\x80\xaa" && next <= "\xe2\x80\xae") ||
+      (next >= "\xe2\x81\xa6" && next <= "\xe2\x81\xa9"))
+    return 0;
   const auto lead = static_cast<uint8_t>(text[0]);
   const size_t length = lead < 0x80 ? 1 : lead < 0xe0 ? 2 : lead < 0xf0 ? 3 : 4;
   if (length > text.size() || !ValidateWord(text.substr(0, length)).ok()) return 0;

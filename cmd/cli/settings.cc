@@ -210,6 +210,9 @@ Status ResolveCollection(const Arguments& arguments, const GetEnvironment& envir
     }
     return InvalidArgument(StrCat("option --collection does not apply to '", command.name, "'"));
   }
+  // A variable that is left in a shell must not make a backup or a restore partial.
+  if ((command.name == "backup" || command.name == "restore") && !arguments.Has(kCollection.option))
+    return Status::Ok();
   const auto value = Sources(arguments, environment).Find(kCollection);
   if (!value) return Status::Ok();
   // An empty name is an error too: -C "$UNSET" must not select the default collection.

@@ -278,12 +278,17 @@ bool IsFilterList(const JsonValue& value) {
   return std::holds_alternative<JsonValue::Array>(value.value_);
 }
 
-// The strings of nested lists, with "" for any other value.
+void AppendFilters(const JsonValue& value, std::vector<std::string_view>* filters) {
+  if (!IsFilterList(value)) filters->push_back(value.string());
+  for (const JsonValue& one : value.array()) {
+    if (filters->size() <= kWrittenFiltersMax) AppendFilters(one, filters);
+  }
+}
+
+// The strings of nested lists, with "" for any other value. It stops just beyond the limit.
 std::vector<std::string_view> FiltersIn(const JsonValue& value) {
-  if (!IsFilterList(value)) return {value.string()};
   std::vector<std::string_view> filters;
-  for (const JsonValue& one : value.array())
-    std::ranges::copy(FiltersIn(one), std::back_inserter(filters));
+  AppendFilters(value, &filters);
   return filters;
 }
 

@@ -183,9 +183,9 @@ Result<BulkWindow::Slot> IndexCall::AwaitTurn() const {
 }
 
 Result<bool> IndexCall::HasStaleItems(const Scope& scope) const {
-  if (!scope.schema->rules->rederives) return false;
+  if (!scope.schema->mapping.derives || scope.schema->mapping.revision == 0) return false;
   const Result<SearchResult> first = context.coordinator->SearchAndWait(
-      replication::PlanOfStaleItems(scope.lead, scope.schema->mapping.revision), Part());
+      replication::PlanOfStaleItems(scope.lead, *scope.schema->rules), Part());
   return first.ok() ? Result<bool>(!first->page.empty()) : first.status();
 }
 

@@ -270,7 +270,7 @@ ApiRoute RouteOf(const IndexRoute& row, std::string_view pattern) {
   ApiRoute route{row.operation.method, pattern, row.handler, {}};
   route.resource = row.right == kEach ? Resource::kCollections : Resource::kCollection;
   route.right = row.right == kWrite ? net::Permission::kWrite : net::Permission::kRead;
-  route.any_parameters = true;
+  route.ignores = [](std::string_view) { return true; };
   if (row.takes_keys) route.parameters = {kAlgoliaKeyName};
   route.needs_no_body = row.size != kBatch;
   if (row.size == kList || row.size == kLong) route.body_bytes_max = kListBytesMax;

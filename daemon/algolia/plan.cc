@@ -57,18 +57,18 @@ std::vector<std::string> StatsOf(const Query& query, const Scope& scope) {
   return names;
 }
 
-// Leaves out the items that have failed, or whose tags are stale. They may lack a tag that their
-// record has, and would pass its negation.
-void RequireDerivedItems(const Schema& schema, std::vector<storage::Clause>* clauses) {
-  if (schema.mapping.revision == 0) return;
-  storage::Clause derived{storage::Clause::kAnyMark};
-  std::ranges::transform(schema.revisions_of_tags, std::back_inserter(derived.strings),
-                         RevisionMark);
-  clauses->insert(clauses->end(), {derived, storage::Clause::LacksMark(kFailedMark)});
+// Leaves out the items that may lack a tag that their record has, and would pass its negation:
+// those that have failed, and stale ones while the history tells of no new tags.
+void RequireDerivedItems(const Scope& scope, std::vector<storage::Clause>* clauses) {
+  const uint64_t revision = scope.schema->mapping.revision;
+  if (revision == 0) return;
+  clauses->push_back(storage::Clause::LacksMark(kFailedMark));
+  if (scope.record.fields_version() < replication::kFieldsVersion)
+    clauses->push_back(storage::Clause::HasMark(RevisionMark(revision)));
 }
 
 // Algolia ignores the case of values, so a negation that it would obey must not fail open here.
-void GuardNegations(std::vector<storage::Clause> filters, const Schema& schema,
+void GuardNegations(std::vector<storage::Clause> filters, const Scope& scope,
                     std::vector<storage::Clause>* clauses) {
   std::vector<std::string> negations;
   for (storage::Clause& clause : filters) {
@@ -76,7 +76,7 @@ void GuardNegations(std::vector<storage::Clause> filters, const Schema& schema,
       std::ranges::move(clause.strings, std::back_inserter(negations));
   }
   if (negations.empty()) return;
-  RequireDerivedItems(schema, clauses);
+  RequireDerivedItems(scope, clauses);
   clauses->push_back({storage::Clause::kNoTagInAnyCase, std::move(negations)});
 }
 
@@ -89,7 +89,13 @@ Status AddComparisons(const Query& query, const Scope& scope, SearchRequest* sea
   if (!compared.ok()) return compared.status();
   std::ranges::move(*own, std::back_inserter(search->clauses));
   std::ranges::move(*compared, std::back_inserter(of_key));
-  GuardNegations(of_key, *scope.schema, &of_key);
+  GuardNegations(of_key, scope, &of_key);
+  if (scope.schema->is_index()) {
+    std::vector<storage::Clause> negations = search->clauses;
+    std::erase_if(negations, [](const auto& one) { return one.kind != storage::Clause::kNoTag; });
+    TRIFECTA_RETURN_IF_ERROR(CheckTagsAreMapped(negations, *scope.schema));
+  }
+  GuardNegations(search->clauses, scope, &search->clauses);
   return Status::Ok();
 }
 
@@ -120,6 +126,7 @@ bool SortsByTies(const Query& query, const SearchRequest& search, const Scope& s
 // A sort precedes nearness and optional filters, which Algolia would use only for ties.
 void AddSort(const Query& query, const Scope& scope, SearchRequest* search) {
   search->count->sort.names = SortNamesOf(query, scope);
+  search->count->sorts_ties = query.sort.empty();
   search->has_owners_sort = true;
   std::erase_if(search->clauses, std::mem_fn(&storage::Clause::lifts));
 }
@@ -140,15 +147,18 @@ Result<storage::SearchPlan> CompileWithHiddenWords(Query* query, const Scope& sc
   return Status(StatusCode::kWrongCollectionType, "words have no tags or locations");
 }
 
-// No clause excludes a word, but a result must not be favored for having it.
-std::string WithoutExcludedWords(std::string_view text) {
-  std::string kept;
-  for (size_t begin = 0, end = 0; begin < text.size(); begin = end) {
-    end = std::min(text.find(' ', text.find_first_not_of(' ', begin)), text.size());
-    const std::string_view word = Trim(text.substr(begin, end - begin));
-    if (word.size() < 2 || word[0] != '-') kept += text.substr(begin, end - begin);
-  }
-  return Trim(kept).empty() ? std::string(text) : kept;
+Status CheckSearchesAll(const Query& query, const RecordRules& fields) {
+  if (query.searched.empty() || Trim(query.search.text).empty()) return Status::Ok();
+  std::vector<std::string> paths = fields.search;
+  for (const auto* more :
+       {&fields.joined, &fields.members[kAliasesMember], &fields.members[kDetailsMember]})
+    paths.insert(paths.end(), more->begin(), more->end());
+  if (!fields.word.empty()) paths.push_back(fields.word);
+  if (std::ranges::all_of(paths, [&](auto& path) { return AnyCovers(query.searched, path); }))
+    return Status::Ok();
+  return InvalidArgument(
+      "restrictSearchableAttributes: a search always covers all searchableAttributes; omit it, or "
+      "use an index with fewer of those");
 }
 
 Status ObeySettings(const Scope& scope, Query* query) {
@@ -171,9 +181,9 @@ Status ObeySettings(const Scope& scope, Query* query) {
       query->criteria = replica->index_criteria;
     }
   }
-  if (index.ExcludesWords() && std::ranges::count(query->given, "advancedSyntax") == 0)
-    search.text = WithoutExcludedWords(search.text);
   TRIFECTA_RETURN_IF_ERROR(ApplyDefaults(index.settings, query));
+  TRIFECTA_RETURN_IF_ERROR(CheckSyntax(*query));
+  TRIFECTA_RETURN_IF_ERROR(CheckSearchesAll(*query, *scope.schema->rules));
   query->reach = visibility.Reach(kHitsMax);
   query->hits_per_page = std::min(query->hits_per_page, query->reach);
   query->uncounted = visibility.FilterOnlyFacets();
@@ -218,7 +228,10 @@ Result<storage::SearchPlan> CompileQuery(Query* query, const Scope& scope) {
   query->sorts_by_ties = has_items && query->hit_count() > 0 && SortsByTies(*query, search, scope);
   if (query->sorts_by_ties || (!query->sort.empty() && query->hit_count() > 0))
     AddSort(*query, scope, &search);
-  return CompileSearch(search, scope);
+  Result<storage::SearchPlan> plan = CompileSearch(search, scope);
+  if (plan.ok() && !search.is_sorted() && !search.distinct)
+    plan->limit = std::max(plan->limit, std::min(plan->limit + query->lookahead, kHitsMax + 1));
+  return plan;
 }
 
 Result<std::vector<storage::Clause>> FiltersOf(const Query& query, const Scope& scope,
@@ -230,7 +243,7 @@ Result<std::vector<storage::Clause>> FiltersOf(const Query& query, const Scope& 
   UseStoredNames(scope, &*clauses);
   if (!deletes) return clauses;
   TRIFECTA_RETURN_IF_ERROR(CheckTagsAreMapped(*clauses, *scope.schema));
-  GuardNegations(*clauses, *scope.schema, &*clauses);
+  GuardNegations(*clauses, scope, &*clauses);
   return clauses;
 }
 
@@ -244,8 +257,7 @@ Status CheckIsSorted(const SearchResult& result) {
       !FindNumber(ItemView({}, result.page.state(0).value.bytes()).numbers(), name).span.empty())
     return Status::Ok();
   return InvalidArgument(StrCat("no record has ", Shown(name),
-                                " as a number or a date, and sorting by text is not supported; "
-                                "if the settings are new, wait for their task"));
+                                " as a number or a date, and sorting by text is not supported"));
 }
 
 }  // namespace trifecta::daemon::algolia

@@ -51,8 +51,8 @@ struct WantedRecord {
   std::string json = "null";
 };
 
-Status ReadRecords(const IndexCall& call, const Index& index,
-                   std::span<WantedRecord* const> wanted) {
+Status ReadRecords(const IndexCall& call, const Index& index, std::span<WantedRecord* const> wanted,
+                   size_t* bytes) {
   const auto read = [&](const Scope& scope) -> Result<bool> {
     TRIFECTA_RETURN_IF_ERROR(Collections::CheckIsNoReplica(scope));
     std::vector<std::string> keys;
@@ -61,9 +61,14 @@ Status ReadRecords(const IndexCall& call, const Index& index,
         std::vector<std::string_view>(keys.begin(), keys.end()),
         [&](size_t i, const Lookup& state) {
           wanted[i]->json = state.live() ? "" : "null";
-          return state.live()
-                     ? AppendRecord(call, {keys[i], state}, wanted[i]->retrieved, &wanted[i]->json)
-                     : Status::Ok();
+          if (!state.live()) return Status::Ok();
+          TRIFECTA_RETURN_IF_ERROR(
+              AppendRecord(call, {keys[i], state}, wanted[i]->retrieved, &wanted[i]->json));
+          if ((*bytes += wanted[i]->json.size()) <= ResultBytesMax(call.context))
+            return Status::Ok();
+          return InvalidArgument(StrCat("the records have more than ",
+                                        ResultBytesMax(call.context) >> 20,
+                                        " MiB, which is this node's limit; ask for fewer"));
         }));
     return true;
   };
@@ -153,7 +158,8 @@ Result<std::string> GetRecord(IndexCall& call) {
     if (!hit.ok()) return hit;
     wanted.json = std::move(*hit);
   } else {
-    TRIFECTA_RETURN_IF_ERROR(ReadRecords(call, call.index, std::vector{&wanted}));
+    size_t bytes = 0;
+    TRIFECTA_RETURN_IF_ERROR(ReadRecords(call, call.index, std::vector{&wanted}, &bytes));
   }
   if (wanted.json == "null") return Status(StatusCode::kNotFound, "ObjectID does not exist");
   return std::move(wanted.json);
@@ -181,8 +187,9 @@ Result<std::string> GetRecords(IndexCall& call) {
     wanted.push_back({std::move(id), std::move(*retrieved)});
     by_collection[index->collection].push_back(&wanted.back());
   }
+  size_t bytes = 0;
   for (const auto& [collection, some] : by_collection)
-    TRIFECTA_RETURN_IF_ERROR(ReadRecords(call, {collection, collection}, some));
+    TRIFECTA_RETURN_IF_ERROR(ReadRecords(call, {collection, collection}, some, &bytes));
   JsonWriter json;
   json.BeginObject().Key("results").BeginArray();
   for (WantedRecord& one : wanted) json.Raw(std::exchange(one.json, {}));

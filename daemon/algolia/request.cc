@@ -119,9 +119,11 @@ bool IsFacetName(std::string_view name) {
   return ValidateTag(name).ok() && name.find('=') == name.npos;
 }
 
-// These rule out no hit, so a search succeeds whatever their values.
+// A search succeeds whatever the values of these.
 void ReadOption(std::string_view name, const JsonValue& value, Query* query) {
   if (name == "advancedSyntax") query->advanced_syntax = !IsUnset(value);
+  if (name == "typoTolerance" && IsUnset(value)) query->search.typos = storage::TypoLimit{0};
+  if (name == "removeWordsIfNoResults") query->search.match_all = value.string() == "none";
   if (name == "enableRules") query->search.uses_pins = !IsUnset(value);
   if (name == "getRankingInfo") query->has_ranking_info = !IsUnset(value);
   if ((name == "analytics" || name == "log") && IsUnset(value)) query->search.may_be_logged = false;
@@ -165,6 +167,15 @@ Status ReadParameter(std::string_view name, const JsonValue& value, Query* query
   if (std::ranges::count(net::kFilterParameters, name) > 0)
     return ParseFilter(name, value, clauses);
   if (name == "advancedSyntaxFeatures") return ReadSyntaxFeatures(value, query);
+  if (name == "restrictSearchableAttributes") {
+    Result<std::vector<std::string>> names = ParseNameList(value);
+    if (names.ok()) query->searched = std::move(*names);
+    return names.status();
+  }
+  if (name == "disableTypoToleranceOnAttributes" && !IsUnset(value))
+    return InvalidArgument("it is not supported; to allow no typos at all, set typoTolerance");
+  if (name == "queryType" && value.string() == "prefixNone")
+    return InvalidArgument("prefixNone is not supported; the last word is always a prefix");
   if (name == "aroundLatLng") return ReadCenter(value, query);
   if (name == "aroundRadius") return ReadRadius(value, query);
   ReadOption(name, value, query);
@@ -234,10 +245,6 @@ Status ReadQuery(std::string_view index, std::string_view facet, const JsonValue
     query->is_facet_search = true;
     query->facet = facet;
   }
-  if (UsesOperator(*query)) {
-    return InvalidArgument(
-        "advancedSyntax: excluded words and quoted phrases are not supported; turn it off");
-  }
   query->index = index;
   query->collection = std::move(*collection);
   SearchRequest& search = query->search;
@@ -248,7 +255,7 @@ Status ReadQuery(std::string_view index, std::string_view facet, const JsonValue
     search.clauses.push_back(storage::Clause::Within(*query->center, *query->radius));
   // Words then match as leniently as items do by default.
   search.fold = true;
-  search.typos = storage::TypoLimit{.automatic = true};
+  if (!search.typos) search.typos = storage::TypoLimit{.automatic = true};
   search.format = {.values = true, .paged = true};
   return query->is_facet_search ? SearchFacetValues(query) : Status::Ok();
 }
@@ -288,6 +295,12 @@ Status ApplyDefaults(const JsonValue& settings, Query* query) {
           ReadParameter(name, settings[name], query, nullptr).WithContext(name));
   }
   return Status::Ok();
+}
+
+Status CheckSyntax(const Query& query) {
+  if (!UsesOperator(query)) return Status::Ok();
+  return InvalidArgument(
+      "advancedSyntax: excluded words and quoted phrases are not supported; turn it off");
 }
 
 Status AddKeyFilters(const net::Grant& grant, Query* query) {

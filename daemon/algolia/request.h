@@ -39,6 +39,7 @@ struct Query {
   Attributes snippeted{Attributes::kNone};
   std::string pre_tag = "<em>", post_tag = "</em>", ellipsis = "…";
   bool advanced_syntax = false, exact_phrases = true, excluded_words = true;
+  std::vector<std::string> searched;        // `restrictSearchableAttributes`
   size_t hits_per_value = 0;                // `distinct`
   Clauses comparisons, signed_comparisons;  // which only the collection's fields can resolve
   std::string signed_index;                 // as a secured key spells it
@@ -69,6 +70,7 @@ struct Query {
   std::vector<std::string> hidden_words;   // which the search finds, but the result omits
 
   bool may_sort_by_ties = true;  // until that has failed
+  size_t lookahead = 0;          // further matches to find: see OrderTies
   HitTotal total;                // once the search has its result
 
   size_t end_hit() const { return std::min<uint64_t>(search.format.limit, total.hits); }
@@ -86,6 +88,8 @@ Result<std::vector<Query>> ParseSingle(std::string_view index, std::string_view 
 
 // Sets the net::kSearchDefaults among `settings` that the query has not given itself.
 Status ApplyDefaults(const JsonValue& settings, Query* query);
+// Refuses what its text asks for, and no search can do.
+Status CheckSyntax(const Query& query);
 // Adds those of a secured key, and what CompileQuery has to check of any key.
 Status AddKeyFilters(const net::Grant& grant, Query* query);
 // Query::signed_index, if the request has spelled the name of the collection as `index`.

@@ -18,6 +18,7 @@
 #include "daemon/algolia/replicas.h"
 #include "daemon/algolia/request.h"
 #include "daemon/algolia/response.h"
+#include "daemon/algolia/tie_order.h"
 #include "daemon/algolia/total.h"
 #include "daemon/api/authorization.h"
 #include "daemon/api/credential.h"
@@ -135,6 +136,9 @@ class BatchSearch final : public SearchCall {
     return Hits{query_.first_hit(), query_.end_hit()};
   }
 
+  bool HasCursors() const override { return false; }
+  bool NeedsLongerPage(SearchResult* result) override { return !OrderTies(&query_, result); }
+
   // A sort needs replicas that can count, and the weights do not.
   bool FallsBack(const Status& status) override {
     if (status.code() != StatusCode::kUnavailable || !query_.sorts_by_ties) return false;
@@ -224,7 +228,7 @@ std::vector<ApiRoute> AlgoliaRoutes() {
        {kAlgoliaKeyName, "consistency"}}};
   for (ApiRoute& route : routes) {
     route.resource = Resource::kCollections;
-    route.any_parameters = true;
+    route.ignores = [](std::string_view) { return true; };
     route.body_bytes_max = net::kSearchBodyBytesMax;
   }
   return routes;

@@ -16,6 +16,8 @@
 namespace trifecta::daemon::algolia {
 namespace {
 
+constexpr std::string_view kUnretrievableName = "unretrievableAttributes";
+
 // The record has fields.
 JsonValue FieldsOf(const CatalogRecord& record) {
   return *ParseJson(record.Get(net::kFieldsSetting));
@@ -81,15 +83,14 @@ Result<net::SettingValues> WithKeyReach(const JsonValue& given,
 }
 
 // The owner may have taken a path out of `hidden` that the settings `given` name once more.
-JsonValue HidingAgain(JsonValue fields, const net::IndexSetting& before, const JsonValue& given) {
-  constexpr std::string_view kName = "unretrievableAttributes";
-  if (!given.object().contains(kName)) return fields;
-  JsonValue::Array hidden = fields["hidden"].array();
-  for (const std::string& path : NamesInSetting(before.settings[kName])) {
-    if (std::ranges::count(hidden, path, &JsonValue::string) == 0) hidden.push_back({path});
-  }
-  std::get<JsonValue::Object>(fields.value_)["hidden"].value_ = std::move(hidden);
-  return Tidied(std::move(fields));
+JsonValue HidingAgain(const CatalogRecord& record, const net::IndexSetting& before,
+                      const JsonValue& given) {
+  const std::string hidden =
+      JsonWriter().Strings(NamesInSetting(before.settings[kUnretrievableName])).Take();
+  if (!given.object().contains(kUnretrievableName)) return FieldsOf(record);
+  const Result<std::string> both =
+      net::WithLastingListsOf(record.Get(net::kFieldsSetting), WithMember("{}", "hidden", hidden));
+  return both.ok() ? *ParseJson(*both) : FieldsOf(record);
 }
 
 Result<net::SettingValues> MergeSettings(const IndexCall& call, const Index& index,
@@ -100,7 +101,7 @@ Result<net::SettingValues> MergeSettings(const IndexCall& call, const Index& ind
   Query query;
   TRIFECTA_RETURN_IF_ERROR(ApplyDefaults(after.settings, &query));
   return WithKeyReach(given, ChangesOf(call, record, index, before, after.settings,
-                                       HidingAgain(FieldsOf(record), before, given)));
+                                       HidingAgain(record, before, given)));
 }
 
 // Gives the primary the numbers that the call's index, its replica, now sorts by.
@@ -174,6 +175,9 @@ Result<net::SettingValues> SettingsFrom(const IndexCall& call, const CatalogReco
     if (!IndexSettingOf(source).Replicas().empty()) members->erase("replicas");
     if (!IndexSettingOf(record).Replicas().empty())
       members->insert_or_assign("replicas", kept_settings["replicas"]);
+    // Only another list shows what the destination hides.
+    if (const JsonValue& hidden = kept_settings[kUnretrievableName]; !hidden.is_null())
+      members->emplace(kUnretrievableName, hidden);
   }
   if (has_own_fields) {
     const Result<std::string> kept = net::kFieldsSetting.Parse(fields);

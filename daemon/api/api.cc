@@ -117,9 +117,8 @@ bool PassesGate(const ApiContext& context, const ApiRoute& route, const net::Req
   if (allowed.ok() && route.gated && route.needs_ready) allowed = context.readiness->Check();
   // A node that is ready knows its cluster.
   if (allowed.ok() && !IsForThisCluster(context, request, response)) return false;
-  if (allowed.ok() && route.gated && !route.any_parameters) {
-    allowed = CheckParameterNames(request, route.parameters);
-  }
+  if (allowed.ok() && route.gated)
+    allowed = CheckParameterNames(request, route.parameters, route.ignores);
   if (allowed.ok() && route.gated) allowed = CheckGivenOnce(request, route.parameters);
   if (!allowed.ok()) *response = net::ResponseFor(allowed);
   return allowed.ok();

@@ -155,7 +155,7 @@ std::vector<ObjectSchema> Schemas() {
                  {"complete", "boolean", false}, {"missing", "string[]", false},
                  {"facets", kFacetCounts, false}, {"total", "integer", false},
                  {"stats", kNumberStats, false}, {"value_name", "string", false},
-                 {"exhaustive", "boolean", false}, {"ignored", "string[]", false}}},
+                 {"exhaustive", "boolean", false}}},
     {"Tags", {{"tags", "TagCount[]"}, {"exhaustive", "boolean", false}}},
     {"TagCount", {{"value", "string"}, {"count", "integer"}}},
     {"Count", {{"prefix", "string"}, {"count", "integer"}}},

@@ -50,9 +50,11 @@ std::string Shown(std::string_view text) {
   return StrCat("'", shown, end < text.size() ? "...'" : "'");
 }
 
-Status CheckParameterNames(const net::Request& request, std::span<const std::string_view> known) {
+Status CheckParameterNames(const net::Request& request, std::span<const std::string_view> known,
+                           bool (*ignores)(std::string_view name)) {
   for (const auto& [name, value] : request.query) {
-    if (std::find(known.begin(), known.end(), name) != known.end()) continue;
+    if (std::ranges::find(known, name) != known.end() || (ignores != nullptr && ignores(name)))
+      continue;
     const std::string hint = DidYouMean(name, known);
     return {StatusCode::kInvalidArgument,
             StrCat("unknown query parameter ", Shown(name),

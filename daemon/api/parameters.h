@@ -28,7 +28,8 @@ inline constexpr std::string_view kFlag = R"({"type":"boolean","default":false})
 std::string Shown(std::string_view text);
 
 // kInvalidArgument for a query parameter that is not among `known`, naming it and the nearest.
-Status CheckParameterNames(const net::Request& request, std::span<const std::string_view> known);
+Status CheckParameterNames(const net::Request& request, std::span<const std::string_view> known,
+                           bool (*ignores)(std::string_view name) = nullptr);
 // kInvalidArgument for one of `known` that is given twice: nobody can tell which is meant.
 Status CheckGivenOnce(const net::Request& request, std::span<const std::string_view> known);
 

@@ -45,7 +45,7 @@ struct ApiRoute {
   bool for_nodes = false;   // true: never for a browser
   bool needs_ready = true;  // false: answers those who have the token while the node is not ready
   size_t body_bytes_max = net::kBufferedBodyBytes;
-  bool any_parameters = false;  // passes over query parameters that it does not know
+  bool (*ignores)(std::string_view parameter) = nullptr;  // of those that it does not know
   // The query parameter that may stand in place of a body: without it a request must say how long
   // its body is. "": the route needs none.
   std::string_view instead_of_body = {};

@@ -66,7 +66,8 @@ Result<Grant> SecuredKey::ToGrant(double* expires) const {
       TRIFECTA_RETURN_IF_ERROR(AllowIndexes(value, &grant).WithContext(name));
     } else if (name == "validUntil") {
       const double seconds = ParseDecimal<double>(value).value_or(-1);
-      if (!(seconds >= 0)) return InvalidArgument("its validUntil must be in seconds since 1970");
+      if (!(seconds >= 0 && seconds <= kKeySecondsMax))
+        return InvalidArgument("its validUntil must be in seconds since 1970");
       *expires = std::min(*expires, seconds);
     } else if (name == "userToken") {
       grant.visitor = std::move(value);

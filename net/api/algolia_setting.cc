@@ -214,6 +214,11 @@ std::vector<std::string> IndexSetting::Ignored() const {
         (setting != "ranking" || SortKeysAmong(NamesInSetting(value)).empty()))
       names.push_back(setting);
   }
+  const auto counts_groups = [](const std::string& one) {
+    return one.find("afterDistinct(") != std::string::npos;
+  };
+  if (std::ranges::any_of(NamesInSetting(settings["attributesForFaceting"]), counts_groups))
+    names.emplace_back("afterDistinct");
   return names;
 }
 
@@ -251,12 +256,6 @@ Result<std::vector<std::string>> IndexSetting::SortedPaths(
     }
   }
   return paths;
-}
-
-bool IndexSetting::ExcludesWords() const {
-  const JsonValue& features = settings["advancedSyntaxFeatures"];
-  return settings["advancedSyntax"].boolean() &&
-         (features.is_null() || std::ranges::count(NamesInSetting(features), "excludeWords") > 0);
 }
 
 std::vector<std::string> IndexSetting::Replicas() const {

@@ -24,10 +24,19 @@ inline constexpr std::string_view kIndexFields =
     R"("value":"*"})";
 
 // The settings that are defaults for the search parameters of their names.
-inline constexpr std::string_view kSearchDefaults[] = {
-    "attributesToHighlight", "attributesToRetrieve", "attributesToSnippet", "distinct",
-    "highlightPostTag",      "highlightPreTag",      "hitsPerPage",         "maxValuesPerFacet",
-    "snippetEllipsisText"};
+inline constexpr std::string_view kSearchDefaults[] = {"attributesToHighlight",
+                                                       "attributesToRetrieve",
+                                                       "attributesToSnippet",
+                                                       "distinct",
+                                                       "highlightPostTag",
+                                                       "highlightPreTag",
+                                                       "hitsPerPage",
+                                                       "maxValuesPerFacet",
+                                                       "snippetEllipsisText",
+                                                       "advancedSyntax",
+                                                       "advancedSyntaxFeatures",
+                                                       "removeWordsIfNoResults",
+                                                       "typoTolerance"};
 
 // It sets `key_reach`.
 inline constexpr std::string_view kPaginationLimitName = "paginationLimitedTo";
@@ -61,8 +70,6 @@ struct IndexSetting {
   // What `sorted` should be. `read` returns the setting of the replica with a name.
   Result<std::vector<std::string>> SortedPaths(
       const std::function<Result<IndexSetting>(const std::string& collection)>& read) const;
-  // Whether a word of a query that begins with a minus is one to exclude.
-  bool ExcludesWords() const;
   // Their names, without virtual().
   std::vector<std::string> Replicas() const;
   bool ListsReplica(std::string_view collection) const;

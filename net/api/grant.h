@@ -35,8 +35,6 @@ struct Grant {
   std::vector<std::pair<std::string, std::string>> filters{};
   std::string visitor{};
   std::vector<std::string> indexes{};  // of a secured key: how it spells the name of each rule
-  // A literal that says why the key's signer probably meant to restrict it more; or empty.
-  std::string_view doubt{};
 
   Permission For(std::string_view collection) const {
     Permission most = everywhere;
@@ -47,6 +45,9 @@ struct Grant {
   }
   bool operator==(const Grant&) const = default;
 };
+
+// A later expiry, from the year 5138 on, has been written in milliseconds.
+inline constexpr double kKeySecondsMax = 1e11;
 
 using GrantPtr = std::shared_ptr<const Grant>;
 

@@ -42,7 +42,9 @@ Status ReadTimeClaim(const JsonValue& claims, std::string_view name, double* sec
     return InvalidArgument(StrCat("its claim ", name, " must be a number of seconds since 1970"));
   }
   *seconds = claims[name].real();
-  return Status::Ok();
+  if (*seconds <= kKeySecondsMax) return Status::Ok();
+  return InvalidArgument(
+      StrCat("its claim ", name, " must be in seconds since 1970, not in milliseconds"));
 }
 
 bool IsListOfStrings(const JsonValue& value) {
@@ -73,14 +75,16 @@ Result<Grant> GrantOfClaims(const JsonValue& claims) {
     return InvalidArgument("its claim tags must be a list of strings");
   }
   for (const JsonValue& tag : claims["tags"].array()) grant.tags.emplace_back(tag.string());
-  if (claims.object().contains("tags") && grant.tags.empty())
-    grant.doubt =
-        "its claim tags is an empty list, which restricts nothing; sign no key for a user without "
-        "tags";
-  if (claims.object().contains("tag"))
-    grant.doubt = "its claim tag restricts nothing; name that claim tags, and give it a list";
-  if (claims.object().contains("filters"))
-    grant.doubt = "its claim filters restricts nothing; use the claim tags, as in [\"team=red\"]";
+  if (claims.object().contains("tags") && grant.tags.empty()) {
+    return InvalidArgument(
+        "its claim tags is an empty list, which would restrict nothing; sign no key for a user "
+        "without tags, and omit the claim for one who may find everything");
+  }
+  for (const char* const name : {"tag", "filters"}) {
+    if (!claims.object().contains(name)) continue;
+    return InvalidArgument(StrCat("its claim ", name, " would restrict nothing; use the claim ",
+                                  R"(tags with a list, as in ["team=red"])"));
+  }
   return grant;
 }
 

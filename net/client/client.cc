@@ -246,6 +246,12 @@ void Client::RecordFailure(const Status& status) {
     problem_.detail = status.message();
     return;
   }
+  if (status.code() == StatusCode::kTooLarge) {
+    problem_.http_status = 413;
+    problem_.code = "response_too_large";
+    problem_.detail = StrCat(status.message(), "; ask for fewer entries");
+    return;
+  }
   problem_.unreachable.emplace_back(endpoint, status.message());
   TraceFailure(status.message());
   if (problem_.http_status != 0) return;  // an answer of another node says more

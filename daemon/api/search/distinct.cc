@@ -12,7 +12,6 @@
 namespace trifecta::daemon {
 namespace {
 
-// That a round reads, and that a page reads unless counts promise more results.
 constexpr size_t kRoundMatchesMax = 1'000;
 // After so many, a page that has a result ends.
 constexpr size_t kPageMatchesMax = 100'000;
@@ -21,8 +20,7 @@ constexpr size_t kPageMatchesMax = 100'000;
 
 size_t Distinct::MatchesFor(size_t limit) const {
   constexpr size_t kUsualVariants = 5;
-  return std::min({std::max(matches_min, kUsualVariants * (passed + limit + 1)), matches_max,
-                   kRoundMatchesMax});
+  return std::min(std::max(matches_min, kUsualVariants * (passed + limit + 1)), kRoundMatchesMax);
 }
 
 Status DistinctPage::Keep(const SearchResult& round) {
@@ -41,7 +39,11 @@ Status DistinctPage::Keep(const SearchResult& round) {
     if (group != kNoGroup && ++sizes_[group] > distinct_.grouping->per_group && i >= round.pinned())
       continue;
     counted_kept_ += i < counted ? 1 : 0;
-    if (++kept_ > distinct_.passed && kept_ <= wanted()) all_->page.AddFrom(matches, i);
+    if (++kept_ <= distinct_.passed || kept_ > wanted()) continue;
+    all_->page.AddFrom(matches, i);
+    // Of the results that the offset skips, only the first one is looked at.
+    if (const size_t size = all_->page.size(); size > 1 && size <= offset_)
+      all_->page.state(size - 1).value = {};
   }
   read_ += matches.size();
   has_read_counted_ |= counted < matches.size();
@@ -56,7 +58,7 @@ bool DistinctPage::LacksCounted() const {
 }
 
 void DistinctPage::SetGroups(bool gives_up) {
-  if (all_->page.counts() == nullptr) return;
+  if (all_->page.counts() == nullptr || distinct_.keeps_all) return;
   const auto counts = std::make_shared<storage::MatchCounts>(*all_->page.counts());
   const bool is_tallied = counts->groups && !has_read_counted_ && !gives_up;
   counts->groups = {
@@ -80,18 +82,16 @@ Result<bool> DistinctPage::Collect(SearchResult* result) {
   all_->page.CutAfter(result->plan.bytes_max);
   const bool has_ended = !matches.is_cut() && matches.size() < distinct_.MatchesFor(limit_);
   has_read_counted_ |= has_ended;
-  const bool fills = !all_->plan.set && read_ < kRoundMatchesMax;
   const bool goes_on =
-      !has_ended && !all_->page.is_cut() && kept_ < wanted() && (fills || LacksCounted());
+      !has_ended && !all_->page.is_cut() && kept_ < wanted() && (!all_->plan.set || LacksCounted());
   const storage::WorkBudget* const budget = result->plan.deadline.budget.get();
   const bool gives_up =
-      goes_on && !fills && kept_ > distinct_.passed + offset_ &&
+      goes_on && kept_ > distinct_.passed + offset_ &&
       (read_ >= kPageMatchesMax || (budget != nullptr && budget->is_half_spent()));
   if (goes_on && !gives_up) {
     const ItemView last({}, matches.state(matches.size() - 1).value.bytes());
     distinct_.after = *FormatCursor(*result, matches.size(), last.numbers());
     distinct_.matches_min = 2 * read_ * wanted() / kept_ - read_;
-    distinct_.matches_max = fills ? kRoundMatchesMax - read_ : kRoundMatchesMax;
     return false;
   }
   SetGroups(gives_up);

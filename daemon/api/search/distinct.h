@@ -18,9 +18,11 @@ namespace trifecta::daemon {
 
 struct Distinct {
   std::optional<Grouping> grouping{};
+  // The grouping makes no groups. It serves to read a deep page of large items in rounds.
+  bool keeps_all = false;
   size_t passed = 0;  // results on earlier pages
   // Of the current round.
-  size_t matches_min = 0, matches_max = SIZE_MAX;
+  size_t matches_min = 0;
   std::string after{};  // its cursor
 
   explicit operator bool() const { return grouping.has_value(); }

@@ -40,6 +40,9 @@ Result<storage::NumberRange> ParseNumberRange(std::string_view text) {
           StrCat(Shown(given),
                  " is no number, and no date or time such as 2027-01-31 or 2027-01-31T18:30:00Z"));
     *end = *number;
+    // A day or a month counts in full.
+    if (const auto date = WrittenDate::Of(given); date && date->span > 0 && end == &range.high)
+      *end = std::nextafter(date->seconds + date->span, date->seconds);
   }
   TRIFECTA_RETURN_IF_ERROR(CheckIsComparable(range));
   return range;

@@ -25,15 +25,6 @@ namespace {
 using net::Request;
 using net::Response;
 
-// Keeps the first few names, in order.
-void NoteIgnored(std::string_view name, std::vector<std::string>* names) {
-  constexpr size_t kNamesMax = 16;
-  const std::string quoted = Shown(name), shown = quoted.substr(1, quoted.size() - 2);
-  const auto place = std::ranges::lower_bound(*names, shown);
-  if (place == names->end() || *place != shown) names->insert(place, shown);
-  if (names->size() > kNamesMax) names->pop_back();
-}
-
 class OwnSearch final : public SearchCall {
  public:
   OwnSearch(const ApiContext& context, CollectionRef collection, const CallOptions& options,
@@ -60,10 +51,7 @@ class OwnSearch final : public SearchCall {
     format.limit = std::min(format.limit, reach);
     if (format.names_value && scope.schema->has_fields())
       format.value_name = ValueNameOf(*scope.schema->rules);
-    const auto selects_ids = [](const auto& one) { return one.kind == storage::Clause::kAnyId; };
-    if (scope.settings.type == CollectionType::kWords &&
-        std::erase_if(request_.clauses, selects_ids) > 0)
-      NoteIgnored(net::kIdName, &format.ignored);
+    format.names_sort = context().coordinator->protocol() > net::kProtocolFloor;
     return CompileSearch(request_, scope);
   }
 
@@ -100,21 +88,12 @@ void StartSearch(const ApiContext& context, const Request& request, Result<Searc
   };
 }
 
-ApiRoute NamedRoute();
-
 void Search(const ApiContext& context, const Request& request, Response& response) {
   StartSearch(context, request, ParseSearch(request, false), response);
 }
 
 void SearchNamed(const ApiContext& context, const Request& request, Response& response) {
-  static const std::vector<std::string_view> kKnown = NamedRoute().parameters;
-  Result<SearchRequest> search = ParseSearch(request, true);
-  for (const auto& [name, value] : request.query) {
-    if (search.ok() && std::ranges::find(kKnown, name) == kKnown.end() &&
-        std::ranges::count(kGatedParameters, name) == 0)
-      NoteIgnored(name, &search->format.ignored);
-  }
-  StartSearch(context, request, std::move(search), response);
+  StartSearch(context, request, ParseSearch(request, true), response);
 }
 
 void SearchTags(const ApiContext& context, const Request& request, Response& response) {
@@ -139,13 +118,18 @@ void Count(const ApiContext& context, const Request& request, Response& response
   response.body = json.Take();
 }
 
-// Widgets of web pages add parameters of their own: jQuery `_`, Select2 `term` and `_type`.
+// Pages add parameters of their own: jQuery `_`, Select2 `term` and `_type`, and links
+// `utm_source`.
+bool IsParameterOfPage(std::string_view name) {
+  return name.starts_with('_') || name.starts_with("utm_") || name == "term";
+}
+
 ApiRoute RouteForPages() {
   ApiRoute route{"GET", "/search", Search, {"q"}};
   for (const SearchParameter& parameter : SearchParameterTable())
     route.parameters.push_back(parameter.name);
   route.parameters.insert(route.parameters.end(), {"consistency", "key"});
-  route.any_parameters = true;
+  route.ignores = IsParameterOfPage;
   return route;
 }
 
@@ -173,10 +157,9 @@ std::vector<ApiRoute> SearchRoutes() {
   const ApiRoute tags =
       InCollection({"GET", {}, SearchTags, {"name", "q", "tag", "limit", "consistency", "key"}},
                    "/api/v1/collections/*/tags");
-  return {for_pages, {"GET", "/api/v1/search", Search, for_pages.parameters},
-          count,     NamedRoute(),
-          by_form,   named_count,
-          tags};
+  ApiRoute versioned = for_pages;
+  versioned.pattern = "/api/v1/search";
+  return {for_pages, versioned, count, NamedRoute(), by_form, named_count, tags};
 }
 
 }  // namespace trifecta::daemon

@@ -7,17 +7,14 @@
 #include "daemon/api/search/visibility.h"
 #include "daemon/coordinator/coordinator.h"
 #include "storage/query/item_matcher.h"
+#include "storage/record/item_group.h"
 
 namespace trifecta::daemon {
-namespace {
 
-// One request may overdraw the pool, so its page needs a bound of its own.
 size_t ResultBytesMax(const ApiContext& context) {
   constexpr size_t kLeast = size_t{32} << 20;
   return std::max(kLeast, context.memory == nullptr ? 0 : context.memory->capacity());
 }
-
-}  // namespace
 
 void SearchCall::Run() {
   context_.coordinator->collections().Search(
@@ -62,11 +59,16 @@ void SearchCall::Finish(const Status& status, SearchResult&& result) {
     if (!is_done.ok()) return Respond(is_done.status());
     if (!*is_done) return Run();
   }
+  if (!distinct && result.page.is_cut() && request().format.offset > 0 && !HasCursors()) {
+    distinct = {GroupingBy(Grouping::kTag, "="), true};  // no tag has that name
+    return Run();
+  }
   if (result.page.is_cut()) {
     return Respond(InvalidArgument(StrCat(
         "the items up to the end of this page have more than ", ResultBytesMax(context_) >> 20,
         " MiB, which is this node's limit; ask for fewer results")));
   }
+  if (NeedsLongerPage(&result)) return Run();
   Visibility::NoteOmissions(&result);
   const Result<Hits> hits = ChooseHits(result);
   if (!hits.ok()) return Respond(hits.status());

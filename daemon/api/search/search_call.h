@@ -16,6 +16,10 @@
 
 namespace trifecta::daemon {
 
+// The bytes of the items in one response. One request may overdraw the pool, so it needs a bound of
+// its own.
+size_t ResultBytesMax(const ApiContext& context);
+
 // It keeps itself alive while it runs. One thread at a time calls its methods.
 class SearchCall : public std::enable_shared_from_this<SearchCall> {
  public:
@@ -56,6 +60,10 @@ class SearchCall : public std::enable_shared_from_this<SearchCall> {
   }
   // Whether to start over after this failure, because the next plan will ask for less.
   virtual bool FallsBack(const Status& /*status*/) { return false; }
+  // May reorder the page. Returns whether to start over, because the next plan will ask for more.
+  virtual bool NeedsLongerPage(SearchResult* /*result*/) { return false; }
+  // Otherwise a client can reach a deep page only by its offset.
+  virtual bool HasCursors() const { return true; }
   virtual void Respond(const Result<VisibleResult>& result) = 0;
 
   void Finish(const Status& status, SearchResult&& result);

@@ -7,6 +7,7 @@
 #include <cstdint>
 
 #include "daemon/api/parameters.h"
+#include "storage/base/crc32c.h"
 #include "storage/base/key.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
@@ -75,6 +76,22 @@ std::string NeededClassPrefixOf(const storage::SearchPlan& plan) {
 }
 
 }  // namespace
+
+std::string SortPrefixOf(const storage::NumberSort& sort) {
+  uint32_t checksum = 0;
+  for (const storage::SortName& one : sort.names)
+    checksum = Crc32c(StrCat(one.descends ? '-' : '+', one.name), checksum);
+  return StrCat('o', ToHex(checksum & 0xffff, 4), ':');
+}
+
+Status TakeSortPrefix(const storage::NumberSort& sort, std::string* text) {
+  if (!text->starts_with('o')) return Status::Ok();
+  const std::string prefix = SortPrefixOf(sort);
+  if (!text->starts_with(prefix))
+    return InvalidArgument("after: it is from a page with another sort; begin with the first page");
+  text->erase(0, prefix.size());
+  return Status::Ok();
+}
 
 std::string DistinctCursor(const storage::SearchPlan& plan, size_t passed) {
   return StrCat(ClassPrefixOf(plan), 'd', passed);

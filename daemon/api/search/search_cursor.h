@@ -12,6 +12,7 @@
 //                                   counted matches. NUMBERS are SortedNumbers, between commas.
 //   dCOUNT                          distinct items: the number of earlier results
 //   eCLASS:CURSOR                   another of these for items, whose pages end with that class
+//   oCHECKSUM:CURSOR                any of these after a sort, which that identifies
 #pragma once
 
 #include <optional>
@@ -33,6 +34,10 @@ Status ParseWordCursor(std::string_view text, bool ranked, storage::Cursor* curs
 Status ParseItemCursor(std::string_view text, storage::TermQuery* query, storage::Cursor* cursor);
 Status ParseSortedCursor(std::string_view text, storage::TermQuery* query,
                          storage::CountRequest* count);
+
+std::string SortPrefixOf(const storage::NumberSort& sort);
+// Removes that prefix, if there is one. Fails if it is that of another sort.
+Status TakeSortPrefix(const storage::NumberSort& sort, std::string* text);
 
 // The cursor after so many distinct results.
 std::string DistinctCursor(const storage::SearchPlan& plan, size_t passed);

@@ -113,9 +113,7 @@ constexpr SearchParameter kSearchParameters[] = {
     {{"log", R"({"type":"boolean","default":true})",
       "Whether the collection's query log may count this search."},
      [](auto& from, auto name, auto* to) {
-       // The default collection has no log, and its route has always ignored this name.
-       return from.path == "/search" ? Status::Ok()
-                                     : ParseSearchFlag(from, name, &to->may_be_logged);
+       return ParseSearchFlag(from, name, &to->may_be_logged);
      }},
     {{"visitor", kString,
       "With a token: who is searching, for the query log. The default is the client address."},
@@ -135,7 +133,7 @@ Status CompileForWords(const SearchRequest& request, const Scope& scope,
   if (!request.clauses.empty() || !request.signed_clauses.empty() ||
       (request.count != nullptr && !request.count->is_mere_total()))
     return InvalidArgument(
-        "near, within, boost, and_tag, not_tag, not_id, facet, range, sort and stats apply to "
+        "near, within, boost, and_tag, not_tag, id, not_id, facet, range, sort and stats apply to "
         "items, and this collection has words");
   if (request.count != nullptr && !request.is_ranked())
     return InvalidArgument("total: it needs ranked order; omit order, or use the route count");
@@ -198,7 +196,7 @@ std::shared_ptr<storage::CountRequest> CountOf(const SearchRequest& request) {
   auto count = std::make_shared<CountRequest>(
       is_first_round ? *request.count : CountRequest{.sort = request.count->sort});
   if (!count->value_text) count->matches_max = CountRequest::kAllMatches;
-  if (is_first_round) count->grouping = distinct.grouping;
+  if (is_first_round && !distinct.keeps_all) count->grouping = distinct.grouping;
   return count;
 }
 
@@ -244,7 +242,7 @@ Status CheckForItems(const SearchRequest& request, const Scope& scope) {
 
 Status CompileForItems(const SearchRequest& request, const Scope& scope,
                        storage::SearchPlan* plan) {
-  auto allowed = Visibility(*scope.schema, request.viewer).ClausesOf(request);
+  auto allowed = Visibility(*scope.schema, request.viewer).ClausesOf(request, scope.generation);
   if (!allowed.ok()) return allowed.status();
   TRIFECTA_RETURN_IF_ERROR(CheckForItems(request, scope));
   const Distinct& distinct = request.distinct;
@@ -256,8 +254,9 @@ Status CompileForItems(const SearchRequest& request, const Scope& scope,
   const bool is_pin_declined = !request.is_sorted() && TakeDeclinedPin(&after);
   const std::optional<storage::RelevanceOptions> relevance = RelevanceOf(request, scope, after);
 
-  const bool is_counted = cost || (request.count != nullptr && !request.is_drop_down);
   std::vector<storage::Clause>& clauses = allowed->narrowing;
+  const bool is_counted =
+      cost || (request.count != nullptr && (!request.is_drop_down || !clauses.empty()));
   const bool needs_scope = is_counted && !cost && !clauses.empty() && !request.text.empty();
   clauses.insert(clauses.begin(), allowed->scope.begin(), allowed->scope.end());
   auto query = ParseItemQuery(request, scope, std::move(clauses), relevance);
@@ -333,6 +332,8 @@ Result<SearchRequest> ParseSearch(const net::Request& request, bool named) {
   }
   if (!named) return search;
   TRIFECTA_RETURN_IF_ERROR(ParseContextParameters(request, &search));
+  if (search.is_sorted())
+    TRIFECTA_RETURN_IF_ERROR(TakeSortPrefix(search.count->sort, &search.after));
   if (search.distinct) search.distinct.passed = ParseDistinctCursor(search.after);
   for (const auto& [name, value] : request.query) {
     if (name == "tag") search.tags.push_back(value);

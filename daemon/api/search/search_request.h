@@ -27,8 +27,8 @@ struct SearchFormat {
   bool weights = false, values = false, explain = false;
   bool paged = false;  // it says where the next page begins
   bool names_value = false;
-  std::string value_name{};            // set once the collection is known
-  std::vector<std::string> ignored{};  // names of parameters
+  std::string value_name{};  // set once the collection is known
+  bool names_sort = false;   // in the cursor, which release 0.7.0 would refuse
 };
 
 // A request, checked as far as that is possible without the type of its collection.
@@ -50,7 +50,8 @@ struct SearchRequest {
   // These two are the owner's choice, so they may use a hidden number.
   std::vector<storage::Clause> signed_clauses{};
   bool has_owners_sort = false;
-  bool is_drop_down = false;  // although it has a count: see storage::SearchPlan::set
+  // Unless filters narrow it, although it has a count: see storage::SearchPlan::set.
+  bool is_drop_down = false;
   std::shared_ptr<storage::CountRequest> count{};  // may be null
   std::shared_ptr<storage::WorkBudget> budget{};   // may be null
   SearchFormat format;

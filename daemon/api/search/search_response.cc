@@ -271,13 +271,14 @@ Status WriteSearchResult(const SearchRequest& request, const VisibleResult& resu
                ? DistinctCursor(result.plan(), request.distinct.passed + shown)
                : result.CursorAfter(shown);
   }
+  if (next && format.names_sort && request.is_sorted())
+    next->insert(0, SortPrefixOf(request.count->sort));
   if (next) {
     AppendJsonString(&body->append(R"(,"next":)"), *next);
   } else if (format.paged) {
     body->append(R"(,"next":null)");
   }
   if (count != nullptr) AppendCounts(*count, *page.counts(), shown, body);
-  if (!format.ignored.empty()) AppendJsonStrings(&body->append(R"(,"ignored":)"), format.ignored);
   if (!result.missing().empty()) {
     body->append(R"(,"complete":false,"missing":)");
     AppendJsonStrings(body, result.missing());

@@ -48,12 +48,6 @@ std::span<const std::string> Visibility::FilterOnlyFacets() const {
   return std::span(schema_.filter_only).first(viewer_.has_key_ ? schema_.filter_only.size() : 0);
 }
 
-Status Visibility::CheckIsCertain() const {
-  if (viewer_.doubt_.empty() || schema_.rules->exact.empty()) return Status::Ok();
-  return Denied(
-      StrCat("this collection has exact tags, and refuses the search key: ", viewer_.doubt_));
-}
-
 Status Visibility::CheckReplica(const replication::Schema& replica) const {
   assert(!replica.index.primary.empty());
   for (const std::string& path : replica.rules->hidden) {
@@ -79,9 +73,11 @@ Status Visibility::CheckNumbers(const SearchRequest& request) const {
   });
 }
 
-Result<Visibility::Clauses> Visibility::ClausesOf(const SearchRequest& request) const {
+Result<Visibility::Clauses> Visibility::ClausesOf(const SearchRequest& request,
+                                                  Generation generation) const {
   using storage::Clause;
-  TRIFECTA_RETURN_IF_ERROR(CheckIsCertain());
+  if (viewer_.has_key_ && schema_.is_log())
+    return Denied("this collection is a query log, with what all visitors have typed");
   const bool uses_locations = std::ranges::any_of(request.clauses, &Clause::has_center);
   if (uses_locations && veil_.refuses_locations())
     return Denied("this collection hides its locations from search keys");
@@ -99,23 +95,31 @@ Result<Visibility::Clauses> Visibility::ClausesOf(const SearchRequest& request) 
     (!clause.lifts() && (viewer_.has_key_ || IsMereRange(clause)) ? all.narrowing : clauses)
         .push_back(clause);
   storage::AppendTagClauses(request.tags, viewer_.has_key_ ? &all.narrowing : &clauses);
-  const auto uses_tag = [&](const auto& is_former) {
+  const auto filters_by_tag = [&](const auto& is_former) {
     const auto names_former = [&](const Clause& clause) {
       return !clause.has_ids() && !clause.has_marks() &&
              std::ranges::any_of(clause.strings, is_former);
     };
     return std::ranges::any_of(clauses, names_former) ||
-           std::ranges::any_of(all.narrowing, names_former) ||
+           std::ranges::any_of(all.narrowing, names_former);
+  };
+  const auto uses_tag = [&](const auto& is_former) {
+    return filters_by_tag(is_former) ||
            (request.count != nullptr && std::ranges::any_of(request.count->prefixes, is_former)) ||
            (is_by_tag && is_former(distinct.grouping->name));
   };
   const bool filters = veil_.FiltersByFormerRead(uses_locations, uses_tag);
-  const bool matches = veil_.MatchesFormerRead();
+  bool matches = veil_.MatchesFormerRead();
   assert(viewer_.has_key_ || !(filters || matches));
   // `distinct` compares the stored texts.
   const bool can_mask = schema_.mask != nullptr && !distinct.is_by(Grouping::kText);
   if (filters || veil_.RanksByFormerRead() || (matches && !can_mask))
     std::ranges::move(schema_.ClausesOfCleanItems(), std::back_inserter(clauses));
+  if (const Veil* const interim = veil_.interim(); interim && schema_.MayNeedInterim(generation)) {
+    if (interim->FiltersByFormerRead(uses_locations, filters_by_tag))
+      clauses.push_back({Clause::kAnyMark, schema_.MarksSince(veil_.interim_end())});
+    matches |= interim->MatchesFormerRead() && !request.text.empty();
+  }
   if ((filters || matches) && schema_.mask != nullptr)
     clauses.push_back(Clause::Mask(filters ? schema_.rejecting_mask : schema_.mask));
   return all;
@@ -131,7 +135,7 @@ void Visibility::NoteOmissions(SearchResult* result) {
 
 size_t Visibility::StepsFor(const storage::Page& page) const {
   constexpr size_t kItemSteps = 200, kBytesPerStep = 2, kTagFieldSteps = 4;
-  if (!veil_.hides_any()) return 0;
+  if (!HidesAny()) return 0;
   // A tag is compared with each hidden path and each field of tags, and so are the item's roles.
   const size_t name_steps =
       2 * schema_.rules->hidden.size() + kTagFieldSteps * schema_.rules->tags().size();
@@ -187,7 +191,7 @@ Result<VisibleResult> Visibility::Redact(SearchResult result, size_t begin, size
   for (size_t i = 0; i < page.size(); ++i) {
     const std::string_view body = page.state(i).value.bytes();
     if (visible.hides_weights_) HideWeight(i, &page);
-    if (body.empty() || (!veil_.hides_any() && !body.starts_with(kTaggedBodyMark))) continue;
+    if (body.empty() || (!HidesAny() && !body.starts_with(kTaggedBodyMark))) continue;
     const ItemView item(TextOf(page.word(i)), body);
     bool hides_weight = false;
     const std::optional<Item> shown = veil_.Cover(item, &hides_weight);
@@ -199,10 +203,12 @@ Result<VisibleResult> Visibility::Redact(SearchResult result, size_t begin, size
     visible.stored_.resize(page.size());
     visible.stored_[i] = std::exchange(page.state(i).value, EncodeItem(*shown, HalfLifeOf(body)));
   }
-  if (!veil_.hides_any() || page.counts() == nullptr) return visible;
+  if (!HidesAny() || page.counts() == nullptr) return visible;
   const auto counts = std::make_shared<storage::MatchCounts>(*page.counts());
-  std::erase_if(counts->tags,
-                [this](const storage::TagCount& one) { return veil_.HidesTag(one.tag); });
+  std::erase_if(counts->tags, [this](const storage::TagCount& one) {
+    const Veil* const interim = veil_.interim();
+    return veil_.HidesTag(one.tag) || (interim != nullptr && interim->HidesOrHadTag(one.tag));
+  });
   page.set_counts(counts);
   return visible;
 }

@@ -21,8 +21,7 @@ struct SearchRequest;
 class Viewer {
  public:
   Viewer() = default;
-  explicit Viewer(const net::Grant& grant)
-      : has_key_(grant.is_search_key), tags_(grant.tags), doubt_(grant.doubt) {}
+  explicit Viewer(const net::Grant& grant) : has_key_(grant.is_search_key), tags_(grant.tags) {}
 
   // Whether it finds only the items with certain tags.
   bool has_tags() const { return !tags_.empty(); }
@@ -32,7 +31,6 @@ class Viewer {
 
   bool has_key_ = false;
   std::vector<std::string> tags_;
-  std::string_view doubt_;  // see Grant::doubt
 };
 
 // Refusals are kPermissionDenied.
@@ -50,8 +48,6 @@ class Visibility {
   // The facets whose counts Algolia's routes withhold. Trifecta's own routes count them.
   std::span<const std::string> FilterOnlyFacets() const;
 
-  // Exact tags decide access, so a collection that has some refuses a key with a doubt.
-  Status CheckIsCertain() const;
   // For a search through a replica of the index. Searches obey only the primary, so a key would
   // see what only the replica hides.
   Status CheckReplica(const replication::Schema& replica) const;
@@ -65,7 +61,7 @@ class Visibility {
     std::vector<storage::Clause> narrowing;
   };
   // Refuses a search of items that would reveal a hidden path.
-  Result<Clauses> ClausesOf(const SearchRequest& request) const;
+  Result<Clauses> ClausesOf(const SearchRequest& request, Generation generation) const;
 
   // Makes the counts lower bounds if those clauses may have left items out.
   static void NoteOmissions(SearchResult* result);
@@ -75,6 +71,7 @@ class Visibility {
   Result<VisibleResult> Redact(SearchResult result, size_t begin, size_t end) const;
 
  private:
+  bool HidesAny() const { return veil_.hides_any() || veil_.interim() != nullptr; }
   Status CheckNumbers(const SearchRequest& request) const;
   // The work of redacting the page, in the steps of storage::Deadline.
   size_t StepsFor(const storage::Page& page) const;

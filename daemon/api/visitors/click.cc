@@ -13,7 +13,6 @@
 #include "daemon/api/collection_request.h"
 #include "daemon/api/entry_write.h"
 #include "daemon/api/parameters.h"
-#include "daemon/api/search/visibility.h"
 #include "daemon/api/visitors/visitor_limits.h"
 #include "storage/base/item.h"
 #include "storage/base/tags.h"
@@ -79,11 +78,6 @@ void Click(const ApiContext& context, const net::Request& request, net::Response
     return;
   }
   if (Refuses(&response, scope.status())) return;
-  const Viewer viewer(*request.grant);
-  if (const Status certain = Visibility(*scope->schema, viewer).CheckIsCertain(); !certain.ok()) {
-    response = net::ProblemResponse(403, "search_key_forbidden", certain.message());
-    return;
-  }
 
   const Result<Lookup> found = context.coordinator->Find(scope->KeyOf(*id), options);
   if (Refuses(&response, found.status())) return;
