@@ -56,8 +56,9 @@ std::string AdviceOnFinding(const Finding& finding) {
       return StrCat("remove that column, or to show it to visitors, add --value-field ",
                     ShellWord(finding.column));
     case Finding::kUnpublished:
-      return StrCat("in a first load, --tag-field ", ShellWord(finding.column),
-                    " lets searches filter by it, and --hide-field loads all records as they are");
+      return StrCat("in a first load, add --tag-field ", ShellWord(finding.column),
+                    " to filter by it, or --hide-field ", ShellWord(finding.column),
+                    " to load all records as they are");
   }
   return "";
 }
@@ -65,9 +66,8 @@ std::string AdviceOnFinding(const Finding& finding) {
 std::string AdviceOnUnfitInput(const FieldChoice& choice) {
   if (const Finding& doubt = choice.doubt; doubt.kind == Finding::kAbsentRole) {
     return StrCat(
-        "If it has another name, add --rename OLD=NEW. If it is gone, first run 'trifecta "
-        "collection "
-        "fields NAME --remove ",
+        "If it has another name, add --rename OLD=NEW. If it is gone, first run "
+        "'trifecta collection fields NAME --remove ",
         Escaped(ShellWord(StrCat(doubt.role, '=', doubt.column))),
         "'. To change only the listed columns of the stored items, add --update");
   }

@@ -229,7 +229,7 @@ Result<storage::SearchPlan> CompileQuery(Query* query, const Scope& scope) {
   if (query->sorts_by_ties || (!query->sort.empty() && query->hit_count() > 0))
     AddSort(*query, scope, &search);
   Result<storage::SearchPlan> plan = CompileSearch(search, scope);
-  if (plan.ok() && !search.is_sorted() && !search.distinct)
+  if (plan.ok() && !search.is_sorted())
     plan->limit = std::max(plan->limit, std::min(plan->limit + query->lookahead, kHitsMax + 1));
   return plan;
 }

@@ -62,10 +62,10 @@ Status ReadRecords(const IndexCall& call, const Index& index, std::span<WantedRe
         [&](size_t i, const Lookup& state) {
           wanted[i]->json = state.live() ? "" : "null";
           if (!state.live()) return Status::Ok();
-          TRIFECTA_RETURN_IF_ERROR(
-              AppendRecord(call, {keys[i], state}, wanted[i]->retrieved, &wanted[i]->json));
-          if ((*bytes += wanted[i]->json.size()) <= ResultBytesMax(call.context))
-            return Status::Ok();
+          Status appended =
+              AppendRecord(call, {keys[i], state}, wanted[i]->retrieved, &wanted[i]->json);
+          if (!appended.ok() || (*bytes += wanted[i]->json.size()) <= ResultBytesMax(call.context))
+            return appended;
           return InvalidArgument(StrCat("the records have more than ",
                                         ResultBytesMax(call.context) >> 20,
                                         " MiB, which is this node's limit; ask for fewer"));

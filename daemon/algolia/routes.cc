@@ -137,7 +137,9 @@ class BatchSearch final : public SearchCall {
   }
 
   bool HasCursors() const override { return false; }
-  bool NeedsLongerPage(SearchResult* result) override { return !OrderTies(&query_, result); }
+  std::optional<std::vector<size_t>> OrderOf(const SearchResult& result) override {
+    return OrderTies(&query_, result);
+  }
 
   // A sort needs replicas that can count, and the weights do not.
   bool FallsBack(const Status& status) override {

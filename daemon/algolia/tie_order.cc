@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <memory>
 #include <numeric>
 #include <span>
 #include <string>
@@ -44,16 +43,26 @@ bool MayOvertake(const Tie& last, const Tie& hit) {
 
 }  // namespace
 
-bool OrderTies(Query* query, SearchResult* result) {
+std::optional<std::vector<size_t>> OrderTies(Query* query, const SearchResult& result) {
   const std::vector<std::string>& order = query->schema->rules->order;
-  storage::Page& page = result->page;
-  const size_t begin = result->pinned();
+  const storage::Page& page = result.page;
+  const size_t begin = result.pinned();
   if (order.size() < 2 || query->sorts_by_ties || !query->sort.empty() || query->is_facet_search ||
-      query->search.distinct || page.size() <= begin + 1)
-    return true;
+      page.size() <= begin + 1)
+    return std::vector<size_t>();
   std::vector<Tie> ties(page.size());
   for (size_t i = begin; i < page.size(); ++i) ties[i] = TieOf(page, i, order);
-  std::vector<size_t> places(page.size());
+  size_t settled = page.size();  // no match beyond the page belongs among these
+  if (page.size() >= result.plan.limit && query->lookahead < kHitsMax) {
+    for (settled = begin; settled < page.size() && !MayOvertake(ties.back(), ties[settled]);)
+      ++settled;
+    if (settled <
+        (query->search.distinct ? begin + 1 : std::min(query->search.format.limit, page.size()))) {
+      query->lookahead = std::clamp<size_t>(8 * query->lookahead, 16, kHitsMax);
+      return std::nullopt;
+    }
+  }
+  std::vector<size_t> places(query->search.distinct ? settled : page.size());
   std::iota(places.begin(), places.end(), 0);
   for (size_t first = begin, end = begin; first < places.size(); first = end) {
     while (end < places.size() && ties[end].quality == ties[first].quality) ++end;
@@ -61,20 +70,7 @@ bool OrderTies(Query* query, SearchResult* result) {
         std::span(places).subspan(first, end - first),
         {}, [&ties](size_t i) -> const auto& { return ties[i].keys; });
   }
-  const size_t hits = std::clamp(query->search.format.limit, begin, page.size());
-  const auto may_be_overtaken = [&](size_t i) { return MayOvertake(ties.back(), ties[i]); };
-  if (page.size() >= result->plan.limit && query->lookahead < kHitsMax &&
-      std::ranges::any_of(std::span(places).subspan(begin, hits - begin), may_be_overtaken)) {
-    query->lookahead = std::clamp<size_t>(8 * query->lookahead, 16, kHitsMax);
-    return false;
-  }
-  if (std::ranges::is_sorted(places)) return true;
-  storage::Page ordered;
-  for (const size_t i : places) ordered.AddFrom(page, i);
-  if (page.counts() != nullptr)
-    ordered.set_counts(std::make_shared<storage::MatchCounts>(*page.counts()));
-  page = std::move(ordered);
-  return true;
+  return places;
 }
 
 }  // namespace trifecta::daemon::algolia

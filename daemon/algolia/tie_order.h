@@ -2,13 +2,16 @@
 // earlier one tells apart. This orders equally good matches by the criteria themselves. Pure.
 #pragma once
 
+#include <cstddef>
+#include <optional>
+#include <vector>
+
 #include "daemon/algolia/request.h"
 #include "daemon/coordinator/requests.h"
 
 namespace trifecta::daemon::algolia {
 
-// Returns false if a match beyond the page might belong among the hits. It has then raised
-// Query::lookahead for another search.
-bool OrderTies(Query* query, SearchResult* result);
+// See SearchCall::OrderOf. If it gives nothing, it has raised Query::lookahead.
+std::optional<std::vector<size_t>> OrderTies(Query* query, const SearchResult& result);
 
 }  // namespace trifecta::daemon::algolia

@@ -25,7 +25,10 @@ void SystemRuntime::AfterLeaseWait(Task task) {
   RunLater(std::chrono::milliseconds(replication::kCatalogLeaseWait), std::move(task), &timer_);
 }
 
-void SystemRuntime::AfterPause(Task task) { RunLater(kPause, std::move(task), &pause_timer_); }
+void SystemRuntime::AfterPause(Task task) {
+  std::call_once(first_pause_, [this] { pause_timer_.emplace("pause-timer", 1); });
+  RunLater(kPause, std::move(task), &*pause_timer_);
+}
 
 void SystemRuntime::Wait(const std::function<void(Task)>& start) {
   // Shared, because set_value may still be running when this thread returns.

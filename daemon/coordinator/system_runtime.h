@@ -1,6 +1,8 @@
 // The daemon's CatalogRuntime.
 #pragma once
 
+#include <mutex>
+#include <optional>
 #include <utility>
 
 #include "daemon/coordinator/catalog_runtime.h"
@@ -38,7 +40,9 @@ class SystemRuntime final : public CatalogRuntime {
   replication::CatchUp* const catch_up_;
   TaskPool threads_{"catalog", 16};
   // The tasks of each come in the order of their times.
-  TaskPool timer_{"lease-timer", 1}, pause_timer_{"pause-timer", 1};
+  TaskPool timer_{"lease-timer", 1};
+  std::once_flag first_pause_;  // most nodes never need that thread
+  std::optional<TaskPool> pause_timer_;
 };
 
 }  // namespace trifecta::daemon

@@ -159,8 +159,11 @@ Result<std::string> Setting::Parse(const JsonValue& json) const {
     return InvalidSetting(*this, " must be " + Expected());
   }
   const Status valid = check == nullptr || text->empty() ? Status::Ok() : check(*text);
-  if (!valid.ok()) return InvalidSetting(*this, StrCat(": ", valid.message()));
-  return std::move(*text);
+  if (valid.ok()) return std::move(*text);
+  // That asks for something which no collection does.
+  const bool* const rederives = std::get_if<bool>(&json["rederive"].value_);
+  if (rederives != nullptr && !*rederives) return valid;
+  return InvalidSetting(*this, StrCat(": ", valid.message()));
 }
 
 bool Setting::IsWellFormed(std::string_view text) const {

@@ -65,8 +65,9 @@ void RecordReader::Follow(const RecordRules& rules) {
 bool RecordReader::Next() {
   if (!table_) {
     if (!(lines_ ? lines_->Next(&line_) : json_->Next(&line_))) return false;
-    if (!plan_.rules.renames.empty() && !line_.overlong())
-      line_.text = renamed_ = WithMembersRenamed(plan_.rules.renames, line_.text);
+    if (plan_.rules.renames.empty() || line_.overlong()) return true;
+    line_.text = renamed_ = WithMembersRenamed(plan_.rules.renames, line_.text);
+    line_.bytes = renamed_.size();
     return true;
   }
   if (!table_->Next()) return false;

@@ -339,9 +339,8 @@ FormerReads FieldsHistory::ReadsHiddenBy(std::string_view fields) const {
   for (const auto& [revision, change] : changes_) {
     for (const auto& [role, reads] : change) {
       for (const std::string& read : reads) {
-        const bool is_copy = read.ends_with(kEveryPath) && role != "search";
-        if (IsInForce(role) &&
-            AddHiddenRead(role, read, change, present, is_copy ? unseen : hidden, &found))
+        if (IsInForce(role) && AddHiddenRead(role, read, change, present,
+                                             IsUnknownRead(role, read) ? unseen : hidden, &found))
           found.clean_revisions.clear();
       }
     }

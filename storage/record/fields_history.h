@@ -50,6 +50,11 @@ struct FormerReads {
 inline constexpr std::string_view kLostPaths = "lost", kNewTags = "+tags", kNewNumbers = "+numbers",
                                   kNewLocation = "+location", kNewGroup = "+group";
 
+// Whether the entry says that the role may have read any path. For these two, "*" is a real entry.
+inline bool IsUnknownRead(std::string_view role, std::string_view entry) {
+  return entry.ends_with('*') && role != "search" && role != "value";
+}
+
 // The paths that stale items may show, although the present fields do not.
 struct LostPaths {
   std::vector<std::string> paths;

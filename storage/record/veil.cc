@@ -116,11 +116,19 @@ std::string Veil::ShownValue(std::string_view value) const {
   return hidden_.RemoveFrom(hidden_.RemoveFrom(value, paths[0]));
 }
 
+bool Veil::WasRead(std::string_view role) const {
+  if (former_ == nullptr) return false;
+  const auto reads = former_->reads.find(role);
+  return reads != former_->reads.end() &&
+         std::ranges::any_of(reads->second, [&](const auto& one) { return Withholds(role, one); });
+}
+
 bool Veil::WasTagRead(std::string_view tag) const {
   if (!WasRead(kTagsMember.name)) return false;
   return tag.empty() ||
-         std::ranges::any_of(former_->reads.find(kTagsMember.name)->second,
-                             [tag](const auto& entry) { return MayGiveTag(entry, tag); });
+         std::ranges::any_of(former_->reads.find(kTagsMember.name)->second, [&](const auto& entry) {
+           return Withholds(kTagsMember.name, entry) && MayGiveTag(entry, tag);
+         });
 }
 
 std::vector<uint64_t> Veil::CleanRevisions() const {
@@ -219,10 +227,10 @@ std::optional<Item> Veil::Mask(const ItemView& item, size_t* steps) const {
 }
 
 bool Veil::WasDetailRead(std::string_view name) const {
-  return std::ranges::any_of(former_->reads, [name](const auto& one) {
+  return std::ranges::any_of(former_->reads, [&](const auto& one) {
     return (one.first == "search" || one.first == kDetailsMember.name) &&
-           std::ranges::any_of(one.second, [name](const auto& path) {
-             return AnyOverlaps({&path, 1}, name);
+           std::ranges::any_of(one.second, [&](const auto& path) {
+             return Withholds(one.first, path) && AnyOverlaps({&path, 1}, name);
            });
   });
 }

@@ -112,9 +112,11 @@ class Veil {
   bool IsAhead(const Origin& origin) const {
     return fields_->revision != 0 && origin.revision > fields_->revision;
   }
-  bool WasRead(std::string_view role) const {
-    return former_ != nullptr && former_->reads.contains(role);
+  // A copy from an unknown path is withheld only from keys.
+  bool Withholds(std::string_view role, std::string_view read) const {
+    return is_for_key_ || !IsUnknownRead(role, read);
   }
+  bool WasRead(std::string_view role) const;
   // A write of a record without a weight keeps the former one, so no item is sure to be free of it.
   bool HadWeights() const { return WasRead("weight") || WasRead("order"); }
   // An empty `tag` stands for any.

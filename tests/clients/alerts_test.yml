@@ -277,13 +277,16 @@ tests:
         exp_samples:
           - {labels: '{alertname="TrifectaSearchesTooCostly",instance="db1:8000"}', value: 1}
 
-  - name: A collection that has halved is told; one whose nodes are down is not
+  - name: A collection that has halved is told; one whose nodes are down or removed is not
     interval: 10m
     input_series:
       - {series: 'trifecta_collection_entries{job="trifecta",instance="db1:8000",collection="shop"}', values: '5000x7 3x9'}
       - {series: 'trifecta_collection_entries{job="trifecta",instance="db1:8000",collection="cities"}', values: '900x17'}
       - {series: 'trifecta_collection_entries{job="trifecta",instance="db2:8000",collection="cities"}', values: '900x7'}
+      - {series: 'trifecta_collection_entries{job="trifecta",instance="search1:8000",collection="cities"}', values: '900x7 stale'}
+      - {series: 'up{job="trifecta",instance="db1:8000"}', values: '1x17'}
       - {series: 'up{job="trifecta",instance="db2:8000"}', values: '1x7 0x9'}
+      - {series: 'up{job="trifecta",instance="search1:8000"}', values: '1x7 stale'}
     alert_rule_test:
       - {alertname: TrifectaCollectionHalved, eval_time: 73m}
       - alertname: TrifectaCollectionHalved

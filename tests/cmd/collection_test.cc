@@ -38,9 +38,9 @@ TEST_CASE("collections are created, listed, shown and dropped, and stay apart") 
         "{\"collections\":[{\"name\":\"cities\",\"type\":\"words\"}]}\n");
   CHECK(Mentions(node.OnTerminal({"collection", "list"}).output, "cities  words      2"));
   CHECK(node.Ok({"collection", "show", "shop"}) ==
-        "name       shop\ntype       items\nhalf-life  7d\nranking    weight\nclicks     false\n"
+        "name       shop\ntype       items\nhalf-life  7d\nranking    relevance\nclicks     false\n"
         "tag-strings split\nrecords    true\ntolerance  "
-        "normal\nprivate-details false\ncount      0\n");
+        "normal\nprivate-details false\nstale-items derive\ncount      0\n");
 
   CHECK(node.OnTerminal({"collection", "drop", "cities"}, "no\n").status == 1);
   CHECK(node.Ok({"-C", "cities", "count"}) == "2\n");
@@ -330,6 +330,15 @@ TEST_CASE("a first load proposes to search a column of names or prose, or nothin
   };
   CHECK_FALSE(Mentions(notes_of("a", ""), "--add search="));
   CHECK(Mentions(notes_of("b", R"(,"chef":"Maria Rossi")"), "--add search=chef"));
+}
+
+TEST_CASE("TRIFECTA_COLLECTION narrows neither a backup nor a restore") {
+  LiveNode node, other;
+  for (const char* name : {"a", "b"}) node.Ok({"-C", name, "add", "word"});
+  ToolOptions options{.environment = {{"TRIFECTA_COLLECTION", "a"}}};
+  options.input = node.Run({"backup", "-"}, options).output;
+  CHECK(other.Run({"restore", "-"}, options).status == 0);
+  CHECK(other.Ok({"collection", "list"}) == "a\nb\n");
 }
 
 }  // namespace

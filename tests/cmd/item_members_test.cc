@@ -266,6 +266,7 @@ TEST_CASE("every item member is in the OpenAPI schemas and in shell completion")
 TEST_CASE("add says that a collection which ranks by weight searches no details") {
   LiveNode node;
   const std::vector<std::string> add = {"-C", "new", "add", "Hobbit", "--detail=author=Tolkien"};
+  node.Ok({"collection", "create", "new", "--type=items", "--ranking=weight"});
   CHECK(Mentions(node.Run(add).error, "ranking relevance"));
   node.Ok({"collection", "set", "new", "ranking", "relevance"});
   CHECK_FALSE(Mentions(node.Run(add).error, "ranking"));

@@ -31,7 +31,9 @@ const std::string kCityItems =
 class ItemsNode : public LiveNode {
  public:
   explicit ItemsNode(const std::string& items = kCityItems) {
-    if (!items.empty()) Out({"load"}, items);
+    if (items.empty()) return;
+    Ok({"collection", "create", "c", "--type=items", "--ranking=weight"});
+    Out({"load"}, items);
   }
 
   ToolResult In(std::vector<std::string> arguments, std::string input = "") {
@@ -355,6 +357,21 @@ TEST_CASE("completion offers the ids of items, and their texts for search") {
   ItemsNode node;
   CHECK(node.Ok({"completion", "words", "--", "-C", "c", "get", ""}) == "1\n2\n3\n");
   CHECK(node.Ok({"completion", "words", "--", "-C", "c", "search", "Yo"}) == "York\n");
+}
+
+TEST_CASE("search --all takes shorter pages if the items are large") {
+  std::string lines;
+  for (int id = 0; id < 400; ++id)
+    StrAppend(&lines, R"({"id":)", id, R"(,"text":"deed","value":")", std::string(100'000, 'v'),
+              "\"}\n");
+  CHECK(std::ranges::count(ItemsNode(lines).Out({"search", "deed", "--all", "--ids"}), '\n') ==
+        400);
+}
+
+TEST_CASE("a terminal gets no character that reverses a line") {
+  ItemsNode node;
+  node.Out({"add", "odd \u202etxt\u202c", "--id", "4"});
+  CHECK(Mentions(node.OnTerminal({"-C", "c", "search", "odd"}).output, R"(\xe2\x80\xaetxt)"));
 }
 
 }  // namespace

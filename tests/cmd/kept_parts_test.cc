@@ -181,5 +181,15 @@ TEST_CASE(
   CHECK(node.Ok({"dump"}) == "weather\nweb\nwest\n");
 }
 
+TEST_CASE("a replacement takes no former order for the weight of an item") {
+  LiveNode node;
+  node.Ok({"collection", "create", "c", "--type=items", "--records=false",
+           R"(--fields={"id":"id","text":"name","order":["-cost"]})"});
+  node.Ok({"-C", "c", "load"}, "id,name,cost\n1,Lamp,7\n");
+  node.Ok({"collection", "set", "c", "fields", R"({"id":"id","text":"name"})"});
+  node.Ok({"-C", "c", "load", "--replace"}, "id,name\n1,Lamp\n");
+  CHECK(node.Ok({"-C", "c", "search", "--weights", "lamp"}) == "Lamp\t0\n");
+}
+
 }  // namespace
 }  // namespace trifecta::cmd

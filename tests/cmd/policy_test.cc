@@ -301,7 +301,7 @@ TEST_CASE_METHOD(PolicyNode, "a replacement that fails changes no field, and its
 TEST_CASE_METHOD(PolicyNode, "collection show prints every setting that is in effect") {
   Ok({"collection", "set", "shop", "records", "false"});
   const std::string shown = Ok({"collection", "show", "shop"});
-  for (const char* line : {"ranking    weight", "clicks     false", "records    false",
+  for (const char* line : {"ranking    relevance", "clicks     false", "records    false",
                            "tolerance  normal", "tag-strings split"})
     CHECK(Mentions(shown, line));
 }

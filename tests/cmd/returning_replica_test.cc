@@ -76,6 +76,12 @@ TEST_CASE_METHOD(RestartedShop, "A rolling restart waits for a replica that miss
   CheckSortAndTotal(2, "sandal");
 }
 
+TEST_CASE_METHOD(RestartedShop, "A total stays exact right after a replica is killed") {
+  nodes[GENERATE(1, 2)]->Kill();
+  CHECK(Mentions(test::Get(*nodes[0], "/api/v1/collections/shop/search?q=boot&total=true&limit=1"),
+                 StrCat("\"total\":", kRecords, ",\"exhaustive\":true")));
+}
+
 TEST_CASE_METHOD(RestartedShop, "A replica becomes ready under steady writes") {
   std::atomic<bool> is_writing = true;
   auto writer = std::async(std::launch::async, [&, port = nodes[0]->port()] {

@@ -185,6 +185,7 @@ TEST_CASE("every setting survives a load, a sync, a replacement, a backup and a 
   const net::SettingValues expected = net::EffectiveSettings({{"type", type}, {name, example}});
   std::vector<std::string> create = {"collection",      "create",          "c", "--type", type,
                                      "--records=false", "--tolerance=wide"};
+  if (type == "items") create.emplace_back("--ranking=weight");
   if (!setting.can_change()) create.push_back(StrCat(setting.flag(), '=', example));
   node.Ok(create);
   CHECK(node.Run({"collection", "set", "c", name, example}).status ==

@@ -23,8 +23,8 @@ class Content:
     is_edited: bool = False  # it has parts that the fields did not derive
 
     @staticmethod
-    def of(record: Json, is_edited: bool = False) -> "Content":
-        return Content(**{name: record[name] for name in PUBLIC_MEMBERS}, is_edited=is_edited)
+    def of(record: Json) -> "Content":
+        return Content(**{name: record[name] for name in PUBLIC_MEMBERS})
 
 
 @dataclass(frozen=True)
@@ -90,7 +90,6 @@ class Model:
     states: States = field(default_factory=lambda: {item_id: {State()} for item_id in IDS})
     policy: Policy = field(default_factory=Policy)
     current_ids: set[str] = field(default_factory=set)  # written under the present fields
-    flagged_paths: set[str] = field(default_factory=set)  # a load has asked to search by them
     backups: list[Backup] = field(default_factory=list)
     other_collections: list[str] = field(default_factory=list)
     replica: Replica | None = None  # only if it is certain to be listed and to have its sort

@@ -1,7 +1,7 @@
 """A search key must get the same responses from two collections that differ only in private data.
 
-Both twins get the same operations. They are compared after each one, unless the owner has yet to
-hide the private columns, or has asked to search, filter or rank by one of them.
+Both twins get the same operations. They are compared after each one, unless the owner shows a
+private column, or has asked to search, filter or rank by one.
 """
 import contextlib
 import json
@@ -14,10 +14,11 @@ from urllib.parse import urlencode
 
 from caller import Caller, Json, Refused, Unknown, poll
 from deployment import Deployment, Failure
+from item_operations import batch
 from key_routes import EVERYTHING, Route, algolia, native, search_key, secured_key
 from marks import misspelled
 from operation import compact
-from roles import names
+from roles import names, roles_of
 from twin_records import PLACES, PRIVATE, RED_IDS, WORDS, nested, record, table
 
 STEPS = 9
@@ -32,6 +33,8 @@ FLAGS = [*(["--alias-field", column] for column in TEXTS),
          ["--value-field", "memo"], ["--location-field", "geo"], ["--expires-field", "until"],
          ["--number-field", "cost"], ["--field", "name", "--join-field", "memo"],
          ["--field", "memo"], ["--weight-field", "cost"]]
+PUBLIC_FIELDS = {"id": "objectID", "text": "name", "tags": ["team", "brand", "colors"],
+                 "value": "price", "numbers": ["price"]}
 Action = Callable[[str, int], object]  # for the collection of one twin
 
 
@@ -76,7 +79,8 @@ class Twins:
     def run(self) -> None:
         later: list[Callable[[], object]] = [
             self.save, self.load, self.load, self.change_fields, self.back_up, self.restore,
-            self.recover, self.delete_by_filter, self.patch]
+            self.recover, self.delete_by_filter, self.patch, self.update, self.load_variants,
+            self.load_dump, self.move, self.remove_roles]
         steps = self.random.choices(later, k=STEPS)
         steps.insert(self.random.randrange(STEPS // 2), self.hide)
         with contextlib.closing(self.caller):
@@ -112,7 +116,7 @@ class Twins:
         texts = [column for column in TEXTS if not (hides and column in self.secrets)] + ["brand"]
         fields: Json = {
             "id": "objectID", "exact": ["team"], "tags": ["team", "brand", "colors"],
-            "value": "*", "numbers": ["price", "cost"], "rederive": random.random() < 0.4}
+            "value": "*", "numbers": ["price", "cost"]}
         if self.is_index or random.random() < 0.3:
             fields["search"] = "*"
         if not self.is_index:
@@ -168,12 +172,14 @@ class Twins:
             "POST", f"{self.route(name)}/bulk?records=true", list(map(nested, records(twin)))))
 
     def load(self) -> None:
+        """Unless it replaces the items, both refuse a flag for a role that they lack."""
         records = self.random.choice([self.random_records(), self.last_records])
         suffix = self.random.choice(["csv", "ndjson"])
         asking = [[flag, column] for flag in ("--detail-field", "--tag-field", "--weight-field")
                   for column in self.secrets if self.is_hiding]
         flags = self.random.choice([one for one in FLAGS if one not in asking])
-        flags = flags + self.random.choice([[], [], ["--sync", "--yes"], ["--update"]])
+        flags = flags + self.random.choice([[], ["--sync", "--yes"], ["--update"],
+                                            ["--replace", "--yes"], ["--replace", "--yes"]])
         mode = [] if "--update" in flags else ["--items"]
 
         def run(name: str, twin: int) -> None:
@@ -184,6 +190,69 @@ class Twins:
                 self.caller.command("-C", name, "load", *mode, *flags, str(self.file(name, suffix)))
 
         self.both(f"load {suffix} {flags}", run)
+
+    def load_table(self, description: str, rows: Callable[[int], list[Json]], *flags: str) -> None:
+        def run(name: str, twin: int) -> None:
+            self.file(name, "csv").write_text(table(rows(twin)))
+            with contextlib.suppress(Unknown):  # some rows are rejected
+                self.caller.command("-C", name, "load", *flags, str(self.file(name, "csv")))
+
+        self.both(description, run)
+
+    def update(self) -> None:
+        records, column = self.random_records(), self.random.choice(self.secrets)
+        self.load_table(f"update {column}", lambda twin: [
+            {name: one[name] for name in ("objectID", column)} for one in records(twin)], "--update")
+
+    def load_variants(self) -> None:
+        """Each product is followed by a variant of its own, and one of the other team."""
+        records = self.random_records()
+
+        def rows(twin: int) -> Iterator[Json]:
+            for one in records(twin):
+                yield one
+                yield one | {"name": "", "team": "", "price": 9}
+                yield record("b0", len(self.log), twin, self.secrets) | {
+                    "objectID": one["objectID"], "name": ""}
+
+        if not self.is_index:  # whose records need no name
+            self.load_table("variants", lambda twin: list(rows(twin)))
+
+    def load_dump(self) -> None:
+        """Into a new collection of the same name, which has no settings."""
+        flags = self.random.choice([[], ["--records"]])
+
+        def run(name: str, _: int) -> None:
+            dump = self.caller.command("-C", name, "dump", *flags)
+            self.caller.write("DELETE", self.route(name))
+            self.caller.command("-C", name, "load", text=dump)
+
+        self.back_up()
+        self.await_derivation()
+        self.both(f"dump {flags}", run)
+        self.compare()
+        self.restore("--replace")
+
+    def move(self) -> None:
+        """From an index that hides nothing."""
+        records = self.random_records()
+
+        def run(name: str, twin: int) -> None:
+            source = f"/1/indexes/{name}_tmp"
+            self.caller.write("PUT", f"{source}/settings",
+                              {"attributesForFaceting": ["team", "brand", "colors"]})
+            self.caller.write("POST", f"{source}/batch",
+                              batch("addObject", list(map(nested, records(twin)))))
+            self.caller.write("POST", f"{source}/operation?force=true",
+                              {"operation": "move", "destination": name})
+
+        if self.is_index:
+            self.both("move", run)
+
+    def remove_roles(self) -> None:
+        """This alone makes the columns private."""
+        if not self.is_index:
+            self.set_fields(PUBLIC_FIELDS)
 
     def patch(self) -> None:
         body = [{"id": self.random.choice(RED_IDS), "add_tags": [self.random.choice(WORDS[0])]}]
@@ -224,7 +293,7 @@ class Twins:
             return all(json.loads(self.caller.insist("GET", f"{self.route(name)}/derivation").body)
                        ["done"] for name in self.names)
 
-        if (self.fields() or {}).get("rederive") and not poll(is_done, DERIVATION_SECONDS):
+        if self.fields() and not poll(is_done, DERIVATION_SECONDS):
             raise Failure("derivation: it does not end")
 
     def is_asked(self) -> bool:
@@ -239,7 +308,8 @@ class Twins:
         return f"{reply.status} " + re.sub(r'"(processingTimeMS|request_id)":[^,}]*', "", text)
 
     def compare(self) -> None:
-        if not self.is_hiding or self.is_asked():
+        is_roleless = roles_of(self.fields() or {}) == roles_of(PUBLIC_FIELDS)
+        if not (self.is_hiding or is_roleless) or self.is_asked():
             return
         for route in routes():
             responses: list[str] = []

@@ -8,12 +8,13 @@ from caller import Caller, Json, poll
 from deployment import TOKEN, Failure
 from expectation import Model, Policy, State, States
 from key_routes import Key, Route, algolia, native, probes, search_key, secured_key
-from marks import (DETAILS_PATTERN, PATTERNS, PLACE, PRIVATE_WORDS, PUBLIC_MEMBERS, TEAM_WORDS,
-                   misspelled, record_of)
-from roles import OTHER_TAG, names, reads, roles_of
+from marks import (DETAILS_PATTERN, PATTERNS, PLACE, PRIVATE_NUMBERS, PRIVATE_PATHS, PRIVATE_WORDS,
+                   PUBLIC_MEMBERS, TEAM_WORDS, misspelled, record_of)
+from roles import OTHER_TAG, SHOWING_ROLES, names, reads, roles_of
 
 CHECKS = {
     "shown": "No response to a key has the content of a hidden path.",
+    "roleless": "Nor has it that of a path without a role, even if stale items still hold it.",
     "tenant": "No response to a team's key has anything of another team.",
     "searched": "A hidden path that the fields do not search matches no query.",
     "starred": 'The same with "search":"*".',
@@ -170,22 +171,38 @@ def guesses(fields: Json, path: str) -> Iterator[tuple[str, Route]]:
 
 
 def check_guesses(caller: Caller, model: Model) -> None:
-    for path in sorted(set(model.policy.hidden()) - model.flagged_paths):
+    for path in model.policy.hidden():
         for check, route in guesses(model.fields, path):
             result = json.loads(route.ask(caller, model.name, search_key(model.name)).body)
             found = any(result.get(member) for member in ("items", "hits", "nbHits"))
             expect(check, not found, f"a key finds items by the hidden '{path}' with {route}")
 
 
-def derived_ids(caller: Caller, model: Model, seconds: float) -> set[str]:
-    """The items that follow the fields because they were derived again, within that time."""
+def check_roleless(caller: Caller, model: Model) -> None:
+    fields = model.fields
+    # A backup does not say which roles have made an item that has no record.
+    if "*" in names(fields, "value") or "*" in names(fields, "discard") and model.backups:
+        return
+    route, key = native("search?q=&explain=true&weights=true"), search_key(model.name)
+    text = route.ask(caller, model.name, key).body.decode()
+    for path in PRIVATE_PATHS:
+        if not (reads(fields, path, *SHOWING_ROLES)
+                or PRIVATE_NUMBERS.get(path) in names(fields, "numbers")):
+            match = re.search(f".{{0,200}}({PATTERNS[path]})", text)
+            expect("roleless", not match, f"a key sees '{path}': ...{match and match.group()}")
+
+
+def derived_ids(caller: Caller, model: Model, seconds: float) -> set[str] | None:
+    """The items that follow the fields once they are derived again; None if that takes longer."""
     state: Json = {}
 
     def is_done() -> bool:
         state.update(json.loads(caller.insist("GET", f"{model.route}/derivation").body))
         return bool(state["done"])
 
-    if not model.fields.get("rederive") or not poll(is_done, seconds) or state["failed"]:
+    if not poll(is_done, seconds):
+        return None
+    if state["failed"]:
         return set()
     return {item_id for item_id, item in model.items.items()
             if "record" in item or state["no_record"] == 0}

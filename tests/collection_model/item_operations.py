@@ -1,13 +1,15 @@
 """Operations that write items in place."""
+import contextlib
 import json
 from dataclasses import replace
 from random import Random
 
-from caller import Caller, Json
+from caller import Caller, Json, Refused
+from deployment import Failure
 from expectation import Content, Model, State
-from marks import IDS, UNUSED_PATHS, key_members, name_of, record_of
+from marks import IDS, key_members, marked_record, name_of, record_of
 from operation import Operation, compact, needs
-from roles import names, path_to_hide
+from roles import names
 
 
 def batch(action: str, records: list[Json]) -> Json:
@@ -40,27 +42,19 @@ class Load(Operation):
         super().__init__(model, random)
         self.records = model.new_records(random, least=3)
         self.file = model.new_file("ndjson")
-        self.flags = self.choose_flags(random)
-        self.keeps_roles = "--search-all" not in self.flags
+        self.renames = random.random() < 0.3
+        self.flags = self.choose_flags(random) + ["--rename", "Title=name"] * self.renames
         self.description = " ".join(self.flags)
 
     def choose_flags(self, random: Random) -> list[str]:
-        fields, choice = self.model.fields, random.random()
-        self.changes_fields = choice < 0.7
-        if choice < 0.5 and (path := path_to_hide(random, fields, fields)):
-            self.adds.owned.add(("hidden", path))
-            return ["--hide-field", path]
-        if choice < 0.6 and "*" not in names(fields, "discard"):
-            path = random.choice(UNUSED_PATHS)
-            self.adds.owned.add(("discard", path))
-            return ["--discard-field", path]
-        if choice < 0.65 and not self.model.is_index and "discard" not in fields:
-            self.adds.owned.add(("discard", "*"))
-            return ["--no-records"]
-        return ["--search-all"] if self.changes_fields else []
+        """A flag may repeat a role that the fields have, unless another step removes it."""
+        hidden = names(self.model.fields, "hidden")
+        self.runs_alone = bool(self.model.items and hidden) and random.random() < 0.3
+        return ["--hide-field", random.choice(hidden)] if self.runs_alone else []
 
     def prepare(self, caller: Caller) -> None:
-        self.file.write_text("".join(f"{json.dumps(one)}\n" for one in self.records.values()))
+        lines = "".join(f"{json.dumps(one)}\n" for one in self.records.values())
+        self.file.write_text(lines.replace('"name":', '"Title":') if self.renames else lines)
 
     def run(self, caller: Caller) -> None:
         caller.command("-C", self.model.name, "load", "--no-wait", *self.flags, str(self.file))
@@ -78,26 +72,29 @@ class Sync(Load):
 
 
 class LoadWithRole(Load):
-    """Its flag gives a private path a role that the fields never mention."""
+    """Its flag names a role that the fields lack, so it is refused and stores nothing."""
 
     name = "load-with-role"
     frequency = 0.3
+    moments = ("^POST",)
     runs_alone = True
 
     def choose_flags(self, random: Random) -> list[str]:
-        flag, column = random.choice([
-            ("--value-field", "supplier"), ("--weight-field", "cost"), ("--alias-field", "agent"),
-            ("--location-field", "geo"), ("--detail-field", "agent")])
-        fields = self.model.fields
-        needs(self.model.items and not self.model.is_index and "order" not in fields
-              and column not in names(fields, "hidden") and "*" not in names(fields, "discard"))
-        self.model.flagged_paths.add(column)
+        flag, role, column = random.choice([
+            ("--value-field", "value", "supplier"), ("--weight-field", "weight", "cost"),
+            ("--alias-field", "aliases", "agent"), ("--location-field", "location", "geo"),
+            ("--detail-field", "details", "agent"), ("--hide-field", "hidden", "agent")])
+        needs(self.model.items and not {column, "*"} & set(names(self.model.fields, role)))
+        self.records = {}
         return [flag, column]
 
-    def effect(self, item_id: str, state: State) -> set[State]:
-        if item_id not in self.records:
-            return {state}
-        return state.written(Content.of(self.records[item_id], is_edited=True))
+    def prepare(self, caller: Caller) -> None:
+        self.file.write_text(json.dumps(marked_record(IDS[0], "red", self.model.new_version())))
+
+    def run(self, caller: Caller) -> None:
+        with contextlib.suppress(Refused):
+            super().run(caller)
+            raise Failure(f"response: a load with {self.flags} was accepted")
 
 
 class ItemChange(Operation):

@@ -4,7 +4,9 @@ A drop-down tells the class of each match, and a scan of the records decides eve
 laws are in docs/internals/items.md, "One set".
 """
 import contextlib
+import itertools
 import json
+import math
 from collections import Counter
 from collections.abc import Callable
 from dataclasses import dataclass, field, replace
@@ -22,6 +24,7 @@ BRANDS, TENANTS = ["Acme", "Bosch", "Cato", "Dyna"], ["a", "b"]
 SETTINGS = {"searchableAttributes": ["name", "kind"], "attributeForDistinct": "family",
             "attributesForFaceting": ["brand", "tenant", "price"],
             "customRanking": ["desc(featured)", "desc(date)", "desc(likes)"]}
+CUSTOM_RANKING = ["-featured", "-date", "-likes"]
 SEARCHES, REACH = 10, 1_000
 Record = dict[str, Json]
 Parameters = list[tuple[str, Json]]
@@ -328,9 +331,22 @@ class Laws:
         if not search.options:
             self._check_algolia(search, members, listed, pinned)
 
+    def _with_ties_ordered(self, search: Search, ids: list[str]) -> list[str]:
+        """Algolia's routes order equally good matches by the exact criteria."""
+        qualities = {}
+        for start in range(0, len(ids), 100):
+            parameters = [("q", search.text), ("explain", "true"), ("limit", REACH),
+                          *(("id", one) for one in ids[start:start + 100])]
+            for item in self._search(parameters)["items"]:
+                why = item.get("explain", {})
+                qualities[item["id"]] = (why.get("cost"), why.get("exact_name"),
+                                         math.prod(why.get("factors", {}).values()))
+        return [one for _, ties in itertools.groupby(ids, qualities.get)
+                for one in sorted(ties, key=lambda one: self._order_of(one, CUSTOM_RANKING))]
+
     def _check_algolia(self, search: Search, members: list[str], listed: list[str],
                        pinned: list[str]) -> None:
-        custom = [] if search.text else ["-featured", "-date", "-likes"]
+        custom = [] if search.text else CUSTOM_RANKING
         for index, criteria in ((self.name, custom),
                                 (f"{self.name}-price", ["price", "-date", "likes"])):
             hits, total = self._algolia_hits(search, members, index, 0)
@@ -340,7 +356,8 @@ class Laws:
             if criteria:
                 self._check_order(f"{index} {search}", hits, members, criteria)
             else:
-                self._same(f"{index} {search}", hits, listed)
+                self._same(f"{index} {search}", hits,
+                           pinned + self._with_ties_ordered(search, listed[len(pinned):]))
             distinct = self.random.choice([1, 1, 2])
             kept = keep_distinct(hits, lambda one: self.records[one].get("family"), distinct,
                                  [] if criteria else pinned)
@@ -355,7 +372,7 @@ class Laws:
         families = [one.get("family", name) for name, one in self.records.items()]
         hits, total = self._algolia_hits(search, list(self.records), self.name, 1)
         self._same("all groups", total, len(set(families)))
-        orders = [self._order_of(one, ["-featured", "-date", "-likes"]) for one in hits]
+        orders = [self._order_of(one, CUSTOM_RANKING) for one in hits]
         self._same("customRanking", orders, sorted(orders))
 
     def _check_pins(self) -> None:

@@ -12,7 +12,7 @@ from deployment import Failure
 from expectation import Backup, Content, Model, Policy, State
 from invariants import check_marks
 from item_operations import Load, batch
-from marks import key_members
+from marks import UNUSED_PATHS, key_members
 from operation import Operation, compact, needs
 from roles import POLICY_LISTS, names, path_to_hide, random_fields, roles_of
 from setting_operations import SHARED_LISTS, WithIndexSettings
@@ -26,12 +26,23 @@ class LoadReplace(Load):
     moments = ("/bulk", "^PATCH", "/publish", "/publish")
     is_replacement = True
 
-    def __init__(self, model: Model, random: Random) -> None:
-        super().__init__(model, random)
-        self.keeps_roles = False  # it may publish the fields that have derived its items
+    def policy_flags(self, random: Random) -> list[str]:
+        fields, choice = self.model.fields, random.random()
+        self.changes_fields = choice < 0.7
+        if choice < 0.5 and (path := path_to_hide(random, fields, fields)):
+            self.adds.owned.add(("hidden", path))
+            return ["--hide-field", path]
+        if choice < 0.6 and "*" not in names(fields, "discard"):
+            path = random.choice(UNUSED_PATHS)
+            self.adds.owned.add(("discard", path))
+            return ["--discard-field", path]
+        if choice < 0.65 and not self.model.is_index and "discard" not in fields:
+            self.adds.owned.add(("discard", "*"))
+            return ["--no-records"]
+        return ["--search-all"] if self.changes_fields else []
 
     def choose_flags(self, random: Random) -> list[str]:
-        flags = ["--replace", *super().choose_flags(random)]
+        flags = ["--replace", *self.policy_flags(random)]
         if self.model.is_index or random.random() < 0.4:
             return flags
         self.changes_fields = True
@@ -144,7 +155,10 @@ class Copy(WithIndexSettings):
             self.give({name: model.index_settings.get(name, []) for name in SHARED_LISTS})
             self.adds.shared &= model.policy.rules()
         else:
-            self.give(self.random_settings(random) if choice < 0.85 else {})
+            settings = self.random_settings(random) if choice < 0.85 else {}
+            if choice < 0.5:  # the collection then keeps its own
+                del settings["unretrievableAttributes"]
+            self.give(settings)
         self.description = "with the collection's settings" if self.takes_settings else (
             f"with {compact(self.settings)}")
 

@@ -12,6 +12,7 @@ TEXT_ROLES = ["text", "aliases", "details", "search", "value", "tags", "other ta
 ROLES = {"cost": ["value", "weight", "order"], "geo": ["location", "location", "value"],
          **{path: TEXT_ROLES for path in PRIVATE_WORDS}}
 ALWAYS_SHOWN = ("text", "aliases")
+SHOWING_ROLES = (*ALWAYS_SHOWN, "details", "tags", "value", "weight", "location")
 # In an index, Algolia's settings decide these.
 INDEX_ROLES = ("value", "search", "order", "tags")
 NUMBER_SETTINGS = ("attributesForFaceting", "numericAttributesForFiltering", "customRanking",

@@ -106,7 +106,7 @@ class Sequence:
         second = None if first.runs_alone else self._draw(random, [
             kind for kind in self.operations
             if not kind.runs_alone and not (kind.is_replacement and first.is_replacement)])
-        return (mode, [first, second]) if second else ("alone", [first])
+        return (mode, [first, second]) if second and not second.runs_alone else ("alone", [first])
 
     def _draw(self, random: Random, kinds: list[type[Operation]]) -> Operation | None:
         for kind in random.choices(kinds, [one.frequency for one in kinds], k=20) if kinds else []:
@@ -220,11 +220,7 @@ class Sequence:
         setters = [call for call in calls
                    if call.operation.changes_fields and not call.operation.keeps_roles]
         if len(setters) == 1 and setters[0].is_acknowledged:
-            roles = dict(setters[0].operation.roles)
-            # A load that discards a further path turns rederive off, and it may have come second.
-            if any(rule[0] == "discard" for call in calls if call is not setters[0]
-                   for rule in call.operation.adds.owned):
-                roles.pop("rederive", None)
+            roles = setters[0].operation.roles
             invariants.expect("roles", invariants.has_roles(model.fields, roles),
                               f"the fields lack some of {compact(roles)}")
         model.current_ids &= set(model.items)
@@ -237,13 +233,14 @@ class Sequence:
         invariants.check_marks(reader, model.name, model.policy.hidden(),
                                snapshot.has_private_details)
         invariants.check_guesses(reader, model)
+        invariants.check_roleless(reader, model)
         derived_ids = invariants.derived_ids(reader, model, derivation_seconds)
         # Nothing tells where the parts of an item without a record came from.
         doubtful = {item_id for item_id, item in model.items.items()
                     if snapshot.withholds and not record_of(item)}
-        ids = (model.current_ids | derived_ids) - doubtful
+        ids = (model.current_ids | (derived_ids or set())) - doubtful
         for check in (invariants.check_found, invariants.check_named):
             check(reader, model, ids)
         if model.has_protocol_6:
-            is_deriving = bool(model.fields.get("rederive")) and not derived_ids
+            is_deriving = derived_ids is None
             NumberChecks(reader, model, ids, random, snapshot.withholds, is_deriving).run()

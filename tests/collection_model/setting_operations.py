@@ -68,7 +68,8 @@ class ChangeFields(Operation):
 
     def run(self, caller: Caller) -> None:
         if self.uses_cli:
-            caller.command("collection", "set", self.model.name, "fields", compact(self.fields))
+            caller.command("collection", "set", self.model.name, "fields", compact(self.fields),
+                           "--no-wait")
         else:
             caller.write("PATCH", self.model.route, {"fields": self.fields})
 

@@ -183,7 +183,8 @@ TEST_CASE("a data folder that is a file, below one, or full of other files ends 
 TEST_CASE("an address that is not this machine's ends it with 69") {
   for (const char* listen : {"192.0.2.1:0", "no-such-host.invalid:0"}) {
     const TempDir folder;
-    CHECK(RunDaemon({"--config", "/dev/null", "--listen", listen, "--data-dir", folder.path()})
+    CHECK(RunDaemon({"--config", "/dev/null", "--allow-anonymous", "--listen", listen, "--data-dir",
+                     folder.path()})
               .status == 69);
   }
 }
@@ -275,11 +276,11 @@ TEST_CASE("half of what TLS needs, or a token file that is not there, is refused
 }
 
 TEST_CASE("a valid configuration is confirmed, with its warnings") {
-  const ProcessResult ended =
-      RunDaemon({"--config", "/dev/null", "--check-config", "--listen", "0.0.0.0:8000"});
+  const ProcessResult ended = RunDaemon(
+      {"--config", "/dev/null", "--check-config", "--listen", "0.0.0.0:8000", "--allow-anonymous"});
   CHECK(ended.status == 0);
   CHECK(ended.output == "the configuration is valid\n");
-  CHECK(Has(ended.error, "warning: listening on 0.0.0.0:8000 without a token"));
+  CHECK(Has(ended.error, "warning: listen: without a token, anyone who reaches 0.0.0.0:8000"));
 }
 
 TEST_CASE("--check-config warns of a short secret as a start does") {
@@ -317,9 +318,13 @@ TEST_CASE("help, version and the configuration go to standard output") {
   CHECK(RunDaemon({"--help"}, {{"TRIFECTAD_ZONE", "not valid"}}).status == 0);
 }
 
-TEST_CASE("an open port without a token is warned of") {
+TEST_CASE("an open port without a token is refused, or warned of if it is allowed") {
   DaemonProcessOptions options;
   options.flags = {"--listen", "0.0.0.0:0"};
+  const ProcessResult refused = DaemonProcess(options).Wait();
+  CHECK(refused.status == 78);
+  CHECK(Has(refused.error, "TRIFECTAD_ALLOW_ANONYMOUS=true"));
+  options.environment = {{"TRIFECTAD_ALLOW_ANONYMOUS", "true"}};
   DaemonProcess daemon(options);
   REQUIRE(daemon.running());
   CHECK(Has(daemon.process().Error(), "without a token"));

@@ -71,19 +71,18 @@ TEST_CASE("A search key is valid from a minute before nbf until just before exp"
   CHECK(WhyInvalid(SignedKey(R"({"nbf":1061})")).starts_with("it is not valid yet"));
 }
 
-TEST_CASE("A search key's aud is ignored, and its exp is in seconds however large it is") {
+TEST_CASE("A search key's aud is ignored") {
   CHECK(WhyInvalid(SignedKey(R"({"aud":"other"})")).empty());
-  const std::string key = SignedKey(R"({"exp":1700000000000})");
-  CHECK(TwoSecrets().Verify(key, 1'800'000'000).ok());
-  CHECK_FALSE(TwoSecrets().Verify(key, 1'700'000'000'000).ok());
 }
 
-TEST_CASE("A search key with an empty list of tags has no filter") {
-  const std::string key = SignedKey(R"({"collection":"shop","tags":[]})");
-  const auto scope = TwoSecrets().Verify(key, 1);
-  REQUIRE(scope.ok());
-  CHECK((*scope)->tags.empty());
-  CHECK(TagsOfUnverifiedKey(key).empty());
+TEST_CASE("A search key is invalid if a claim would allow more than its signer meant") {
+  const auto [claims, cause] = GENERATE(table<const char*, const char*>({
+      {R"({"exp":1700000000000})", "not in milliseconds"},
+      {R"({"collection":"shop","tags":[]})", "empty list"},
+      {R"({"collection":"shop","tag":"team=red"})", "use the claim tags"},
+      {R"({"collection":"shop","filters":"team:red"})", "use the claim tags"},
+  }));
+  CHECK_THAT(WhyInvalid(SignedKey(claims)), Catch::Contains(cause));
 }
 
 TEST_CASE("A claim of the wrong type invalidates a search key instead of widening it") {

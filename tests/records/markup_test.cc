@@ -29,6 +29,8 @@ TEST_CASE("a text without its markup has the words that a page shows") {
   CHECK(WithoutMarkup("<p>Any <b>k</b>ind&nbsp;of</p><p>R&amp;D</p>") == "Any kind of R&D");
   CHECK(WithoutMarkup(R"(<a href="x>y" class='z'>link</a> 1 < 2)") == "link 1 < 2");
   CHECK(WithoutMarkup("a<!-- <b> -->b<script>if (a<b) c()</SCRIPT>d</p><!-- e") == "a b d");
+  CHECK(WithoutMarkup("<!DOCTYPE html><p>a<o:p></o:p><![endif]></p>") == "a");
+  CHECK(WithoutMarkup(R"(<a title = "x > y">link</a>)") == "link");
   std::string shown;
   std::vector<size_t> offsets;
   DecodeWithOffsets("<b>a</b>&eacute;c", &shown, &offsets);

@@ -44,7 +44,7 @@ TEST_CASE("An amount that can mean only one number needs no style") {
       {"$.99", 0.99},         {"49,- Kč", 49},        {"980円", 980},
       {"120 руб.", 120},      {"0.125", 0.125},       {"1234,567", 1234.567},
       {"1e6", 1e6},           {"41.00\n元", 41},      {"4,5E+3", 4500},
-      {" TRUE ", 1},          {"false", 0},
+      {" TRUE ", 1},          {"false", 0},           {"($35.50)", -35.5},
   }));
   CAPTURE(cell);
   const ReadNumber read = NumberOfCell(cell, {});
@@ -81,6 +81,9 @@ TEST_CASE("A date keeps its time, its zone and its fraction") {
       {"2026-03-01 8:30", 8.5 * 3600},
       {"2026-03-01 12:00 am", 0},
       {"2026-03-01 6:30 PM", kEvening},
+      {"2026-03-01 6:30:00 p. m.", kEvening},
+      {"2026-03-01 18.30.00", kEvening},
+      {"2026. 3. 25.", 24 * kDay},
       {"2026-03-01 18:30:00 UTC", kEvening},
       {"20260301T183000Z", kEvening},
       {"2026-03-01 18:30:00 +0100", kEvening - 3600},
@@ -114,6 +117,7 @@ TEST_CASE("A parameter takes no amount with a comma") {
 
 TEST_CASE("The other cells of a column decide whether a mark separates thousands") {
   CHECK(ReadColumn({"9,50", "1.299"}) == "9.5 1299");
+  CHECK(ReadColumn({"R 9,50", "R 12,00", "-R 35,50"}) == "9.5 12 -35.5");
   CHECK(ReadColumn({"759.999", "1.525.900"}) == "759999 1525900");
   CHECK(ReadColumn({"9.50", "1.299", "1,299"}) == "9.5 1.299 1299");
   CHECK(ReadColumn({"0,125", "1,250"}) == "0.125 1.25");

@@ -4,6 +4,7 @@ daemon_tests runs this as a program; recorded_upgrade.py imports it.
 """
 import argparse
 import json
+import re
 import sys
 import time
 from pathlib import Path
@@ -17,6 +18,10 @@ from new_features import COLLECTIONS, JSON
 FADE_TOLERANCE = 1e-5
 # From this protocol on, the cluster lifts the seal of an abandoned move by itself.
 LIFTING_PROTOCOL = 6
+# From this protocol on, the cluster derives stale items unasked, unless it sets `stale_items`.
+DERIVING_PROTOCOL = 8
+# Its fields gained aliases after the first items. Any other stale items would show a new member.
+HARMLESSLY_STALE = "catalog"
 # The objects that are a user's data, and so may not gain members.
 CLOSED_OBJECTS = ("numbers", "named_details")
 
@@ -41,6 +46,8 @@ def require_match(actual: Any, recorded: Any, fade: float | None, where: str) ->
                         f"{where} has weight {actual[key]}, not {value * fade}")
             elif key == "next" and value is not None and fade is not None:
                 require(isinstance(actual[key], str), f"{where} has no cursor")
+            elif key == "next" and isinstance(actual[key], str):  # it may now name its sort
+                require_match(re.sub("^o[0-9a-f]{4}:", "", actual[key]), value, fade, where)
             else:
                 require_match(actual[key], value, fade, f"{where}.{key}")
                 if key in CLOSED_OBJECTS and isinstance(value, dict):
@@ -128,12 +135,13 @@ class Recording:
         dumps = [(collection, kind) for collection in self._state["collections"]
                  for kind in ("", "blocked")]
         dumps += [(collection, "records") for collection in self._state.get("records", [])]
-        rederived = {one["name"] for one in json.loads(node.send("GET", COLLECTIONS))["collections"]
-                     if one.get("fields", {}).get("rederive")}
+        rederived = self._await_derivations(node)
         for collection, kind in dumps:
             name = ".".join(filter(None, (collection, kind, "ndjson")))
             entries, now = self._dump(node, programs, collection, kind)
             recorded = unexpired(parse_lines(self._read(name)), now)
+            if collection in rederived and collection == HARMLESSLY_STALE:
+                recorded = self._derived(collection, recorded)
             if collection in rederived and not self._has_names:
                 for entry, former in zip(entries, recorded):
                     remove_names(entry, former)
@@ -153,6 +161,7 @@ class Recording:
         if "query_log" not in self._state:  # recorded from 0.4.0 on
             return
         self._is_written = True
+        self._check_kept_items(node, programs)
         sealed = [f"/1/indexes/{name}" for name in self._state.get("sealed", [])]
         for exchange in parse_lines(self._read("writes.jsonl")):
             if exchange["target"].lower() in sealed:
@@ -201,6 +210,44 @@ class Recording:
             target = f"{COLLECTIONS}/{collection}/derivation"
             wait_until(lambda: bool(json.loads(node.send("GET", target))["done"]),
                        f"the items of {collection} are derived")
+
+    def _await_derivations(self, node: Endpoint) -> set[str]:
+        """Returns the collections whose items follow their fields."""
+        protocol = json.loads(node.send("GET", "/api/v1/cluster"))["protocol_version"]
+        derived: set[str] = set()
+
+        def is_settled(name: str) -> bool:
+            shown = json.loads(node.send("GET", f"{COLLECTIONS}/{name}"))
+            if "stale_items" in shown:
+                return bool(shown["stale_items"] == "keep")
+            if json.loads(node.send("GET", f"{COLLECTIONS}/{name}/derivation"))["done"]:
+                derived.add(name)
+            return name in derived
+
+        for one in json.loads(node.send("GET", COLLECTIONS))["collections"]:
+            if one.get("fields", {}).get("rederive"):
+                derived.add(one["name"])
+            elif "fields" in one and one.get("records") and protocol >= DERIVING_PROTOCOL:
+                wait_until(lambda: is_settled(one["name"]), f"{one['name']} is derived or kept")
+        return derived
+
+    def _check_kept_items(self, node: Endpoint, programs: Programs) -> None:
+        """They follow their fields once the owner asks for that."""
+        if "rates" in self._state.get("stale", []) and "stale_items" in json.loads(
+                node.send("GET", f"{COLLECTIONS}/rates")):
+            output_of(node.command(programs, "collection", "set", "rates", "stale_items", "derive"))
+            require_match(self._dump(node, programs, "rates")[0],
+                          self._derived("rates", parse_lines(self._read("rates.ndjson"))), None,
+                          f"{node.address}: rates")
+
+    def _derived(self, collection: str, recorded: list[Any]) -> list[Any]:
+        """The entries after the derivation of those that the release has left stale."""
+        if "stale" not in self._state:  # recorded from 0.7.0 on
+            return [{"aliases": entry["value"]["also"].split("|")} | entry
+                    if entry["value"].get("also") else entry for entry in recorded]
+        stale = {one["id"]: one for one in parse_lines(self._read(f"{collection}.derived.ndjson"))}
+        return [{name: entry[name] for name in ("record", "origin", "blocked") if name in entry}
+                | stale[entry["id"]] if entry["id"] in stale else entry for entry in recorded]
 
     def _dump(self, node: Endpoint, programs: Programs, collection: str,
               kind: str = "") -> tuple[list[Any], float]:

@@ -23,7 +23,7 @@ size_t Distinct::MatchesFor(size_t limit) const {
   return std::min(std::max(matches_min, kUsualVariants * (passed + limit + 1)), kRoundMatchesMax);
 }
 
-Status DistinctPage::Keep(const SearchResult& round) {
+Status DistinctPage::Keep(const SearchResult& round, std::span<const size_t> order, size_t taken) {
   constexpr size_t kMatchSteps = 40;
   storage::Deadline deadline(round.plan.deadline);
   const storage::Page& matches = round.page;
@@ -31,7 +31,8 @@ Status DistinctPage::Keep(const SearchResult& round) {
   size_t counted = round.plan.set ? matches.size() : 0;
   if (!round.plan.set && counts != nullptr)
     counted = storage::EndOfCounted(round.plan, matches, round.pinned(), counts->cost);
-  for (size_t i = 0; i < matches.size(); ++i) {
+  for (size_t place = 0; place < taken; ++place) {
+    const size_t i = order.empty() ? place : order[place];
     size_t steps = kMatchSteps;
     const GroupHash group =
         distinct_.grouping->Of({TextOf(matches.word(i)), matches.state(i).value.bytes()}, &steps);
@@ -45,8 +46,8 @@ Status DistinctPage::Keep(const SearchResult& round) {
     if (const size_t size = all_->page.size(); size > 1 && size <= offset_)
       all_->page.state(size - 1).value = {};
   }
-  read_ += matches.size();
-  has_read_counted_ |= counted < matches.size();
+  read_ += taken;
+  has_read_counted_ |= counted < taken;
   return Status::Ok();
 }
 
@@ -67,7 +68,7 @@ void DistinctPage::SetGroups(bool gives_up) {
   all_->page.set_counts(counts);
 }
 
-Result<bool> DistinctPage::Collect(SearchResult* result) {
+Result<bool> DistinctPage::Collect(std::span<const size_t> order, SearchResult* result) {
   assert(distinct_ && std::holds_alternative<storage::TermQuery>(result->plan.query));
   const storage::Page& matches = result->page;
   if (!all_) {
@@ -77,7 +78,8 @@ Result<bool> DistinctPage::Collect(SearchResult* result) {
   }
   if (all_->missing.empty()) all_->missing = result->missing;
   all_->plan.query = result->plan.query;  // it admits the matches of all rounds
-  TRIFECTA_RETURN_IF_ERROR(Keep(*result));
+  const size_t taken = order.empty() ? matches.size() : order.size();
+  TRIFECTA_RETURN_IF_ERROR(Keep(*result, order, taken));
 
   all_->page.CutAfter(result->plan.bytes_max);
   const bool has_ended = !matches.is_cut() && matches.size() < distinct_.MatchesFor(limit_);
@@ -89,8 +91,8 @@ Result<bool> DistinctPage::Collect(SearchResult* result) {
       goes_on && kept_ > distinct_.passed + offset_ &&
       (read_ >= kPageMatchesMax || (budget != nullptr && budget->is_half_spent()));
   if (goes_on && !gives_up) {
-    const ItemView last({}, matches.state(matches.size() - 1).value.bytes());
-    distinct_.after = *FormatCursor(*result, matches.size(), last.numbers());
+    const ItemView last({}, matches.state(taken - 1).value.bytes());
+    distinct_.after = *FormatCursor(*result, taken, last.numbers());
     distinct_.matches_min = 2 * read_ * wanted() / kept_ - read_;
     return false;
   }

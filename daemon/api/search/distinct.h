@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <unordered_map>
 
@@ -40,12 +41,12 @@ class DistinctPage {
 
   // Takes the result of a round. If it returns true, `result` has the page, one result beyond it,
   // and the counts of groups. Otherwise it has prepared the next round. kTimeout if the plan's
-  // deadline or budget ends first.
-  Result<bool> Collect(SearchResult* result);
+  // deadline or budget ends first. `order` is that of SearchCall::OrderOf.
+  Result<bool> Collect(std::span<const size_t> order, SearchResult* result);
 
  private:
   size_t wanted() const { return distinct_.passed + limit_ + 1; }
-  Status Keep(const SearchResult& round);
+  Status Keep(const SearchResult& round, std::span<const size_t> order, size_t taken);
   // Whether the counts promise results that no round has found yet.
   bool LacksCounted() const;
   void SetGroups(bool gives_up);

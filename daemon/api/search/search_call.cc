@@ -10,6 +10,18 @@
 #include "storage/record/item_group.h"
 
 namespace trifecta::daemon {
+namespace {
+
+storage::Page Reordered(const storage::Page& page, std::span<const size_t> order) {
+  assert(order.size() == page.size());
+  storage::Page ordered;
+  for (const size_t i : order) ordered.AddFrom(page, i);
+  if (page.counts() != nullptr)
+    ordered.set_counts(std::make_shared<storage::MatchCounts>(*page.counts()));
+  return ordered;
+}
+
+}  // namespace
 
 size_t ResultBytesMax(const ApiContext& context) {
   constexpr size_t kLeast = size_t{32} << 20;
@@ -53,11 +65,15 @@ void SearchCall::Finish(const Status& status, SearchResult&& result) {
     return Run();
   }
   if (!status.ok()) return Respond(status);
+  const std::optional<std::vector<size_t>> order = OrderOf(result);
+  if (!order) return Run();
   if (distinct && std::holds_alternative<storage::TermQuery>(result.plan.query)) {
     if (!distinct_) distinct_.emplace(&distinct, request().format.offset, request().format.limit);
-    const Result<bool> is_done = distinct_->Collect(&result);
+    const Result<bool> is_done = distinct_->Collect(*order, &result);
     if (!is_done.ok()) return Respond(is_done.status());
     if (!*is_done) return Run();
+  } else if (!result.page.is_cut() && !std::ranges::is_sorted(*order)) {
+    result.page = Reordered(result.page, *order);
   }
   if (!distinct && result.page.is_cut() && request().format.offset > 0 && !HasCursors()) {
     distinct = {GroupingBy(Grouping::kTag, "="), true};  // no tag has that name
@@ -68,7 +84,6 @@ void SearchCall::Finish(const Status& status, SearchResult&& result) {
         "the items up to the end of this page have more than ", ResultBytesMax(context_) >> 20,
         " MiB, which is this node's limit; ask for fewer results")));
   }
-  if (NeedsLongerPage(&result)) return Run();
   Visibility::NoteOmissions(&result);
   const Result<Hits> hits = ChooseHits(result);
   if (!hits.ok()) return Respond(hits.status());

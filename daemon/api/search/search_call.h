@@ -60,8 +60,12 @@ class SearchCall : public std::enable_shared_from_this<SearchCall> {
   }
   // Whether to start over after this failure, because the next plan will ask for less.
   virtual bool FallsBack(const Status& /*status*/) { return false; }
-  // May reorder the page. Returns whether to start over, because the next plan will ask for more.
-  virtual bool NeedsLongerPage(SearchResult* /*result*/) { return false; }
+  // The indexes of the page's matches in their final order; empty if that is the page's. For a
+  // round of `distinct`, it may leave the last matches to the next round. Nothing: start over,
+  // because the next plan will ask for more.
+  virtual std::optional<std::vector<size_t>> OrderOf(const SearchResult& /*result*/) {
+    return std::vector<size_t>();
+  }
   // Otherwise a client can reach a deep page only by its offset.
   virtual bool HasCursors() const { return true; }
   virtual void Respond(const Result<VisibleResult>& result) = 0;

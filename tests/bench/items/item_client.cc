@@ -119,7 +119,7 @@ double TimeLoad(const Items& items, const LoadedCluster& cluster, size_t collect
   const std::string probe = terms.empty() ? "" : terms[0];
   const std::string route = ItemsRoute(collection);
   const Timer timer;
-  Send(cluster, {"PUT", route, R"({"type":"items"})"});
+  Send(cluster, {"PUT", route, R"({"type":"items","ranking":"weight"})"});
   SendBatches(cluster, route, batches);
   if (Send(cluster, {"GET", TrifectaApi("", collection).Target(probe)})["items"].array().empty()) {
     Die("the loaded items are not searchable");

@@ -29,7 +29,7 @@ std::string CatalogWorkbook(const std::string& sheet, const std::string& styles 
 }
 
 TEST_CASE(
-    "--items creates a collection that ranks by relevance, and leaves an existing one's ranking") {
+    "a load creates a collection that ranks by relevance, and leaves an existing one's ranking") {
   CatalogLoader loader;
   const auto is_relevance = [&loader](const char* name) {
     return loader.node.Ok({"collection", "show", name, "--json"}).find("relevance") !=
@@ -39,7 +39,8 @@ TEST_CASE(
   CHECK(loader.Again("", "id,name\n2,Desk\n", {"--items", "--replace"}).dump ==
         DumpedItem("2", "Desk"));
   CHECK(is_relevance("c1"));
-  CHECK(loader.Load("", R"({"text":"Lamp"})").Says("trifecta collection set c2 ranking relevance"));
+  CHECK(loader.Load("", R"({"text":"Lamp"})").Says("ranked by relevance"));
+  loader.node.Ok({"collection", "set", "c2", "ranking", "weight"});
   CHECK(loader.Again("", "Desk\n", {"--items"}).status == 0);
   CHECK_FALSE(is_relevance("c2"));
 }

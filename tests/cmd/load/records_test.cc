@@ -41,13 +41,12 @@ struct KeptShop {
   LiveNode node;
 };
 
-TEST_CASE_METHOD(KeptShop, "other fields apply to stored items only with --rederive") {
+TEST_CASE_METHOD(KeptShop, "other fields apply to the stored items, unless it is a dry run") {
   const std::string members = R"(,"tags":["supplier"],"weight":"sales")";
-  CHECK(Mentions(Set(members, {}).error, "add --rederive"));
-  CHECK(Ok({"count", "--tag", "supplier=Luxor"}) == "0\n");
   CHECK(Mentions(Set(members, {"--dry-run"}).output, R"("tags":["supplier=Luxor"])"));
   CHECK(Ok({"count", "--tag", "supplier=Luxor"}) == "0\n");
-  CHECK(Set(members).status == 0);
+  CHECK(Set(members, GENERATE(std::vector<std::string>{}, std::vector<std::string>{"--no-wait"}))
+            .status == 0);
   CHECK(Ok({"count", "--tag", "supplier=Luxor"}) == "1\n");
 }
 
@@ -58,7 +57,7 @@ TEST_CASE_METHOD(KeptShop,
   Ok({"load"}, "sku,name,views\nS1,Saw,50.5\n");
   Ok({"load"}, R"({"sku":"A1","name":"Axe","views":-1})"
                "\n");
-  Ok({"load", "--tag-field", "maker"}, "sku,name,views,maker\nB1,Bit,900,Acme\n");
+  Ok({"load"}, "sku,name,views,maker\nB1,Bit,900,Acme\n");
   CHECK(Ok({"search", ""}) == "Axe\nLamp\nSaw\nDrill\nBit\n");
   CHECK(Mentions(Run({"load", "--sync", "--dry-run", "--yes"}, kTable).error, "2 unchanged"));
   CHECK(Mentions(node.Run({"collection", "set", "shop", "clicks", "true"}).error, "order"));

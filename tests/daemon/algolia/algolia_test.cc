@@ -274,7 +274,7 @@ TEST_CASE("Pasted tabs and line breaks are spaces on Algolia's routes and in sea
 }
 
 TEST_CASE("A page of any origin can read that its pasted text is too long") {
-  DaemonProcess node({"", {"--allow-origins", "*"}});
+  DaemonProcess node({"", {"--allow-origins", "*", "--allow-anonymous"}});
   REQUIRE(node.running());
   for (const size_t bytes : {9'000, 30'000}) {
     RawAnswer answer =

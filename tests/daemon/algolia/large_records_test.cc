@@ -130,6 +130,16 @@ TEST_CASE_METHOD(LargeRecordsApi, "large records make pages shorter or fail, but
   CHECK(second["cursor"].is_null());
   CHECK_THAT(Own("GET", "team-a/search?limit=340").body.substr(0, 500), Contains("32 MiB"));
   CHECK(Json(Own("GET", "team-a/search?limit=100&total=true"))["items"].array().size() == 100);
+  CHECK(Query(R"("query":"post","page":16,"attributesToRetrieve":[],"attributesToHighlight":[])")
+            ["hits"]
+                .array()
+                .size() == 20);
+  std::vector<std::string> all;
+  all.reserve(340);
+  for (size_t i = 0; i < 340; ++i)
+    all.push_back(StrCat(R"({"indexName":"Team-A","objectID":")", 1000 + i, "\"}"));
+  CHECK_THAT(Refusal("POST", "*/objects", StrCat(R"({"requests":[)", StrJoin(all, ","), "]}")),
+             Says("400", "32 MiB"));
   Must("POST", "Team-A/deleteByQuery", R"({"filters":"NOT topics:a"})");
   CHECK(Ids().empty());
 }

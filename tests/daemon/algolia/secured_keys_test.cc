@@ -19,6 +19,7 @@ TEST_CASE_METHOD(IndexApi, "a secured key narrows searches by its filters, only 
   }
   for (const char* bad :
        {"filters=group%3A1", "restrictIndices=team*", "restrictIndices=team-a&validUntil=1",
+        "restrictIndices=team-a&validUntil=4000000000000",
         "restrictIndices=team-a&restrictSources=10.0.0.0%2F8"}) {
     credential = SecuredKeyOf(bad);
     CHECK(Send("POST", "Team-A/query").status == 401);
@@ -35,12 +36,14 @@ TEST_CASE_METHOD(IndexApi, "a secured key narrows searches by its filters, only 
   CHECK(Ids() == "1003");
 }
 
-TEST_CASE_METHOD(IndexApi, "the negation of a secured key leaves out the items that are stale") {
+TEST_CASE_METHOD(IndexApi,
+                 "the negation of a secured key on a new facet waits for the stale items") {
   SaveNumbered(10, "a");
   Set(R"("attributesForFaceting":["group"])");
   SaveNumbered(1, "a");
   credential = SecuredKeyOf("restrictIndices=Team-A&filters=NOT%20group%3A1");
-  CHECK(Ids() == "1000");
+  deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(300);
+  CHECK_THAT(Refusal("POST", "Team-A/query"), Says("503", "the tag 'group' is new"));
 }
 
 TEST_CASE_METHOD(IndexApi, "a secured key is refused if a filter is empty or has lost its form") {

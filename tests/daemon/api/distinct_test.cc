@@ -41,12 +41,13 @@ TEST_CASE_METHOD(DistinctApi, "distinct keeps the best item of each text or tag,
   CHECK(Search("q=d&distinct=true", "queries").body == R"({"results":["drill press"]})");
 }
 
-TEST_CASE_METHOD(DistinctApi, "distinct reads on until the page is full, through 1000 matches") {
+TEST_CASE_METHOD(DistinctApi,
+                 "distinct reads on until the page is full, however many matches repeat") {
   Set(R"x("customRanking":["asc(n)"])x");
   SaveNumbered(1001, "same");
   Save({R"({"objectID":"1998","name":"near","n":998})",
         R"({"objectID":"2000","name":"far","n":1000})"});
-  CHECK(Pages("limit=1&distinct=true", "team-a") == "1000|1998");
+  CHECK(Pages("limit=1&distinct=true", "team-a") == "1000|1998|2000");
 }
 
 TEST_CASE_METHOD(DistinctApi, "pinned items stay, and displace the others of their value") {

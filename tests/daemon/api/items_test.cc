@@ -38,6 +38,7 @@ struct ItemsApi : Api {
     return Streamed(In("GET", StrCat("/export", query)));
   }
   void Add(std::initializer_list<std::string_view> items) {
+    In("PUT", "", R"({"type":"items","ranking":"weight"})");
     for (const std::string_view item : items) {
       const net::Response response = Post(item);
       INFO(response.body);
@@ -46,7 +47,7 @@ struct ItemsApi : Api {
   }
   // Lines of `text TAB weight`.
   void AddTexts(std::string_view lines) {
-    In("PUT", "", R"({"type":"items"})");
+    In("PUT", "", R"({"type":"items","ranking":"weight"})");
     REQUIRE(Json(In("POST", "/bulk", lines))["rejected"].number() == 0);
   }
   uint64_t Weight(std::string_view id) {
@@ -311,7 +312,7 @@ TEST_CASE("A search of items returns the texts, and the items with their matches
   CHECK(api.Read("/search?q=york&fold=false&_=123") ==
         R"({"results":["New York City","York"],"items":[{"id":"1","text":"New York City",)"
         R"("weight":8,"tags":["country=US"],"value":[1],"matched":["New ","York"," City"]},)"
-        R"({"id":"2","text":"York","weight":2,"matched":["","York"]}],"ignored":["_"]})");
+        R"({"id":"2","text":"York","weight":2,"matched":["","York"]}]})");
   CHECK(api.Read("/search?q=zzz") == R"({"results":[],"items":[]})");
   const std::string arrays = api.Read("/search?q=york&weights=true&values=true&limit=2");
   for (const char* member : {R"("weights":[8,2])", R"("values":[[1],null])"}) {
@@ -554,7 +555,8 @@ TEST_CASE("The costliest search of items stops at its timeout") {
     StrAppend(&lines, R"({"id":)", id, R"(,"tags":[")", id, "\"]", R"(,"text":")", text, "\"}\n");
   LoadItemLines(node, lines);
   const std::string search =
-      "/api/v1/collections/c/search?q=axpxa+alxhx+bxaxo+brxvx+cxnxy+caxdx+dxlxa+dexxa&typos=2";
+      "/api/v1/collections/c/search?q=axpxa+alxhx+bxaxo+brxvx+cxnxy+caxdx+dxlxa+dexxa&typos=2"
+      "&ranking=weight";
   const RawAnswer late = client.Get(search + "&timeout=1ms");
   CHECK(late.status == 504);
   CHECK_THAT(late.body, Catch::Contains(R"("code":"timeout")"));

@@ -173,13 +173,13 @@ TEST_CASE_METHOD(FiltersApi, "a search by POST takes a form, with the rights of 
       415);
 }
 
-TEST_CASE_METHOD(FiltersApi, "a search names the parameters that it ignores") {
-  CHECK_THAT(Get("query=z&page=2&page=3&timeout=5s").body,
-             Contains(R"("ignored":["page","query"])"));
-  CHECK(Json(Get(NumberedFilters("p", 0, 40, "&") + "&%ff"))["ignored"].array().size() == 16);
-  CHECK_THAT(Get("q=lamp&limit=1").body, !Contains("ignored"));
-  CHECK_THAT(Native("queries/search?id=1"),
-             Contains("drill press") && Contains(R"("ignored":["id"])"));
+TEST_CASE_METHOD(FiltersApi,
+                 "a search refuses an unknown parameter, but not those that pages add") {
+  for (const char* query : {"filter=a", "tag[]=a", "query=z", "%ff"})
+    CHECK(Get(query).status == 400);
+  CHECK_THAT(Get("tags=team%3Dred").body, Contains("did you mean 'tag'?"));
+  CHECK(Get("q=lamp&_=1&_type=query&term=lamp&utm_source=a").body == Get("q=lamp").body);
+  CHECK_THAT(Native("queries/search?id=1"), Contains(R"("status":400)"));
 }
 
 TEST_CASE_METHOD(FiltersApi, "PUT writes one record, with a true status") {

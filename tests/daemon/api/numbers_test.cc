@@ -298,5 +298,17 @@ TEST_CASE_METHOD(NumbersApi,
              !Catch::Contains("facets_stats"));
 }
 
+TEST_CASE_METHOD(NumbersApi, "the day or the month at the end of a range counts in full") {
+  Save({R"({"objectID":"e","name":"gala","added":"2022-03-31T18:30:00Z"})"});
+  CHECK(Found("range=added=2022-03-31..2022-03-31") == "e");
+  CHECK(Found("range=added=2022-03..2022-03") == "e");
+  CHECK(Found("range=added=2022-01..2022-03-30").empty());
+}
+
+TEST_CASE_METHOD(NumbersApi, "the cursor of one sort is refused under another") {
+  const std::string next(Json(Search("sort=price&limit=1"))["next"].string());
+  CHECK_THAT(Found("sort=-price&after=" + net::PercentEncode(next)), Says("400", "another sort"));
+}
+
 }  // namespace
 }  // namespace trifecta::test

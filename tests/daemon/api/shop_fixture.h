@@ -24,7 +24,7 @@ struct ShopApi : Api {
         {},
         {"secret"},
         *daemon::ParseScopedTokens("team write shop team-*\nteam read queries\nviewer read shop")});
-    Admin("PUT", "shop", R"({"type":"items","clicks":true})");
+    Admin("PUT", "shop", R"({"type":"items","ranking":"weight","clicks":true})");
     AddProduct(
         R"({"id":"1","text":"Drill","weight":30,"tags":["vendor=acme","sale"],"value":{"price":5.50}})");
     AddProduct(R"({"id":"2","text":"Drill bit","weight":20,"tags":["vendor=Big Co","size=-1"]})");

@@ -139,5 +139,11 @@ TEST_CASE_METHOD(VisibilityApi, "Stale items keep their titles, and a token page
   CHECK(listed == 5);
 }
 
+TEST_CASE_METHOD(ShopApi, "no search key reads a query log") {
+  Admin("PATCH", "shop", R"({"query_log":"typed"})");
+  const Headers key_of_log = AsBearer(SignedKey(R"({"collection":"typed"})"));
+  CHECK(Call("GET", "/api/v1/collections/typed/search?q=", {}, key_of_log).status == 403);
+}
+
 }  // namespace
 }  // namespace trifecta::test

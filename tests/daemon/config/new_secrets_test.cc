@@ -34,8 +34,25 @@ TEST_CASE("--create-secrets makes two private files in a new data directory, and
   CHECK(CreateSecrets(effective.config)->empty());
   CHECK(ReadTokenFile(paths[0])->tokens == tokens);
   CHECK(CheckDataFolder(data).ok());
-  // A start without the flag would be open to all.
-  CHECK(LoadWithFiles(data, {}).warnings.size() == 1);
+}
+
+TEST_CASE("a node uses the secrets in its data directory without a flag") {
+  const test::TempDir dir;
+  CHECK(LoadWithFiles(dir.path(), {}).config.token_file.empty());
+  REQUIRE(CreateSecrets(LoadWithFiles(dir.path(), {"--create-secrets"}).config).ok());
+  const Effective later = LoadWithFiles(dir.path(), {"--listen", "0.0.0.0:8000"});
+  CHECK(later.errors.empty());
+  CHECK(later.config.token_file == dir.path() + "/token");
+  CHECK(later.config.search_key_file == dir.path() + "/search-secret");
+}
+
+TEST_CASE("a node without a token serves other machines or every origin only if it is told to") {
+  const test::TempDir dir;
+  const char* const flag = GENERATE("--listen=0.0.0.0:8000", "--allow-origins=*");
+  CHECK(LoadWithFiles(dir.path(), {flag}).errors.size() == 1);
+  const Effective allowed = LoadWithFiles(dir.path(), {flag, "--allow-anonymous"});
+  CHECK(allowed.errors.empty());
+  CHECK(allowed.warnings.size() == 1);
 }
 
 TEST_CASE("--create-secrets uses the files that the settings name, and keeps one that exists") {

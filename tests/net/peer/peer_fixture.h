@@ -51,10 +51,12 @@ class FakePeer {
   using Answerer = std::function<PeerAnswer(const PeerItem&, Gate* gate)>;
 
   explicit FakePeer(Answerer answer = nullptr, uint16_t port = 0,
-                    std::function<TlsContextPtr()> tls = nullptr)
+                    std::function<TlsContextPtr()> tls = nullptr,
+                    std::function<TlsContextPtr()> peer_tls = nullptr)
       : answer_(std::move(answer)) {
     HttpServerOptions options = QuietOptions();
     options.tls = std::move(tls);
+    options.peer_tls = std::move(peer_tls);
     options.peer = {8, 64};
     options.port = port;
     std::vector<Route> routes;
