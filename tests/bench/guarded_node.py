@@ -120,7 +120,8 @@ class Node:
     def load(self, name: str, records: list[Json]) -> str:
         """Creates a collection whose tags are the member `labels`, and returns a key for it."""
         fields = {"id": "objectID", "text": "name", "value": "*", "tags": ["labels"]}
-        self.call("PUT", f"/api/v1/collections/{name}", {"type": "items", "fields": fields})
+        self.call("PUT", f"/api/v1/collections/{name}",
+                  {"type": "items", "ranking": "weight", "fields": fields})
         status, problem = self.call("POST", f"/1/indexes/{name}/batch", batch(records))
         if status != 200:
             sys.exit(f"cannot load the records: {problem!r}")

@@ -105,7 +105,7 @@ def measure_costly_requests(programs: Path) -> None:
         items = ({"text": f"lamp {i}",
                   "numbers": {f"n{name}": 1 for name in rng.sample(range(200), 10)}}
                  for i in range(100_000))
-        server.send([("PUT", ROUTE, {"type": "items"})])
+        server.send([("PUT", ROUTE, {"type": "items", "ranking": "weight"})])
         server.send([("POST", f"{ROUTE}/bulk", "\n".join(map(json.dumps, items)))],
                     "application/x-ndjson")
         node.restart()

@@ -48,7 +48,8 @@ def records(count: int, members: Callable[[int], Json], hidden: int = 0,
         fields: Json = {"id": "objectID", "text": "name", "value": "*", "tags": ["labels"]}
         if hidden:
             fields["hidden"] = [f"variants.cost{i or ''}" for i in range(hidden)]
-        must(node, "PUT", "/api/v1/collections/c", {"type": "items", "fields": fields})
+        must(node, "PUT", "/api/v1/collections/c",
+             {"type": "items", "ranking": "weight", "fields": fields})
         if settings:
             must(node, "PUT", "/1/indexes/c/settings", settings)
         for first in range(0, count, 100):

@@ -33,11 +33,11 @@ class Alerts(unittest.TestCase):
 
 
 class Monitoring(World):
-    settings = 'listen = "db1:8000"\ngossip_interval = "100ms"\n'
+    settings = 'listen = "db1:8000"\ngossip_interval = "100ms"\nallow_anonymous = true\n'
 
     def start_node(self, name):
         node = self.start(["trifectad", "--data-dir", name, "--listen", f"{name}:8000", "--seeds", "db1:8000",
-                           "--gossip-interval", "100ms"])
+                           "--gossip-interval", "100ms", "--allow-anonymous"])
         self.run_ok(f"trifecta --node {name} ping --wait 30s")
         return node
 

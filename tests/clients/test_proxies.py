@@ -154,7 +154,7 @@ class LostMachine(World):
     def check_failover(self, add, path):
         for name in ("db2", "db3"):
             self.start(["trifectad", "--config", "/dev/null", "--data-dir", name,
-                        "--listen", name + ":8000", "--seeds", "db1:8000"])
+                        "--listen", name + ":8000", "--seeds", "db1:8000", "--allow-anonymous"])
             self.run_ok(f"trifecta --node {name} health --wait 30s")
         self.run_ok(add)
         # Debian's defaults and a frontend, then the backend of the cluster.

@@ -202,7 +202,8 @@ class Twins:
     def update(self) -> None:
         records, column = self.random_records(), self.random.choice(self.secrets)
         self.load_table(f"update {column}", lambda twin: [
-            {name: one[name] for name in ("objectID", column)} for one in records(twin)], "--update")
+            {name: one[name] for name in ("objectID", column)} for one in records(twin)],
+            "--update")
 
     def load_variants(self) -> None:
         """Each product is followed by a variant of its own, and one of the other team."""

@@ -10,6 +10,7 @@ from network import Network
 from support import CHECKS, REPOSITORY, refusal, run, succeeds, wait_until
 
 STATE = IMAGE / "check"
+TOKEN = "/var/lib/trifecta/data/token"
 WORDS = "".join(f"word{number:04}\n" for number in range(3000))
 
 
@@ -27,7 +28,8 @@ def health_check(name):
 class ImageTest(unittest.TestCase):
     def start(self, name, *options):
         run("docker", "run", "-d", "--name", name, "--read-only",
-            "-v", f"{name}:/var/lib/trifecta", *options, "trifecta")
+            "-v", f"{name}:/var/lib/trifecta", "-e", f"TRIFECTA_TOKEN_FILE={TOKEN}",
+            *options, "trifecta")
         self.addCleanup(run, "docker", "stop", name)
         return Container(STATE / "containers" / name)
 
@@ -48,8 +50,20 @@ class ImageTest(unittest.TestCase):
         self.await_health("one")
         self.assertEqual(run("docker", "exec", "one", "trifecta", "search", "tri"), "trial\n")
 
+    def test_a_lone_node_requires_the_token_that_it_has_created(self):
+        self.start("lone")
+        self.await_health("lone")
+        self.assertIn("401", refusal("curl", "-fsS", "http://lone:8000/api/v1/export"))
+
+    def test_a_node_with_seeds_creates_no_token_and_does_not_start_without_one(self):
+        node = self.start("member", "-e", "TRIFECTAD_SEEDS=127.0.0.1:9")
+        wait_until("the container exits", node.status)
+        self.assertEqual(node.status(), 78)
+        self.assertIn("TRIFECTAD_ALLOW_ANONYMOUS", node.log.read_text())
+
     def test_the_health_check_fails_while_a_node_waits_for_its_seed(self):
-        self.start("waiting", "-e", "TRIFECTAD_SEEDS=127.0.0.1:9")
+        self.start("waiting", "-e", "TRIFECTAD_SEEDS=127.0.0.1:9",
+                   "-e", "TRIFECTAD_ALLOW_ANONYMOUS=true")
         wait_until("the node responds", lambda: succeeds(*health_check("waiting"), "live"))
         self.assertIn("503", refusal(*health_check("waiting")))
 

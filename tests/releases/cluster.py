@@ -107,12 +107,14 @@ class Endpoint:
     def __init__(self, port: int) -> None:
         self.port = port
         self.address = f"127.0.0.1:{port}"
+        self.headers: dict[str, str] = {}  # of every request
 
     def request(self, method: str, target: str, body: str | None = None,
                 headers: Mapping[str, str] | None = None) -> Response:
         connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=DEADLINE_SECONDS)
         with contextlib.closing(connection):
-            connection.request(method, target, body.encode() if body else None, headers or {})
+            connection.request(method, target, body.encode() if body else None,
+                               {**self.headers, **(headers or {})})
             response = connection.getresponse()
             return Response(response.status, response.headers, response.read().decode())
 

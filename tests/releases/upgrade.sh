@@ -28,6 +28,7 @@ last=$(<"$here/last_release.txt")
 check rolling_upgrade "$last"
 check interface "$last"
 if [[ ${2:-} != last ]]; then
+  check token_upgrade "$last"
   check recorded_upgrade "$last"
   check stopped_upgrade "$last"
   for release in 41a16bdd 15d66d4f; do
