@@ -75,7 +75,8 @@ void FaultCluster::Start(size_t node, std::map<std::string, std::string> environ
 
 void FaultCluster::Start(size_t node) {
   const FaultNetwork& network = FaultNetwork::Get();
-  std::vector<std::string> flags = {"--listen",
+  std::vector<std::string> flags = {"--allow-anonymous",
+                                    "--listen",
                                     network.Address(node),
                                     "--zone",
                                     StrCat("zone", node % kZones),
