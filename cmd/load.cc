@@ -40,9 +40,6 @@ RecordRules FieldsOf(const Arguments& arguments, bool of_items = false) {
                  arguments.Has("exact-tag-field") || fields.has_policy();
   for (const std::string& one : arguments.Values("rename"))
     fields.renames.emplace_back(one.substr(0, one.rfind('=')), one.substr(one.rfind('=') + 1));
-  const bool adds = !arguments.Has("delete") && !arguments.Has("increment");
-  fields.items |= adds && (!fields.id.empty() || arguments.Has(kTagsMember.load_option.key()) ||
-                           arguments.Has(kAliasesMember.load_option.key()));
   fields.list_separator = arguments.Value("list-separator");
   for (const ItemMember& member : kItemMembers) {
     fields.members[member] = arguments.Values(member.load_option.key());

@@ -119,7 +119,6 @@ ExitStatus Daemon::Listen() {
     options.tls = [this] { return credentials_.tls().Get(); };
   } else {
     const AccessToken* const token = &credentials_.token();
-    options.handshake.workers = 1;  // only peers need it, and nothing is signed
     options.peer_tls = [token] { return token->peer_tls(); };
     options.on_unknown_key = [token](std::string_view remote) { token->NoteRefusedPeer(remote); };
   }

@@ -61,7 +61,9 @@ std::optional<Error> LoadFields::Choose(const Inputs& inputs) {
     note_("the collection cannot remember these columns, so repeat the flags in later loads: " +
           Escaped(text.status().message()));
   }
-  if (setting().empty() || !text.ok()) return std::nullopt;
+  // Items in the form of the API name their own parts.
+  if (setting().empty() || !text.ok() || (roles_.empty() && !options_.fields.has_column_flags()))
+    return std::nullopt;
   for (const std::string& chosen : inputs.all_chosen()) {
     if (auto refused = RefuseNewRoles(FieldsOfSetting(chosen), true, FieldsOfSetting(setting()),
                                       context_.settings().collection, options_))

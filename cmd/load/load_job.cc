@@ -40,6 +40,7 @@ class LoadJob {
     // The choice of columns depends on the collection, so advice on them could be wrong.
     if (problem && (problem->http_status == 401 || problem->http_status == 403))
       return out_.Fail(ExplainProblem(*problem, context_.settings().nodes_named));
+    if (const auto refused = RefuseRenamedSecrets(options_)) return out_.Fail(*refused);
     if (const LoadHistory& history = options_.target.history; history.stored && !history.is_first) {
       if (const auto refused = RefuseNewRoles(options_.fields, false, *history.stored,
                                               context_.settings().collection, options_))
@@ -278,6 +279,7 @@ int RunLoadJob(Context& context, const LoadOptions& options) {
   all.prints_json = context.out().json();
   all.target = FindLoadTarget(context.client(), context.settings().collection, options);
   all.names_policy = options.fields.has_policy();
+  ImplyItems(&all);
   FollowStoredFields(&all);
   all.fields.splits_all = all.target.splits_tags;
   all.fields.search_gives_aliases = all.target.search_gives_aliases;

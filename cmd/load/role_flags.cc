@@ -24,8 +24,10 @@ Entries EntriesOf(const Fields& fields, std::string_view role) {
 bool HasRole(const Fields& stored, std::string_view role, std::string_view entry) {
   Entries entries = EntriesOf(stored, role);
   if (role == "id" && entries.empty()) entries = EntriesOf(stored, "text");
+  if (entries.empty()) return false;
   const bool covers_all = role == "value" || role == "discard";
-  return !FindName(entries, entry).empty() || (covers_all && entries == Entries{"*"});
+  return !FindName(entries, entry).empty() || IsSameName(entry, StrJoin(entries, ",")) ||
+         (covers_all && entries == Entries{"*"});
 }
 
 // Otherwise the column only tells which item is meant, or what to add to its weight.
@@ -36,6 +38,30 @@ bool IsStoredByLoad(std::string_view role, const LoadOptions& options) {
 }
 
 }  // namespace
+
+void ImplyItems(LoadOptions* options) {
+  const LoadHistory& history = options->target.history;
+  RecordRules& flags = options->fields;
+  flags.items |=
+      options->op == net::BulkOp::kAdd && (history.is_first || history.stored) &&
+      !(flags.id.empty() && flags.tags().empty() && flags.members[kAliasesMember].empty());
+}
+
+std::optional<Error> RefuseRenamedSecrets(const LoadOptions& options) {
+  Fields policy = options.fields;
+  if (options.target.history.stored) policy.AdoptPolicyOf(*options.target.history.stored);
+  const auto is_secret = [&policy](std::string_view name) {
+    return AnyOverlaps(policy.hidden, name) || AnyOverlaps(policy.discarded_paths(), name);
+  };
+  for (const auto& [from, to] : options.fields.renames) {
+    if (!is_secret(from) || is_secret(to)) continue;
+    return Error{
+        kExitRefused, "conflict",
+        StrCat("--rename: ", Quoted(from), " is hidden or discarded, but ", Quoted(to), " is not"),
+        "Nothing was sent. Hide or discard the new name too."};
+  }
+  return std::nullopt;
+}
 
 void FollowStoredFields(LoadOptions* options) {
   LoadHistory& history = options->target.history;
@@ -57,9 +83,9 @@ void FollowStoredFields(LoadOptions* options) {
   drop("discard", &flags.discard);
   flags.whole_record &= !stored.whole_record;
   if (HasRole(stored, "weight", flags.weight)) flags.weight.clear();
-  if (IsSameName(flags.id, StrJoin(EntriesOf(stored, "id"), ","))) flags.id.clear();
+  if (HasRole(stored, "id", flags.id)) flags.id.clear();
   drop("text", &flags.joined);
-  if (IsSameName(flags.word, stored.word) && flags.joined.empty()) flags.word.clear();
+  if (HasRole(stored, "text", flags.word) && flags.joined.empty()) flags.word.clear();
   options->has_known_flags = had_flags;
   history.adds_no_roles = true;
 }
@@ -67,20 +93,17 @@ void FollowStoredFields(LoadOptions* options) {
 std::optional<Error> RefuseNewRoles(const Fields& chosen, bool is_resolved, const Fields& stored,
                                     const std::string& collection, const LoadOptions& options) {
   Entries roles;
-  std::string adds, renames;
+  std::string adds;
   for (const std::string_view role : kRoles) {
     for (const std::string& entry : EntriesOf(chosen, role)) {
       const std::string_view column = ColumnOfEntry(role, entry);
       if (!IsStoredByLoad(role, options) || HasRole(stored, role, entry) || role == "split" ||
           (role == "value" && !FindName(options.target.history.shown, entry).empty()) ||
-          (!is_resolved && (ParseDecimal<size_t>(column) || role == "id")))
+          (!is_resolved && (ParseDecimal<size_t>(column) || role == "id" ||
+                            (role == "location" && entry.find(',') != std::string::npos))))
         continue;
       roles.push_back(StrCat(role, ' ', Quoted(entry)));
       if (role != "id") StrAppend(&adds, " --add ", ShellWord(StrCat(role, '=', entry)));
-      if (const Entries own = EntriesOf(stored, role);
-          renames.empty() && !own.empty() && own[0] != kEveryPath && column != kEveryPath &&
-          role != "hidden" && role != "discard")
-        renames = ShellWord(StrCat(column, '=', ColumnOfEntry(role, own[0])));
     }
   }
   if (chosen.clears_exact && !stored.exact.empty()) {
@@ -89,10 +112,9 @@ std::optional<Error> RefuseNewRoles(const Fields& chosen, bool is_resolved, cons
       StrAppend(&adds, " --remove ", ShellWord("exact=" + tag));
   }
   if (roles.empty()) return std::nullopt;
-  std::string hint = "Nothing was sent.";
-  if (!renames.empty())
-    StrAppend(&hint, " If the file has another name for a column, use --rename OLD=NEW instead of ",
-              "the flag, as in --rename ", Escaped(renames), '.');
+  std::string hint =
+      "Nothing was sent. If the file only has another name for a column, use --rename OLD=NEW "
+      "instead of the flag.";
   if (adds.empty()) {
     hint += " To take the ids from another column, add --replace.";
   } else if (!options.target.history.is_first) {

@@ -9,6 +9,13 @@
 
 namespace trifecta::cmd {
 
+// The flags for an id, a tag or an alias imply --items, so that a first load stores them. A
+// collection that has items and no fields keeps the ids that it has got without that flag.
+void ImplyItems(LoadOptions* options);
+
+// Refuses to read a hidden or discarded column under a name that is neither.
+std::optional<Error> RefuseRenamedSecrets(const LoadOptions& options);
+
 // Makes the load read its inputs by the collection's fields alone: removes the flags that repeat
 // them, and keeps usual names from adding a role. Does nothing for a load that stores its flags.
 void FollowStoredFields(LoadOptions* options);

@@ -165,9 +165,12 @@ void CompileWrite(std::string_view id, const ItemObject& record, const CheckedWr
   };
   if (MayKeepHiddenWeight(mutation, record.item, scope)) derive(0);
   batch->Add(scope.lead, std::move(mutation));
-  // The sweep may not have reached what the block remembered.
-  if (write.kind == MutationKind::kUnblockItem && fields.derives && fields.revision != 0)
-    derive(kNoWeight);
+  // The sweep may not have reached what a block remembered. A patch of a whole record leaves the
+  // other parts stale.
+  const bool leaves_stale =
+      write.kind == MutationKind::kUnblockItem ||
+      (record.patch && record.patch->names[kValueMember] && fields.whole_record);
+  if (leaves_stale && fields.derives && fields.revision != 0) derive(kNoWeight);
 }
 
 MutationBatch WithCurrentFields(Mutations mutations, const Scope& scope) {

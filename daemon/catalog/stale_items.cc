@@ -1,6 +1,7 @@
 #include "daemon/catalog/stale_items.h"
 
 #include <algorithm>
+#include <span>
 #include <variant>
 #include <vector>
 
@@ -16,7 +17,9 @@ using storage::Clause;
 using storage::MatchCounts;
 
 struct UsedRoles {
-  std::vector<std::string_view> tags, numbers;  // an empty tag stands for all
+  std::vector<std::string_view> tags;  // an empty one stands for all
+  std::vector<std::string_view> numbers;
+  size_t ranged = 0;  // the first numbers, which only ranges use
   bool location = false, group = false;
 };
 
@@ -28,6 +31,7 @@ UsedRoles RolesUsedBy(const storage::ItemQuery& query, const storage::CountReque
     for (const storage::NumberRange& range : clause.ranges) used.numbers.push_back(range.name);
     used.location |= clause.has_center();
   }
+  used.ranged = used.numbers.size();
   if (count == nullptr) return used;
   used.tags.insert(used.tags.end(), count->prefixes.begin(), count->prefixes.end());
   used.numbers.insert(used.numbers.end(), count->stats.begin(), count->stats.end());
@@ -47,10 +51,11 @@ std::string NameIfUsed(const UsedRoles& used, std::string_view note, const std::
     });
     if (found != used.tags.end())
       return StrCat("the tag '", NameOfTag(found->empty() ? entry : *found), "'");
-  } else if (note == kNewNumbers) {
+  } else if (note == kNewNumbers || note == kNewSorts) {
+    const auto numbers = std::span(used.numbers).subspan(note == kNewSorts ? used.ranged : 0);
     const auto found = std::ranges::find_if(
-        used.numbers, [&entry](std::string_view name) { return PathCovers(entry, name); });
-    if (found != used.numbers.end()) return StrCat("the number '", *found, "'");
+        numbers, [&entry](std::string_view name) { return PathCovers(entry, name); });
+    if (found != numbers.end()) return StrCat("the number '", *found, "'");
   }
   return note == kNewLocation && used.location ? "the location"
          : note == kNewGroup && used.group     ? "the group"

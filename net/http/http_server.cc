@@ -110,6 +110,7 @@ class HttpServer::Impl : private HttpAcceptor::Delegate {
   // Uploads and downloads have slots of their own: stalled exports must not keep words out.
   std::unique_ptr<WorkerLane> health_, peer_, protocol_, client_, upload_, download_;
   std::unique_ptr<WorkerLane> handshake_;  // null without TLS
+  bool has_handshakes_ = false;            // the loop starts that lane with the first
   Mutex run_mutex_;                        // held while the server starts or stops
   std::thread loop_ TRIFECTA_GUARDED_BY(run_mutex_);
 
@@ -192,7 +193,6 @@ void HttpServer::Impl::Serve() {
                            upload_.get(), download_.get()}) {
     lane->Start();
   }
-  if (handshake_) handshake_->Start();
   loop_ = std::thread([this] { acceptor_->Run(); });
 }
 
@@ -240,6 +240,7 @@ void HttpServer::Impl::OnPlainText(ServerConnection* connection) {
 }
 
 void HttpServer::Impl::OnHandshake(ServerConnection* connection) {
+  if (!std::exchange(has_handshakes_, true)) handshake_->Start();
   if (!handshake_->PushInTurn(connection)) acceptor_->Close(connection, true);
 }
 

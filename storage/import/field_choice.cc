@@ -37,6 +37,10 @@ class FieldChooser : FieldDraft {
     choice_.source = FindKnownExport([this](auto name) { return sample_.Find(name) != nullptr; });
     if (stored_ != nullptr) Recall();
     CheckPrivatePaths();
+    for (const auto& [from, to] : given_.renames) {
+      if (sample_.Find(to) == nullptr && choice_.doubt.empty())
+        choice_.doubt = {StrCat("it has no column '", from, "' to rename")};
+    }
     if (given_.merges) return ChooseMergedId();
     // Other programs write whole records too, and only by the stored fields.
     if (!choice_.is_recalled || !fields_.whole_record) Guess();

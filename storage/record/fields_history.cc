@@ -23,8 +23,8 @@ constexpr auto kMatchedRoles = std::span(kReadingRoles).first<4>();
 constexpr auto kRankedRoles = std::span(kReadingRoles).subspan<4, 2>();
 // Beside a former "search":"*", the paths that it has skipped.
 constexpr std::string_view kSkippedPaths = "hidden";
-constexpr std::string_view kNotesOfChange[] = {kSkippedPaths, kLostPaths,   kNewTags,
-                                               kNewNumbers,   kNewLocation, kNewGroup};
+constexpr std::string_view kNotesOfChange[] = {kSkippedPaths, kLostPaths,   kNewTags, kNewNumbers,
+                                               kNewSorts,     kNewLocation, kNewGroup};
 // The roles through which a key sees a path, unless that is hidden.
 constexpr std::string_view kShowingRoles[] = {"id",    "text",     "aliases", "details", "tags",
                                               "value", "location", "numbers", "weight"};
@@ -124,7 +124,8 @@ bool AddHiddenRead(const std::string& role, const std::string& read, const RoleR
     // Of these roles, searches show only the text and the aliases.
     if (is_asked && role != "text" && role != "aliases") continue;
     found->affects_matches |= is_matched && !is_asked;
-    found->affects_ranks |= role == "id" || ((is_ranked || role == "text") && !is_asked);
+    found->affects_names |= role == "id" || (role == "text" && !is_asked);
+    if (!IsUnknownRead(role, read)) found->known_roles.insert(role);
     found->reads[role].insert(role == "tags" ? read : narrower);
     is_hidden = true;
   }
@@ -251,17 +252,22 @@ void FieldsHistory::NoteRoles(std::string_view before, std::string_view after,
   };
   note_new("tags", kNewTags);
   note_new("exact", kNewTags);
-  note_new("numbers", kNewNumbers);
+  note_new("numbers", std::ranges::count(NamesInSetting(old_fields["numbers"]), kEveryPath) > 0
+                          ? kNewSorts
+                          : kNewNumbers);
   note_new("location", kNewLocation);
   note_new(kGroupName, kNewGroup);
-  if (!NamesInSetting(old_fields["tags"]).empty() &&
+  if (!NamesInSetting(old_fields["tags"]).empty() && !NamesInSetting(fields["tags"]).empty() &&
       (changes_tag_strings || differs("separator") || differs("split")))
     change[std::string(kNewTags)] = {"=*"};
-  const std::vector<std::string> shown = ShownPathsOf(fields);
+  // A whole record shows a path only for as long as it is the value, so LostBy judges that.
+  std::vector<std::string> shown = ShownPathsOf(fields);
+  const bool shows_all = std::erase(shown, kEveryPath) > 0;
   std::vector<std::string> former = ShownPathsOf(old_fields);
-  std::ranges::move(PathsOfRole(old_fields, "order"), std::back_inserter(former));
+  if (differs("order"))
+    std::ranges::move(PathsOfRole(old_fields, "order"), std::back_inserter(former));
   for (std::string& path : former) {
-    if (!AnyCovers(shown, path) && !AnyCovers(PathsOfRole(fields, "order"), path))
+    if (!(path == kEveryPath ? shows_all : AnyCovers(shown, path)))
       change[std::string(kLostPaths)].insert(std::move(path));
   }
   Add(std::move(change), revision);

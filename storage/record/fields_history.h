@@ -34,10 +34,11 @@ std::string WithoutUnseenReads(std::string_view withheld, std::string_view field
 // The hidden paths that items of earlier fields may hold.
 struct FormerReads {
   RoleReads reads;
+  std::set<std::string, std::less<>> known_roles{};  // those with an entry that is no IsUnknownRead
   // One of them decides what a query matches, and the fields no longer ask for that.
   bool affects_matches = false;
-  // The same for how items rank, or what they are called, which no mask can undo.
-  bool affects_ranks = false;
+  // The same for what items are called, which no mask can undo.
+  bool affects_names = false;
   // The revisions of the fields that read none of them, in ascending order.
   std::vector<uint64_t> clean_revisions{};
 
@@ -46,9 +47,11 @@ struct FormerReads {
 };
 
 // Beside its former reads, a change lists the paths that have lost a role, and the entries that
-// these roles have gained, as in {"lost":["cost"],"+tags":["brand"]}.
+// these roles have gained, as in {"lost":["cost"],"+tags":["brand"]}. A new number that ranges
+// could already use is under kNewSorts.
 inline constexpr std::string_view kLostPaths = "lost", kNewTags = "+tags", kNewNumbers = "+numbers",
-                                  kNewLocation = "+location", kNewGroup = "+group";
+                                  kNewSorts = "+sorts", kNewLocation = "+location",
+                                  kNewGroup = "+group";
 
 // Whether the entry says that the role may have read any path. For these two, "*" is a real entry.
 inline bool IsUnknownRead(std::string_view role, std::string_view entry) {

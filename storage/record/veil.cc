@@ -116,18 +116,12 @@ std::string Veil::ShownValue(std::string_view value) const {
   return hidden_.RemoveFrom(hidden_.RemoveFrom(value, paths[0]));
 }
 
-bool Veil::WasRead(std::string_view role) const {
-  if (former_ == nullptr) return false;
-  const auto reads = former_->reads.find(role);
-  return reads != former_->reads.end() &&
-         std::ranges::any_of(reads->second, [&](const auto& one) { return Withholds(role, one); });
-}
-
 bool Veil::WasTagRead(std::string_view tag) const {
   if (!WasRead(kTagsMember.name)) return false;
   return tag.empty() ||
          std::ranges::any_of(former_->reads.find(kTagsMember.name)->second, [&](const auto& entry) {
-           return Withholds(kTagsMember.name, entry) && MayGiveTag(entry, tag);
+           return (is_for_key_ || !IsUnknownRead(kTagsMember.name, entry)) &&
+                  MayGiveTag(entry, tag);
          });
 }
 
@@ -155,7 +149,7 @@ bool Veil::MayHoldFormerRead(const ItemView& item, const Origin& origin,
     if (!is_merged && origin.sources && !IsEditFrom(origin, edit, fields_->hidden)) return false;
     if (edit.starts_with('='))
       return role == kDetailsMember.name &&
-             (!origin.sources || AnyOverlaps(fields_->hidden, edit.substr(1)));
+             ((is_for_key_ && !origin.sources) || AnyOverlaps(fields_->hidden, edit.substr(1)));
     if (role != kTagsMember.name)
       return edit == role && (role == "text" || FindItemMember(role) != nullptr);
     return edit.starts_with('+') && WasTagRead(edit.substr(1));
@@ -230,13 +224,13 @@ bool Veil::WasDetailRead(std::string_view name) const {
   return std::ranges::any_of(former_->reads, [&](const auto& one) {
     return (one.first == "search" || one.first == kDetailsMember.name) &&
            std::ranges::any_of(one.second, [&](const auto& path) {
-             return Withholds(one.first, path) && AnyOverlaps({&path, 1}, name);
+             return AnyOverlaps({&path, 1}, name);
            });
   });
 }
 
 bool Veil::IsCopiedDetail(const Origin& origin, std::string_view name) const {
-  return WasRead(kDetailsMember.name) && !origin.sources &&
+  return is_for_key_ && WasRead(kDetailsMember.name) && !origin.sources &&
          (origin.IsEdited(kDetailsMember.name) || origin.IsEdited(StrCat('=', name)));
 }
 

@@ -73,8 +73,8 @@ class Veil {
   // Whether a key's search would depend on such a path, by its ranking, or by its use of locations
   // or of a tag that `uses_tag` accepts. It must then find only items that have a record, no failed
   // part, and one of CleanRevisions.
-  bool RanksByFormerRead() const {
-    return is_for_key_ && former_ != nullptr && former_->affects_ranks;
+  bool NamesByFormerRead() const {
+    return is_for_key_ && former_ != nullptr && former_->affects_names;
   }
   bool FiltersByFormerRead(bool uses_locations, const auto& uses_tag) const {
     return is_for_key_ && former_ != nullptr &&
@@ -113,10 +113,10 @@ class Veil {
     return fields_->revision != 0 && origin.revision > fields_->revision;
   }
   // A copy from an unknown path is withheld only from keys.
-  bool Withholds(std::string_view role, std::string_view read) const {
-    return is_for_key_ || !IsUnknownRead(role, read);
+  bool WasRead(std::string_view role) const {
+    return former_ != nullptr &&
+           (is_for_key_ ? former_->reads.contains(role) : former_->known_roles.contains(role));
   }
-  bool WasRead(std::string_view role) const;
   // A write of a record without a weight keeps the former one, so no item is sure to be free of it.
   bool HadWeights() const { return WasRead("weight") || WasRead("order"); }
   // An empty `tag` stands for any.

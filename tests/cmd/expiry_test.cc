@@ -62,7 +62,7 @@ TEST_CASE("--expires-field reads the usual forms of times, and a second sync cha
 TEST_CASE("a flag for another column keeps the collection's column of expiries") {
   LiveNode node;
   const std::string table = "id,name,kind,end\n1,coupon,food,2099-01-01\n";
-  node.Ok({"-C", "c", "load", "--items", "--expires-field=end"}, table);
+  node.Ok({"-C", "c", "load", "--items", "--expires-field=end", "--tag-field=kind"}, table);
   node.Ok({"-C", "c", "load", "--sync", "--tag-field=kind"}, table);
   CHECK(Mentions(node.Ok({"-C", "c", "dump"}), "2099"));
   node.Ok({"-C", "c", "load", "--sync", "--expires-field=none"}, table);

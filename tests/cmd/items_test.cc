@@ -64,11 +64,11 @@ TEST_CASE("update and load --update change only the given parts of existing item
         "\n");
 }
 
-TEST_CASE("load --update needs a column of ids, and patches the value with unnamed columns") {
+TEST_CASE("load --update needs a column of ids, and patches the members that values have") {
   ItemsNode node(R"({"id":"1","text":"lamp","weight":8,"value":{"a":1}})");
   CHECK(node.In({"load", "--update", "--format", "csv"}, "text,weight\n1,4\n").status == 2);
-  node.Out({"load", "--update", "--format", "csv"}, "id,price\n1,55\n");
-  CHECK(Mentions(node.Out({"dump"}), R"("text":"lamp","weight":8,"value":{"a":1,"price":"55"})"));
+  node.Out({"load", "--update", "--format", "csv"}, "id,a\n1,55\n");
+  CHECK(Mentions(node.Out({"dump"}), R"("text":"lamp","weight":8,"value":{"a":55})"));
 }
 
 TEST_CASE("add creates a collection of items, in which a plain text is an item too") {

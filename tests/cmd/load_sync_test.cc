@@ -329,12 +329,12 @@ TEST_CASE("every command with -C works with a token that is limited to its colle
                               {"collection", "set", "shop", "clicks", "true"},
                               {"collection", "show", "shop"},
                               {"collection", "list"},
-                              {"backup", backup},
+                              {"-C", "shop", "backup", backup},
                               {"collection", "drop", "shop", "--yes"},
-                              {"restore", backup},
+                              {"-C", "shop", "restore", backup},
                               {"del", "2"},
                               {"del", "--tag", "t", "--yes"},
-                              {"restore", "--merge", backup}}) {
+                              {"-C", "shop", "restore", "--merge", backup}}) {
     const ToolResult result = shop.Run(line, team);
     INFO(StrJoin(line, " ") << ": " << result.error);
     CHECK(result.status == 0);

@@ -39,7 +39,11 @@ TEST_CASE(
   CHECK(Mentions(node.In({"load", "--items", "--field=name"}, table).error,
                  "add --location-field Lat --location-field Lng"));
   CHECK(node.Places() == "1= 2= ");
-  CHECK(Mentions(node.In({"load", "--location-field=Lat"}, table).error, "is one coordinate"));
+  CHECK(Mentions(node.In({"load", "--replace", "--location-field=Lat"}, table).error,
+                 "is one coordinate"));
+  CHECK(Mentions(node.In({"load", "--location-field=lat,lng"}, table).error,
+                 "--add location=Lat --add location=Lng"));
+  node.Ok({"collection", "fields", "c", "--add", "location=Lat", "--add", "location=Lng"});
   CHECK(node.In({"load", "--location-field=lat,lng"}, table).status == 0);
   CHECK(node.Places() == "1=-12.04,-77.03 2= ");
 

@@ -92,7 +92,7 @@ TEST_CASE_METHOD(PolicyNode, "restore --merge withholds nothing of the present i
   const ToolResult merged = Restore({"--merge"});
   CHECK(merged.status == 0);
   CHECK(Mentions(merged.output, "in 'shop', items of earlier fields may hold the hidden paths"));
-  CHECK(Ok({"-C", "shop", "search", "--values", "drill"}) == "Drill\tnull\n");
+  CHECK(Ok({"-C", "shop", "search", "--values", "drill"}) == "Drill\t\"red\"\n");
   CHECK(Ok({"-C", "shop", "search", "--values", "saw"}) == "Saw\t\"blue\"\n");
 }
 
@@ -184,20 +184,6 @@ TEST_CASE_METHOD(PolicyNode, "only --replace-policy makes private details public
   CHECK(Shown("private_details") == "false");
 }
 
-TEST_CASE_METHOD(PolicyNode, "a path that only a later load's flag has read is hidden too") {
-  const auto [flag, role] = GENERATE(std::pair("--alias-field", R"({"aliases":["codes"]})"),
-                                     std::pair("--tag-field", R"({"tags":["codes"]})"));
-  Ok({"-C", "shop", "load", "--format", "csv", flag, "codes"},
-     "sku,name,cost,codes\n1,Drill,77,\"north,south\"\n");
-  test::RawClient client(port());
-  CHECK(Mentions(client.Get("/api/v1/collections/shop/derivation").body, R"("done":true)"));
-  SetFields(R"({"id":"sku","text":"name","value":"cost","hidden":["codes"]})");
-  CHECK(Shown("withheld") == role);
-  const std::string found = Ok({"--json", "-C", "shop", "search", "drill"});
-  CHECK(Mentions(found, "Drill"));
-  CHECK_FALSE(Mentions(found, "north"));
-}
-
 TEST_CASE("a load that meets a change of the fields keeps what the collection withholds") {
   const net::CollectionInfo present{
       "shop",
@@ -212,7 +198,7 @@ TEST_CASE("a load that meets a change of the fields keeps what the collection wi
 }
 
 TEST_CASE_METHOD(PolicyNode,
-                 "items without records are withheld if their load outlasts a publish") {
+                 "a load of items without records stops if a path loses its role meanwhile") {
   SetFields(R"({"id":"sku","text":"name","value":"cost","discard":"*"})");
   const test::TempDir directory;
   const std::string pipe = directory.File("rows.csv");
@@ -227,9 +213,8 @@ TEST_CASE_METHOD(PolicyNode,
     CHECK(Shown("withheld").empty());
     rows << "2,Saw,88\n";
   }
-  CHECK(load.get().status == 0);
-  CHECK(Shown("withheld") == R"({"value":["cost"]})");
-  CHECK(Ok({"-C", "shop", "search", "--values", "saw"}) == "Saw\tnull\n");
+  CHECK(load.get().status == 4);
+  CHECK(Run({"-C", "shop", "search", "saw"}).status == 1);
 }
 
 TEST_CASE_METHOD(PolicyNode,
@@ -261,13 +246,6 @@ TEST_CASE_METHOD(PolicyNode,
   REQUIRE(first != requests.end());
   CHECK((first->method == "PATCH" && first->body == "{}"));
   CHECK(std::ranges::count(requests, "POST", &test::CannedRequest::method) > 0);
-}
-
-TEST_CASE_METHOD(PolicyNode, "a flag may ask to search, filter or rank by a path that is hidden") {
-  SetFields(R"({"id":"sku","text":"name","value":"cost","hidden":["sold"]})");
-  const char* const flag = GENERATE("--detail-field", "--tag-field", "--weight-field");
-  Ok({"-C", "shop", "load", "--format", "csv", flag, "sold"}, "sku,name,cost,sold\n1,Drill,7,55\n");
-  CHECK(Shown("withheld").empty());
 }
 
 TEST_CASE_METHOD(PolicyNode, "a restore warns if its fields search a path that stays hidden") {

@@ -162,7 +162,7 @@ TEST_CASE("settings and synonyms survive a replacement, a backup and a restore")
   CHECK(node.Ok({"collection", "show", "c"})
             .ends_with("ranking    relevance\nclicks     true\ntag-strings split\nrecords    "
                        "true\ntolerance  "
-                       "normal\nprivate-details false\ncount      1\n"));
+                       "normal\nprivate-details false\nstale-items derive\ncount      1\n"));
 
   node.Ok({"collection", "set", "c", "ranking", "weight"});
   node.Ok({"-C", "c", "synonyms", "-"}, "tv,television\n");
@@ -176,6 +176,7 @@ TEST_CASE("every setting survives a load, a sync, a replacement, a backup and a 
       net::kSettings[GENERATE(range(size_t{1}, std::size(net::kSettings)))];
   const std::string type = GENERATE("items", "words");
   if (type == "words" && setting.applies_to == net::Setting::kItems) return;
+  if (&setting == &net::kStaleItemsSetting) return;  // it is about the replaced items
   const std::string name(setting.name), example(setting.example);
   CAPTURE(name, type);
   LiveNode node;

@@ -243,7 +243,8 @@ class Recording:
     def _derived(self, collection: str, recorded: list[Any]) -> list[Any]:
         """The entries after the derivation of those that the release has left stale."""
         if "stale" not in self._state:  # recorded from 0.7.0 on
-            return [{"aliases": entry["value"]["also"].split("|")} | entry
+            return [{"aliases": [alias for alias in entry["value"]["also"].split("|")
+                                 if alias != entry["text"]]} | entry
                     if entry["value"].get("also") else entry for entry in recorded]
         stale = {one["id"]: one for one in parse_lines(self._read(f"{collection}.derived.ndjson"))}
         return [{name: entry[name] for name in ("record", "origin", "blocked") if name in entry}

@@ -113,7 +113,7 @@ Result<Visibility::Clauses> Visibility::ClausesOf(const SearchRequest& request,
   assert(viewer_.has_key_ || !(filters || matches));
   // `distinct` compares the stored texts.
   const bool can_mask = schema_.mask != nullptr && !distinct.is_by(Grouping::kText);
-  if (filters || veil_.RanksByFormerRead() || (matches && !can_mask))
+  if (filters || veil_.NamesByFormerRead() || (matches && !can_mask))
     std::ranges::move(schema_.ClausesOfCleanItems(), std::back_inserter(clauses));
   if (const Veil* const interim = veil_.interim(); interim && schema_.MayNeedInterim(generation)) {
     if (interim->FiltersByFormerRead(uses_locations, filters_by_tag))

@@ -117,7 +117,7 @@ TEST_CASE("rows with the same text stay apart by their ids, and a note says when
     CHECK(loader.Items(text, flags).dump ==
           DumpedItem("1", "Springfield", R"("tags":["state=IL"])") +
               DumpedItem("2", "Springfield", R"("tags":["state=MA"])"));
-    const auto merged = loader.Load("", text, flags);
+    const auto merged = loader.LoadWithoutFields(text, flags);
     CHECK(merged.dump == DumpedItem("Springfield", "Springfield", R"("tags":["state=MA"])"));
     CHECK(merged.Says("add --items"));
   }
@@ -159,7 +159,7 @@ TEST_CASE("--items splits cells that are PostgreSQL or JSON arrays, and skips ne
                    R"("aliases":["bureau","writing table"],"tags":["cat=office","cat=wood"])") +
             DumpedItem("2", "Lamp", R"("tags":["cat=a,b","cat=7"])") +
             DumpedItem("3", "TV", R"("aliases":["27\", flat","NULL"],"tags":["cat=[new]"])"));
-  const auto whole = loader.Load("", text, flags);
+  const auto whole = loader.LoadWithoutFields(text, flags);
   CHECK(whole.dump.find("cat={office,wood}") != std::string::npos);
   CHECK(whole.Says("'cat' has an array; to read its elements, add --items"));
   for (const char* nested : {"name,tags\nLamp,{{a}}\n", R"({"name":"Lamp","tags":{"a":1}})"}) {
@@ -178,7 +178,7 @@ TEST_CASE("only --items makes ids integers, composes tags, and takes no page cou
   CHECK(loader.Items("id,title,pageCount,c\n1239,OSGi,325,e\u0301\n", flags).dump == item);
   CHECK(loader.Items("title,pageCount,ratings_count\nUp,325,7\n").dump ==
         DumpedItem("Up", "Up", "", 7));
-  const auto plain = loader.Load("", text, flags);
+  const auto plain = loader.LoadWithoutFields(text, flags);
   CHECK(plain.dump == DumpedItem("1239.0", "OSGi", "\"tags\":[\"c=e\u0301\"]", 325));
   CHECK(plain.Says("--items stores it as 7"));
   CHECK(plain.Says("add --items or --weight-field none"));
@@ -302,7 +302,7 @@ TEST_CASE("--items reads a workbook's leading zeros, dates and times") {
     CHECK(loader.Items(workbook, {"--id-field", "x", "--tag-field", "x", "--value-field", "x"})
               .dump == DumpedItem(shown, "Lamp",
                                   StrCat(R"("tags":["x=)", shown, R"("],"value":")", shown, '"')));
-    const auto plain = loader.Load("", workbook, {"--id-field", "x"});
+    const auto plain = loader.LoadWithoutFields(workbook, {"--id-field", "x"});
     CHECK(plain.dump == DumpedItem(stored, "Lamp"));
     CHECK(plain.Says("only with --items") == (std::string_view(stored) != shown));
   }

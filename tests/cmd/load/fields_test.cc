@@ -227,7 +227,7 @@ TEST_CASE("an update keeps the text, and the spelling and types of the value") {
        {std::tuple("id,Price\n1,4\n", "Lamp", R"({"price":4})"),
         {R"({"id":1,"name":"New"})", "New", R"({"price":4})"},
         {R"({"objectID":"1","price":7})", "New", R"({"price":7})"},
-        {"id,brand_name\n1,Acme\n", "New", R"({"price":7,"brand_name":"Acme"})"}}) {
+        {"id,brand_name\n1,Acme\n", "New", R"({"price":7})"}}) {
     CHECK(loader.Again("", text, {"--update"}).dump ==
           DumpedItem("1", name, StrCat(R"("value":)", value)));
   }

@@ -138,15 +138,6 @@ TEST_CASE_METHOD(KeptShop, "another id is refused, and a dump with records takes
         DumpedItem("Luxor", "Lamp", "", 5) + DumpedItem("Nordwerk", "Drill", "", 97));
 }
 
-TEST_CASE_METHOD(KeptShop, "a flag's part outlasts other fields even if the fields gave the same") {
-  REQUIRE(Set(R"(,"aliases":["cost"],"tags":["by=cost"])").status == 0);
-  Ok({"load", GENERATE("--items", "--update"), "--alias-field", "supplier", "--tag-field",
-      "by=supplier"},
-     "sku,name,supplier,cost\nD1,Drill,same,same\n");
-  REQUIRE(Set("").status == 0);
-  CHECK(Mentions(Drill(), R"("aliases":["same"],"tags":["by=same"])"));
-}
-
 TEST_CASE_METHOD(KeptShop, "a dump has records only on request, and then loads without loss") {
   Ok({"update", "D1", "--add-tag", "team=red"});
   const ToolResult plain = Run({"dump"});
@@ -201,11 +192,10 @@ TEST_CASE_METHOD(KeptShop, "a plain update changes the record too") {
   CHECK(Mentions(Drill(), R"(["supplier=Nordwerk","views=8"])"));
 }
 
-TEST_CASE_METHOD(KeptShop, "a load's own flags and the tag of a sync outlast other fields") {
-  Ok({"load", "--sync", "--tag-field", "supplier"}, kTable);
+TEST_CASE_METHOD(KeptShop, "the tag of a sync outlasts other fields") {
   Ok({"load", "--sync", "--tag", "feed=a"}, "sku,name,views\nS1,Saw,3\n");
   CHECK(Set(R"(,"weight":"views")").status == 0);
-  CHECK(Drill() == DumpedItem("D1", "Drill", R"("tags":["supplier=Nordwerk"])", 200));
+  CHECK(Drill() == DumpedItem("D1", "Drill", "", 200));
   CHECK(Ok({"dump", "S1"}) == DumpedItem("S1", "Saw", R"("tags":["feed=a"])", 3));
 }
 
@@ -226,7 +216,7 @@ TEST_CASE("searched, hidden and discarded columns are not shown, also after late
 
 TEST_CASE_METHOD(KeptShop, "a column that cannot be hidden stops the load before it sends") {
   const ToolResult result =
-      Run({"load", "--hide-field", GENERATE("cots", "name")}, "sku,name\nS1,Saw\n");
+      Run({"load", "--replace", "--hide-field", GENERATE("cots", "name")}, "sku,name\nS1,Saw\n");
   CHECK(result.status == 2);
   CHECK(Ok({"count"}) == "2\n");
 }
@@ -250,7 +240,8 @@ TEST_CASE("a dump brings no discarded column, and shows no searched one in anoth
 TEST_CASE("whatever would show a hidden column again says so") {
   KeptShop shop({"--whole-record"});
   const std::string backup = shop.Ok({"backup", "-"});
-  shop.Ok({"load", "--hide-field", "cost"}, shop.kTable);
+  shop.Ok({"collection", "fields", "--add", "hidden=cost"});
+  CHECK(shop.Run({"load", "--rename", "cost=ek"}, shop.kTable).status == 4);
   CHECK(shop.Run({"load"}, "sku,name,cost,cost\nD1,Drill,1,2\n").status == 2);
   CHECK(Mentions(shop.Run({"load"}, "sku,name,Cost (EUR)\nD1,Drill,1\n").error, "lacks 'cost'"));
   const std::string said = shop.Set(R"(,"value":"*","hidden":["cots"])").error;
@@ -260,7 +251,8 @@ TEST_CASE("whatever would show a hidden column again says so") {
                  "hidden 'cots', which --replace-policy removes"));
 }
 
-TEST_CASE_METHOD(KeptShop, "what an update has shown can be discarded, and then stays out") {
+TEST_CASE_METHOD(KeptShop, "what a value has shown can be discarded, and then stays out") {
+  CHECK(Set(R"(,"value":"cost")").status == 0);
   Ok({"load", "--update", "--value-field", "cost"}, "sku,cost\nD1,secret5\n");
   CHECK(Set(R"(,"discard":["cost"])").status == 0);
   Ok({"load", "--update"}, "sku,cost,stock\nD1,secret6,1\n");

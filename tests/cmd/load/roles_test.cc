@@ -65,7 +65,7 @@ TEST_CASE_METHOD(DrillShop, "--rename reads columns and members under the collec
   CHECK(Load({"--rename", "art=sku", "--rename", "Heading=name"}, input).status == 0);
   CHECK(Mentions(Ok({"-C", "shop", "dump", "--records", "S1"}),
                  R"("record":{"sku":"S1","name":"Saw")"));
-  CHECK(Load({"--rename", GENERATE("art", "=sku", "art=")}, input).status == 2);
+  CHECK(Load({"--rename", GENERATE("art", "=sku", "art=", "kost=price")}, kDrill).status == 2);
 }
 
 TEST_CASE_METHOD(DrillShop, "drafts are refused until their column has a role") {

@@ -38,23 +38,20 @@ TEST_CASE_METHOD(ToolShop, "an input without the stored id or text writes nothin
   }
 }
 
-TEST_CASE_METHOD(
-    ToolShop,
-    "without records, a stock file gets the command to update, and what that would show") {
+TEST_CASE_METHOD(ToolShop, "without records, an update loads no column that has no role") {
   node.Ok({"collection", "set", "c1", "records", "false"});
   for (const char* text : {"sku,stock\nD1,4\n", R"({"sku":"D1","stock":"4"})"}) {
-    const Loaded refused = Again("", text, {"--sync", "--yes"});
-    INFO(refused.said);
-    CHECK(refused.Says("trifecta load --collection c1 --update -\n"));
-    CHECK(refused.Says("puts 'stock' into their values"));
-    CHECK(Mentions(Again("", text, {"--update"}).dump,
-                   R"("text":"Drill","weight":0,"tags":["brand=Acme"],"value":{"stock":"4"})"));
+    CHECK(Again("", text, {"--sync", "--yes"}).Says("trifecta load --collection c1 --update -\n"));
+    const Loaded updated = Again("", text, {"--update"});
+    CHECK(updated.Says("not loaded"));
+    CHECK(updated.dump == dump);
   }
 }
 
-TEST_CASE_METHOD(ToolShop, "a file with other headers gets the flags for them, and no update") {
+TEST_CASE_METHOD(ToolShop,
+                 "a file with other headers gets the flag that renames them, and no update") {
   const std::string table = "article,title,brand\nD1,Drill,Acme\n";
-  CHECK(Again("", table, {}).Says("--id-field and --field"));
+  CHECK(Again("", table, {}).Says("--rename OLD=NEW"));
   const Loaded named = Again("", table, {"--id-field=article"});
   CHECK(named.status == 2);
   CHECK_FALSE(named.Says("To load it, run"));
@@ -68,7 +65,7 @@ TEST_CASE("further columns of an update replace no value that is not an object")
   for (const char* text : {"sku,stock\nD1,4\n", R"({"sku":"D1","stock":4})"}) {
     const auto loaded = loader.Again("", text, {"--update"});
     INFO(loaded.said);
-    CHECK(loaded.status == 6);
+    CHECK(loaded.Says("not loaded"));
     CHECK(loaded.dump == dump);
   }
   CHECK(Mentions(loader.Again("", "sku,country\nD1,Peru\n", {"--update"}).dump, "Peru"));
@@ -80,39 +77,24 @@ TEST_CASE("a table without the column of an exact tag is refused") {
   const std::string renamed = "id,name,tenant\n1,a,red\n";
   const auto refused = loader.Again("", renamed, {});
   CHECK(refused.status == 2);
-  CHECK(refused.Says("--exact-tag-field team=COLUMN"));
+  CHECK(refused.Says("--rename OLD=NEW"));
   CHECK(refused.dump == dump);
-  const auto named = loader.Again("", renamed, {"--exact-tag-field=team=tenant"});
+  const auto named = loader.Again("", renamed, {"--rename=tenant=team"});
   CHECK(named.status == 0);
   CHECK(named.dump == dump);
 }
 
-TEST_CASE_METHOD(ToolShop, "a flag names one role, and the stored fields decide the others") {
-  const std::string table = "article,title,brand\nD1,Drill,Acme\nL1,Lamp,Lux\n";
+TEST_CASE_METHOD(ToolShop, "a flag repeats one role, and the stored fields decide the others") {
+  const std::string table = "sku,name,brand\nD1,Drill,Acme\nL1,Lamp,Lux\n";
   for (const char* mode : {"--format=auto", "--sync", "--replace"}) {
-    const Loaded loaded = Again("", "sku" + table.substr(7), {mode, "--field=title"});
+    const Loaded loaded = Again("", table, {mode, "--field=name"});
     CHECK(loaded.status == 0);
     CHECK(loaded.dump == dump);
   }
-  CHECK(Again("", "sku,name,brand,n\nD1,Drill,Acme,0\n", {"--weight-field=n"}).dump == dump);
-  CHECK(Mentions(Again("", table, {"--id-field=1", "--field=2"}).dump, "brand=Lux"));
-}
-
-TEST_CASE_METHOD(ToolShop, "a load warns that a sync undoes its flags, and says how to keep them") {
-  const std::string table = "sku,name,brand,german\nD1,Drill,Acme,Bohrer\nL1,Lamp,Lux,Lampe\n";
-  CHECK_FALSE(Again("", table, {}).Says("undoes this choice"));
-  const Loaded flagged = Again("", table, {"--alias-field=german"});
-  INFO(flagged.said);
-  REQUIRE(flagged.Says("undoes this choice"));
-  CHECK(Mentions(flagged.dump, "Bohrer"));
-  CHECK_FALSE(Mentions(Again("", table, {"--sync"}).dump, "Bohrer"));
-
-  constexpr std::string_view kCommand = "trifecta collection set c1 fields '";
-  const size_t begin = flagged.said.find(kCommand) + kCommand.size();
-  node.Ok({"collection", "set", "c1", "fields",
-           flagged.said.substr(begin, flagged.said.find("'\n", begin) - begin)});
-  CHECK(Mentions(Again("", table, {"--sync"}).dump, "Bohrer"));
-  CHECK_FALSE(Again("", table, {"--alias-field=german"}).Says("undoes this choice"));
+  CHECK(Again("", table, {"--id-field=1", "--field=2"}).dump == dump);
+  CHECK(Again("", table, {"--field=3"}).status == 4);
+  node.Ok({"collection", "fields", "c1", "--add", "text=brand"});
+  CHECK(Mentions(Again("", table, {"--field=brand"}).dump, "Drill Acme"));
 }
 
 TEST_CASE_METHOD(ToolShop, "a delete and an increment find items by the stored id") {
@@ -183,9 +165,9 @@ TEST_CASE("an exact tag outlasts every load that does not name it") {
   for (const char* mode : {"--format=auto", "--sync", "--replace"}) {
     CHECK(loader.Again("", table, {mode, "--items", "--tag-field=none"}).dump == dump);
     CHECK(loader.Again("", table, {mode, "--items", "--tag-field=team"}).dump == dump);
-    CHECK(loader.Again("", table, {mode, "--items", "--tag-field=team=name"}).status == 2);
+    CHECK(loader.Again("", table, {mode, "--items", "--tag-field=team=name"}).status ==
+          (std::string_view(mode) == "--replace" ? 2 : 4));
   }
-  CHECK(loader.Again("", "id,team,tags\n1,red,\n", {"--update", "--tag-field=team"}).status == 6);
   CHECK(loader.Again("", table, {"--update"}).status == 0);
   CHECK(loader.Again("", "id,name,team,tags\n2,b,blue,\n", {"--sync", "--tag=team=red"}).status ==
         6);

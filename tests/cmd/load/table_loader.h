@@ -48,6 +48,16 @@ class TableLoader {
     return loaded;
   }
 
+  // Into a new collection that has an item and no fields, where no flag implies --items.
+  Loaded LoadWithoutFields(const std::string& text, std::vector<std::string> flags) {
+    const std::string collection = StrCat("c", ++collections_);
+    node.Ok({"-C", collection, "add", "placeholder", "--id", "placeholder"});
+    Loaded loaded = Again("", text, std::move(flags));
+    node.Ok({"-C", collection, "del", "placeholder"});
+    loaded.dump = node.Run({"-C", collection, "dump", "-w"}).output;
+    return loaded;
+  }
+
   // Into the collection of the last Load.
   Loaded Again(const std::string& name, const std::string& text, std::vector<std::string> flags) {
     const std::string collection = StrCat("c", collections_);

@@ -364,8 +364,8 @@ TEST_CASE("an error or a formula without a result rejects its row if the cell is
       CHECK(loaded.dump == kFurniture);
     }
     for (const char* flag : {"--id-field", "--tag-field", "--alias-field"}) {
-      const auto loaded =
-          loader.Load("", workbook, {flag, "other", "--rejects", loader.files.dir.File("rejects")});
+      const auto loaded = loader.LoadWithoutFields(
+          workbook, {flag, "other", "--rejects", loader.files.dir.File("rejects")});
       CHECK(loaded.Says(StrCat(":3: 'other' ", cause)));
       CHECK(loader.files.Read("rejects").starts_with("desk,70,#"));
     }

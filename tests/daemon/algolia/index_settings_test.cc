@@ -23,12 +23,11 @@ TEST_CASE_METHOD(IndexApi,
 }
 
 TEST_CASE_METHOD(IndexApi, "counts that depend on stale items are not exhaustive, on both APIs") {
-  const auto check = [this](uint64_t counted, bool is_exhaustive) {
+  const auto check = [this](bool is_exhaustive) {
     for (const char* more : {"", R"(,"distinct":1)"}) {
-      const JsonValue found =
-          Json(Send("POST", "Team-A/query", StrCat(R"({"facets":["group"])", more, "}")));
+      const JsonValue found = Query(StrCat(R"("facets":["group"])", more));
       CHECK(found["nbHits"].number() == 3);
-      CHECK(found["facets"]["group"]["0"].number() == counted);
+      CHECK(found["facets"]["group"]["0"].number() == 3);
       CHECK(found["exhaustiveFacetsCount"].boolean() == is_exhaustive);
       CHECK(found["exhaustiveNbHits"].boolean());
     }
@@ -50,19 +49,19 @@ TEST_CASE_METHOD(IndexApi, "counts that depend on stale items are not exhaustive
     for (const std::string& scoped : {SecuredKeyOf("restrictIndices=Team-A&filters=group%3A0"),
                                       SignedKey(R"({"collection":"team-a","tags":["group=0"]})")}) {
       const JsonValue found = search_with(scoped);
-      CHECK(found["nbHits"].number() == counted);
+      CHECK(found["nbHits"].number() == 3);
       CHECK(found["exhaustiveNbHits"].boolean() == is_exhaustive);
     }
   };
+  Set(R"("attributesForFaceting":["group"],"attributeForDistinct":"n")");
   SaveNumbered(3, "a");
-  CHECK(Admin("GET", "team-a/search?q=&facet=group")["exhaustive"].boolean());
-  Must("PUT", "Team-A/settings",
-       R"({"attributesForFaceting":["group"],"attributeForDistinct":"n"})");
-  check(0, false);
+  check(true);
+  Set(R"("searchableAttributes":["name"])");
+  check(false);
   SaveNumbered(2, "a");
-  check(2, false);
+  check(false);
   SaveNumbered(3, "a");
-  check(3, true);
+  check(true);
 }
 
 TEST_CASE_METHOD(IndexApi, "each setting replaces only its own part of the fields") {

@@ -69,8 +69,9 @@ TEST_CASE("Settings change in place, survive a publish, and go with a drop") {
   REQUIRE(api.In("POST", "/c/publish?force=true",
                  StrCat(R"({"generation":")", api.NewGeneration("c"), R"("})"))
               .status == 200);
-  CHECK(api.Read("/c") ==
-        R"({"name":"c","type":"items","records":true,"tolerance":"normal","count":0})");
+  CHECK(
+      api.Read("/c") ==
+      R"({"name":"c","type":"items","ranking":"relevance","records":true,"tolerance":"normal","count":0})");
   api.Load("words", "a\n");
   CHECK(ProblemOf(api.In("PATCH", "/words", "{}")) == "409 wrong_collection_type");
 }
@@ -113,8 +114,9 @@ TEST_CASE("Every option is created, shown, changed, published and dropped where 
   CHECK_FALSE(shows(api.In("GET", "/c")));
   CHECK(shows(api.In("PATCH", "/c", set)));
   REQUIRE(api.Publish("c", api.NewGeneration("c")).status == 200);
-  CHECK(shows(api.In("GET", "/c")));
-  CHECK(shows(api.In("GET", "")));
+  const bool lasts = &setting != &net::kStaleItemsSetting;  // which is about the former items
+  CHECK(shows(api.In("GET", "/c")) == lasts);
+  CHECK(shows(api.In("GET", "")) == lasts);
   REQUIRE(api.In("DELETE", "/c").status == 200);
   CHECK(shows(api.In("PUT", "/c", plain)) == (setting.for_new == setting.example));
 }
@@ -157,7 +159,7 @@ TEST_CASE("A publish that follows a drop takes the half-life from its items") {
   REQUIRE(api.Publish("c", generation).status == 200);
   CHECK(
       api.Read("/c") ==
-      R"({"name":"c","type":"items","half_life":"7d","records":true,"tolerance":"normal","count":1})");
+      R"({"name":"c","type":"items","half_life":"7d","ranking":"relevance","records":true,"tolerance":"normal","count":1})");
 }
 
 TEST_CASE("A rejected write creates no collection") {
@@ -217,7 +219,7 @@ TEST_CASE("Creating a collection again succeeds only with the same settings") {
   const char* const items = R"({"type":"items","half_life":"168h"})";
   CHECK(
       api.In("PUT", "/cities", items).body ==
-      R"({"name":"cities","type":"items","half_life":"7d","records":true,"tolerance":"normal","created":true})");
+      R"({"name":"cities","type":"items","half_life":"7d","ranking":"relevance","records":true,"tolerance":"normal","created":true})");
   CHECK_FALSE(Json(api.In("PUT", "/cities", items))["created"].boolean());
   CHECK(ProblemOf(api.In("PUT", "/cities", R"({"type":"items"})")) == "409 conflict");
   CHECK(ProblemOf(api.In("PUT", "/cities")) == "409 conflict");

@@ -66,10 +66,14 @@ TEST_CASE_METHOD(DistinctApi, "a key cannot tell items apart by a hidden tag") {
 
 TEST_CASE_METHOD(DistinctApi, "Algolia's distinct keeps N hits for each value of its attribute") {
   Set(R"x("customRanking":["asc(n)"],"attributesForFaceting":["name"])x");
-  SaveNumbered(12, "a");
-  Save({R"({"objectID":"x","name":"a","group":null})", R"({"objectID":"y","name":"a"})"});
+  const auto save = [this] {
+    SaveNumbered(12, "a");
+    Save({R"({"objectID":"x","name":"a","group":null})", R"({"objectID":"y","name":"a"})"});
+  };
+  save();
   CHECK(Query(R"("distinct":1)")["nbHits"].number() == 14);
   Set(R"("attributeForDistinct":"group","distinct":true)");
+  save();
   CHECK(Ids() == "1000 1005 1010 x y");
   CHECK(Ids(R"("distinct":2,"hitsPerPage":3,"page":1)") == "1006 1010 1011");
   CHECK(Query(R"("distinct":false)")["nbHits"].number() == 14);

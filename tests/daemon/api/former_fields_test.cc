@@ -28,17 +28,17 @@ TEST_CASE_METHOD(FormerApi, "no response to a key depends on a hidden path that 
 
 TEST_CASE_METHOD(FormerApi, "a key gets an older item without the part that may be hidden") {
   Create(R"("value":"cost","aliases":["maker.city"],"tags":["c=cost","price"])");
-  SetRoles(StrCat(R"("value":"price","tags":["price"],)", hidden));
+  SetRoles(StrCat(R"("value":"price","aliases":["maker.city"],"tags":["price"],)", hidden));
   CHECK(Withheld() == R"({"tags":["c=cost"],"value":["cost"]})");
   CHECK(Found("q=lamp&tag=price%3D5") ==
         R"([{"id":"1","text":"Lamp","weight":0,"aliases":["Ulm"],"tags":["price=5"],)"
         R"("matched":["","Lamp"]}])");
 }
 
-TEST_CASE_METHOD(FormerApi, "an older item stays whole if its former roles read nothing hidden") {
+TEST_CASE_METHOD(FormerApi, "an older item stays whole if its former paths are still shown") {
   Create(R"("value":"price")");
-  SetRoles(R"("value":"maker.city")");
-  SetRoles(StrCat(R"("value":"maker.city",)", hidden));
+  SetRoles(R"("value":"maker.city","tags":["price"])");
+  SetRoles(StrCat(R"("value":"maker.city","tags":["price"],)", hidden));
   CHECK(Withheld().empty());
   CHECK_THAT(Found("q=lamp"), Catch::Contains(R"("value":5)"));
 }
@@ -316,6 +316,7 @@ TEST_CASE_METHOD(FormerApi, "an edit is withheld if its source is hidden, whatev
 
 TEST_CASE_METHOD(FormerApi,
                  "an edit from a hidden path is withheld even if the fields give the same") {
+  UseProtocol(net::kProtocolFloor);  // or else the write would derive the item
   Create(StrCat(R"("aliases":["city"],)", hidden));
   Admin(
       "POST", "team-a/items",
@@ -376,9 +377,8 @@ TEST_CASE_METHOD(FormerApi, "a preview counts a column as shown while stored ite
   };
   Create(R"("value":"cost")");
   SetRoles(R"("tags":[])");
-  CHECK(exposure("cost") == "shown");
-  Load();
   CHECK(exposure("cost") == "private");
+  Load();
   Admin("PATCH", "team-a/items/1", R"({"numbers":{"cost":4}})");
   CHECK(exposure("cost") == "shown");
   CHECK(exposure("price") == "private");

@@ -14,7 +14,8 @@ struct IndexRulesApi : IndexApi {
       R"({"objectID":"1","name":"Drill","supplier":"Acme","sold":5,"cost":"secret"})";
 
   void Create(std::string_view fields) {
-    Admin("PUT", "team-a", StrCat(R"({"type":"items","fields":{"id":"objectID",)", fields, "}}"));
+    Admin("PUT", "team-a",
+          StrCat(R"({"type":"items","ranking":"weight","fields":{"id":"objectID",)", fields, "}}"));
   }
   void Load(std::string_view record = kDrill, std::string_view query = "") {
     Headers headers = AsBearer("full");

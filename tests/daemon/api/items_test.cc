@@ -131,10 +131,11 @@ TEST_CASE("The first item creates its collection, and is read and deleted by pat
   const std::string target = GENERATE("/items/2867714", "/items?id=2867714");
   CHECK(ProblemOf(api.In("GET", target)) == "404 collection_not_found");
   CHECK(ProblemOf(api.In("DELETE", target)) == "404 collection_not_found");
-  CHECK(api.Post(kMunich).body == R"({"id":"2867714","created":true,"ranking":"weight"})");
+  CHECK(api.Post(kMunich).body == R"({"id":"2867714","created":true,"ranking":"relevance"})");
   CHECK(api.In("PUT", target, kMunich).body == R"({"id":"2867714","created":false})");
-  CHECK(api.Read("") ==
-        R"({"name":"c","type":"items","records":true,"tolerance":"normal","count":1})");
+  CHECK(
+      api.Read("") ==
+      R"({"name":"c","type":"items","ranking":"relevance","records":true,"tolerance":"normal","count":1})");
   CHECK(api.Read(target) == kMunich);
   CHECK(api.In("DELETE", target).body == R"({"id":"2867714","deleted":true})");
   CHECK(ProblemOf(api.In("GET", target)) == "404 item_not_found");
@@ -246,7 +247,7 @@ TEST_CASE("A conditional write creates an item only if its ID is neither stored 
   const auto insert = [&](std::string_view item) {
     return api.In("POST", "/items", item, {{"If-None-Match", "*"}});
   };
-  CHECK(insert(kMunich).body == R"({"id":"2867714","created":true,"ranking":"weight"})");
+  CHECK(insert(kMunich).body == R"({"id":"2867714","created":true,"ranking":"relevance"})");
   CHECK(ProblemOf(insert(R"({"id":"2867714","text":"Leeds"})")) == "412 already_exists");
   CHECK(api.Read("/items/2867714") == kMunich);
   api.Add({R"({"id":"1","blocked":true})"});
@@ -411,6 +412,7 @@ TEST_CASE("Pages of items join up, with and without typos and tags") {
     StrAppend(&lines, R"({"id":")", i, R"(:é &","text":")", kTexts[i % 5], R"(","weight":)", i % 3,
               R"(,"tags":["odd=)", i % 2, "\"]}\n");
   }
+  api.In("PUT", "", R"({"type":"items","ranking":"weight"})");
   api.Bulk(lines);
   const auto [typed, parameters, count] = GENERATE(table<std::string, std::string, size_t>(
       {{"", "", 30},
@@ -508,7 +510,7 @@ TEST_CASE("No parameter widens the tags of a search key") {
   CHECK(api.Find("", key + "&tag=size=big") == "de");
   CHECK(api.Find("", key + "&tag=country=US").empty());
   CHECK(api.Find("", "&tag=country=US&tag=country=FR" + key) == "fr");
-  for (const char* parameters : {"&typos=2", "&tags=country=US", "&consistency=one",
+  for (const char* parameters : {"&typos=2", "&_tags=country=US", "&consistency=one",
                                  "&partial=true", "&fold=false&values=true", "&limit=100"}) {
     INFO(parameters);
     CHECK(api.Find("town", key + parameters) == "de|fr");
@@ -697,7 +699,7 @@ TEST_CASE("A generation of items is hidden until it is published, and keeps the 
 TEST_CASE("Weights fade by half in each half-life, and nothing is rewritten") {
   ItemsApi api;
   constexpr std::chrono::milliseconds kThreeHalfLives = std::chrono::days(21);
-  api.In("PUT", "", R"({"type":"items","half_life":"7d"})");
+  api.In("PUT", "", R"({"type":"items","half_life":"7d","ranking":"weight"})");
   api.wall.SetWall(SystemClock()->WallMilliseconds() - kThreeHalfLives.count());
   api.Add({R"({"text":"old news","increment":800})"});
   const Lookup stored = *api.store.Get(LeadOfWords("c", 0) + "old news");

@@ -136,7 +136,7 @@ TEST_CASE_METHOD(KeptApi, "a running bulk request follows fields that change mea
   headers.emplace_back("content-type", "application/x-ndjson");
   CHECK(CallWith("POST", "/api/v1/collections/team-a/bulk?records=true", &body, headers).status ==
         200);
-  CHECK(Get("team-a/items/1") == R"({"id":"1","text":"A","weight":0})");
+  CHECK(Get("team-a/items/1") == R"({"id":"1","text":"a","weight":0})");
   CHECK(Get("team-a/items/2") == R"({"id":"2","text":"b","weight":0})");
 }
 

@@ -206,8 +206,10 @@ TEST_CASE_METHOD(FiltersApi, "PUT writes one record, with a true status") {
 TEST_CASE_METHOD(FiltersApi, "fields whose details will not be searched get a note") {
   const std::string fields = R"("fields":{"id":"sku","text":"name","details":["brand"]}})";
   CHECK_THAT(
-      std::string(
-          Admin("PUT", "team-b", R"({"type":"items",)" + fields)["notes"].array().at(0).string()),
+      std::string(Admin("PUT", "team-b", R"({"type":"items","ranking":"weight",)" + fields)["notes"]
+                      .array()
+                      .at(0)
+                      .string()),
       Contains(R"("ranking":"relevance")"));
   CHECK(Admin("PATCH", "team-b", R"({"ranking":"relevance",)" + fields)["notes"].is_null());
 }

@@ -65,7 +65,7 @@ TEST_CASE_METHOD(RecordsApi, "fields are shown, changed and removed like any set
   Send("PATCH", "r", R"({"records":true})");
   CHECK(Batch({Add(kDrill)}).status == 400);
   CHECK(Send("PATCH", "r", R"({"fields":null})").body ==
-        R"({"name":"r","type":"items","records":true,"tolerance":"normal"})");
+        R"({"name":"r","type":"items","ranking":"relevance","records":true,"tolerance":"normal"})");
   CHECK(Send("POST", "r/bulk?records=true", "[]").status == 400);
 }
 
@@ -148,7 +148,7 @@ TEST_CASE_METHOD(RecordsApi, "JSON objects with the default type of fetch are no
 }
 
 TEST_CASE_METHOD(RecordsApi, "the write that creates a collection of items names its ranking") {
-  for (const std::string_view ranking : {"weight", ""}) {
+  for (const std::string_view ranking : {"relevance", ""}) {
     CHECK(Json(Send("POST", "a/items", R"({"text":"a"})"))["ranking"].string() == ranking);
     CHECK(Json(Send("POST", "b/bulk", R"([{"text":"a"}])"))["ranking"].string() == ranking);
   }

@@ -146,8 +146,8 @@ TEST_CASE("The members that a projection passes over are charged to a key's budg
 TEST_CASE("The values that distinct looks for are charged to a key's budget") {
   CostlyIndex api(100, kLongMember + R"(,"kind":1)", R"(,"attributeForDistinct":"kind")");
   CHECK(api.StatusWithin(4, R"("query":"x","hitsPerPage":1,"page":99)") == 200);
-  CHECK(api.StatusWithin(4, R"("query":"x","hitsPerPage":1,"distinct":1)") == 422);
-  CHECK(api.StatusWithin(20, R"("query":"x","hitsPerPage":1,"distinct":1)") == 200);
+  CHECK(api.StatusWithin(4, R"("query":"x","hitsPerPage":1,"page":1,"distinct":1)") == 422);
+  CHECK(api.StatusWithin(20, R"("query":"x","hitsPerPage":1,"page":1,"distinct":1)") == 200);
 }
 
 TEST_CASE("A long query is charged to a key's budget, even if nothing has its terms") {

@@ -92,17 +92,14 @@ TEST_CASE("A search without a prefix is for all words") {
   CHECK(api.Call("GET", "/api/v1/search").body == R"({"results":["a","b"]})");
 }
 
-TEST_CASE("/search passes over what widgets add, /api/v1/search does not") {
+TEST_CASE("a search passes over what widgets add, and over nothing else") {
   Api api;
   api.store.Put({"trial"});
-  for (const char* query : {"q=tri&_=17", "q=tri&utm_source=x", "term=tri&_type=query&q=tri",
-                            "q=tri&%ff=1", "q=tri&x=1&x=2"}) {
-    INFO(query);
-    CHECK(api.Call("GET", std::string("/search?") + query).body == R"({"results":["trial"]})");
-    CHECK(ProblemOf(api.Call("GET", std::string("/api/v1/search?") + query)) == "400 bad_request");
-  }
-  CHECK(ProblemOf(api.Call("GET", "/search?q=tri&limit=0")) == "400 bad_request");
-  CHECK(ProblemOf(api.Call("GET", "/search?q=tri&q=no")) == "400 bad_request");
+  const std::string route = GENERATE("/search?", "/api/v1/search?");
+  for (const char* query : {"q=tri&_=17", "q=tri&utm_source=x", "term=tri&_type=query&q=tri"})
+    CHECK(api.Call("GET", route + query).body == R"({"results":["trial"]})");
+  for (const char* query : {"q=tri&%ff=1", "q=tri&x=1&x=2", "q=tri&limit=0", "q=tri&q=no"})
+    CHECK(ProblemOf(api.Call("GET", route + query)) == "400 bad_request");
 }
 
 TEST_CASE("A search with a bad parameter is 400 and names it") {
@@ -277,7 +274,7 @@ TEST_CASE("explain gives the tiers of words, and of items that are ranked by wei
   CHECK(Json(api.Call("GET", "/search?order=asc&explain=true"))["tiers"].is_null());
   api.Call("POST", "/api/v1/collections/c/items", R"({"text":"Drill"})");
   const std::string search = "/api/v1/collections/c/search?q=drlil&explain=true";
-  CHECK(api.Call("GET", search).body.ends_with(R"("tiers":[1]})"));
+  CHECK(api.Call("GET", search + "&ranking=weight").body.ends_with(R"("tiers":[1]})"));
   CHECK(Json(api.Call("GET", search + "&ranking=relevance"))["tiers"].is_null());
 }
 

@@ -30,6 +30,7 @@ TEST_CASE_METHOD(StaleApi, "a key sees no path that has lost its role, even in a
   const std::string_view records = GENERATE("true", "false");
   CAPTURE(role, records);
   Create(role, records);
+  if (GENERATE(false, true)) SetRoles(R"("value":"*")");
   SetRoles(R"("value":"price")");
   CheckShowsNoSecret();
   CHECK_THAT(Found("q="), Contains(R"("id":"1")"));
@@ -54,7 +55,7 @@ TEST_CASE_METHOD(StaleApi, "only a search that uses a new role waits for the sta
 
 TEST_CASE_METHOD(StaleApi, "a change of the weight or the order hides no item") {
   Create(GENERATE(R"("weight":"cost")", R"("order":["-cost"])"));
-  SetRoles(R"("weight":"price")");
+  SetRoles(StrCat(R"("weight":"price")", GENERATE("", R"(,"hidden":["cost"])")));
   CHECK(Found("q=lamp", "results") == R"(["Lamp"])");
   CheckShowsNoSecret();
 }
@@ -106,6 +107,18 @@ TEST_CASE_METHOD(StaleApi, "after an upgrade, no key finds an item by an edit of
   CHECK(Found("q=lamp", "results") == R"(["Lamp"])");
   CheckShowsNoSecret();
   CHECK_THAT(Native("team-a/items/1"), Contains("marker"));
+}
+
+TEST_CASE_METHOD(StaleApi, "a former value that now only orders the items is withheld") {
+  Create(R"("value":"cost")");
+  SetRoles(R"("order":["-cost"])");
+  CheckShowsNoSecret();
+}
+
+TEST_CASE_METHOD(StaleApi, "a patch of a whole record leaves its item derived") {
+  Create(R"("value":"*","tags":["price"])");
+  Admin("PATCH", "team-a/items/1", R"({"value":{"price":6}})");
+  CHECK(Found("tag=price%3D6", "results") == R"(["Lamp"])");
 }
 
 }  // namespace

@@ -112,8 +112,9 @@ TEST_CASE_METHOD(VisibilityApi, "Hiding a searched path leaves items findable by
   }
 }
 
-TEST_CASE_METHOD(VisibilityApi, "Counts say so if items are left out for a former weight") {
-  Create(R"("weight":"cost")");
+TEST_CASE_METHOD(VisibilityApi, "Counts say so if items are left out for a former text") {
+  Admin("PUT", "team-a",
+        R"({"type":"items","records":false,"fields":{"id":"sku","text":["name","cost"]}})");
   Load(R"({"sku":"1","name":"Lamp","cost":7})");
   SetFields("PATCH", R"("hidden":["cost"])");
   CHECK_THAT(Search(visitor, "q=lamp&total=true"), Contains(R"("exhaustive":false)"));

@@ -155,8 +155,9 @@ TEST_CASE("a cluster begins with 1 to 8,192 partitions") {
   CHECK_FALSE(FirstError({{"partitions", "8193"}}).empty());
 }
 
-TEST_CASE("listening beyond the loopback without a token is warned of") {
-  const Effective open = Given({{"listen", "0.0.0.0:8000"}});
+TEST_CASE("listening beyond the loopback without a token is refused, or else warned of") {
+  CHECK(Given({{"listen", "0.0.0.0:8000"}}).errors.size() == 1);
+  const Effective open = Given({{"listen", "0.0.0.0:8000"}, {"allow_anonymous", "true"}});
   CHECK(open.errors.empty());
   REQUIRE(open.warnings.size() == 1);
   CHECK(open.warnings[0].find("without a token") != std::string::npos);
@@ -207,8 +208,8 @@ TEST_CASE("a wildcard is alone or the whole first label") {
   CHECK(useless.warnings[0].starts_with("allow_hosts: 'db-*' matches no name"));
 }
 
-TEST_CASE("allowing every origin without a token is warned of") {
-  CHECK(Given({{"allow_origins", "*"}}).warnings.size() == 1);
+TEST_CASE("allowing every origin without a token is refused") {
+  CHECK(Given({{"allow_origins", "*"}}).errors.size() == 1);
   CHECK(Given({{"allow_origins", "*"}, {"token_file", "/t"}}).warnings.empty());
 }
 
