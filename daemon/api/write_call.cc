@@ -85,11 +85,13 @@ void SetBody(const Item& item, const Scope& scope, Mutation* mutation) {
   if (!IsIncrement(mutation->kind)) mutation->weight = weight;
 }
 
-// A put without a weight keeps the stored one, which earlier fields may have read from a path that
-// is hidden now. With its new record, the item would then rank by that path for search keys.
-bool MayKeepHiddenWeight(const Mutation& mutation, const Item& item, const Scope& scope) {
+// A put without a weight keeps the stored one, which earlier fields may have read from another
+// path. With its new record, the item would show that weight for good.
+bool MayKeepFormerWeight(const Mutation& mutation, const Item& item, const Scope& scope) {
   return mutation.kind == MutationKind::kPut && mutation.weight == kNoWeight &&
-         WithholdsWeights(scope) && !RecordOf(item).empty();
+         (WithholdsWeights(scope) ||
+          (IsPublished(scope) && scope.schema->MayHaveFormerWeights(scope.generation))) &&
+         !RecordOf(item).empty();
 }
 
 // See Mutation::keeps.
@@ -163,7 +165,8 @@ void CompileWrite(std::string_view id, const ItemObject& record, const CheckedWr
     batch->Add(scope.lead, {MutationKind::kDerive, id, weight,
                             replication::MergeSettings{half_life, mapping}.Encode()});
   };
-  if (MayKeepHiddenWeight(mutation, record.item, scope)) derive(0);
+  if (MayKeepFormerWeight(mutation, record.item, scope))
+    derive(WithholdsWeights(scope) ? 0 : kNoWeight);
   batch->Add(scope.lead, std::move(mutation));
   // The sweep may not have reached what a block remembered. A patch of a whole record leaves the
   // other parts stale.

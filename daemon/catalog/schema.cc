@@ -28,6 +28,11 @@ Schema::Schema(CatalogRecord record)
       language(record_.Get(net::SettingNamed("language"))),
       key_reach(ParseDecimal<size_t>(record_.Get(net::kKeyReachSetting))),
       names_no_text_(JsonMember(mapping.fields, "text").empty()),
+      had_weights_(std::ranges::any_of(history.changes(),
+                                       [](const auto& one) {
+                                         return one.second.contains("weight") ||
+                                                one.second.contains("order");
+                                       })),
       awaits_stale_items_(mapping.revision != 0 &&
                           (mapping.derives || record_.fields_version() == kFieldsVersion)) {
   assert(has_fields() || !veil_of_keys.hides_any());

@@ -49,6 +49,10 @@ class Schema {
   bool MayBeDeriving(Generation generation) const {
     return awaits_stale_items_ && derived_generation != generation;
   }
+  // Whether stale items may have a weight that their derivation will remove.
+  bool MayHaveFormerWeights(Generation generation) const {
+    return had_weights_ && mapping.derives && MayBeDeriving(generation);
+  }
   // Whether it may have items that need the interim veil. Those without a record do for good.
   bool MayNeedInterim(Generation generation) const {
     return veil_of_keys.interim() != nullptr &&
@@ -81,7 +85,7 @@ class Schema {
  private:
   std::shared_ptr<const storage::ItemMask> MakeMask(bool rejects) const;
 
-  const bool names_no_text_, awaits_stale_items_;
+  const bool names_no_text_, had_weights_, awaits_stale_items_;
 };
 
 // Selects the items that have none of these marks of revisions; by default, that of `rules`. Where

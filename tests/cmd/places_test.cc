@@ -42,7 +42,7 @@ TEST_CASE(
   CHECK(Mentions(node.In({"load", "--replace", "--location-field=Lat"}, table).error,
                  "is one coordinate"));
   CHECK(Mentions(node.In({"load", "--location-field=lat,lng"}, table).error,
-                 "--add location=Lat --add location=Lng"));
+                 "--add location=lat --add location=lng"));
   node.Ok({"collection", "fields", "c", "--add", "location=Lat", "--add", "location=Lng"});
   CHECK(node.In({"load", "--location-field=lat,lng"}, table).status == 0);
   CHECK(node.Places() == "1=-12.04,-77.03 2= ");

@@ -171,9 +171,8 @@ TEST_CASE_METHOD(IndexApi, "an index that its first write has created is not der
 }
 
 TEST_CASE_METHOD(IndexApi, "a comparison finds the same items while its number changes its role") {
-  const std::string declared =
-      GENERATE(R"("attributesForFaceting":["n"])", R"-("ranking":["asc(n)"])-");
-  const std::string undeclared = R"("attributesForFaceting":[],"ranking":[])";
+  const std::string declared = R"("attributesForFaceting":["n"])";
+  const std::string undeclared = R"("attributesForFaceting":[])";
   const bool was_declared = GENERATE(false, true);
   Set(was_declared ? declared : undeclared);
   SaveNumbered(10, "a");

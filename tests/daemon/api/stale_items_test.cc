@@ -121,5 +121,12 @@ TEST_CASE_METHOD(StaleApi, "a patch of a whole record leaves its item derived") 
   CHECK(Found("tag=price%3D6", "results") == R"(["Lamp"])");
 }
 
+TEST_CASE_METHOD(StaleApi, "a record that is written before the sweep keeps no former weight") {
+  Create(GENERATE(R"("weight":"cost")", R"("order":["-cost"])"));
+  SetRoles(R"("value":"price")");
+  Load();
+  CHECK(Admin("GET", "team-a/items/1")["weight"].number() == 0);
+}
+
 }  // namespace
 }  // namespace trifecta::test
