@@ -258,11 +258,11 @@ Result<storage::Page> BlockList::List(std::string_view prefix, std::string after
   return blocks;
 }
 
-Result<uint64_t> BlockList::CountStale(uint64_t revision) {
+Result<uint64_t> BlockList::CountStale(const RecordRules& fields) {
   uint64_t stale = 0;
   const auto count = [&](std::string_view /*key*/, const WordState& indexed, const Lookup& state) {
-    if (replication::HasStaleItem(indexed, revision) ||
-        (state.blocked && replication::HasStaleItem(state, revision)))
+    if (replication::HasStaleItem(indexed, fields) ||
+        (state.blocked && replication::HasStaleItem(state, fields)))
       ++stale;
     return true;
   };

@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "daemon/coordinator/key_space.h"
+#include "storage/record/record_rules.h"
 
 namespace trifecta::daemon {
 
@@ -50,9 +51,9 @@ class BlockList {
   // `after` are words. The page is shorter than `limit` only at the end.
   Result<storage::Page> List(std::string_view prefix, std::string after, size_t limit);
 
-  // For how many ids the block or the index remembers an item from before this revision of the
+  // For how many ids the block or the index remembers an item from before these
   // fields. The index also has the items of blocks that were lifted.
-  Result<uint64_t> CountStale(uint64_t revision);
+  Result<uint64_t> CountStale(const RecordRules& fields);
 
   using WriteFlags = std::function<Status(std::span<const Entry> flags)>;
   // Blocks the words at `version`, or just above their own. So a repetition that arrives late

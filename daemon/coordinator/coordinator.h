@@ -58,6 +58,8 @@ class Coordinator final : public KeySpace {
   Status CheckCarries() const { return parts_.gate->view()->CheckCarries(); }
 
   Collections& collections() { return collections_; }
+  // A version above all that this node has written or seen, which may be ahead of the wall clock.
+  Result<Version> Stamp() const { return parts_.stamper->Stamp(); }
 
   replication::Updater& updater() { return updater_; }
   replication::CatchUp& catch_up() { return catch_up_; }

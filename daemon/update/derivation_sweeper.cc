@@ -111,7 +111,7 @@ bool DerivationSweeper::SkipOthers(const ClusterView& view, const std::string& l
   return true;
 }
 
-Status DerivationSweeper::FindStaleBlocks(const std::string& lead, uint64_t revision,
+Status DerivationSweeper::FindStaleBlocks(const std::string& lead, const RecordRules& fields,
                                           std::vector<std::string>* keys) const {
   std::vector<std::string> all;
   for (std::string& key : std::exchange(*keys, {})) {
@@ -125,7 +125,7 @@ Status DerivationSweeper::FindStaleBlocks(const std::string& lead, uint64_t revi
                                         parts_.now() + kDerivationPatience, parts_.run, &states,
                                         nullptr, kPageBytesMax));
     for (size_t i = 0; i < states.size(); ++i) {
-      if (HasStaleItem(states[i], revision)) keys->push_back(all[done + i]);
+      if (HasStaleItem(states[i], fields)) keys->push_back(all[done + i]);
     }
   }
   return Status::Ok();
@@ -161,7 +161,7 @@ bool DerivationSweeper::Advance(Pass* pass) {
     if (is_responsible) keys.emplace_back(page.word(i));
   }
   if (pass->of_blocks &&
-      !FindStaleBlocks(LeadOfWords(pass->name, record.generation), mapping.revision, &keys).ok())
+      !FindStaleBlocks(LeadOfWords(pass->name, record.generation), *mapping.Parse(), &keys).ok())
     return plan.HasMoreAfter(page);
 
   const Value settings = MergeSettings{record.settings.half_life_seconds, mapping}.Encode();

@@ -55,7 +55,7 @@ class DerivationSweeper {
   // Returns whether the pass goes on.
   bool Advance(Pass* pass);
   // Replaces keys of the index of blocks by those of their stale items, there and under `lead`.
-  Status FindStaleBlocks(const std::string& lead, uint64_t revision,
+  Status FindStaleBlocks(const std::string& lead, const RecordRules& fields,
                          std::vector<std::string>* keys) const;
   // Moves the pass to the next partition that this node is responsible for. False if there is none.
   static bool SkipOthers(const ClusterView& view, const std::string& lead, Pass* pass);

@@ -191,8 +191,7 @@ bool MergeIntoEntry(const Mutation& update, CarriedRules* rules, Lookup* state,
 }
 
 bool DeriveEntry(const Mutation& update, CarriedRules* rules, Lookup* state) {
-  const Mapping mapping = MergeSettings::Decode(update.value).mapping;
-  const bool is_stale = HasStaleItem(*state, mapping.revision);
+  const bool is_stale = HasStaleItem(*state, rules->Of(update));
   if (!state->live() || !IsItemBody(state->value.bytes())) return false;
   const uint32_t half_life = HalfLifeOf(state->value.bytes());
   // The update's weight is for an item whose own weight cannot follow a record.
@@ -204,7 +203,7 @@ bool DeriveEntry(const Mutation& update, CarriedRules* rules, Lookup* state) {
   if (is_stale) Rederive(rules->Of(update), &stored);
   MakeLive(std::move(stored), &rules->Of(update), takes_weight ? update.weight : kNoWeight,
            half_life, state);
-  assert(!HasStaleItem(*state, mapping.revision));  // or else a sweep would never end
+  assert(!HasStaleItem(*state, rules->Of(update)));  // or else a sweep would never end
   return true;
 }
 
@@ -291,10 +290,12 @@ bool ApplyUpdate(const Mutation& update, uint64_t now, Lookup* state, MutationRe
   return changed;
 }
 
-bool HasStaleItem(const WordState& state, uint64_t revision) {
-  if (state.blocked) return HasStaleItem(RememberedBy(state), revision);
-  const std::string_view body = state.value.bytes();
-  return !state.tombstone && IsItemBody(body) && Origin::Of(ItemView({}, body)).revision < revision;
+bool HasStaleItem(const WordState& state, const RecordRules& fields) {
+  if (state.blocked) return HasStaleItem(RememberedBy(state), fields);
+  if (state.tombstone || !IsItemBody(state.value.bytes())) return false;
+  const ItemView item({}, state.value.bytes());
+  return Origin::Of(item).revision < fields.revision &&
+         (fields.has_records() || !RecordOf(item).empty());
 }
 
 Value GivenValueOr(const Mutation& update, const Value& earlier) {

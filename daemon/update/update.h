@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "daemon/replication/mutation.h"
+#include "storage/record/record_rules.h"
 
 namespace trifecta::replication {
 
@@ -25,9 +26,9 @@ class CarriedRules {
 bool ApplyUpdate(const Mutation& update, uint64_t now, Lookup* state, MutationResult* result,
                  CarriedRules* rules = nullptr);
 
-// Whether the entry is an item from before this revision of the fields, or a block that remembers
-// one. A kDerive without a weight changes exactly these.
-bool HasStaleItem(const WordState& state, uint64_t revision);
+// Whether the entry is an item from before these fields, or a block that remembers one. A kDerive
+// without a weight changes exactly these. See also ClausesOfStaleItems.
+bool HasStaleItem(const WordState& state, const RecordRules& fields);
 
 // The value that the block or unblock `update` leaves of `earlier`.
 Value GivenValueOr(const Mutation& update, const Value& earlier);

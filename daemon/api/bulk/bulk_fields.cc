@@ -81,6 +81,7 @@ Status BulkFields::TakeGivenFields() {
   mapping.splits_tags = WouldSplitTags(scope);
   mapping.revision = 0;
   reader_.SetFields(fields_ = mapping.Parse());
+  writer_.ExpectFields(fields_);
   return Status::Ok();
 }
 

@@ -164,9 +164,11 @@ Status BulkWriter::SubmitNext(uint64_t last_line) {
         scope_.generation == scope_.record.generation || !scope_.record.exists
             ? scope_
             : coordinator_->collections().ResolveAndWait({scope_.name}, Access::kInspect, options);
-    const Status read = published.ok() ? CarryOver(coordinator_, scope_, *published, is_sync_,
-                                                   clock_->ReachedMilliseconds(), options, &next_)
-                                       : published.status();
+    const RecordRules& fields = given_fields_ ? *given_fields_ : *scope_.schema->rules;
+    const Status read = published.ok()
+                            ? CarryOver(coordinator_, scope_, fields, *published, is_sync_,
+                                        clock_->ReachedMilliseconds(), options, &next_)
+                            : published.status();
     if (!read.ok()) return failure_ = read.WithNothingDone();
   }
   std::swap(storing_, next_);

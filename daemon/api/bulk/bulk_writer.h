@@ -60,6 +60,10 @@ class BulkWriter {
     carries_over_ = true;
     is_sync_ = is_sync;
   }
+  // The lines follow these fields, and not those of the collection.
+  void ExpectFields(std::shared_ptr<const RecordRules> fields) {
+    given_fields_ = std::move(fields);
+  }
   // Gives the collection these settings if it has no fields, and waits until all nodes follow them.
   // Creates it if necessary.
   Status AdoptSettings(const net::SettingValues& settings);
@@ -107,6 +111,7 @@ class BulkWriter {
   CollectionRef collection_;
   Scope scope_;
   bool is_resolved_ = false;  // until then, the keys of `next_` lack their lead
+  std::shared_ptr<const RecordRules> given_fields_;  // may be null
   bool may_meet_blocks_ = true, carries_over_ = false, is_sync_ = false;
   net::ProtocolVersion protocol_;  // when `next_` got its first line
   const Access access_;

@@ -53,8 +53,9 @@ bool HasSameBaseWeight(const Lookup& state, const Mutation& put) {
   return stored.weight == given.weight && !stored.IsEdited("weight") && !given.IsEdited("weight");
 }
 
-// Of a weight that search keys must not learn, only the clicks stay. A packed order has none.
-uint64_t WeightToKeep(const Lookup& state, const Scope& scope, const Scope& former,
+// Of a weight whose path is private or has lost that role, only the clicks stay. A packed order has
+// none.
+uint64_t WeightToKeep(const Lookup& state, const RecordRules& fields, const Scope& former,
                       bool had_order) {
   const RecordRules& published = *former.schema->rules;
   const Origin origin = Origin::Of(ItemView({}, state.value.bytes()));
@@ -62,10 +63,14 @@ uint64_t WeightToKeep(const Lookup& state, const Scope& scope, const Scope& form
   if (!published.order.empty() || origin.revision > published.revision ||
       (had_order && (!follows_fields || WithholdsWeights(former))))
     return 0;
-  const bool is_private = WithholdsWeights(former) ||
-                          AnyOverlaps(published.hidden, published.weight) ||
-                          AnyOverlaps(scope.schema->rules->hidden, published.weight) ||
-                          AnyOverlaps(scope.schema->rules->discarded_paths(), published.weight);
+  const bool loses_role = !published.weight.empty() && published.weight != kNoWeightField &&
+                          !IsSameName(published.weight, fields.weight);
+  const bool is_private =
+      loses_role || WithholdsWeights(former) ||
+      (!follows_fields && former.schema->MayHaveFormerWeights(former.generation)) ||
+      AnyOverlaps(published.hidden, published.weight) ||
+      AnyOverlaps(fields.hidden, published.weight) ||
+      AnyOverlaps(fields.discarded_paths(), published.weight);
   if (!is_private) return state.weight;
   const bool is_known =
       HasRecord(state.value) && !origin.IsEdited("weight") && HalfLifeOf(state.value.bytes()) == 0;
@@ -74,10 +79,10 @@ uint64_t WeightToKeep(const Lookup& state, const Scope& scope, const Scope& form
 
 }  // namespace
 
-Status CarryOver(KeySpace* keys, const Scope& scope, const Scope& published, bool is_sync,
-                 uint64_t reached, const CallOptions& options, MutationBatch* batch) {
+Status CarryOver(KeySpace* keys, const Scope& scope, const RecordRules& fields,
+                 const Scope& published, bool is_sync, uint64_t reached, const CallOptions& options,
+                 MutationBatch* batch) {
   const bool replaces = scope.generation != published.generation;
-  const RecordRules& fields = *scope.schema->rules;
   const bool has_records = scope.schema->has_fields() && fields.has_records();
   if (!scope.record.exists || (!replaces && !has_records)) return Status::Ok();
   const bool keeps_clicks = is_sync && fields.order.empty() && !WithholdsWeights(scope);
@@ -113,7 +118,7 @@ Status CarryOver(KeySpace* keys, const Scope& scope, const Scope& published, boo
     if (lacks_parts(put)) {
       const bool is_item = IsItemBody(state.value.bytes());
       const uint64_t weight =
-          is_item ? WeightToKeep(state, scope, published, had_order) : state.weight;
+          is_item ? WeightToKeep(state, fields, published, had_order) : state.weight;
       surviving.push_back(put.key);
       formers.emplace_back(&put, WordState::Added({}, weight, is_item ? Value() : state.value));
     }

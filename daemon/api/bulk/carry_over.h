@@ -14,9 +14,10 @@ namespace trifecta::daemon {
 // - An item without a record, as in a dump, keeps the stored record.
 // - With `is_sync`, a record whose weight has not changed keeps its clicks.
 //
-// `published` is the scope that searches see. `reached` is a result of Clock::ReachedMilliseconds.
-// The earlier batches must be stored.
-Status CarryOver(KeySpace* keys, const Scope& scope, const Scope& published, bool is_sync,
-                 uint64_t reached, const CallOptions& options, MutationBatch* batch);
+// `fields` have derived the puts. `published` is the scope that searches see. `reached` is a result
+// of Clock::ReachedMilliseconds. The earlier batches must be stored.
+Status CarryOver(KeySpace* keys, const Scope& scope, const RecordRules& fields,
+                 const Scope& published, bool is_sync, uint64_t reached, const CallOptions& options,
+                 MutationBatch* batch);
 
 }  // namespace trifecta::daemon

@@ -59,7 +59,7 @@ class DerivationReport {
   // Only those that a sweep would derive.
   Result<uint64_t> CountStaleBlocks() const {
     if (!mapping_.derives || mapping_.revision == 0) return uint64_t{0};
-    return BlockList(coordinator_, scope_.lead, options_).CountStale(mapping_.revision);
+    return BlockList(coordinator_, scope_.lead, options_).CountStale(*scope_.schema->rules);
   }
 
   // During a sweep the replicas always differ, so one of them counts.

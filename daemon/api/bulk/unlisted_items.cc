@@ -24,12 +24,13 @@ Status UnlistedItems::List(std::string_view id) {
 
 Status UnlistedItems::Visit(const Scope& scope, const auto& visit) const {
   assert(std::ranges::is_sorted(listed_));
+  if (!began_.ok()) return began_.status();
   for (EntryPager pager(context_.coordinator, scope); !pager.has_ended();) {
     const Result<storage::Page> page = pager.Next(true, options_.ForPart(context_.request_timeout));
     if (!page.ok()) return page.status();
     for (size_t i = 0; i < page->size(); ++i) {
       const std::string_view id = TextOf(page->word(i));
-      TRIFECTA_RETURN_IF_ERROR(visit(id, page->state(i).version.milliseconds() <= began_ms_ &&
+      TRIFECTA_RETURN_IF_ERROR(visit(id, page->state(i).version < *began_ &&
                                              !std::ranges::binary_search(listed_, HashBytes(id))));
     }
   }

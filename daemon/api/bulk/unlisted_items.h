@@ -28,7 +28,7 @@ class UnlistedItems {
         request_(request),
         options_(options),
         sync_(sync),
-        began_ms_(context.clock->WallMilliseconds()) {}
+        began_(context.coordinator->Stamp()) {}
 
   // Notes an id of the body. Fails if the node has no memory for it.
   Status List(std::string_view id);
@@ -53,7 +53,7 @@ class UnlistedItems {
   const net::Request& request_;
   const CallOptions options_;
   const SyncOptions sync_;
-  const uint64_t began_ms_;
+  const Result<Version> began_;
   std::vector<uint64_t> listed_;  // hashes; EndList sorts them
   bool may_delete_ = false;
   uint64_t unlisted_ = 0, deleted_ = 0;

@@ -128,5 +128,25 @@ TEST_CASE_METHOD(StaleApi, "a record that is written before the sweep keeps no f
   CHECK(Admin("GET", "team-a/items/1")["weight"].number() == 0);
 }
 
+TEST_CASE_METHOD(StaleApi, "a replacement keeps only the clicks of a weight that loses its role") {
+  Create(R"("weight":"cost")");
+  Admin("POST", "team-a/items", R"({"id":"1","increment":3})");
+  const std::string fields = FieldsWith(R"("value":"price")");
+  const std::string generation(Admin("POST", "team-a/generations")["generation"].string());
+  Load(StrCat("&generation=", generation, "&fields=", net::PercentEncode(fields)));
+  Admin("POST", "team-a/publish",
+        StrCat(R"({"generation":")", generation, R"(","fields":)", fields, '}'));
+  CHECK(Admin("GET", "team-a/items/1")["weight"].number() == 3);
+}
+
+TEST_CASE_METHOD(StaleApi, "a block and an unblock release no part of an item without a record") {
+  Create(R"("value":"cost")", "false");
+  SetRoles(R"("value":"price")");
+  for (const char* body : {R"({"id":"1","blocked":true})", R"({"id":"1","blocked":false})"})
+    Admin("POST", "team-a/items", body);
+  CHECK(Found("q=lamp", "results") == R"(["Lamp"])");
+  CheckShowsNoSecret();
+}
+
 }  // namespace
 }  // namespace trifecta::test

@@ -69,5 +69,11 @@ TEST_CASE_METHOD(SyncApi, "a sync is refused for anything but added records") {
   CHECK_THAT(response.body, Catch::Contains("sync"));
 }
 
+TEST_CASE_METHOD(SyncApi, "a sync deletes an item whose version is ahead of the wall clock") {
+  REQUIRE(clock->SkipAhead(1).ok());  // as a restart does, by less
+  Post("team-a/bulk?records=true", "sku,name\n4,Rug\n");
+  CHECK(Sync("1,Lamp\n2,Desk\n3,Chair\n") == "1 1");
+}
+
 }  // namespace
 }  // namespace trifecta::test
