@@ -309,7 +309,9 @@ class Twins:
         return f"{reply.status} " + re.sub(r'"(processingTimeMS|request_id)":[^,}]*', "", text)
 
     def compare(self) -> None:
-        is_roleless = roles_of(self.fields() or {}) == roles_of(PUBLIC_FIELDS)
+        # An expiry outlasts the role of its column.
+        is_roleless = (roles_of(self.fields() or {}) == roles_of(PUBLIC_FIELDS)
+                       and "until" not in self.secrets)
         if not (self.is_hiding or is_roleless) or self.is_asked():
             return
         for route in routes():
