@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "cmd/load/progress.h"
+#include "cmd/load/settings_change.h"
 #include "storage/base/text.h"
 #include "storage/json/json_source.h"
 #include "storage/record/fields_setting.h"
@@ -66,14 +67,6 @@ Result<std::string> PollDerivation(Context& context, const std::string& name) {
 }
 
 }  // namespace
-
-bool Derives(const net::CollectionInfo& collection, net::Client* client) {
-  if (collection.fields().empty() || Rederives(collection.fields()))
-    return !collection.fields().empty();
-  const Result<uint64_t> protocol = client->Protocol();
-  return protocol.ok() && *protocol > net::kProtocolFloor &&
-         net::kStaleItemsSetting.In(collection.settings) == "derive";
-}
 
 void PrintNotesOf(std::string_view preview, Output* out) {
   const Result<JsonValue> notes = ParseJson(JsonMember(preview, "notes"));

@@ -9,9 +9,6 @@
 
 namespace trifecta::cmd {
 
-// Whether the nodes derive the collection's stale items again.
-bool Derives(const net::CollectionInfo& collection, net::Client* client);
-
 // These take the response of a preview.
 void PrintNotesOf(std::string_view preview, Output* out);
 // For the end of the output: the columns that gave no number at all.

@@ -6,7 +6,6 @@
 
 #include "cmd/load/field_notes.h"
 #include "cmd/load/role_flags.h"
-#include "cmd/rederive.h"
 #include "storage/base/origin.h"
 #include "storage/base/text.h"
 #include "storage/json/json_source.h"

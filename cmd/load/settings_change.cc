@@ -140,4 +140,12 @@ void StagedGeneration::Abandon(net::ClientOptions options) const {
   (void)net::Client(std::move(options)).Abandon(scope_);
 }
 
+bool Derives(const net::CollectionInfo& collection, net::Client* client) {
+  if (collection.fields().empty() || Rederives(collection.fields()))
+    return !collection.fields().empty();
+  const Result<uint64_t> protocol = client->Protocol();
+  return protocol.ok() && *protocol > net::kProtocolFloor &&
+         net::kStaleItemsSetting.In(collection.settings) == "derive";
+}
+
 }  // namespace trifecta::cmd

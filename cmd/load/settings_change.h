@@ -72,4 +72,7 @@ class StagedGeneration {
   std::optional<uint64_t> replaced_;
 };
 
+// Whether the nodes derive the collection's stale items again.
+bool Derives(const net::CollectionInfo& collection, net::Client* client);
+
 }  // namespace trifecta::cmd

@@ -270,15 +270,16 @@ void FieldsHistory::NoteRoles(std::string_view before, std::string_view after,
     if (!(path == kEveryPath ? shows_all : AnyCovers(shown, path)))
       change[std::string(kLostPaths)].insert(std::move(path));
   }
-  Add(std::move(change), revision);
+  Add(change, revision);
 }
 
 void FieldsHistory::Add(std::string_view withheld, uint64_t revision) {
   Add(RoleReadsIn(ObjectIn(withheld)), revision);
 }
 
-void FieldsHistory::Add(RoleReads change, uint64_t revision) {
-  for (auto& [role, paths] : change) changes_[revision][role].merge(paths);
+void FieldsHistory::Add(const RoleReads& change, uint64_t revision) {
+  for (const auto& [role, paths] : change)
+    changes_[revision][role].insert(paths.begin(), paths.end());
 }
 
 void FieldsHistory::ForgetBefore(uint64_t revision) {

@@ -82,7 +82,7 @@ class FieldsHistory {
                  uint64_t revision);
   // Notes that items from before `revision` may hold the paths of the setting `withheld`.
   void Add(std::string_view withheld, uint64_t revision);
-  void Add(RoleReads change, uint64_t revision);
+  void Add(const RoleReads& change, uint64_t revision);
   // Forgets the changes before `revision`, once no item is older.
   void ForgetBefore(uint64_t revision);
   // Forgets what ReadsHiddenBy returns, once no item holds it.

@@ -23,7 +23,7 @@ before(async () => {
   const tools = [{ text: 'Drill', weight: 1 }, { text: 'Cordless Drill', weight: 20 }, { text: 'Drill Bits', weight: 5 },
                  { text: 'Cordless <b>Grill</b>', weight: 900 }];
   await create('products', { type: 'items', ranking: 'relevance', tolerance: 'wide', clicks: true }, tools);
-  await create('parts', { type: 'items' }, tools);
+  await create('parts', { type: 'items', ranking: 'weight' }, tools);
   await create('queries', { type: 'items', ranking: 'relevance', half_life: '7d' }, [tools[1]]);
   await create('phrases', {}, [{ word: 'iphone', weight: 50 }, { word: 'iPhone 15', weight: 900 }]);
   for (const name of [...tenants, longName]) await create(name, {}, [{ word: 'one' }]);

@@ -221,7 +221,7 @@ class Twins:
 
     def load_dump(self) -> None:
         """Into a new collection of the same name, which has no settings."""
-        flags = self.random.choice([[], ["--records"]])
+        flags = ["--records"] * self.random.randrange(2)
 
         def run(name: str, _: int) -> None:
             dump = self.caller.command("-C", name, "dump", *flags)
