@@ -90,7 +90,7 @@ REQUESTS = [
     Request(VALUES, "GET /search?q=triathlom&typos=auto&timing=true"),
     Request(VALUES, "GET /api/v1/export?q=web&weights=true"),
     Request(VALUES, "DELETE /api/v1/words/web"),
-    Request(VALUES, f"PUT {CITIES}", '{"type":"items"}'),
+    Request(VALUES, f"PUT {CITIES}", '{"type":"items","ranking":"weight"}'),
     Request(VALUES, f"POST {CITIES}/items",
             '{"id":"nyc","text":"New York","weight":9,"aliases":["NYC"],"tags":["us"],"value":1}'),
     Request(VALUES, f"PUT {CITIES}/items/york", '{"text":"York","tags":["gb"]}'),

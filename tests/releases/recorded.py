@@ -235,7 +235,8 @@ class Recording:
         """They follow their fields once the owner asks for that."""
         if "rates" in self._state.get("stale", []) and "stale_items" in json.loads(
                 node.send("GET", f"{COLLECTIONS}/rates")):
-            output_of(node.command(programs, "collection", "set", "rates", "stale_items", "derive"))
+            node.send("PATCH", f"{COLLECTIONS}/rates", '{"stale_items":"derive"}', JSON)
+            self._await_derivations(node)
             require_match(self._dump(node, programs, "rates")[0],
                           self._derived("rates", parse_lines(self._read("rates.ndjson"))), None,
                           f"{node.address}: rates")
