@@ -67,6 +67,7 @@ before(async () => {
   node = 'http://' + await startNode(directory + '/data',
     '--token-file', directory + '/token', '--search-key-file', directory + '/secret');
   key = keyFor('-C', 'cities');
+  await call('PUT', 'collections/cities', { type: 'items', ranking: 'weight' });
   await load('collections/cities/bulk', cities);
   await call('PUT', 'collections/tools', { type: 'items', ranking: 'relevance', clicks: true });
   await load('collections/tools/bulk', tools);
