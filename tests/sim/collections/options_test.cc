@@ -130,11 +130,11 @@ TEST_CASE("concurrent settings, synonyms and a publish all hold on every node, u
                            : generation.status();
   };
   shop.Race({shop.Replace("old")});
-  shop.Race({shop.Enable({{"ranking", "relevance"}}), shop.Enable({{"clicks", "true"}}), publish,
+  shop.Race({shop.Enable({{"ranking", "weight"}}), shop.Enable({{"clicks", "true"}}), publish,
              shop.Replace("new a"), shop.Replace("new b")});
   const auto scopes = shop.Scopes();
   for (const auto& [node, scope] : scopes) {
-    CHECK((scope.schema->ranking == storage::Ranking::kRelevance &&
+    CHECK((scope.schema->ranking == storage::Ranking::kWeight &&
            scope.record.Get(net::SettingNamed("clicks")) == "true" && scope.generation > 0));
     REQUIRE(scope.synonyms() != nullptr);
     CHECK(scope.synonyms()->groups()[0][0].starts_with("new"));
@@ -155,7 +155,7 @@ TEST_CASE("concurrent settings, synonyms and a publish all hold on every node, u
       {late_change, [&](Collections& node) { return node.Drop("c", shop.options()).status(); }});
   shop.Create();
   for (const auto& [node, scope] : shop.Scopes()) {
-    CHECK((scope.schema->ranking == storage::Ranking::kWeight &&
+    CHECK((scope.schema->ranking == storage::Ranking::kRelevance &&
            scope.record.Get(net::SettingNamed("clicks")) == "false" && !scope.synonyms()));
   }
 }
