@@ -36,11 +36,26 @@ def start_cluster(stack: contextlib.ExitStack, programs: Path) -> Node:
     return first
 
 
+def await_idle() -> None:
+    """Otherwise a turn would pay for the merges that the one before has left."""
+    def busy_ticks() -> int:
+        return sum(map(int, Path("/proc/stat").read_text().split()[1:4]))
+
+    while True:
+        before = busy_ticks()
+        time.sleep(0.5)
+        if busy_ticks() - before < 8:
+            return
+
+
 def print_ratio(title: str, sides: list[Node], rounds: int,
                 cost: Callable[[Node, int], float]) -> None:
     ratios = []
     for turn in range(rounds):
-        costs = {side: cost(side, turn) for side in sides[::-1 if turn % 2 else 1]}
+        costs = {}
+        for side in sides[::-1 if turn % 2 else 1]:
+            await_idle()
+            costs[side] = cost(side, turn)
         ratios.append(costs[sides[1]] / costs[sides[0]])
     print(f"{title}: {statistics.median(ratios):.2f} ({min(ratios):.2f} to {max(ratios):.2f})",
           flush=True)
