@@ -53,9 +53,14 @@ Status SortedWords::Start(unsigned memory_mib) {
   std::string locale = "LC_ALL=C";  // by bytes
   char* environment[] = {locale.data(), nullptr};
   // In a group of its own, so that Ctrl-C interrupts us, and does not look like a failure of sort.
+  // It also blocks that signal, which may arrive before it has left our group.
   posix_spawnattr_t attributes;
   posix_spawnattr_init(&attributes);
-  posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP);
+  sigset_t blocked;
+  sigemptyset(&blocked);
+  sigaddset(&blocked, SIGINT);
+  posix_spawnattr_setsigmask(&attributes, &blocked);
+  posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGMASK);
   const int failed = posix_spawnp(&sorter_, "sort", &streams, &attributes, argv, environment);
   posix_spawnattr_destroy(&attributes);
   posix_spawn_file_actions_destroy(&streams);
