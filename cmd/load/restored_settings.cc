@@ -100,11 +100,11 @@ std::vector<std::string_view> SettingsNotMerged(const BackupCollection& collecti
                                                 const net::CollectionInfo& present) {
   net::SettingValues after = PolicyToMerge(collection, present);
   after.insert(present.settings.begin(), present.settings.end());
+  const net::SettingValues own = SettingsToCreate(collection).settings;
   std::vector<std::string_view> names;
   for (const net::Setting& setting : net::kSettings) {
-    if (collection.settings.contains(setting.name) && &setting != &net::kWithheldSetting &&
-        &setting != &net::kStaleItemsSetting && &setting != &net::kQueryLogSetting &&
-        setting.In(collection.settings) != setting.In(after))
+    if (own.contains(setting.name) && &setting != &net::kWithheldSetting &&
+        &setting != &net::kStaleItemsSetting && setting.In(own) != setting.In(after))
       names.push_back(setting.name);
   }
   return names;

@@ -10,6 +10,7 @@
 #include "storage/record/internal_numbers.h"
 #include "storage/record/item_patch.h"
 #include "storage/record/rederive.h"
+#include "storage/record/stale_parts.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -62,7 +63,14 @@ Value BodyOf(const Item& item, const Scope& scope, uint64_t* weight) {
   const uint64_t revision = drops || stamps ? Origin::Of(item).revision : 0;
   const bool is_final = (!drops && !stamps) ||
                         (revision != 0 && (revision >= fields.revision || !IsPublished(scope)));
-  if (is_final && !fields.has_internal_numbers() && item.field(kInternalNumbersField).empty())
+  // Searches find a stale item of a replacement before the sweep has derived it.
+  const auto may_leak = [&](const Item& one) {
+    return scope.is_temporary && !IsPublished(scope) && !RecordOf(one).empty() &&
+           !(fields.exact.empty() && fields.hidden.empty()) &&
+           Origin::Of(one).revision < fields.revision;
+  };
+  if (is_final && !may_leak(item) && !fields.has_internal_numbers() &&
+      item.field(kInternalNumbersField).empty())
     return EncodeItem(item, half_life);
   Item stamped = item;
   stamped.set_field(kInternalNumbersField, "");
@@ -74,6 +82,11 @@ Value BodyOf(const Item& item, const Scope& scope, uint64_t* weight) {
     } else if (stamps) {
       StampIfDerived(fields, &stamped);
     }
+  }
+  if (may_leak(stamped)) {
+    StoredItem derived{stamped};
+    Rederive(fields, &derived);
+    DropStaleParts(fields, derived.item, &stamped);
   }
   SetInternalNumbers(fields, &stamped);
   return EncodeItem(stamped, half_life);

@@ -8,8 +8,8 @@ namespace trifecta::net {
 
 std::string PeerRefusal(int status, std::string_view body) {
   if (status == kTokenRefused) {
-    return "rejects this node's token: it is not in that node's peer_token_file (or token_file, if "
-           "that is unset)";
+    return "rejects this node's token: it is missing or wrong; give both nodes the same "
+           "peer_token_file (or token_file, if that is unset)";
   }
   if (IsOfOtherProgram(status)) {
     return StrCat("does not respond like trifectad",

@@ -117,7 +117,7 @@ void TlsSession::Fail() {
                  cause == SSL_R_NO_SUITABLE_SIGNATURE_ALGORITHM;
     if (lacks_key_) {
       problem_ = is_server ? "its token is not in peer_token_file (or token_file, if that is unset)"
-                           : "it rejects this node's token, which is not in that node's "
+                           : "it rejects this node's token; give both nodes the same "
                              "peer_token_file (or token_file, if that is unset)";
     } else if (!problem_.empty()) {
       problem_ = "it has a certificate, but this node has none; set tls_cert_file on both";

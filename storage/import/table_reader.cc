@@ -75,7 +75,15 @@ TableReader::TableReader(ByteSource source, TablePlan plan)
 bool TableReader::Next() {
   product_.reset();
   variants_.Clear();
-  if (!std::exchange(is_ahead_, false) && !Advance()) return false;
+  if (!std::exchange(is_ahead_, false)) {
+    if (!Advance()) return false;
+    is_product_cut_ = is_product_cut_ && IsVariant();
+    if (is_product_cut_) {
+      problem_ = {StatusCode::kInvalidItem,
+                  "it follows a rejected variant of its product; correct that row, and load the "
+                  "product again"};
+    }
+  }
   if (plan_.has_variants && CheckRow().ok() && !Cell(*plan_.word).empty()) GatherVariants();
   return true;
 }
@@ -86,7 +94,9 @@ void TableReader::GatherVariants() {
   Product product{std::string(text()), line(), last_line()};
   while ((is_ahead_ = Advance()) && IsVariant() &&
          product.text.size() + text().size() < kProductBytesMax) {
-    if (!(problem_ = CheckSameExactTags()).ok()) break;
+    problem_ = CheckSameExactTags();
+    is_product_cut_ = !problem_.ok();
+    if (is_product_cut_) break;
     variants_.Add(held_.row(), row());
     StrAppend(&product.text, '\n', text());
     product.last_line = last_line();

@@ -88,6 +88,7 @@ class TableReader {
   HeldRow held_;
   std::optional<Product> product_;  // then `held_` is the row
   bool is_ahead_ = false;           // `csv_` has the row that comes next
+  bool is_product_cut_ = false;     // a variant of `held_` was rejected
   Status problem_;  // of the row of `csv_`, which is then rejected and never skipped
   std::string sheet_text_;
   std::vector<std::string> keys_;           // of the columns in a record: quoted, with the colon

@@ -45,6 +45,15 @@ RecordField FieldOf(const std::vector<MemberText>& members, std::string_view pat
   return {path, record->cells.emplace_front(cell->string())};
 }
 
+// Nothing tells which of the record's further cells belong to which tenant.
+Status CheckVariantsAgree(const std::vector<MemberText>& members, std::string_view path) {
+  const Result<std::string_view> cells = FindMember(members, StrCat(path, kVariantsSuffix));
+  if (cells.ok() && cells->empty()) return Status::Ok();
+  return {StatusCode::kInvalidItem,
+          StrCat("a variant has another '", path,
+                 "', which is an exact tag; load that row again with an id and a text of its own")};
+}
+
 void AddVariants(const std::vector<MemberText>& members, const RecordRules& fields,
                  const ItemMember& member, Record* record) {
   for (const std::string_view field : fields.members[member]) {
@@ -174,9 +183,13 @@ Status ApplyFields(const std::vector<MemberText>& members, const RecordRules& fi
       std::vector<RecordField>& parts = record->members[member];
       const bool is_cell = !record->is_json && !found.is_json && !found.content.empty();
       const bool looks_inside = !is_cell && found.problem.ok();
-      if (looks_inside && member == kTagsMember && fields.IsExact(field)) {
+      const bool is_exact = member == kTagsMember && fields.IsExact(field);
+      if (is_exact && has_variants && found.problem.ok())
+        found.problem = CheckVariantsAgree(members, found.name);
+      if (is_exact && looks_inside && found.problem.ok()) {
         found.problem = FindExactTag(members, &found);
-      } else if (looks_inside && found.content.empty() && member.type != ItemMember::kJson &&
+      } else if (!is_exact && looks_inside && found.content.empty() &&
+                 member.type != ItemMember::kJson &&
                  found.name.find('.') != std::string_view::npos) {
         const auto all = FindMembers(members, found.name);
         found.problem = all.status();

@@ -6,6 +6,7 @@
 #include "storage/base/text.h"
 #include "storage/json/json.h"
 #include "storage/json/json_source.h"
+#include "storage/record/cell_list.h"
 
 namespace trifecta {
 namespace {
@@ -50,6 +51,13 @@ HiddenScalars::HiddenScalars(std::string_view record, const PathSet& hidden) {
 
 bool HiddenScalars::AreIn(std::string_view text) const {
   return std::ranges::any_of(scalars_, [text](const auto& one) { return HasWhole(text, one); });
+}
+
+bool HiddenScalars::Include(std::string_view text) const {
+  return std::ranges::any_of(scalars_, [text](const std::string& one) {
+    return one.find(text) != std::string::npos &&
+           (one == text || std::ranges::count(SplitCell(one, ""), text) > 0);
+  });
 }
 
 bool HiddenScalars::has_number() const {

@@ -19,6 +19,8 @@ class HiddenScalars {
 
   // Whether `text` has one, and not only inside a longer word or number.
   bool AreIn(std::string_view text) const;
+  // Whether all of `text` is one, or an element of one that is a list.
+  bool Include(std::string_view text) const;
   bool has_number() const;
 
  private:

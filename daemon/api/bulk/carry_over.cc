@@ -12,6 +12,7 @@
 #include "storage/base/text.h"
 #include "storage/record/internal_numbers.h"
 #include "storage/record/rederive.h"
+#include "storage/record/stale_parts.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -30,6 +31,7 @@ void KeepStoredRecord(const Lookup& state, const RecordRules& fields, Mutation* 
   Item item = ItemView(stored.id, put->value.bytes()).ToItem();
   // That record would hand the item back to its former tenant.
   if (!CheckExactTagsStay(stored, item, fields).ok()) return;
+  DropStaleParts(fields, stored, &item);
   for (const size_t field : {kRecordField, kOriginField})
     item.set_field(field, stored.field(field));
   NoteEdits(stored, &item);

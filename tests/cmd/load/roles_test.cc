@@ -89,5 +89,49 @@ TEST_CASE_METHOD(DrillShop, "a row of another tenant is no variant of a product"
   CHECK_FALSE(Mentions(items, "BLUE"));
 }
 
+TEST_CASE_METHOD(DrillShop, "the variants after a rejected one are rejected too, not skipped") {
+  const ToolResult result = Load(
+      {"--exact-tag-field", "team", "--json"},
+      "id,name,team,sku\n1,Drill,red,R1\n1,,blue,B1\n1,,red,R2\n2,Saw,red,R3\n2,,,R4\n", "teams");
+  CHECK(Mentions(result.output, R"("rejected":2)"));
+  CHECK(Mentions(Ok({"-C", "teams", "dump", "--records"}), "R4"));
+}
+
+TEST_CASE_METHOD(DrillShop,
+                 "once a tag is exact, no tenant gets a product with the variants of several") {
+  const Flags roles = {"--tag-field", "team", "--tag-field", "color"};
+  REQUIRE(
+      Load(roles, "id,name,team,color\n1,Drill,red,ruby\n1,,blue,navy\n2,Saw,red,rose\n", "teams")
+          .status == 0);
+  const std::string backup = Ok({"-C", "teams", "backup", "-"});
+  CHECK(Run({"collection", "fields", "teams", "--add", "exact=team"}).status == 6);
+  if (GENERATE(false, true)) Ok({"-C", "teams", "restore", "--replace", "-"}, backup);
+  CHECK(Ok({"-C", "teams", "search", "", "--tag", "team=red"}) == "Saw\n");
+  CHECK(Ok({"-C", "teams", "count", "--tag", "team=blue"}) == "0\n");
+}
+
+TEST_CASE_METHOD(DrillShop, "a dump from before a column was hidden does not bring it back") {
+  const auto [flag, role] = GENERATE(table<std::string, std::string>(
+      {{"--alias-field", "aliases"}, {"--detail-field", "details"}, {"--tag-field", "tags"}}));
+  REQUIRE(Load({"--items", flag, "supplier"}, "sku,name,supplier\nD1,Drill,Nordwerk\n", "tools")
+              .status == 0);
+  const std::string dump =
+      Ok(GENERATE(Flags{"-C", "tools", "dump"}, Flags{"-C", "tools", "dump", "--records"}));
+  REQUIRE(Mentions(dump, "Nordwerk"));
+  Ok({"collection", "fields", "tools", "--remove", role + "=supplier", "--add", "hidden=supplier"});
+  CHECK(Load(GENERATE(Flags{}, Flags{"--replace"}), dump, "tools").status == 0);
+  CHECK_FALSE(Mentions(Items("tools"), "Nordwerk"));
+  CHECK(Mentions(Ok({"-C", "tools", "dump", "--records"}), R"("supplier":"Nordwerk")"));
+}
+
+TEST_CASE_METHOD(DrillShop, "a merge says that it keeps another ranking than the backup's") {
+  Ok({"collection", "create", "ranked", "--type", "items", "--ranking", "weight"});
+  Ok({"-C", "ranked", "add", "Lamp", "--id", "1"});
+  const std::string backup = Ok({"-C", "ranked", "backup", "-"});
+  Ok({"collection", "set", "ranked", "ranking", "relevance"});
+  CHECK(Mentions(Run({"-C", "ranked", "restore", "--merge", "-"}, {.input = backup}).error,
+                 "ranking"));
+}
+
 }  // namespace
 }  // namespace trifecta::cmd

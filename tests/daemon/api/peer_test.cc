@@ -230,8 +230,8 @@ TEST_CASE("Peers need the token") {
     net::Transport transport(options);
     CHECK(transport.Ask(server.address(), "hello") ==
           "unreachable: " + server.address().address +
-              ": rejects this node's token: it is not in that node's peer_token_file (or "
-              "token_file, if that is unset)");
+              ": rejects this node's token: it is missing or wrong; give both nodes the same "
+              "peer_token_file (or token_file, if that is unset)");
     CHECK(node.handler.answered().empty());
     CHECK(node.token.RefusedPeer() == "127.0.0.1");
   }

@@ -152,8 +152,8 @@ TEST_CASE("a request is for its receiver and its cluster; who is in none yet may
 
 TEST_CASE("a peer's refusal is told in words that say what to mend") {
   CHECK(PeerRefusal(401, "{}") ==
-        "rejects this node's token: it is not in that node's peer_token_file (or token_file, if "
-        "that is unset)");
+        "rejects this node's token: it is missing or wrong; give both nodes the same "
+        "peer_token_file (or token_file, if that is unset)");
   for (const int status : {kNoNode, 301, 404, 405, 501}) {
     CHECK(PeerRefusal(status, "<html>").find("another program") != std::string::npos);
     CHECK(IsLastingRefusal(status));
