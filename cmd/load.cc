@@ -165,7 +165,6 @@ Result<LoadOptions> ReadOptions(const Arguments& arguments) {
   options.rejects = arguments.Value("rejects");
   options.continues = arguments.Has("start-line");
   options.command = CommandOf(arguments, {"start-line"});
-  options.command_for_utf8 = CommandOf(arguments, {"start-line", "encoding"});
   Arguments plain = arguments;
   for (const auto& member : kItemMembers)
     plain.options.erase(std::string(member.load_option.key()));

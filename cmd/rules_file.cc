@@ -46,7 +46,7 @@ std::string_view EncodingOfRules(std::string_view text) {
   const bool has_utf8 = std::ranges::any_of(SplitAtLineEnds(text), [](std::string_view line) {
     return IsValidUtf8(line) && CountCharacters(line) < line.size();
   });
-  return !has_utf8 && !text.starts_with(kByteOrderMark) && GuessCodePage(text) == kWesternCodePage
+  return !has_utf8 && !text.starts_with(kByteOrderMark) && GuessEncoding(text) == kWesternCodePage
              ? kWesternCodePage
              : "";
 }

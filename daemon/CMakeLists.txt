@@ -21,7 +21,7 @@ add_library(trifecta_daemon STATIC ${daemon_sources}
                                    ${CMAKE_CURRENT_BINARY_DIR}/status_page_files.cc)
 trifecta_compile_by_folder(trifecta_daemon)
 target_link_libraries(trifecta_daemon PUBLIC trifecta_replication trifecta_upgrade
-                      PRIVATE PkgConfig::PROMETHEUS PkgConfig::UTF8PROC
+                      PRIVATE PkgConfig::PROMETHEUS PkgConfig::UTF8PROC PkgConfig::SYSTEMD
                               CLI11::CLI11 tomlplusplus::tomlplusplus)
 add_executable(trifectad main.cc)
 target_link_libraries(trifectad PRIVATE trifecta_daemon)

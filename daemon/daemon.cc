@@ -12,6 +12,7 @@
 #include "daemon/cluster/write_slots.h"
 #include "daemon/config/sandbox.h"
 #include "daemon/data_folder.h"
+#include "daemon/notify.h"
 #include "daemon/reload.h"
 #include "daemon/self_check.h"
 #include "net/client_address.h"
@@ -275,12 +276,12 @@ void Daemon::BecomeReady() {
 void Daemon::ReportReady() {
   if (reported_ready_ || cluster_->member()->IsAboutToBeReady()) return;
   log_->Info(Summary());
-  parts_.notifier->Ready(Summary());
+  notify::Ready(Summary());
   reported_ready_ = true;
 }
 
 void Daemon::Serve() {
-  const milliseconds beat = std::min(kBeat, parts_.notifier->WatchdogPeriod().value_or(kBeat));
+  const milliseconds beat = std::min(kBeat, notify::WatchdogPeriod().value_or(kBeat));
   steady_clock::time_point beat_due = steady_clock::now() + beat;
   while (!failed() && !yields_) {
     milliseconds most = beat;
@@ -333,7 +334,7 @@ Event Daemon::HandleStartupEvent(milliseconds timeout, std::string_view activity
   const Event event = parts_.events->Wait(timeout);
   if (event == Event::kStop) BeginStop(kAskedToStop);
   if (event == Event::kReload) Reload();
-  if (event == Event::kTimeout) parts_.notifier->Extend(kExtension, activity);
+  if (event == Event::kTimeout) notify::Extend(kExtension, activity);
   return event;
 }
 
@@ -355,7 +356,7 @@ void Daemon::BeginStop(std::string_view why) {
       parts_.log);
   readiness_.Set(Phase::kDraining, why);
   log_->Info("stopping: finishing requests in progress and rejecting new ones");
-  parts_.notifier->Stopping("stopping");
+  notify::Stopping("stopping");
 }
 
 // A load that is cut off is told how far it has come, while the cluster still takes its last batch.
@@ -368,7 +369,7 @@ void Daemon::AwaitRequests() {
 
 ExitStatus Daemon::Stop() {
   if (failed()) {
-    parts_.notifier->Stopping("stopping after a failure");
+    notify::Stopping("stopping after a failure");
     server_->Stop(parts_.times.hang_up);
     return FailureExit();
   }
@@ -405,7 +406,7 @@ ExitStatus Daemon::GiveWay() {
       is_search_node ? "joining the cluster as a new search node"
                      : "joining an older cluster: this node was the only member of its own";
   readiness_.Set(Phase::kDraining, activity);
-  parts_.notifier->ShowStatus(activity);
+  notify::ShowStatus(activity);
   AwaitRequests();
   query_log_.Stop();
   server_->Stop(parts_.times.hang_up);
@@ -434,7 +435,7 @@ ExitStatus Daemon::GiveWay() {
 }
 
 void Daemon::Reload() {
-  parts_.notifier->Reloading();
+  notify::Reloading();
   log_->Info("reloading the configuration");
   const Effective fresh = parts_.reload();
   for (const std::string& error : fresh.errors) log_->Error(error);
@@ -446,7 +447,7 @@ void Daemon::Reload() {
   // READY=1 ends a reload, but it would also end a startup that is still in progress.
   if (!reported_ready_) return;
   const std::vector<std::string> reasons = readiness_.Reasons();
-  parts_.notifier->Ready(reasons.empty() ? Summary() : reasons.front());
+  notify::Ready(reasons.empty() ? Summary() : reasons.front());
 }
 
 void Daemon::TakeConfig(const Effective& fresh) {
@@ -472,10 +473,10 @@ void Daemon::TakeConfig(const Effective& fresh) {
 }
 
 void Daemon::Beat() {
-  if (parts_.notifier->WatchdogPeriod()) {
+  if (notify::WatchdogPeriod()) {
     const Status live = CheckLive(server_.get(), kLivePatience);
     if (live.ok()) {
-      parts_.notifier->Watchdog();
+      notify::Watchdog();
     } else {
       log_->Error(StrCat("watchdog ping skipped: the node is not responding: ", live.message()));
     }
@@ -486,9 +487,9 @@ void Daemon::Beat() {
   heap_trimmer_.Tick(steady_clock::now());
   credentials_.WatchExpiry(std::time(nullptr));
   const std::vector<std::string> reasons = readiness_.Reasons();
-  if (stop_asked_) return parts_.notifier->Extend(kExtension, reasons.front());
-  if (!reported_ready_) return parts_.notifier->Extend(kExtension, kCatchingUp);
-  parts_.notifier->ShowStatus(reasons.empty() ? Summary() : reasons.front());
+  if (stop_asked_) return notify::Extend(kExtension, reasons.front());
+  if (!reported_ready_) return notify::Extend(kExtension, kCatchingUp);
+  notify::ShowStatus(reasons.empty() ? Summary() : reasons.front());
 }
 
 void Daemon::WatchDisk() {

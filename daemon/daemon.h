@@ -41,7 +41,6 @@
 #include "daemon/heap.h"
 #include "daemon/local_node.h"
 #include "daemon/log.h"
-#include "daemon/notify.h"
 #include "daemon/signals.h"
 #include "net/http/http_server.h"
 #include "net/protocol_version.h"
@@ -64,7 +63,6 @@ struct StopTimes {
 // What the daemon is connected to; all of it outlives the daemon.
 struct DaemonParts {
   LogWriter* log = nullptr;
-  Notifier* notifier = nullptr;
   EventSource* events = nullptr;
   net::ProtocolVersion protocol = net::kProtocolVersion;  // of this node
   OpenStore open_store = storage::Store::Open;

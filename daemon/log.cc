@@ -13,6 +13,7 @@
 
 #include "storage/base/mutex.h"
 #include "storage/base/text.h"
+#include "storage/base/utf8.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -58,35 +59,6 @@ std::string TimeStamp(uint64_t since_1970_ms, bool local) {
   return text;
 }
 
-// The length of the valid UTF-8 character at the start of `text` that is not a control character
-// (C0, DEL, C1); 0 for anything else.
-size_t PlainCharacter(std::string_view text) {
-  const auto byte = [&](size_t i) { return static_cast<unsigned char>(text[i]); };
-  const auto continued = [&](size_t from, size_t to) {
-    if (text.size() < to) return false;
-    for (size_t i = from; i < to; ++i) {
-      if ((byte(i) & 0xC0) != 0x80) return false;
-    }
-    return true;
-  };
-  const unsigned first = byte(0);
-  if (first < 0x80) return first >= 0x20 && first != 0x7F ? 1 : 0;
-  if (first >= 0xC2 && first <= 0xDF) {
-    return continued(1, 2) && !(first == 0xC2 && byte(1) < 0xA0) ? 2 : 0;
-  }
-  if (first >= 0xE0 && first <= 0xEF) {
-    const bool valid = continued(1, 3) && !(first == 0xE0 && byte(1) < 0xA0) &&
-                       !(first == 0xED && byte(1) >= 0xA0);
-    return valid ? 3 : 0;
-  }
-  if (first >= 0xF0 && first <= 0xF4) {
-    const bool valid = continued(1, 4) && !(first == 0xF0 && byte(1) < 0x90) &&
-                       !(first == 0xF4 && byte(1) >= 0x90);
-    return valid ? 4 : 0;
-  }
-  return 0;
-}
-
 // A string of JSON or logfmt; `text` is escaped for the log already.
 std::string Quoted(std::string_view text) {
   std::string quoted = "\"";
@@ -115,7 +87,7 @@ std::string EscapeForLog(std::string_view text) {
   std::string escaped;
   escaped.reserve(text.size());
   while (!text.empty()) {
-    size_t length = PlainCharacter(text);
+    size_t length = PrintableBytes(text);
     if (length > 0) {
       escaped += text.substr(0, length);
     } else {

@@ -143,8 +143,7 @@ bool ProvideSecrets(const Config& config, Logger* log) {
 }
 
 ExitStatus RunDaemon(const Effective& effective, bool creates_secrets,
-                     const std::function<Effective()>& reload, net::ProtocolVersion protocol,
-                     Notifier* notifier) {
+                     const std::function<Effective()>& reload, net::ProtocolVersion protocol) {
   const Config& config = effective.config;
   LimitHeapArenas(config.budget.heap_arenas);
   LogWriter log(STDERR_FILENO, config.log_level, config.log_format);
@@ -160,7 +159,6 @@ ExitStatus RunDaemon(const Effective& effective, bool creates_secrets,
   if (creates_secrets && !ProvideSecrets(config, &log)) return kExitCannotCreate;
   DaemonParts parts;
   parts.log = &log;
-  parts.notifier = notifier;
   parts.events = events->get();
   parts.protocol = protocol;
   FitToDescriptorLimit(config.max_connections, &log, &parts);
@@ -181,7 +179,6 @@ int RunProgram(int argc, char** argv, net::ProtocolVersion protocol) {
   OpenStandardStreams();
   std::signal(SIGXFSZ, SIG_IGN);  // a write beyond `ulimit -f` then fails with EFBIG
   std::set_terminate(EndOnException);
-  Notifier notifier = Notifier::FromEnvironment();
   const Result<CommandLine> command_line = ParseCommandLine(argc, argv);
   if (!command_line.ok()) {
     std::fprintf(stderr, "trifectad: %s\n", command_line.status().message().c_str());
@@ -210,7 +207,7 @@ int RunProgram(int argc, char** argv, net::ProtocolVersion protocol) {
     Print(PrintConfig(effective));
     return Flushed();
   }
-  return RunDaemon(effective, command_line->creates_secrets, load, protocol, &notifier);
+  return RunDaemon(effective, command_line->creates_secrets, load, protocol);
 }
 
 }  // namespace trifecta::daemon

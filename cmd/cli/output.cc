@@ -8,7 +8,7 @@
 #include <cstdio>
 
 #include "storage/base/text.h"
-#include "storage/base/word.h"
+#include "storage/base/utf8.h"
 #include "storage/json/json.h"
 
 namespace trifecta::cmd {
@@ -69,20 +69,6 @@ std::string WithoutC1Controls(std::string_view json) {
     }
   }
   return text.append(json);
-}
-
-// The length of the character at the front that a terminal may be given; 0 when it is a control
-// character or not valid UTF-8.
-size_t CharacterLength(std::string_view text) {
-  // Embeddings, overrides and isolates would reorder the rest of the line.
-  const std::string_view next = text.substr(0, 3);
-  if (BeginsWithC1Control(text) || (next >= "\xe2\x80\xaa" && next <= "\xe2\x80\xae") ||
-      (next >= "\xe2\x81\xa6" && next <= "\xe2\x81\xa9"))
-    return 0;
-  const auto lead = static_cast<uint8_t>(text[0]);
-  const size_t length = lead < 0x80 ? 1 : lead < 0xe0 ? 2 : lead < 0xf0 ? 3 : 4;
-  if (length > text.size() || !ValidateWord(text.substr(0, length)).ok()) return 0;
-  return length;
 }
 
 std::string Format(const char* format, double number) {
@@ -182,7 +168,7 @@ std::string Escaped(std::string_view text) {
   constexpr char kHex[] = "0123456789abcdef";
   std::string escaped;
   while (!text.empty()) {
-    size_t length = CharacterLength(text);
+    size_t length = PrintableBytes(text);
     if (text[0] == '\\') {
       escaped += "\\\\";
     } else if (length > 0) {
@@ -202,7 +188,7 @@ std::string ShellWord(const std::string& text) {
   if (plain) return text;
   std::string quoted = "'";
   for (std::string_view rest = text; !rest.empty();) {
-    const size_t length = CharacterLength(rest);
+    const size_t length = PrintableBytes(rest);
     const auto byte = static_cast<uint8_t>(rest[0]);
     if (length == 0) {
       // A shell without such quotes takes this as text.
@@ -220,10 +206,8 @@ std::string ShellWord(const std::string& text) {
 
 std::string Quoted(std::string_view word) {
   constexpr size_t kShownBytes = 60;
-  if (word.size() <= kShownBytes) return StrCat("'", Escaped(word), "'");
-  size_t end = kShownBytes;  // not within a character
-  while (end > kShownBytes - 4 && (static_cast<uint8_t>(word[end]) & 0xc0) == 0x80) --end;
-  return StrCat("'", Escaped(word.substr(0, end)), "...'");
+  const std::string_view shown = FirstBytesOf(word, kShownBytes);
+  return StrCat("'", Escaped(shown), shown.size() < word.size() ? "...'" : "'");
 }
 
 std::string Thousands(uint64_t number) {

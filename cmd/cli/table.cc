@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <numeric>
 
-#include "storage/base/word.h"
+#include "storage/base/utf8.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -18,8 +18,6 @@ void Append(std::string* line, std::string_view cell, size_t width, bool right) 
 }
 
 }  // namespace
-
-size_t TextColumns(std::string_view text) { return CountCharacters(text); }
 
 std::string Wrap(std::string_view text, size_t width, size_t indent) {
   std::string wrapped;

@@ -33,9 +33,6 @@ class Table {
   std::vector<std::vector<std::string>> rows_;
 };
 
-// Columns that the text takes, one a character.
-size_t TextColumns(std::string_view text);
-
 // `text` broken at blanks into lines of at most `width` columns; the lines after the first begin
 // with `indent` blanks. A longer word stays whole.
 std::string Wrap(std::string_view text, size_t width, size_t indent = 0);

@@ -27,7 +27,7 @@ Result<std::unique_ptr<ZipFile>> OpenZipOf(const Input* input, const ByteSource&
                                            const std::string& directory) {
   const Status too_large =
       InvalidArgument("a workbook or zip archive must not exceed 1 GiB; save the table as CSV");
-  if (input->size() > 0 && input->UnpackCommand().empty() && input->FileName().empty()) {
+  if (input->size() > 0 && !input->is_packed()) {
     if (input->size() > kZipBytesMax) return too_large;
     return ZipFile::Open(input->fd(), input->size());
   }
@@ -105,18 +105,6 @@ Status BegunInput::ReadBegin(const LoadOptions& options, const Process& process)
         "dates, leading zeros and merged cells are read as the sheet shows them only with --items");
   }
   return Status::Ok();
-}
-
-std::vector<std::string> BegunInput::ConversionCommands() const {
-  using Conversion = FileText::Conversion;
-  std::vector<std::string> commands;
-  for (const Conversion one : text_->conversions()) {
-    commands.push_back(one == Conversion::kDecoded
-                           ? StrCat("iconv -f ", ShellWord(text_->encoding()), " -t UTF-8 %")
-                       : one == Conversion::kNewlines ? R"(tr '\r' '\n' < %)"
-                                                      : R"(tr -d '\r' < %)");
-  }
-  return commands;
 }
 
 void BegunInput::Judge(const LoadOptions& options) {

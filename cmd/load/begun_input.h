@@ -28,8 +28,7 @@ class BegunInput {
   std::string_view sample() const { return text_->sample(); }
   // Whether the file is a workbook, or another zip archive.
   bool is_zip() const { return text_->sheet() || text_->archive() != nullptr; }
-  // Shell commands that convert like this does; in each, % is the file.
-  std::vector<std::string> ConversionCommands() const;
+  bool is_converted() const { return text_->is_converted(); }
 
   ListKind kind;
 

@@ -17,9 +17,6 @@
 
 namespace trifecta::cmd {
 
-// Decompresses zstd data for which Input::Read fails with kTooLarge.
-inline constexpr std::string_view kZstdLongWindowCommand = "zstd -dc --long=31";
-
 // Input::Open fails with kNotFound for a URL that is not also the name of a file.
 bool IsUrl(std::string_view path);
 // The URL without its "user:password@".
@@ -59,9 +56,8 @@ class Input {
   virtual Result<bool> NextFile() { return false; }
   // The path within the archive; "" where this is none. After the first Read().
   virtual std::string FileName() const { return ""; }
-  // The command that undoes the packing, "gzip -dc %", where % is the file; "" for plain text.
-  // After the first Read().
-  virtual std::string UnpackCommand() const { return ""; }
+  // Whether it is compressed or an archive. After the first Read().
+  virtual bool is_packed() const { return false; }
 
   // The path, or "standard input".
   const std::string& name() const { return name_; }

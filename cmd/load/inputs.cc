@@ -217,9 +217,7 @@ Error Inputs::FailToBegin(size_t index, const Status& status) const {
   }
   const std::string& file = options_.files[index];
   std::string producer;
-  if (status.code() == StatusCode::kTooLarge) {
-    producer = WithFile(StrCat(kZstdLongWindowCommand, " %"), FileArgument(file));
-  } else if (status.code() == StatusCode::kNotFound && IsUrl(file)) {
+  if (status.code() == StatusCode::kNotFound && IsUrl(file)) {
     const std::string url = WithoutCredentials(file);
     producer = StrCat("curl -fsSL ", url == file ? "" : "-u USER ", FileArgument(url));
   }
@@ -232,42 +230,20 @@ Error Inputs::FailToBegin(size_t index, const Status& status) const {
 Error Inputs::Refuse(size_t index, const BegunInput& begun) const {
   const ListKind& kind = begun.kind;
   std::string hint = "Nothing was sent.";
-  const bool is_zip = kind.command.starts_with("unzip");
-  const bool is_plain_file = begun.input().size() > 0 && options_.files[index] != "-" &&
-                             begun.input().UnpackCommand().empty();
+  const bool is_plain = !begun.input().is_packed() && !begun.is_converted();
   if (!kind.flags.empty()) {
     // Of a repeated option, the last one counts.
     hint += Suggest(
         index, "",
         (kind.flags.starts_with(kUpdateFlag) ? options_.command_for_update : options_.command) +
             kind.flags);
-  } else if (!kind.command.empty() && (!is_zip || is_plain_file)) {
-    // What unpacks the input comes first, then what makes a list of it.
-    const std::string path = FileArgument(options_.files[index]);
-    const std::string inner = begun.input().FileName();
-    std::string unpack = WithFile(begun.input().UnpackCommand(), path);
-    if (!inner.empty()) {
-      const std::string member = StrCat(inner.starts_with('-') ? "-- " : "", ShellWord(inner));
-      unpack = !path.empty() ? StrCat("tar -xOf ", path, " ", member)
-                             : StrCat(unpack, unpack.empty() ? "" : " | ", "tar -xO ", member);
-    }
-    std::vector<std::string> steps = begun.ConversionCommands();
-    steps.push_back(kind.command);
-    std::string command = unpack;
-    for (const std::string& step : steps) {
-      command += command.empty() ? WithFile(step, path) : " | " + WithFile(step, "");
-    }
-    if (options_.deletes_unlisted() && !inner.empty()) {
-      // Replacing with this member alone would delete the words of the others.
-      hint += StrCat(
-          " Extract the archive, convert this member, and load all its files in one "
-          "command. To convert it, run:\n  ",
-          path.empty() ? "... | " : "", command, " > ", UnusedFileName());
-    } else {
-      const bool json_to_text = kind.command.starts_with("jq -r");
-      hint += Suggest(index, command,
-                      json_to_text ? options_.command_for_text : options_.command_for_utf8);
-    }
+  } else if (!kind.command.empty() && is_plain) {
+    hint +=
+        Suggest(index, WithFile(kind.command, FileArgument(options_.files[index])),
+                kind.command.starts_with("jq -r") ? options_.command_for_text : options_.command);
+  } else if (!kind.command.empty()) {
+    hint += StrCat(" Save it as a plain UTF-8 file, and convert that with: ",
+                   WithFile(kind.command, "FILE"));
   }
   if (!kind.advice.empty()) hint += StrCat("\n", kind.advice);
   const bool is_text = !begun.is_zip();

@@ -167,6 +167,7 @@ Lines CountLines(std::string_view sample, bool whole, char terminator) {
 }
 
 ListKind NotUtf8(std::string_view encoding) {
+  if (encoding.empty()) return NotAList("text that is not UTF-8", "", "Add --encoding NAME.");
   ListKind kind = NotAList(StrCat("text that is not UTF-8; it looks like ", encoding), "",
                            "If it has a different encoding, specify that instead.");
   kind.flags = StrCat(" --encoding ", encoding);
@@ -523,9 +524,9 @@ ListKind RecogniseList(std::string_view sample, bool whole, std::string_view fil
   }
   if (lines.control * 2 <= lines.all) {
     if (auto table = RecogniseTable(text, file_name, options, origin)) {
-      if (origin.code_page == kWesternCodePage) table->decode_as = origin.code_page;
-      return origin.code_page.empty() || !table->decode_as.empty() ? std::move(*table)
-                                                                   : NotUtf8(origin.code_page);
+      if (origin.code_page == kWesternCodePage) table->decode_as = *origin.code_page;
+      return !origin.code_page || !table->decode_as.empty() ? std::move(*table)
+                                                            : NotUtf8(*origin.code_page);
     }
   }
   if (auto kind = may_be_dump ? std::nullopt : JudgeCommented(list)) return *kind;

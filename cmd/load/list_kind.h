@@ -28,8 +28,8 @@ struct TextOrigin {
   std::optional<std::string> sheet{};   // a description; then the text is the sheet as CSV
   const OpenedSheet* opened = nullptr;  // with `sheet`
   bool has_other_sheets = false;
-  std::string_view code_page{};  // see FileText::GuessEncoding
-  bool has_mark = false;         // it began with a byte order mark
+  std::optional<std::string> code_page{};  // see FileText::GuessEncoding
+  bool has_mark = false;                   // it began with a byte order mark
   // Gives the text from its start to beyond the sample. The source fails where it stops early.
   std::function<ByteSource()> reread{};
 };

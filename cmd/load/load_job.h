@@ -48,8 +48,7 @@ struct LoadOptions {
   // What was typed, quoted for a shell, without --start-line and the files: for the line that says
   // how to go on.
   std::string command = "trifecta load";
-  // The same without --encoding, and also without --format and the fields: for converted input.
-  std::string command_for_utf8 = "trifecta load";
+  // The same without --encoding, --format and the fields: for converted input.
   std::string command_for_text = "trifecta load";
   std::string command_for_update = "trifecta load";  // without --sync, --replace and their options
   std::string command_to_drop;                       // the collection

@@ -5,6 +5,7 @@
 
 #include "cmd/cli/table.h"
 #include "storage/base/text.h"
+#include "storage/base/utf8.h"
 
 namespace trifecta::cmd {
 namespace {

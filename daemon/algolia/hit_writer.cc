@@ -4,9 +4,9 @@
 #include <array>
 #include <optional>
 
-#include "daemon/algolia/json_cursor.h"
 #include "storage/base/text.h"
 #include "storage/json/json.h"
+#include "storage/json/json_source.h"
 
 namespace trifecta::daemon::algolia {
 namespace {
@@ -108,9 +108,9 @@ void HitWriter::ListMembers(const ItemView& item, uint64_t weight, bool is_pinne
                                 {R"("_tags")", tags_, false}}};
   members_.clear();
   std::optional<Location> location = item.location();
-  for (JsonCursor from(item.value().starts_with('{') ? item.value() : ""); from.NextPart();) {
-    const Member member{from.TakeName(), from.TakeValue()};
-    const std::string_view name = UnquoteJson(member.quoted_name, &unquoted_);
+  for (const MemberText& given : MembersOf(item.value())) {
+    const Member member{given.quoted_name, given.value};
+    const std::string& name = given.name;
     // Widgets treat these as HTML, so a value must not supply them.
     if (name == "_highlightResult" || name == "_snippetResult") continue;
     if (is_pinned && name == "pinned") continue;

@@ -52,7 +52,6 @@ class HitWriter {
   Projection narrowed_;  // see NarrowsHighlights
   std::vector<Member> members_;
   std::string id_, text_, weight_, tags_, location_;  // of the entry, as JSON
-  std::string unquoted_;
 };
 
 }  // namespace trifecta::daemon::algolia

@@ -1,5 +1,6 @@
 #include "daemon/algolia/projection.h"
 
+#include "storage/json/json_source.h"
 #include "storage/record/field_path.h"
 
 namespace trifecta::daemon::algolia {
@@ -11,13 +12,13 @@ constexpr size_t kValueSteps = 4, kNameSteps = 4, kPathSteps = 24;
 }  // namespace
 
 void Projection::Append(std::string_view quoted_name, std::string_view value, bool must_be_named) {
-  JsonCursor from(value);
   const size_t words = must_be_named ? Attributes::kNone : attributes_.unnamed();
   const bool has_exceptions = attributes_.has_paths() || !further_.empty();
-  if (AppendMember(quoted_name, &from, {words, has_exceptions, 0})) json_.push_back(',');
+  if (AppendMember(quoted_name, value, {words, has_exceptions, 0})) json_.push_back(',');
 }
 
-bool Projection::AppendMember(std::string_view quoted_name, JsonCursor* from, Selection selection) {
+bool Projection::AppendMember(std::string_view quoted_name, std::string_view value,
+                              Selection selection) {
   const size_t json_size = json_.size(), path_size = path_.size();
   steps_ += kNameSteps;
   if (selection.has_exceptions) {
@@ -31,20 +32,19 @@ bool Projection::AppendMember(std::string_view quoted_name, JsonCursor* from, Se
         !is_further && (leads_further || attributes_.HasPathWithPrefix(path_));
   }
   json_.append(quoted_name).push_back(':');
-  const bool is_kept = AppendValue(from, selection);
+  const bool is_kept = AppendValue(value, selection);
   if (!is_kept) json_.resize(json_size);
   path_.resize(path_size);
   return is_kept;
 }
 
-bool Projection::AppendValue(JsonCursor* from, Selection selection) {
+bool Projection::AppendValue(std::string_view value, Selection selection) {
   steps_ += kValueSteps;
   const bool is_selected = selection.words != Attributes::kNone;
   const bool looks_inside = selection.has_exceptions || (is_selected && highlighter_ != nullptr);
-  if (looks_inside && (from->IsAt('{') || from->IsAt('[')) &&
+  if (looks_inside && (value.starts_with('{') || value.starts_with('[')) &&
       ++selection.depth <= kProjectedDepthMax)
-    return AppendContainer(from, selection);
-  const std::string_view value = from->TakeValue();
+    return AppendContainer(value, selection);
   if (!is_selected) return false;
   if (highlighter_ == nullptr) {
     json_.append(value);
@@ -55,18 +55,21 @@ bool Projection::AppendValue(JsonCursor* from, Selection selection) {
   return true;
 }
 
-bool Projection::AppendContainer(JsonCursor* from, Selection selection) {
+bool Projection::AppendContainer(std::string_view value, Selection selection) {
   const size_t json_size = json_.size();
-  const bool is_array = from->IsAt('[');
+  const bool is_array = value.starts_with('[');
   bool is_kept = highlighter_ == nullptr && selection.words != Attributes::kNone;
   json_.push_back(is_array ? '[' : '{');
-  while (from->NextPart()) {
-    if (is_array ? AppendValue(from, selection) : AppendMember(from->TakeName(), from, selection)) {
-      json_.push_back(',');
-      is_kept = true;
-    } else if (is_array) {
-      json_.append("{},");  // the others keep their positions; InstantSearch fails on null
-    }
+  for (const std::string_view element : JsonParts(is_array ? value : "")) {
+    const bool has_element = AppendValue(element, selection);
+    json_.append(has_element ? ","
+                             : "{},");  // others keep their places; InstantSearch fails on null
+    is_kept |= has_element;
+  }
+  for (const MemberText& member : MembersOf(value)) {
+    if (!AppendMember(member.quoted_name, member.value, selection)) continue;
+    json_.push_back(',');
+    is_kept = true;
   }
   if (json_.back() == ',') json_.pop_back();
   json_.push_back(is_array ? ']' : '}');

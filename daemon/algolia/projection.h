@@ -1,4 +1,4 @@
-// Writes the selected parts of a record in the record's shape, in one pass over their source.
+// Writes the selected parts of a record in the record's shape, from their source text.
 #pragma once
 
 #include <cstddef>
@@ -9,7 +9,6 @@
 
 #include "daemon/algolia/attributes.h"
 #include "daemon/algolia/highlighter.h"
-#include "daemon/algolia/json_cursor.h"
 
 namespace trifecta::daemon::algolia {
 
@@ -40,10 +39,10 @@ class Projection {
     size_t depth;
   };
 
-  // Each consumes a value. If nothing of it is selected, it appends nothing and returns false.
-  bool AppendMember(std::string_view quoted_name, JsonCursor* from, Selection selection);
-  bool AppendValue(JsonCursor* from, Selection selection);
-  bool AppendContainer(JsonCursor* from, Selection selection);
+  // If nothing of the value is selected, these append nothing and return false.
+  bool AppendMember(std::string_view quoted_name, std::string_view value, Selection selection);
+  bool AppendValue(std::string_view value, Selection selection);
+  bool AppendContainer(std::string_view value, Selection selection);
 
   const Attributes& attributes_;
   Highlighter* const highlighter_;

@@ -18,6 +18,7 @@
 #include "daemon/api/search/search_response.h"
 #include "storage/base/origin.h"
 #include "storage/base/text.h"
+#include "storage/json/json_source.h"
 
 namespace trifecta::daemon::algolia {
 namespace {
@@ -29,10 +30,8 @@ Status AppendRecord(const IndexCall& call, const Entry& entry, const Attributes&
   const ItemView item(TextOf(entry.word), entry.value.bytes());
   const std::string_view record = RecordOf(item).empty() ? item.value() : RecordOf(item);
   Projection projection(&retrieved, nullptr, &json->append("{"));
-  std::string room;
-  for (JsonCursor from(record.starts_with('{') ? record : ""); from.NextPart();) {
-    const std::string_view name = from.TakeName(), value = from.TakeValue();
-    if (UnquoteJson(name, &room) != "objectID") projection.Append(name, value);
+  for (const MemberText& member : MembersOf(record)) {
+    if (member.name != "objectID") projection.Append(member.quoted_name, member.value);
   }
   AppendJsonString(&json->append(R"("objectID":)"), item.id());
   json->push_back('}');

@@ -173,8 +173,9 @@ Result<std::vector<RecordWrite>> ParseWrites(std::string_view body,
   };
   size_t lists = 0, other_bytes = 0;
   const auto read_member = [&](const Line& member) {
-    const auto [name, value] = SplitJsonMember(member.text);
-    if (WithoutJsonSpace(name) == R"("requests")") {
+    const size_t colon = member.text.find(':');
+    const std::string_view value = member.text.substr(colon + 1);
+    if (WithoutJsonSpace(member.text.substr(0, colon)) == R"("requests")") {
       ++lists;
       return VisitJsonParts(value, JsonReader::kArray, value.size(), add);
     }

@@ -39,15 +39,12 @@ bool MayRepeat(std::string_view name, std::span<const std::string_view> known) {
 }  // namespace
 
 std::string Shown(std::string_view text) {
-  size_t end = std::min(text.size(), kShownBytesMax);
-  const auto continues = [](char c) { return (static_cast<uint8_t>(c) & 0xc0) == 0x80; };
-  while (end > 0 && end < text.size() && continues(text[end])) --end;
-  std::string shown(text.substr(0, end));
+  std::string shown(FirstBytesOf(text, kShownBytesMax));
   if (!ValidatePrefix(shown).ok()) {
     const auto strange = [](char c) { return c < 0x20 || c > 0x7e; };
     std::replace_if(shown.begin(), shown.end(), strange, '?');
   }
-  return StrCat("'", shown, end < text.size() ? "...'" : "'");
+  return StrCat("'", shown, shown.size() < text.size() ? "...'" : "'");
 }
 
 Status CheckParameterNames(const net::Request& request, std::span<const std::string_view> known,

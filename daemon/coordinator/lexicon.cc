@@ -4,14 +4,14 @@
 #include <cstdint>
 
 #include "storage/base/text.h"
+#include "storage/base/utf8.h"
 
 namespace trifecta::daemon {
 namespace {
 
 // Takes the first character off the front of `text`.
 std::string_view TakeCharacter(std::string_view* text) {
-  size_t length = 1;
-  while (length < text->size() && (static_cast<uint8_t>((*text)[length]) & 0xc0) == 0x80) ++length;
+  const size_t length = std::max<size_t>(1, CharacterBytes(*text));
   const std::string_view character = text->substr(0, length);
   text->remove_prefix(length);
   return character;

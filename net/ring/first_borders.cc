@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "storage/base/key.h"
+#include "storage/base/utf8.h"
 
 namespace trifecta::net {
 namespace {
@@ -35,13 +36,6 @@ std::string Between(std::string_view letters, uint64_t part, uint64_t whole) {
   return border;
 }
 
-// A character of two or three bytes.
-std::string Character(uint64_t code) {
-  const auto tail = [](uint64_t bits) { return static_cast<char>(0x80 | (bits & 0x3f)); };
-  if (code < 0x800) return {static_cast<char>(0xc0 | code >> 6), tail(code)};
-  return {static_cast<char>(0xe0 | code >> 12), tail(code >> 6), tail(code)};
-}
-
 }  // namespace
 
 std::vector<std::string> FirstBorders(unsigned count) {
@@ -58,7 +52,7 @@ std::vector<std::string> FirstBorders(unsigned count) {
       borders.push_back(Between(kLower, part(kLowerAt), whole(kLowerAt, kOthersAt)));
     } else {
       const uint64_t codes = kLastOther - kFirstOther;
-      borders.push_back(Character(kFirstOther + codes * part(kOthersAt) / whole(kOthersAt, kEnd)));
+      borders.push_back(Utf8Of(kFirstOther + codes * part(kOthersAt) / whole(kOthersAt, kEnd)));
     }
   }
   return borders;

@@ -269,8 +269,8 @@ Status CheckLexicon(std::string_view lexicon) {
   }
   // The rules for characters are those for words; a word's length is not this string's.
   for (size_t at = 0; at < lexicon.size();) {
-    size_t length = std::min(lexicon.size() - at, kWordBytesMax);
-    while (at + length < lexicon.size() && (lexicon[at + length] & 0xC0) == 0x80) --length;
+    const size_t length =
+        std::max<size_t>(1, FirstBytesOf(lexicon.substr(at), kWordBytesMax).size());
     const Status valid = ValidatePrefix(lexicon.substr(at, length));
     if (!valid.ok()) return InvalidArgument(valid.message());
     at += length;

@@ -7,8 +7,7 @@
 
 namespace trifecta {
 
-// The CRC of `bytes`, or of what `crc` covers followed by `bytes`. Uses the SSE4.2 or ARMv8
-// instruction if the CPU has it, and a table otherwise.
+// The CRC of `bytes`, or of what `crc` covers followed by `bytes`.
 uint32_t Crc32c(std::string_view bytes, uint32_t crc = 0);
 
 // Whether the last four bytes are the little-endian CRC of the preceding ones.

@@ -5,34 +5,13 @@
 #include <cstdio>
 
 #include "storage/base/limits.h"
+#include "storage/base/utf8.h"
 #include "storage/base/word_head.h"
 
 namespace trifecta {
 namespace {
 
 Status Invalid(std::string text) { return {StatusCode::kInvalidWord, std::move(text)}; }
-
-// Length in bytes of the UTF-8 sequence at `at`, 0 when it is not valid (RFC 3629: no overlong
-// forms, no surrogates, nothing above U+10FFFF).
-size_t SequenceLength(const uint8_t* at, size_t left) {
-  const uint8_t lead = at[0];
-  if (lead < 0x80) return 1;
-  const auto tail = [&](size_t i) { return i < left && (at[i] & 0xc0) == 0x80; };
-  if (lead >= 0xc2 && lead <= 0xdf) return tail(1) ? 2 : 0;
-  if (lead >= 0xe0 && lead <= 0xef) {
-    if (!tail(1) || !tail(2)) return 0;
-    if (lead == 0xe0 && at[1] < 0xa0) return 0;
-    if (lead == 0xed && at[1] > 0x9f) return 0;
-    return 3;
-  }
-  if (lead >= 0xf0 && lead <= 0xf4) {
-    if (!tail(1) || !tail(2) || !tail(3)) return 0;
-    if (lead == 0xf0 && at[1] < 0x90) return 0;
-    if (lead == 0xf4 && at[1] > 0x8f) return 0;
-    return 4;
-  }
-  return 0;
-}
 
 // Eight bytes at a time: true when all are printable ASCII (0x20..0x7e).
 bool AllPrintableAscii(uint64_t bytes) {
@@ -60,7 +39,7 @@ Status ValidateCharacters(std::string_view text) {
       return Invalid(std::string("control character ") + name + " at byte " +
                      std::to_string(i + 1) + " (words may not contain control characters)");
     }
-    const size_t length = SequenceLength(at + i, text.size() - i);
+    const size_t length = at[i] < 0x80 ? 1 : CharacterBytes(text.substr(i));
     if (length == 0) return Invalid("not valid UTF-8 at byte " + std::to_string(i + 1));
     i += length;
   }
@@ -84,8 +63,7 @@ Status ValidateWord(std::string_view word) {
 
 bool IsValidUtf8(std::string_view text) {
   while (!text.empty()) {
-    const size_t length =
-        SequenceLength(reinterpret_cast<const uint8_t*>(text.data()), text.size());
+    const size_t length = static_cast<uint8_t>(text[0]) < 0x80 ? 1 : CharacterBytes(text);
     if (length == 0) return false;
     text.remove_prefix(length);
   }

@@ -3,18 +3,15 @@
 #pragma once
 
 #include <cstddef>
+#include <string>
 #include <string_view>
 
 namespace trifecta {
 
-// The most likely encoding, by the name that iconv has for it. A guess: several encodings of one
-// script (ISO-8859-1 and -15, for example) differ in a few characters only.
-std::string_view GuessEncoding(std::string_view text);
-
 // Excel writes CSV in the system's code page. That of Western Europe is read without asking.
 inline constexpr std::string_view kWesternCodePage = "WINDOWS-1252";
-// GuessEncoding for such a table.
-std::string_view GuessCodePage(std::string_view text);
+// The most likely encoding, by the name that iconv has for it; empty if uchardet has no idea.
+std::string GuessEncoding(std::string_view text);
 
 // How many characters of valid UTF-8 are parts of a letter that Unicode also has as one character:
 // marks such as accents, and the vowels and endings of Korean syllables. Keyboards give the one

@@ -28,15 +28,14 @@ Status FileText::Open() {
     TRIFECTA_RETURN_IF_ERROR(Decode(marked.empty() ? options_.encoding : std::string(marked)));
   }
   if (repairs_all && HasOnlyCarriageReturns(begin_))
-    return Convert(WithNewlines(std::move(begin_), Rest()), Conversion::kNewlines);
+    return Convert(WithNewlines(std::move(begin_), Rest()));
   if (repairs_all && HasDoubledCarriageReturns(begin_))
-    return Convert(WithoutCarriageReturns(std::move(begin_), Rest()),
-                   Conversion::kNoCarriageReturns);
+    return Convert(WithoutCarriageReturns(std::move(begin_), Rest()));
   return Status::Ok();
 }
 
 // By most lines that are not ASCII, so that a damaged line costs only itself.
-std::string_view FileText::GuessEncoding() const {
+std::optional<std::string> FileText::GuessEncoding() const {
   if (options_.repairs == Options::kNone || has_mark_ || sheet_ || !encoding_.empty()) return {};
   size_t valid = 0, invalid = 0;
   for (std::string_view rest = WholeLinesOf(sample(), is_whole()); !rest.empty();) {
@@ -46,14 +45,14 @@ std::string_view FileText::GuessEncoding() const {
       ++(IsValidUtf8(line) ? valid : invalid);
   }
   if (invalid <= valid) return {};
-  const std::string_view guess = GuessCodePage(sample());
-  return guess == kWesternCodePage || invalid > 1 ? guess : "";
+  const std::string guess = trifecta::GuessEncoding(sample());
+  return guess == kWesternCodePage || invalid > 1 ? std::optional(guess) : std::nullopt;
 }
 
 Status FileText::Decode(std::string encoding) {
   encoding_ = std::move(encoding);
-  TRIFECTA_RETURN_IF_ERROR(Convert(DecodedText(std::move(begin_), Rest(), encoding_, options_.name),
-                                   Conversion::kDecoded));
+  TRIFECTA_RETURN_IF_ERROR(
+      Convert(DecodedText(std::move(begin_), Rest(), encoding_, options_.name)));
   if (begin_.starts_with(kByteOrderMark)) begin_.erase(0, kByteOrderMark.size());
   return Status::Ok();
 }
@@ -89,10 +88,10 @@ Status FileText::ReadSample() {
   return is_fatal ? failure_ : Status::Ok();
 }
 
-Status FileText::Convert(Result<ByteSource> converted, Conversion conversion) {
+Status FileText::Convert(Result<ByteSource> converted) {
   if (!converted.ok()) return converted.status();
   rest_ = std::move(*converted);
-  conversions_.push_back(conversion);
+  is_converted_ = true;
   return ReadSample();
 }
 

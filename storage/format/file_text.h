@@ -8,7 +8,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "storage/format/byte_source.h"
 #include "storage/format/workbook.h"
@@ -39,8 +38,6 @@ class FileText {
     std::function<bool()> has_more{};
     std::function<Status(size_t bytes)> reserve_strings{}, reserve_text{};
   };
-  // A step from the file to the text.
-  enum class Conversion { kDecoded, kNewlines, kNoCarriageReturns };
 
   FileText(ByteSource bytes, Options options)
       : rest_(std::move(bytes)), options_(std::move(options)) {}
@@ -52,9 +49,9 @@ class FileText {
 
   // The rest is for after Open.
 
-  // The code page of a table that is not UTF-8, unless the file or the options name an encoding.
-  // It is empty if only one line is damaged.
-  std::string_view GuessEncoding() const;
+  // The likely encoding of a text that is not UTF-8, which is empty if it is unknown. Nothing if
+  // the file or the options name an encoding, or if only one line is damaged.
+  std::optional<std::string> GuessEncoding() const;
   // Converts the text from that encoding, and reads the sample again.
   Status Decode(std::string encoding);
 
@@ -66,7 +63,8 @@ class FileText {
   bool has_mark() const { return has_mark_; }
   // That which was decoded; empty for UTF-8.
   const std::string& encoding() const { return encoding_; }
-  const std::vector<Conversion>& conversions() const { return conversions_; }
+  // Whether the text has another encoding or other line ends than the file.
+  bool is_converted() const { return is_converted_; }
   // Set if the text is a sheet, whose `csv` this object has taken.
   const std::optional<OpenedSheet>& sheet() const { return sheet_; }
   // Not null if the file is a zip archive but no workbook. Then there is no text.
@@ -84,15 +82,14 @@ class FileText {
   void ReadPiece();
   bool Pauses() const { return options_.has_more && !sheet_ && !options_.has_more(); }
   Status ReadSample();
-  Status Convert(Result<ByteSource> converted, Conversion conversion);
+  Status Convert(Result<ByteSource> converted);
   Status OpenWorkbook();
 
   ByteSource rest_;  // follows `begin_`
   const Options options_;
   std::string begin_, encoding_;
-  bool is_ended_ = false, has_mark_ = false;
+  bool is_ended_ = false, has_mark_ = false, is_converted_ = false;
   Status failure_;  // with which `rest_` has ended
-  std::vector<Conversion> conversions_;
   std::optional<OpenedSheet> sheet_;
   std::unique_ptr<ZipFile> archive_;
 };

@@ -9,6 +9,7 @@
 
 #include "storage/base/ascii.h"
 #include "storage/base/text.h"
+#include "storage/base/utf8.h"
 #include "storage/format/csv_reader.h"
 #include "storage/format/failed_cell.h"
 
@@ -40,8 +41,7 @@ std::string WithoutCellEscapes(std::string text) {
     const bool is_pair = low >> 10 == 0xdc00 >> 10;
     if (is_pair) code = 0x10000 + ((code & 0x3ff) << 10 | (low & 0x3ff));
     if (utf8proc_codepoint_valid(code)) {
-      std::array<utf8proc_uint8_t, 4> bytes{};
-      plain.append(bytes.data(), bytes.data() + utf8proc_encode_char(code, bytes.data()));
+      plain += Utf8Of(code);
       rest.remove_prefix(kCellEscapeBytes * (is_pair ? 2 : 1));
     } else {
       plain.push_back(rest.front());

@@ -52,12 +52,12 @@ class ImportChooser {
   }
 
   Result<ChosenImport> ChooseColumns() {
-    const std::string guess(text_.GuessEncoding());
-    if (guess == kWesternCodePage) {
-      TRIFECTA_RETURN_IF_ERROR(text_.Decode(guess));
-    } else if (!guess.empty()) {
-      return InvalidArgument(
-          StrCat("the file is not UTF-8, but probably ", guess, "; if so, add encoding=", guess));
+    if (const std::optional<std::string> guess = text_.GuessEncoding(); guess == kWesternCodePage) {
+      TRIFECTA_RETURN_IF_ERROR(text_.Decode(*guess));
+    } else if (guess) {
+      return InvalidArgument(guess->empty() ? "the file is not UTF-8; add encoding=NAME"
+                                            : StrCat("the file is not UTF-8, but probably ", *guess,
+                                                     "; if so, add encoding=", *guess));
     }
     const std::string lines(WholeLinesOf(text_.sample(), text_.is_whole()));
     // A write does not read ahead, since its fields are known.

@@ -1,5 +1,6 @@
 #include "storage/json/json.h"
 
+#include <algorithm>
 #include <charconv>
 #include <cmath>
 #include <cstdlib>
@@ -10,7 +11,6 @@
 
 #include "storage/base/text.h"
 #include "storage/json/json_document.h"
-#include "storage/json/json_source.h"
 
 namespace trifecta {
 namespace {
@@ -23,9 +23,17 @@ struct ThreadParser {
   std::string padded;
 };
 
-// Above this a thread gives its buffers back after use: only answers to the client get so large,
-// and a thread of the server should not keep some four times that for ever.
-constexpr size_t kKeptBytesMax = 1 << 20;
+// The first number outside strings, or the empty end of `text`.
+std::string_view FirstNumber(std::string_view text) {
+  size_t at = 0;
+  for (bool is_quoted = false; at < text.size(); ++at) {
+    if (!is_quoted && (text[at] == '-' || (text[at] >= '0' && text[at] <= '9'))) break;
+    is_quoted ^= text[at] == '"';
+    at += text[at] == '\\' ? 1 : 0;
+  }
+  text.remove_prefix(std::min(at, text.size()));
+  return text.substr(0, text.find_first_not_of("+-.0123456789Ee"));
+}
 
 // Whether `number` is one that no double can hold, written as JSON has it: strtod takes more forms.
 bool IsBeyondDouble(const std::string& number) {
@@ -181,7 +189,7 @@ Status WithDocument(std::string_view text, const std::function<Status(dom::eleme
     ++depth;
     const std::unique_ptr<size_t, void (*)(size_t*)> nested(&depth, [](size_t* own) { --*own; });
     Status result = error != simdjson::SUCCESS ? MalformedBy(error) : use(root);
-    if (text.size() > kKeptBytesMax) thread = ThreadParser();
+    if (text.size() > kKeptParserBytesMax) thread = ThreadParser();
     return result;
   } catch (const std::exception& exception) {
     return Status(StatusCode::kUnavailable, StrCat("cannot parse JSON: ", exception.what()));

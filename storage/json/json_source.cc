@@ -5,40 +5,68 @@
 #include <string>
 
 #include "storage/base/text.h"
-#include "storage/json/json.h"
+#include "storage/json/json_document.h"
 
 namespace trifecta {
 namespace {
 
-// The offset of the quote that closes the string which opens at `begin`, or npos.
-size_t ClosingQuote(std::string_view text, size_t begin) {
-  for (size_t at = begin; (at = text.find('"', at + 1)) != std::string_view::npos;) {
-    const size_t backslashes = at - 1 - text.find_last_not_of('\\', at - 1);
-    if (backslashes % 2 == 0) return at;
-  }
-  return std::string_view::npos;
-}
+namespace ondemand = simdjson::ondemand;
 
-// The offset of the first character outside strings that is `wanted`, or the size of `text`.
-template <typename Predicate>
-size_t FindUnquoted(std::string_view text, Predicate wanted) {
-  for (size_t i = 0; i < text.size(); ++i) {
-    if (text[i] == '"') i = ClosingQuote(text, i);
-    if (i == std::string_view::npos) break;
-    if (wanted(text[i])) return i;
+// Where the parts of a container begin in its text. A member's name precedes its value.
+class PartFinder {
+ public:
+  // Calls visit(quoted_name, value) for each part; an element has no name. `visit` must not
+  // call this again.
+  static void Visit(std::string_view json, const auto& visit) {
+    static thread_local PartFinder finder;
+    const std::vector<size_t>& starts = finder.starts_;
+    const size_t step = json.starts_with('{') ? 2 : 1;
+    // Up to the colon, comma or bracket before the next.
+    const auto part = [&](size_t i) {
+      const std::string_view text =
+          WithoutJsonSpace(json.substr(starts[i], starts[i + 1] - starts[i]));
+      return WithoutJsonSpace(text.substr(0, text.size() - 1));
+    };
+    const bool is_found = finder.Find(json);
+    for (size_t i = 0; is_found && i + step < starts.size(); i += step)
+      visit(step == 2 ? part(i) : "", part(i + step - 1));
+    if (json.size() > kKeptParserBytesMax) finder = PartFinder();
   }
-  return text.size();
-}
+
+ private:
+  bool Find(std::string_view json) {
+    starts_.clear();
+    if (!json.starts_with('[') && !json.starts_with('{')) return false;
+    padded_.reserve(json.size() + simdjson::SIMDJSON_PADDING);
+    padded_.assign(json);
+    ondemand::document document;
+    if (parser_.iterate(padded_.data(), json.size(), padded_.capacity()).get(document))
+      return false;
+    if (json.starts_with('[')) {
+      for (auto element : document.get_array()) {
+        if (element.error()) return false;
+        Add(element.value_unsafe().raw_json_token().data());
+      }
+    } else {
+      for (auto member : document.get_object()) {
+        if (member.error()) return false;
+        Add(member.value_unsafe().key().raw() - 1);
+        Add(member.value_unsafe().value().raw_json_token().data());
+      }
+    }
+    const auto end = document.current_location();
+    Add(end.error() ? padded_.data() + json.size() : end.value_unsafe());
+    return true;
+  }
+
+  void Add(const char* start) { starts_.push_back(start - padded_.data()); }
+
+  ondemand::parser parser_;
+  std::string padded_;
+  std::vector<size_t> starts_;
+};
 
 }  // namespace
-
-size_t EndOfPart(std::string_view text) {
-  return FindUnquoted(text, [depth = ptrdiff_t{0}](char c) mutable {
-    if (c == '[' || c == '{') ++depth;
-    if (c == ']' || c == '}') --depth;
-    return depth < 0 || (depth == 0 && c == ',');
-  });
-}
 
 std::string_view WithoutJsonSpace(std::string_view text) {
   const auto is_space = [](char c) { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; };
@@ -49,63 +77,50 @@ std::string_view WithoutJsonSpace(std::string_view text) {
 }
 
 std::vector<std::string_view> JsonParts(std::string_view json) {
-  if (!json.starts_with('[') && !json.starts_with('{')) return {};
-  constexpr size_t kUsualParts = 16;
   std::vector<std::string_view> parts;
-  parts.reserve(kUsualParts);
-  do {
-    const size_t size = EndOfPart(json.substr(1));
-    if (size > 0) parts.push_back(json.substr(1, size));
-    json.remove_prefix(1 + size);
-  } while (json.starts_with(','));
-  if (json.empty()) return {};
+  PartFinder::Visit(WithoutJsonSpace(json),
+                    [&parts](std::string_view, std::string_view value) { parts.push_back(value); });
   return parts;
 }
 
-std::pair<std::string_view, std::string_view> SplitJsonMember(std::string_view member) {
-  const size_t colon = FindUnquoted(member, [](char c) { return c == ':'; });
-  if (colon == member.size()) return {};
-  return {member.substr(0, colon), member.substr(colon + 1)};
-}
-
 std::vector<MemberText> MembersOf(std::string_view value) {
+  constexpr size_t kUsualMembers = 8;
   value = WithoutJsonSpace(value);
   std::vector<MemberText> members;
   if (!value.starts_with('{')) return members;
-  const std::vector<std::string_view> parts = JsonParts(value);
-  members.reserve(parts.size());
-  for (std::string_view member : parts) {
-    const auto [label, text] = SplitJsonMember(member);
-    const std::string_view quoted = WithoutJsonSpace(label);
-    if (quoted.size() < 2) continue;
-    std::string name(quoted.substr(1, quoted.size() - 2));
-    if (std::ranges::find(quoted, '\\') != quoted.end()) {
-      if (const auto json = ParseJson(quoted); json.ok()) {
-        name = json->string();
-      }
-    }
-    members.push_back({std::move(name), WithoutJsonSpace(text), quoted});
-  }
+  members.reserve(kUsualMembers);
+  std::string room;
+  PartFinder::Visit(value, [&](std::string_view quoted, std::string_view text) {
+    members.push_back({std::string(UnquoteJson(quoted, &room)), text, quoted});
+  });
   return members;
 }
 
 std::string_view JsonMemberAt(std::string_view object, size_t index) {
-  object.remove_prefix(object.find('{') + 1);
-  for (; index > 0; --index) object.remove_prefix(EndOfPart(object) + 1);
-  return SplitJsonMember(object.substr(0, EndOfPart(object))).second;
-}
-
-std::string_view FirstNumber(std::string_view text) {
-  text.remove_prefix(FindUnquoted(text, [](char c) { return c == '-' || (c >= '0' && c <= '9'); }));
-  return text.substr(0, text.find_first_not_of("+-.0123456789Ee"));
+  std::string_view found;
+  PartFinder::Visit(WithoutJsonSpace(object), [&](std::string_view, std::string_view value) {
+    if (index-- == 0) found = value;
+  });
+  return found;
 }
 
 std::string_view JsonMember(std::string_view object, std::string_view name) {
-  const std::string label = StrCat("\"", name, "\":");
-  for (const std::string_view member : JsonParts(object)) {
-    if (member.starts_with(label)) return member.substr(label.size());
-  }
-  return {};
+  std::string_view found;
+  PartFinder::Visit(WithoutJsonSpace(object), [&](std::string_view quoted, std::string_view value) {
+    if (found.empty() && quoted.size() == name.size() + 2 && quoted.substr(1).starts_with(name))
+      found = value;
+  });
+  return found;
+}
+
+std::string_view UnquoteJson(std::string_view quoted, std::string* room) {
+  const std::string_view text = quoted.size() < 2 ? "" : quoted.substr(1, quoted.size() - 2);
+  if (text.find('\\') == std::string_view::npos) return text;
+  const Status read = WithDocument(quoted, [room](dom::element root) {
+    *room = root.is_string() ? std::string_view(root) : "";
+    return Status::Ok();
+  });
+  return read.ok() ? *room : text;
 }
 
 }  // namespace trifecta

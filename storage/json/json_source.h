@@ -4,7 +4,6 @@
 
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 namespace trifecta {
@@ -12,10 +11,8 @@ namespace trifecta {
 // Without the white space around it, and without a byte order mark.
 std::string_view WithoutJsonSpace(std::string_view text);
 
-// The offset of the comma or bracket that ends the element or member at the start of `text`.
-size_t EndOfPart(std::string_view text);
-// The elements of an array, or the members of an object with their names. `json` is
-// not validated, and the result is empty unless its outermost bracket is closed.
+// The elements of an array, or the values of an object's members. `json` is not validated, and the
+// result is empty unless its outermost bracket is closed.
 std::vector<std::string_view> JsonParts(std::string_view json);
 
 struct MemberText {
@@ -25,13 +22,11 @@ struct MemberText {
 // The members of the valid JSON `value`; none unless it is an object.
 std::vector<MemberText> MembersOf(std::string_view value);
 
-// The value of a member of the minified `object`, or "" if it has none of that name.
+// The value of a member of `object`, or "" if it has none of that name.
 std::string_view JsonMember(std::string_view object, std::string_view name);
 // The value of the member at `index` of a valid object that has one.
 std::string_view JsonMemberAt(std::string_view object, size_t index);
-// The quoted name and the value, with their white space. Both are empty if there is no colon.
-std::pair<std::string_view, std::string_view> SplitJsonMember(std::string_view member);
-// The first number outside strings, or the empty end of `text`.
-std::string_view FirstNumber(std::string_view text);
+// The text of a JSON string. The view is of `quoted`, or of `room` if there are escapes.
+std::string_view UnquoteJson(std::string_view quoted, std::string* room);
 
 }  // namespace trifecta

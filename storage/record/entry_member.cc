@@ -19,7 +19,7 @@ Status ReadWeight(const EntryMember& given, std::optional<uint64_t>* number) {
   }
   Result<uint64_t> weight = WeightOf(value);
   if (weight.ok() && given.value.is_double()) {  // which may be whole only since it is rounded
-    weight = ParseWeight(FirstNumber(given.source()));
+    weight = ParseWeight(given.source());
   }
   if (weight.ok()) *number = *weight;
   return weight.status();
@@ -87,7 +87,7 @@ Status ReadItemMember(const EntryMember& given, const ItemMember& member, Item* 
       TRIFECTA_RETURN_IF_ERROR(ReadLocation(given, &strings.emplace_back()));
       break;
     case ItemMember::kNumbers: {
-      const Result<std::string> field = ParseNumbers(WithoutJsonSpace(given.source()));
+      const Result<std::string> field = ParseNumbers(given.source());
       if (field.ok()) item->set_field(member.number, *field);
       return field.status();
     }
@@ -125,7 +125,7 @@ Status EntryMember::Read(ItemObject* record) const {
   }
   if (name == "id") {
     // From the source, so that an id beyond 64 bits keeps its digits.
-    if (value.is_number()) item.id = FirstNumber(source());
+    if (value.is_number()) item.id = source();
     if (!item.id.empty() && item.id.find_first_of(".eE") == std::string::npos) return Status::Ok();
     return ReadFilledString(*this, "a string or an integer", &item.id);
   }

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cassert>
-#include <cstdint>
 #include <vector>
 
 #include "storage/json/json.h"
@@ -11,81 +10,29 @@
 namespace trifecta {
 namespace {
 
-// Copies JSON in one pass, without the members that paths cover.
-class PathFilter {
- public:
-  // `paths` and `json` must outlive this object.
-  PathFilter(const PathSet* paths, std::string_view json)
-      : paths_(*paths), rest_(json), copy_(json.size(), '\0'), end_(copy_.data()) {}
-
-  std::string Run(PathSet::Place place) && {
-    CopyValue(place, 0);
-    copy_.resize(end_ - copy_.data());
-    return std::move(copy_);
-  }
-
- private:
+// Appends `json` without the members that `paths` cover, from `place` on.
+void AppendUncovered(const PathSet& paths, PathSet::Place place, std::string_view json, int arrays,
+                     std::string* copy) {
   // An array that lies deeper is omitted whole, which bounds the recursion.
-  static constexpr int kArraysMax = 32;
-
-  static bool IsSpace(char byte) { return static_cast<uint8_t>(byte) <= ' '; }
-  // Takes so many bytes, and the white space after them.
-  std::string_view Take(size_t bytes) {
-    std::string_view taken = rest_.substr(0, bytes);
-    rest_.remove_prefix(taken.size());
-    while (!taken.empty() && IsSpace(taken.back())) taken.remove_suffix(1);
-    while (!rest_.empty() && IsSpace(rest_.front())) rest_.remove_prefix(1);
-    return taken;
+  constexpr int kArraysMax = 32;
+  const bool is_array = json.starts_with('[');
+  if (place == PathSet::kUntouched || !(is_array || json.starts_with('{')))
+    return void(copy->append(json));
+  copy->push_back(json.front());
+  for (const std::string_view element : JsonParts(is_array && arrays < kArraysMax ? json : "")) {
+    AppendUncovered(paths, place, element, arrays + 1, copy);
+    copy->push_back(',');
   }
-  void Put(std::string_view bytes) {
-    assert(end_ + bytes.size() <= copy_.data() + copy_.size());
-    end_ = std::ranges::copy(bytes, end_).out;
+  for (const MemberText& member : MembersOf(json)) {
+    const PathSet::Place below = paths.Below(place, member.name);
+    if (below == PathSet::kCovered) continue;
+    AppendUncovered(paths, below, member.value, arrays,
+                    &copy->append(member.quoted_name).append(":"));
+    copy->push_back(',');
   }
-
-  void CopyValue(PathSet::Place place, int arrays) {
-    const bool is_array = rest_.starts_with('[');
-    if (place == PathSet::kUntouched || !(is_array || rest_.starts_with('{')))
-      return Put(Take(EndOfPart(rest_)));
-    if (is_array && arrays == kArraysMax) return Put(Take(EndOfPart(rest_)).size() > 1 ? "[]" : "");
-    Put(Take(1));
-    for (const char* const begin = end_; !rest_.starts_with(']') && !rest_.starts_with('}');) {
-      is_array ? CopyValue(place, arrays + 1) : CopyMember(place, arrays);
-      if (!rest_.starts_with(',')) break;
-      Take(1);
-      if (end_ > begin && end_[-1] != ',') *end_++ = ',';
-    }
-    if (end_[-1] == ',') --end_;
-    Put(Take(1));
-  }
-
-  void CopyMember(PathSet::Place place, int arrays) {
-    size_t end = 1;
-    bool has_escapes = false;
-    for (; end < rest_.size() && rest_[end] != '"'; ++end) {
-      if (rest_[end] != '\\') continue;
-      has_escapes = true;
-      ++end;
-    }
-    const std::string_view quoted = Take(end + 1), colon = Take(1);
-    if (colon.empty()) return;
-    place = has_escapes ? paths_.Below(place, Unescaped(quoted))
-                        : paths_.Below(place, quoted.substr(1, quoted.size() - 2));
-    if (place == PathSet::kCovered) return void(Take(EndOfPart(rest_)));
-    Put(quoted);
-    *end_++ = ':';
-    CopyValue(place, arrays);
-  }
-
-  static std::string Unescaped(std::string_view quoted) {
-    const Result<JsonValue> name = ParseJson(quoted);
-    return std::string(name.ok() ? name->string() : quoted.substr(1, quoted.size() - 2));
-  }
-
-  const PathSet& paths_;
-  std::string_view rest_;
-  std::string copy_;  // each of its bytes stands for one that has been taken
-  char* end_;
-};
+  if (copy->back() == ',') copy->pop_back();
+  copy->push_back(is_array ? ']' : '}');
+}
 
 }  // namespace
 
@@ -160,7 +107,10 @@ PathSet::Place PathSet::Below(Place place, std::string_view name) const {
 
 std::string PathSet::RemoveFrom(std::string_view json, std::string_view at) const {
   const Place root = nodes_[kRoot].ends_path ? kCovered : kRoot;
-  return PathFilter(this, WithoutJsonSpace(json)).Run(at.empty() ? root : Below(root, at));
+  std::string copy;
+  copy.reserve(json.size());
+  AppendUncovered(*this, at.empty() ? root : Below(root, at), WithoutJsonSpace(json), 0, &copy);
+  return copy;
 }
 
 }  // namespace trifecta

@@ -71,7 +71,7 @@ class Fixture {
     config_.log_format = LogFormat::kJournal;
     log_ = std::make_unique<LogWriter>(fd_, LogLevel::kDebug, LogFormat::kJournal);
     parts_.log = log_.get();
-    parts_.notifier = &notifier_;
+    setenv("NOTIFY_SOCKET", folder_.File("notify").c_str(), 1);
     parts_.connections_max = 64;
     parts_.events = &events_;
     parts_.reload = [this] { return reloaded_; };
@@ -91,6 +91,7 @@ class Fixture {
       run_.wait();
     }
     daemon_.reset();
+    unsetenv("NOTIFY_SOCKET");
     log_.reset();
     close(fd_);
   }
@@ -148,7 +149,6 @@ class Fixture {
   int fd_;
   Config config_;
   test::NotifySocket manager_{folder_.File("notify")};
-  Notifier notifier_{folder_.File("notify")};
   PlayedEvents events_;
   std::unique_ptr<LogWriter> log_;
   DaemonParts parts_;

@@ -7,7 +7,6 @@
 #include <string>
 #include <string_view>
 
-#include "daemon/algolia/json_cursor.h"
 #include "daemon/algolia/plan.h"
 #include "daemon/algolia/request.h"
 #include "daemon/algolia/response.h"
@@ -16,6 +15,7 @@
 #include "storage/base/text.h"
 #include "storage/collect/item_count.h"
 #include "storage/json/json.h"
+#include "storage/json/json_source.h"
 #include "storage/query/ranker.h"
 #include "storage/record/entry_member.h"
 
@@ -57,7 +57,7 @@ void CheckHit(daemon::algolia::Query query, std::string_view value, storage::Ran
 void CheckUnquoting(std::string_view text) {
   const std::string quoted = StrCat('"', text, '"');
   std::string room;
-  const std::string_view unquoted = daemon::algolia::UnquoteJson(quoted, &room);
+  const std::string_view unquoted = UnquoteJson(quoted, &room);
   const auto parsed = ParseJson(quoted);
   if (parsed.ok() && parsed->string() != unquoted) std::abort();
 }

@@ -94,7 +94,7 @@ TEST_CASE("A stored item is written as the JSON that it was read from") {
 TEST_CASE("JSON source text is split only outside strings and nested values") {
   const std::string_view json = R"({"a:\"":"},\\","b":[1,{"c":2}]})";
   REQUIRE(JsonParts(json).size() == 2);
-  CHECK(SplitJsonMember(JsonParts(json)[0]).second == R"("},\\")");
+  CHECK(JsonParts(json)[0] == R"("},\\")");
   CHECK(JsonMemberAt(json, 1) == R"([1,{"c":2}])");
   CHECK(JsonMember(json, "c").empty());
   for (const char* none : {"", "[]", "[", "[1,", "[1,\"\\"}) CHECK(JsonParts(none).empty());

@@ -66,7 +66,7 @@ class Preview {
       chosen = ChooseImport(&text, {Given(), History()});
     }
     if (!chosen.ok()) {
-      if (const std::string_view guess = text.sheet() ? "" : text.GuessEncoding(); !guess.empty())
+      if (const std::string guess = text.GuessEncoding().value_or(""); !guess.empty())
         AppendJsonString(&(file_members_ = R"("encoding":)"), guess);
       return chosen.status();
     }
