@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "cmd/cli/command.h"
-#include "cmd/load/field_notes.h"
+#include "cmd/load/plan_notes.h"
 #include "cmd/load/role_table.h"
 #include "cmd/load/settings_change.h"
 #include "cmd/rederive.h"

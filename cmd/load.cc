@@ -5,21 +5,43 @@
 #include "cmd/tag_option.h"
 #include "storage/base/tags.h"
 #include "storage/base/text.h"
+#include "storage/import/number_choice.h"
 
 namespace trifecta::cmd {
 namespace {
 
 Status Usage(std::string text) { return {StatusCode::kInvalidArgument, std::move(text)}; }
 
-LoadFormat FormatOf(const Arguments& arguments) {
-  const std::string name = arguments.Value("format", "auto");
-  if (name == "lines") return LoadFormat::kLines;
-  if (name == "counts") return LoadFormat::kCounts;
-  if (name == "json") return LoadFormat::kJson;
-  if (name == "csv") return LoadFormat::kCsv;
-  if (name == "tsv") return LoadFormat::kTsv;
-  if (name == "xlsx") return LoadFormat::kXlsx;
-  return name == "ndjson" ? LoadFormat::kNdjson : LoadFormat::kAuto;
+FileFormat FormatOf(const Arguments& arguments) {
+  using enum FileFormat;
+  const std::string given = arguments.Value("format");
+  for (const auto& [name, format] : {std::pair("lines", kLines),
+                                     {"counts", kCounts},
+                                     {"json", kJson},
+                                     {"csv", kCsv},
+                                     {"tsv", kTsv},
+                                     {"xlsx", kXlsx},
+                                     {"ndjson", kNdjson}}) {
+    if (given == name) return format;
+  }
+  return kAuto;
+}
+
+// The flags that say how the numbers of a column are written.
+Status ReadStyles(const Arguments& arguments, RecordRules* fields) {
+  const Result<uint64_t> scale = arguments.Number("weight-scale", 1, 1, kWeightScaleMax);
+  if (!scale.ok()) return scale.status();
+  fields->weight_scale = static_cast<double>(*scale);
+  for (const std::string& one : arguments.Values("style")) {
+    const size_t at = one.rfind('=');
+    if (at == 0 || at == std::string::npos ||
+        std::ranges::count(kStyleWords, one.substr(at + 1)) == 0) {
+      return Usage(StrCat("--style ", Quoted(one), ": expected COLUMN=STYLE, with one of ",
+                          StrJoin(kStyleWords, ", ")));
+    }
+    fields->stated_styles.emplace_back(one.substr(0, at), one.substr(at + 1));
+  }
+  return Status::Ok();
 }
 
 RecordRules FieldsOf(const Arguments& arguments, bool of_items = false) {
@@ -144,6 +166,9 @@ Result<LoadOptions> ReadOptions(const Arguments& arguments) {
   options.skip_named = arguments.Value("on-error") == "skip";
   if (!arguments.positional.empty()) options.files = arguments.positional;
   options.format = FormatOf(arguments);
+  options.is_ranked = arguments.Value("format") == "ranked";
+  options.takes_last = arguments.Has("on-repeat");
+  options.needs_records = arguments.Has("records");
   options.fields = FieldsOf(arguments);
   if (options.fields.whole_record && !options.fields.values().empty())
     return Usage("--whole-record and --value-field cannot be used together");
@@ -181,8 +206,8 @@ Result<LoadOptions> ReadOptions(const Arguments& arguments) {
     return InvalidArgument(
         "--location-field takes one column, or two: the latitude and the longitude");
   if (Status read = ReadNumbers(arguments, &options); !read.ok()) return read;
-  const bool lines = options.format == LoadFormat::kLines || options.format == LoadFormat::kCounts;
-  if (options.null && !lines && options.format != LoadFormat::kAuto) {
+  const bool lines = options.format == FileFormat::kLines || options.format == FileFormat::kCounts;
+  if (options.null && !lines && options.format != FileFormat::kAuto) {
     return Usage(StrCat("-0 cannot be used with --format ", arguments.Value("format")));
   }
   if (!(options.fields.empty() && options.fields.renames.empty()) && (lines || options.null)) {
@@ -218,6 +243,8 @@ int RunLoad(Context& context) {
     const bool of_items = found->has_value() ? (*found)->has_items() : !options->sync.tag.empty();
     options->fields = FieldsOf(context.arguments(), of_items);
   }
+  if (const Status read = ReadStyles(context.arguments(), &options->fields); !read.ok())
+    return context.FailUsage(read);
   if (context.arguments().Values("field").size() > 1 && !context.out().json())
     context.out().Note("note: only the last --field counts; to join columns, use --join-field");
   options->cluster_options = ClusterOptionsOf(context.arguments());

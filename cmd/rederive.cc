@@ -78,7 +78,7 @@ void WarnOfUnreadColumns(std::string_view preview, Output* out) {
   const Result<JsonValue> findings = ParseJson(JsonMember(preview, "findings"));
   for (size_t i = 0; findings.ok() && !out->json() && i < findings->array().size(); ++i) {
     const JsonValue& one = findings->array()[i];
-    if (one["kind"].string() == Finding{.kind = Finding::kNoNumbers}.kind_name())
+    if (one["kind"].string() == Finding::kTopicNames[Finding::kNoNumbers])
       out->Warn("warning: " + Escaped(one["detail"].string()));
   }
 }

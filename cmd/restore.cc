@@ -20,7 +20,7 @@ class Restore {
   explicit Restore(Context* context) : context_(*context), out_(context->out()) {
     const Arguments& arguments = context->arguments();
     options_.files = arguments.positional;
-    options_.format = LoadFormat::kBackup;
+    options_.is_backup = true;
     options_.progress = ParseProgress(arguments.Value("progress"));
     // What an interrupted restore has stored is there when it goes on.
     options_.command =

@@ -193,7 +193,8 @@ Status SendTogether(net::Client* client, const WordWrite& write,
 LoadOptions OptionsOfStandardInput(const WordWrite& write) {
   LoadOptions options;
   options.op = write.op();
-  options.format = LoadFormat::kLines;
+  options.format = FileFormat::kLines;
+  options.takes_last = true;
   options.progress = ProgressKind::kNone;
   options.terse = true;
   options.weight = write.weight;
@@ -208,7 +209,7 @@ Status SendLines(Context& context, const WordWrite& write, Tally* tally, Status*
   LoadOptions options = OptionsOfStandardInput(write);
   options.is_stream = IsPipe("-", process.in_fd);
   BegunInput begun(std::move(*input));
-  if (*read = begun.ReadBegin(options, process); !read->ok()) return Status::Ok();
+  if (*read = begun.ReadBegin(options, process, nullptr); !read->ok()) return Status::Ok();
   LineReader lines(begun.Take(), '\n');
   for (Line line; lines.Next(&line);) {
     if (line.text.ends_with('\r')) line.text.remove_suffix(1);

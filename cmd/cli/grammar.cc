@@ -222,9 +222,10 @@ constexpr OptionSpec kOwnLoadOptions[] = {
     {"--expect", "N", "with --sync or --replace: fail unless the input has N rows", ""},
     {"--yes", "", "with --sync or --replace: accept the loss of any number of entries", ""},
     {"--format", "FORMAT",
-     "auto, lines, counts (a number and a word, in either order), csv, tsv, xlsx, json, or ndjson "
+     "auto, lines, counts (a number and a word, in either order), ranked (the most popular first), "
+     "csv, tsv, xlsx, json, or ndjson "
      "(one {\"word\":\"...\"} per line) (default: auto)",
-     "auto|lines|counts|csv|tsv|xlsx|json|ndjson"},
+     "auto|lines|counts|ranked|csv|tsv|xlsx|json|ndjson"},
     {"--field", "COLUMN", "column (name or number) or JSON member that holds the word or text", ""},
     {"--join-field", "COLUMN", "column or member to append to an item's text; may be repeated", ""},
     {"--weight-field", "COLUMN", "column or member that holds the weight, or none", ""},
@@ -245,6 +246,12 @@ constexpr OptionSpec kOwnLoadOptions[] = {
     {"--batch", "N", "lines per request (default: 10000)", ""},
     {"--parallel", "N", "maximum concurrent requests (default: 4)", ""},
     {"--on-error", "WHAT", "skip invalid lines, or stop at the first (default: skip)", "skip|stop"},
+    {"--on-repeat", "last", "if a word has two weights, or an id two texts, take the last", "last"},
+    {"--weight-scale", "N", "multiply each weight by N, and round it", ""},
+    {"--style", "COLUMN=STYLE",
+     "how a column is written: point, comma, dmy, mdy, mixed, lat-first or lon-first; may be "
+     "repeated",
+     ""},
     {"--rejects", "FILE", "write the rejected lines to this file, unchanged", ""},
     {"--start-line", "N", "start at this line of the first file", ""},
     {"--no-wait", "", "return before the nodes have indexed the items", ""},

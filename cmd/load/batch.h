@@ -26,6 +26,7 @@ struct Batch {
   uint64_t end_line = 0;
   std::optional<net::Scope> scope;  // none: that of the sender's clients
   bool blocks = false;              // the lines are blocks
+  bool has_records = false;         // of which the node derives the items
   bool ndjson = false;              // the body's format
   uint64_t empty = 0;               // lines that were skipped
   uint64_t kept = 0;                // and those whose words the cluster has, or a sync holds back

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "cmd/load/field_notes.h"
-#include "cmd/load/json_kind.h"
 #include "net/api/rejection_code.h"
 #include "storage/base/text.h"
 
@@ -16,15 +14,17 @@ constexpr size_t kWordObjectBytes = 16 + 28;
 
 }  // namespace
 
-void BatchReader::ReadAll(BatchSender* sender, Sync* sync, Keep keep) {
+void BatchReader::ReadAll(BatchSender* sender, Sync* sync,
+                          std::shared_ptr<const RecordRules> fields, Keep keep) {
+  fields_ = std::move(fields);
   sender_ = sender;
   sync_ = sync;
   keep_ = std::move(keep);
   for (size_t i = 0; i < options_.files.size(); ++i) {
     reading_ = i;
-    const uint64_t rows_before = parser_.rows();
+    const uint64_t rows_before = rows_;
     if (!ReadInput(i)) return;
-    if (sync_ && parser_.rows() == rows_before) sync_->NoteEmptyInput(i);
+    if (sync_ && rows_ == rows_before) sync_->NoteEmptyInput(i);
   }
   complete_ = true;
 }
@@ -45,46 +45,46 @@ bool BatchReader::ReadInput(size_t index) {
   // The lines of an archive are counted through all its files.
   Result<bool> more = true;
   while (more.ok() && *more) {
-    if (!ReadList(*begun, first)) return false;
-    more = inputs_.Next(&*begun);
+    if (!ReadList(*begun)) return false;
+    more = inputs_.Next(&*begun, first - std::min(first - 1, lines_before_));
   }
   failure_ = more.status();
   if (failure_.ok() && lines_before_ < first) NoteNothingThere(index, lines_before_);
   return failure_.ok();
 }
 
-bool BatchReader::ReadList(const BegunInput& begun, uint64_t first) {
-  RecordReader reader(begun.Take(), parser_.Begin(begun.kind, of_items(), input_->name()));
-  reader.OnOverlong([this](std::string_view piece) { TakePiece(piece); });
-  reader.on_finding = [this](const Finding& found) {
-    parser_.Note(lines_before_ + found.line, WithAdvice(found));
+bool BatchReader::ReadList(const BegunInput& begun) {
+  importer_ = &begun.importer();
+  if (of_items()) importer_->ReadItems();
+  importer_->Follow(fields_);
+  if (options_.target.reports_findings && !options_.dry_run && !options_.deletes_unlisted())
+    importer_->LeaveDerivationToNode();
+  importer_->on_overlong = [this](std::string_view piece) { TakePiece(piece); };
+  importer_->on_finding = [this](Finding found) {
+    found.line += lines_before_;
+    report_.NoteFinding(input_->name(), found);
   };
-  if (!ReadLines(&reader, first)) return false;
-  failure_ = inputs_.CheckNoTable(begun, parser_.sample());
-  // The beginning, by which the input was judged, had no such object.
-  if (!reader.found_beside().empty() && options_.fields.word.empty()) {
-    const ListKind both = JsonWithBoth(reader.found_beside(), begun.kind.json_member);
-    failure_ = InvalidArgument(StrCat(input_->name(), ": ", both.name, "; ", both.advice));
-  }
-  return failure_.ok();
+  importer_->Begin(begun.Take());
+  const bool is_read = ReadLines(begun.first_line + lines_before_);
+  rows_ += importer_->rows();
+  return is_read;
 }
 
-bool BatchReader::ReadLines(RecordReader* reader, uint64_t first) {
+bool BatchReader::ReadLines(uint64_t first) {
   Line line;
-  while (reader->Next()) {
-    line = reader->line();
+  while (importer_->Next()) {
+    line = importer_->line();
     line.number += lines_before_;
-    if (line.number < first) {
-      reader->Skip();
-      continue;
-    }
+    if (line.number < first) continue;
     if (!HasRoom(line) && !Submit()) return false;
-    const Status parsed = parser_.Parse(reader, line);
-    if (!parsed.ok()) Reject(line, parsed);
-    if (options_.deletes_unlisted() && parser_.IsCutOff(line, parsed)) {
-      failure_ = InvalidArgument(
-          StrCat(input_->name(), ":", line.number, ": the input ends in the middle of this row",
-                 parsed.ok() ? "; if it is complete, end it with a line break" : ""));
+    const Importer::Outcome outcome = importer_->outcome();
+    if (outcome == Importer::kEmpty) ++batch_->empty;
+    if (outcome == Importer::kRejected) Reject(line, importer_->problem());
+    if (outcome == Importer::kWrite) Take(line);
+    if (options_.deletes_unlisted() && importer_->IsCutOff()) {
+      failure_ = InvalidArgument(StrCat(
+          input_->name(), ":", line.number, ": the input ends in the middle of this row",
+          outcome == Importer::kRejected ? "" : "; if it is complete, end it with a line break"));
     }
     batch_->end_line = line.number + line.more + 1;
     if (!failure_.ok()) return false;
@@ -96,7 +96,7 @@ bool BatchReader::ReadLines(RecordReader* reader, uint64_t first) {
     if (IsFull() && !Submit()) return false;
   }
   if (!Submit()) return false;
-  failure_ = reader->status();
+  failure_ = importer_->status();
   lines_before_ = std::max(lines_before_, line.number + line.more);
   return failure_.ok();
 }
@@ -132,7 +132,7 @@ bool BatchReader::IsFull() const {
 bool BatchReader::Submit() {
   const size_t input = batch_->input;
   const uint64_t next_line = batch_->end_line;
-  batch_->ndjson = parser_.EncodesJson();
+  batch_->ndjson = EncodesJson();
   bytes_ = bytes_before_ + input_->consumed();
   if (options_.dry_run) report_.TakeResult(*batch_, {});
   const bool queued = options_.dry_run || sender_->Submit(std::move(batch_));
@@ -153,50 +153,69 @@ Result<std::chrono::milliseconds> BatchReader::SubmitIfDue() {
   return Status(StatusCode::kUnavailable, "the load has ended");
 }
 
-void BatchReader::SkipEmpty() { ++batch_->empty; }
+bool BatchReader::EncodesJson() const {
+  return options_.compares() || options_.updates_words || importer_->needs_json();
+}
 
-void BatchReader::Take(const Line& line, const LoadEntry& entry) {
-  if (first_item_.empty() && !entry.text.empty()) first_item_ = entry.encoded;
-  if (options_.dry_run && !options_.syncs && !entry.blocks)
-    report_.Show(entry.text.empty() ? entry.key : entry.text, entry.weight);
-  if (sync_ && !entry.blocks) {
+void BatchReader::Take(const Line& line) {
+  const ItemObject& entry = importer_->entry();
+  const std::string_view key = importer_->key();
+  const bool json = EncodesJson(), blocks = entry.blocked == true;
+  const uint64_t weight = entry.weight.value_or(kNoWeight);
+  if (options_.syncs && entry.blocked) {
+    if (blocks)
+      return Reject(line,
+                    InvalidArgument("--sync does not change blocks; load this line without it"));
+    if (of_items() && entry.item.text.empty()) return Reject(line, MissingItemText());
+    importer_->IgnoreBlock();
+  }
+  std::string_view encoded = json ? importer_->ToJson(options_.compares()) : key;
+  if (!json && entry.weight) {
+    encoded_.clear();
+    StrAppend(&encoded_, key, '\t', weight);
+    encoded = encoded_;
+  }
+  report_.CountNumbers(entry);
+  if (first_item_.empty() && json && !entry.item.text.empty()) first_item_ = encoded;
+  if (options_.dry_run && !options_.syncs && !blocks)
+    report_.Show(entry.item.text.empty() ? key : entry.item.text, weight);
+  if (sync_ && !blocks) {
     if (std::exchange(in_blocks_, false) && Submit()) sender_->Drain();
     ++batch_->kept;
-    failure_ = sync_->Add(batch_->input, line, entry);
+    failure_ = sync_->Add(batch_->input, line, {.key = key, .weight = weight, .json = encoded});
     return;
   }
-  const bool json = parser_.EncodesJson();
   // Blocks go in batches of their own, because a response counts them like added words. After a
   // failure here, the next Submit fails too.
-  if (json && entry.blocks != std::exchange(in_blocks_, entry.blocks) && Submit()) sender_->Drain();
+  if (json && blocks != std::exchange(in_blocks_, blocks) && Submit()) sender_->Drain();
   // A row's record also has the names of its columns.
-  if (batch_->body.size() + entry.encoded.size() >= net::kBulkBatchBytes) Submit();
-  batch_->blocks = entry.blocks;
-  batch_->Add(entry.encoded, line.number);
+  if (batch_->body.size() + encoded.size() >= net::kBulkBatchBytes) Submit();
+  batch_->blocks = blocks;
+  batch_->has_records |= importer_->is_named();
+  batch_->Add(encoded, line.number);
   if (report_.rejects().has_file()) {
     batch_->originals.emplace_back(line.text);
     // Rows may be long.
-    if (parser_.format() == LoadFormat::kCsv || of_items())
+    if (importer_->plan().table() != nullptr || of_items())
       batch_->rejected_bytes += line.text.size();
   }
-  if (entry.blocks) return;
-  const std::string_view word = entry.key, text = entry.text.empty() ? word : entry.text;
-  const bool sets = entry.weight != kNoWeight || json || of_items();
-  if (sets && options_.op == net::BulkOp::kAdd) {
-    batch_->keys.push_back(std::hash<std::string_view>()(word));
+  if (blocks) return;
+  if ((entry.weight || json || of_items()) && options_.op == net::BulkOp::kAdd)
+    batch_->keys.push_back(std::hash<std::string_view>()(key));
+  if (!of_items() && (key.starts_with(' ') || key.ends_with(' ')) &&
+      !std::exchange(noted_spaces_, true)) {
+    report_.NoteFinding(
+        input_->name(),
+        {.sentence = "this word begins or ends with a space; such words are stored unchanged",
+         .line = line.number});
   }
-  const bool has_spaces = !of_items() && (text.starts_with(' ') || text.ends_with(' '));
-  if (has_spaces && !std::exchange(noted_spaces_, true)) {
-    NoteOnLine(line.number,
-               "this word begins or ends with a space; such words are stored unchanged");
-  }
-  keep_(word);
+  keep_(key);
 }
 
 void BatchReader::Reject(const Line& line, const Status& reason) {
   RejectedLine rejected{line.number, "", std::string(net::CodeOfRejection(reason)),
                         reason.message()};
-  if (line.overlong() && parser_.format() == LoadFormat::kJson) {
+  if (line.overlong() && importer_->plan().layout.form == Layout::kJsonValues) {
     rejected.written = true;  // a part of a JSON value is of no use in the file
   } else if (line.overlong() && report_.rejects().has_file()) {
     // Its bytes are in the file already, and everything before it has been handed back.
@@ -220,14 +239,6 @@ void BatchReader::TakePiece(std::string_view piece) {
     sender_->Drain();
   }
   report_.rejects().WritePiece(piece);
-}
-
-void BatchReader::NoteOnLine(uint64_t line, std::string_view sentence) {
-  report_.NoteOnLine(input_->name(), line, sentence);
-}
-
-void BatchReader::ReportFault(uint64_t line, std::string_view sentence) {
-  report_.ReportFault(input_->name(), line, sentence);
 }
 
 }  // namespace trifecta::cmd

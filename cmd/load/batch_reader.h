@@ -13,13 +13,12 @@
 #include "cmd/load/batch_sender.h"
 #include "cmd/load/inputs.h"
 #include "cmd/load/load_report.h"
-#include "cmd/load/record_parser.h"
 #include "cmd/load/sync.h"
 
 namespace trifecta::cmd {
 
 // Used by one thread. Only `input` and `bytes` may be called by others.
-class BatchReader final : RecordParser::Sink {
+class BatchReader {
  public:
   // Gets the word or id of each entry in a batch, except for blocks.
   using Keep = std::function<void(std::string_view key)>;
@@ -29,9 +28,12 @@ class BatchReader final : RecordParser::Sink {
       : options_(options), inputs_(*inputs), report_(*report) {}
 
   // With a `sync`, the entries go there, and the batches have only blocks and rejected lines.
-  void ReadAll(BatchSender* sender, Sync* sync, Keep keep);
+  // `fields` are those of the collection after the load, and may be null.
+  void ReadAll(BatchSender* sender, Sync* sync, std::shared_ptr<const RecordRules> fields,
+               Keep keep);
 
-  RecordParser& parser() { return parser_; }
+  // Those of all inputs so far, valid or not, without empty ones.
+  uint64_t rows() const { return rows_; }
   // Whether every input was read to its end.
   bool is_complete() const { return complete_; }
   const Status& failure() const { return failure_; }
@@ -45,8 +47,8 @@ class BatchReader final : RecordParser::Sink {
   bool of_items() const { return report_.totals().of_items; }
 
   bool ReadInput(size_t index);
-  bool ReadList(const BegunInput& begun, uint64_t first);
-  bool ReadLines(RecordReader* reader, uint64_t first);
+  bool ReadList(const BegunInput& begun);
+  bool ReadLines(uint64_t first);
   void NoteNothingThere(size_t input, uint64_t lines);
   void NewBatch(size_t input, uint64_t first_line);
   bool HasRoom(const Line& line) const;
@@ -56,11 +58,8 @@ class BatchReader final : RecordParser::Sink {
   Result<std::chrono::milliseconds> SubmitIfDue();
   void Reject(const Line& line, const Status& reason);
   void TakePiece(std::string_view piece);
-
-  void Take(const Line& line, const LoadEntry& entry) override;
-  void SkipEmpty() override;
-  void NoteOnLine(uint64_t line, std::string_view sentence) override;
-  void ReportFault(uint64_t line, std::string_view sentence) override;
+  void Take(const Line& line);
+  bool EncodesJson() const;
 
   const LoadOptions& options_;
   Inputs& inputs_;
@@ -68,7 +67,10 @@ class BatchReader final : RecordParser::Sink {
   BatchSender* sender_ = nullptr;
   Sync* sync_ = nullptr;
   Keep keep_;
-  RecordParser parser_{&options_, this};
+  std::shared_ptr<const RecordRules> fields_;
+  Importer* importer_ = nullptr;  // of the file that is being read
+  uint64_t rows_ = 0;
+  std::string encoded_;
   std::unique_ptr<Batch> batch_;
   std::optional<std::chrono::steady_clock::time_point> due_;  // of `batch_`, in a stream
   Input* input_ = nullptr;                                    // that is being read

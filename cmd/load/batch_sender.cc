@@ -61,6 +61,7 @@ void AddSummary(const net::BulkSummary& part, uint64_t lines_before, net::BulkSu
     for (const net::BulkError& error : part.errors)
       all->errors.push_back({lines_before + error.line, error.code, error.detail});
   }
+  for (const auto& [before, json] : part.findings) all->findings.emplace_back(lines_before, json);
   for (const auto counter :
        {&net::BulkSummary::lines, &net::BulkSummary::changed, &net::BulkSummary::unchanged,
         &net::BulkSummary::missing, &net::BulkSummary::blocked, &net::BulkSummary::rejected})

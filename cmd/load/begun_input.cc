@@ -8,7 +8,6 @@
 #include <utility>
 
 #include "cmd/load/spool.h"
-#include "cmd/load/table_kind.h"
 #include "storage/base/text.h"
 #include "storage/format/zip_file.h"
 
@@ -63,19 +62,45 @@ std::function<bool()> WaitForMore(const Input* input, bool is_stream) {
   };
 }
 
+ImportOptions ImportOptionsOf(const LoadOptions& options) {
+  using net::BulkOp;
+  const std::optional<net::CollectionInfo>& collection = options.target.collection;
+  return {.op = options.op == BulkOp::kAdd      ? ImportOp::kAdd
+                : options.op == BulkOp::kDelete ? ImportOp::kDelete
+                : options.op == BulkOp::kUpdate ? ImportOp::kUpdate
+                                                : ImportOp::kIncrement,
+          .format = options.format,
+          .terminator = options.terminator(),
+          .is_ranked = options.is_ranked,
+          .weight = options.weight,
+          .takes_last = options.takes_last,
+          .given = options.fields,
+          .names_columns = options.has_known_flags,
+          .needs_records = options.needs_records,
+          .history = options.target.history,
+          .has_items = collection && collection->has_items(),
+          .has_private_records = collection && collection->has_private_records(),
+          .values = options.target.values,
+          .deletes_unlisted = options.deletes_unlisted(),
+          .accepts_loss = options.yes,
+          .added_tag = options.sync.tag};
+}
+
 }  // namespace
 
-Status BegunInput::ReadBegin(const LoadOptions& options, const Process& process) {
+Status BegunInput::ReadBegin(const LoadOptions& options, const Process& process,
+                             std::function<bool(std::string_view word)> has_word) {
   using Repairs = FileText::Options::Repairs;
   Input* const input = input_.get();
-  const bool as_shown = options.fields.items || options.recalls_fields();
+  ImportOptions how = ImportOptionsOf(options);
+  const bool as_shown = options.fields.items || how.recalls_fields();
   text_ = std::make_unique<FileText>(
       input->source(),
       FileText::Options{
           .name = input->name(),
           .sheet = options.sheet,
           .encoding = options.encoding,
-          .repairs = options.format == LoadFormat::kLines || options.null ? Repairs::kEncoding
+          .repairs = options.format == FileFormat::kLines || options.null ? Repairs::kEncoding
                                                                           : Repairs::kAll,
           .as_shown = as_shown,
           // `add -` looks only for a byte order mark.
@@ -83,48 +108,15 @@ Status BegunInput::ReadBegin(const LoadOptions& options, const Process& process)
           .survives_interrupt = options.is_stream,
           .open_zip = [input, directory = TemporaryDirectory(process)](
                           const auto& bytes) { return OpenZipOf(input, bytes, directory); },
-          .has_more = WaitForMore(input, options.is_stream)});
-  kind = {};
+          // A guess that deletes entries must not rest on a few lines.
+          .has_more =
+              options.deletes_unlisted() ? nullptr : WaitForMore(input, options.is_stream)});
   TRIFECTA_RETURN_IF_ERROR(text_->Open());
-  if (text_->archive() != nullptr) {
-    kind = RefuseZip(*text_->archive());
-    return Status::Ok();
-  }
-  const std::optional<OpenedSheet>& sheet = text_->sheet();
-  if (!sheet && !options.sheet.empty())
-    return InvalidArgument(StrCat(input->name(), ": not an xlsx workbook; omit --sheet"));
-  Judge(options);
-  if (!kind.decode_as.empty()) {
-    TRIFECTA_RETURN_IF_ERROR(text_->Decode(kind.decode_as));
-    Judge(options);
-  }
-  if (sheet && kind.refused && sheet->other_sheets > 0)
-    StrAppend(&kind.advice, "\n--sheet chooses a sheet: ", Escaped(sheet->choices), ".");
-  if (sheet && sheet->has_formatting && !as_shown) {
-    kind.AddNote(
-        "dates, leading zeros and merged cells are read as the sheet shows them only with --items");
-  }
-  return Status::Ok();
-}
-
-void BegunInput::Judge(const LoadOptions& options) {
-  TextOrigin origin{.encoding = text_->encoding(),
-                    .code_page = text_->GuessEncoding(),
-                    .has_mark = text_->has_mark(),
-                    .reread = [this] { return text_->Reread(); }};
-  if (const std::optional<OpenedSheet>& sheet = text_->sheet()) {
-    origin.opened = &*sheet;
-    origin.sheet = StrCat("sheet '", sheet->name, "' of a workbook");
-    if (sheet->other_sheets > 0)
-      StrAppend(&*origin.sheet, " with ", sheet->other_sheets + 1, " sheets");
-    origin.has_other_sheets = options.sheet.empty() && sheet->other_sheets > sheet->skipped_sheets;
-  }
-  const std::string member = input_->FileName();
-  const std::string first(sample());  // reading ahead moves it
-  kind = RecogniseList(first, text_->is_whole(), member.empty() ? input_->name() : member, options,
-                       origin);
-  if (!origin.encoding.empty() && !kind.name.empty())
-    kind.name.insert(0, StrCat(Escaped(origin.encoding), ": "));
+  how.name = input->FileName().empty() ? input->name() : input->FileName();
+  how.first_line = first_line;
+  how.has_word = std::move(has_word);
+  importer_ = std::make_unique<Importer>(std::move(how));
+  return importer_->Open(text_.get());
 }
 
 std::string TemporaryDirectory(const Process& process) {

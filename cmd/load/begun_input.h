@@ -1,15 +1,15 @@
 // An input whose beginning has been read and judged, and the conversions that make it UTF-8 lines.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "cmd/cli/command.h"
 #include "cmd/load/input.h"
-#include "cmd/load/list_kind.h"
 #include "cmd/load/load_job.h"
+#include "storage/import/importer.h"
 
 namespace trifecta::cmd {
 
@@ -18,25 +18,24 @@ class BegunInput {
   explicit BegunInput(std::unique_ptr<Input> input) : input_(std::move(input)) {}
 
   // Reads and judges the beginning of the current file, of which an archive has several.
-  Status ReadBegin(const LoadOptions& options, const Process& process);
+  // See ImportOptions::has_word.
+  Status ReadBegin(const LoadOptions& options, const Process& process,
+                   std::function<bool(std::string_view word)> has_word);
+
+  uint64_t first_line = 1;  // of the file that is begun next
 
   // The input as it was opened.
   Input& input() const { return *input_; }
   // Gives the whole text, once.
   ByteSource Take() const { return text_->Take(); }
-  // Without a byte order mark.
-  std::string_view sample() const { return text_->sample(); }
-  // Whether the file is a workbook, or another zip archive.
-  bool is_zip() const { return text_->sheet() || text_->archive() != nullptr; }
-  bool is_converted() const { return text_->is_converted(); }
-
-  ListKind kind;
+  const FileText& text() const { return *text_; }
+  Importer& importer() const { return *importer_; }
+  const ImportPlan& plan() const { return importer_->plan(); }
 
  private:
-  void Judge(const LoadOptions& options);
-
   std::unique_ptr<Input> input_;
   std::unique_ptr<FileText> text_;  // of its current file
+  std::unique_ptr<Importer> importer_;
 };
 
 // $TMPDIR, or a directory that is not in memory.

@@ -4,9 +4,8 @@
 
 #include <algorithm>
 
-#include "cmd/load/table_kind.h"
+#include "cmd/load/plan_notes.h"
 #include "storage/base/text.h"
-#include "storage/json/json_source.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -34,15 +33,6 @@ std::string NameOf(const BegunInput& begun) {
   return Escaped(file.empty() ? begun.input().name() : StrCat(begun.input().name(), ": ", file));
 }
 
-bool IsGuessedListOfTexts(const BegunInput& begun, const LoadOptions& options) {
-  const ListKind& kind = begun.kind;
-  const std::string_view sample = WithoutJsonSpace(begun.sample());
-  if (kind.refused || kind.table || sample.empty() || options.format == LoadFormat::kLines)
-    return false;
-  if (kind.format == LoadFormat::kLines || kind.format == LoadFormat::kCounts) return true;
-  return WithoutJsonSpace(sample.substr(sample.starts_with('[') ? 1 : 0)).starts_with('"');
-}
-
 }  // namespace
 
 std::optional<Error> Inputs::Check(Which which, Output* out) {
@@ -64,16 +54,17 @@ std::optional<Error> Inputs::Look(Which which) {
     if (!begun.ok()) return FailToBegin(i, begun.status());
     const bool keeps = is_pipe || (options_.files.size() == 1 && begun->input().FileName().empty());
     for (;;) {
-      if (begun->kind.refused) return Refuse(i, *begun);
-      if ((begun->kind.items || options_.fields.items) && with_items_.empty())
+      if (begun->plan().is_refused()) return Refuse(i, *begun);
+      if ((begun->plan().has_items || options_.fields.items) && with_items_.empty())
         with_items_ = NameOf(*begun);
       Tell(*begun);
-      Remember(begun->kind);
+      Remember(begun->plan());
       if (keeps) break;
+      begun->first_line = 1;
       const auto more = begun->input().NextFile();
       Status read = more.status();
       if (more.ok() && !*more) break;
-      if (read.ok()) read = ReadBegin(&*begun);
+      if (read.ok()) read = begun->ReadBegin(options_, process_, is_stored_);
       // What stands before damage is loaded.
       if (!read.ok()) break;
     }
@@ -85,22 +76,24 @@ std::optional<Error> Inputs::Look(Which which) {
 }
 
 // Later inputs with the same columns must give the ids that the first one does.
-void Inputs::Remember(const ListKind& kind) {
+void Inputs::Remember(const ImportPlan& plan) {
   LoadHistory& history = options_.target.history;
-  if (!kind.chosen.empty()) all_chosen_.insert(kind.chosen);
-  if (!setting_.empty() || kind.setting.empty()) return;
-  setting_ = kind.setting;
-  unsearched_ = kind.unsearched;
-  offered_ = kind.offered;
+  const std::string chosen = plan.setting();
+  if (chosen.empty()) return;
+  all_chosen_.insert(chosen);
+  if (!setting_.empty() || plan.choice.is_recalled || options_.op != net::BulkOp::kAdd) return;
+  setting_ = chosen;
+  unsearched_ = plan.choice.unsearched;
+  offered_ = plan.choice.offered;
   if (!history.is_first || (history.stored && !history.starts_over)) return;
   history.first = FieldsOfSetting(setting_);
 }
 
 void Inputs::Tell(const BegunInput& begun) {
   // Said once of files that are alike, since there may be thousands of them.
-  const std::string& kind = begun.kind.name;
-  std::vector<std::string> notes = begun.kind.warnings;
-  if (!begun.kind.note.empty()) notes.push_back(begun.kind.note);
+  const ImportPlan& plan = begun.plan();
+  const std::string kind = DescribePlan(begun);
+  const std::vector<std::string> notes = NotesOnPlan(begun, options_);
   const bool tells = !kind.empty() && kind != told_;
   told_ = kind;
   if ((!tells && notes.empty()) || told_count_ > kToldMax) return;
@@ -109,12 +102,12 @@ void Inputs::Tell(const BegunInput& begun) {
     return;
   }
   if (tells) told_lines_.push_back(StrCat(NameOf(begun), ": ", kind));
-  if (tells && (begun.kind.is_table || options_.fields.items || begun.kind.fields.items))
+  if (tells && (plan.table() != nullptr || options_.fields.items || plan.sample))
     notes_.push_back(told_lines_.back());
-  if (tells && !begun.kind.columns.empty() && setting_.empty()) {
-    told_lines_.back() =
-        StrCat(NameOf(begun), ": ", begun.kind.brief_name, '\n',
-               RoleTable(begun.kind.columns, FieldsOfSetting(begun.kind.setting)).Format());
+  if (const auto columns = ColumnsOfPlan(plan, options_);
+      tells && !columns.empty() && setting_.empty()) {
+    told_lines_.back() = StrCat(NameOf(begun), ": ", DescribePlan(begun, true), '\n',
+                                RoleTable(columns, FieldsOfSetting(plan.setting())).Format());
     told_lines_.back().pop_back();
   }
   for (const std::string& note : notes) {
@@ -128,62 +121,22 @@ Result<BegunInput> Inputs::Take(size_t index) {
   return Begin(index);
 }
 
-Result<bool> Inputs::Next(BegunInput* begun) const {
+Result<bool> Inputs::Next(BegunInput* begun, uint64_t first_line) const {
   const auto more = begun->input().NextFile();
   if (!more.ok() || !*more) return more;
-  TRIFECTA_RETURN_IF_ERROR(ReadBegin(begun));
-  if (!begun->kind.refused) return true;
-  return InvalidArgument(StrCat(NameOf(*begun), ": ", begun->kind.name));
+  begun->first_line = first_line;
+  TRIFECTA_RETURN_IF_ERROR(begun->ReadBegin(options_, process_, is_stored_));
+  if (!begun->plan().is_refused()) return true;
+  return InvalidArgument(StrCat(NameOf(*begun), ": ", ExplainRefusal(*begun).cause));
 }
 
 Result<BegunInput> Inputs::Begin(size_t index) const {
   auto input = Input::Open(options_.files[index], process_.in_fd, process_.cancel_fd);
   if (!input.ok()) return input.status();
   BegunInput begun(std::move(*input));
-  TRIFECTA_RETURN_IF_ERROR(ReadBegin(&begun));
+  begun.first_line = index == 0 ? options_.start_line : 1;
+  TRIFECTA_RETURN_IF_ERROR(begun.ReadBegin(options_, process_, is_stored_));
   return begun;
-}
-
-Status Inputs::ReadBegin(BegunInput* begun) const {
-  TRIFECTA_RETURN_IF_ERROR(begun->ReadBegin(options_, process_));
-  ListKind& kind = begun->kind;
-  const LoadHistory& history = options_.target.history;
-  // Each text of a list would also be an id, and so rename or duplicate an item.
-  const bool needs_ids = history.must_fit && !history.stored->id.empty();
-  if (needs_ids && IsGuessedListOfTexts(*begun, options_)) {
-    kind = NotAList(Escaped(StrCat("a list of texts, but it lacks the collection's id '",
-                                   history.stored->id, "'")),
-                    "",
-                    "Give it a header with the collection's columns. To change parts of the stored "
-                    "items by their ids, add --update.");
-  } else if (auto table = TableOf(*begun, begun->sample())) {
-    kind = std::move(*table);
-  } else if ((kind.refused || kind.is_table) && options_.format == LoadFormat::kAuto &&
-             !needs_ids && options_.fields.empty() &&
-             !(kind.table && kind.table->shape.has_header) &&
-             IsDumpOfStoredWords(begun->sample(), is_stored_)) {
-    kind = {};
-    kind.name = "a dump of stored words";
-    kind.keeps_marks = true;
-  }
-  return Status::Ok();
-}
-
-std::optional<ListKind> Inputs::TableOf(const BegunInput& begun, std::string_view sample) const {
-  const bool guessed_lines = options_.format == LoadFormat::kAuto && !options_.null &&
-                             !begun.kind.refused && begun.kind.format == LoadFormat::kLines;
-  if (!options_.deletes_unlisted() || !guessed_lines) return std::nullopt;
-  const std::string member = begun.input().FileName();
-  std::optional<ListKind> table =
-      RefuseRowLikeLines(sample, WithoutPacking(member.empty() ? begun.input().name() : member));
-  return table && IsDumpOfStoredWords(sample, is_stored_) ? std::nullopt : table;
-}
-
-Status Inputs::CheckNoTable(const BegunInput& begun, std::string_view sample) const {
-  const auto table = TableOf(begun, sample);
-  if (!table) return Status::Ok();
-  return InvalidArgument(StrCat(begun.input().name(), ": ", table->name,
-                                "; if each line is a word, add --format lines"));
 }
 
 std::string Inputs::Suggest(size_t index, const std::string& producer, std::string load) const {
@@ -228,28 +181,32 @@ Error Inputs::FailToBegin(size_t index, const Status& status) const {
 }
 
 Error Inputs::Refuse(size_t index, const BegunInput& begun) const {
-  const ListKind& kind = begun.kind;
+  const PlanRefusal told = ExplainRefusal(begun);
+  const Finding& refusal = begun.plan().refusal;
+  const std::string& file = options_.files[index];
   std::string hint = "Nothing was sent.";
-  const bool is_plain = !begun.input().is_packed() && !begun.is_converted();
-  if (!kind.flags.empty()) {
+  if (!told.flags.empty()) {
     // Of a repeated option, the last one counts.
-    hint += Suggest(
-        index, "",
-        (kind.flags.starts_with(kUpdateFlag) ? options_.command_for_update : options_.command) +
-            kind.flags);
-  } else if (!kind.command.empty() && is_plain) {
+    const bool updates = told.flags.starts_with(kUpdateFlag);
     hint +=
-        Suggest(index, WithFile(kind.command, FileArgument(options_.files[index])),
-                kind.command.starts_with("jq -r") ? options_.command_for_text : options_.command);
-  } else if (!kind.command.empty()) {
-    hint += StrCat(" Save it as a plain UTF-8 file, and convert that with: ",
-                   WithFile(kind.command, "FILE"));
+        Suggest(index, "", (updates ? options_.command_for_update : options_.command) + told.flags);
+  } else if (refusal.topic == Finding::kFilter &&
+             (begun.input().is_packed() || begun.text().is_converted())) {
+    hint += " Save it as a plain UTF-8 file, and convert that with: " + refusal.value;
+  } else if (refusal.topic == Finding::kFilter) {
+    hint +=
+        Suggest(index, StrCat(refusal.value, file == "-" ? "" : " ", FileArgument(file)),
+                refusal.value.starts_with("jq -r") ? options_.command_for_text : options_.command);
   }
-  if (!kind.advice.empty()) hint += StrCat("\n", kind.advice);
-  const bool is_text = !begun.is_zip();
-  if (!options_.null && is_text && options_.fields.empty() && !kind.items)
+  hint += told.advice;
+  const bool is_text = !begun.text().sheet() && begun.text().archive() == nullptr;
+  if (options_.null) {
+    hint += "\nOmit -0.";
+  } else if (is_text && options_.fields.empty() && !begun.plan().has_items &&
+             refusal.role != "increment" && refusal.role != "on-repeat") {
     hint += "\nTo load each line as a word, unchanged, use --format lines";
-  return {kExitUsage, "not_a_list", StrCat(NameOf(begun), ": ", kind.name), hint};
+  }
+  return {kExitUsage, "not_a_list", StrCat(NameOf(begun), ": ", told.cause), hint};
 }
 
 }  // namespace trifecta::cmd

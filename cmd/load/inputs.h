@@ -35,11 +35,7 @@ class Inputs {
   Result<BegunInput> Take(size_t index);
   // Goes to the next file of an archive. False when there is none. kInvalidArgument when it is not
   // a list of words, which Check cannot tell of what comes through a pipe.
-  Result<bool> Next(BegunInput* begun) const;
-
-  // With --replace, kInvalidArgument if the input's first lines look like a table. Check may have
-  // seen only a few of them, if a pipe paused.
-  Status CheckNoTable(const BegunInput& begun, std::string_view sample) const;
+  Result<bool> Next(BegunInput* begun, uint64_t first_line) const;
 
   // The name of the first input that Check found to hold items; empty if there is none.
   const std::string& with_items() const { return with_items_; }
@@ -60,10 +56,8 @@ class Inputs {
 
  private:
   Result<BegunInput> Begin(size_t index) const;
-  Status ReadBegin(BegunInput* begun) const;
-  std::optional<ListKind> TableOf(const BegunInput& begun, std::string_view sample) const;
   std::optional<Error> Look(Which which);
-  void Remember(const ListKind& kind);
+  void Remember(const ImportPlan& plan);
   // Notes down what the input is taken for.
   void Tell(const BegunInput& begun);
   Error Refuse(size_t index, const BegunInput& begun) const;

@@ -21,7 +21,7 @@ std::string CommandHint(const LoadOptions& options, const LoadPosition& position
   const auto first = options.files.begin() + static_cast<ptrdiff_t>(position.input);
   std::string command = StrCat(" with: ", options.command);
   // A backup is merged: what is restored already is found to be there.
-  if (options.format != LoadFormat::kBackup) command += StrCat(" --start-line ", position.line);
+  if (!options.is_backup) command += StrCat(" --start-line ", position.line);
   const bool like_option = std::any_of(first, options.files.end(), [](const std::string& file) {
     return file.size() > 1 && file.starts_with('-');
   });
@@ -39,7 +39,7 @@ std::string HowFarHint(const LoadOptions& options, const LoadPosition& position)
   }
   const uint64_t first = position.input == 0 ? options.start_line : 1;
   if (position.line <= first) return options.dry_run ? "" : "None of its lines was stored.";
-  if (options.format == LoadFormat::kBackup) {
+  if (options.is_backup) {
     return StrCat("The words up to line ", Thousands(position.line - 1),
                   " are stored; some of them may be corrupt.");
   }

@@ -4,11 +4,12 @@
 #include <utility>
 #include <vector>
 
-#include "cmd/load/field_notes.h"
+#include "cmd/load/plan_notes.h"
 #include "cmd/load/role_flags.h"
 #include "storage/base/origin.h"
 #include "storage/base/text.h"
 #include "storage/json/json_source.h"
+#include "storage/record/derive.h"
 #include "storage/record/fields_history.h"
 #include "storage/record/fields_setting.h"
 #include "storage/record/veil.h"
@@ -71,14 +72,14 @@ std::optional<Error> LoadFields::Choose(const Inputs& inputs) {
   return std::nullopt;
 }
 
-std::optional<RecordRules> LoadFields::InForce() const {
-  if (setting().empty()) return std::nullopt;
+std::shared_ptr<const RecordRules> LoadFields::InForce() const {
+  if (setting().empty()) return nullptr;
   const LoadTarget& target = options_.target;
-  return *Mapping{.fields = setting(),
-                  .splits_tags = target.splits_tags,
-                  .search_gives_aliases = target.search_gives_aliases,
-                  .gives_leaves = target.gives_leaves}
-              .Parse();
+  return Mapping{.fields = setting(),
+                 .splits_tags = target.splits_tags,
+                 .search_gives_aliases = target.search_gives_aliases,
+                 .gives_leaves = target.gives_leaves}
+      .Parse();
 }
 
 bool LoadFields::KeepsStaleItems() const {
@@ -127,7 +128,7 @@ SettingsFor LoadFields::ChangesWithReads() const {
 }
 
 RenewBasis LoadFields::BasisRenewal() const {
-  const std::optional<RecordRules> fields = InForce();
+  const std::shared_ptr<const RecordRules> fields = InForce();
   if (!fields || (options_.target.keeps_records && !fields->discards_all()) ||
       options_.op == net::BulkOp::kDelete || options_.dry_run || options_.atomic)
     return nullptr;
@@ -184,7 +185,11 @@ void LoadFields::DescribeVisible(const ItemObject& first) const {
 
 void LoadFields::Describe(std::string_view item) const {
   if (!options_.target.history.creates || chosen_.empty()) return;
-  const Result<ItemObject> first = ParseItemObject(item);
+  Result<ItemObject> first = ParseItemObject(item, {}, true);
+  if (first.ok() && first->item.text.empty() && !RecordOf(first->item).empty() &&
+      !DeriveLine(*Mapping{chosen_, false, true}.Parse(), IgnoreNote, Leniency::kOptional, &*first)
+           .ok())
+    return;
   // The API's own items show all that they have.
   if (!first.ok() || (RecordOf(first->item).empty() && !options_.fields.has_policy())) return;
   // A person has seen the table of the roles.

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -26,8 +27,8 @@ class LoadFields {
 
   // Once the inputs are checked. Returns why the load must not begin.
   std::optional<Error> Choose(const Inputs& inputs);
-  // Those that the collection has after the load, if any.
-  std::optional<RecordRules> InForce() const;
+  // Those that the collection has after the load; null if it has none.
+  std::shared_ptr<const RecordRules> InForce() const;
 
   // Whether stored items may be stale, and stay so until they are written again.
   bool KeepsStaleItems() const;

@@ -74,7 +74,6 @@ class LoadJob {
     if (const auto refused = RefuseItemsWithoutCollection()) return *refused;
     totals_.notes = inputs_.notes();
     if (const auto refused = fields_.Choose(inputs_)) return out_.Fail(*refused);
-    parser_.ExpectFields(fields_.InForce());
     if (const auto refused = ResolveType()) return *refused;
     if (Status begun = report_.rejects().Begin(options_.continues); !begun.ok())
       return FailRejects(begun);
@@ -89,7 +88,7 @@ class LoadJob {
         [this](Batch& batch, const net::BulkSummary& summary) {
           report_.TakeResult(batch, summary);
         });
-    reader_.ReadAll(&*sender_, sync_.get(), [this](std::string_view key) {
+    reader_.ReadAll(&*sender_, sync_.get(), fields_.InForce(), [this](std::string_view key) {
       if (publication_) publication_->Keep(key);
     });
     sender_->Drain();
@@ -100,7 +99,7 @@ class LoadJob {
     if (IsStored() && !not_replaced_) fields_.Describe(reader_.first_item());
     std::optional<LoadFailure> failure;
     if (!IsStored()) failure = {reader_.failure(), sender_->problem(), sender_->failed(), {}};
-    return report_.Finish(parser_.numbers(), std::move(failure), not_replaced_);
+    return report_.Finish(std::move(failure), not_replaced_);
   }
 
  private:
@@ -150,7 +149,7 @@ class LoadJob {
     totals_.of_items = found->has_items();
     half_life_ = net::kHalfLifeSetting.In(found->settings);
     if (options_.fields.merges && !options_.target.keeps_records &&
-        !fields_.InForce().value_or(RecordRules()).whole_record) {
+        !(fields_.InForce() && fields_.InForce()->whole_record)) {
       return out_.Fail({kExitRefused, "conflict",
                         StrCat("collection '", name, "' keeps no records to merge into"),
                         "Nothing was sent. Use --update without --records."});
@@ -168,7 +167,7 @@ class LoadJob {
   // After an atomic load.
   std::optional<Error> Publish() {
     if (auto refusal =
-            CheckExpectedRows(options_.sync.expect, parser_.rows(), "The collection is unchanged."))
+            CheckExpectedRows(options_.sync.expect, reader_.rows(), "The collection is unchanged."))
       return refusal;
     if (auto refusal = publication_->Refusal(report_.rejected())) return refusal;
     return publication_->Publish(&totals_, [this](std::string_view line) { report_.Note(line); });
@@ -217,7 +216,7 @@ class LoadJob {
   }
 
   std::optional<Error> FinishSync() {
-    if (auto refusal = sync_->Plan(parser_.rows(), report_.rejected())) return refusal;
+    if (auto refusal = sync_->Plan(reader_.rows(), report_.rejected())) return refusal;
     if (const std::optional<Error> objection = sync_->Objection())
       report_.KeepNote("a real run needs --yes, because " + objection->message);
     if ((sync_->adds() || (options_.fields.has_policy() && !sync_creates_)) &&
@@ -239,7 +238,6 @@ class LoadJob {
   LoadTotals& totals_ = report_.totals();
   LoadFields fields_;
   BatchReader reader_;
-  RecordParser& parser_ = reader_.parser();
 
   std::optional<Publication> publication_;  // with an atomic --replace
   std::optional<Error> not_replaced_;       // why other words are still there
@@ -261,7 +259,6 @@ void ChooseKindOfUpdate(const std::string& collection, LoadOptions* options) {
   }
   RecordRules roles = fields;
   roles.id.clear();
-  options->takes_patches = !fields.merges;
   fields.merges |= target.collection && target.collection->has_private_records() &&
                    target.history.stored && !target.history.stored->id.empty() &&
                    !roles.has_column_flags();

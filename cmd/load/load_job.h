@@ -13,21 +13,9 @@
 #include "cmd/load/progress.h"
 #include "net/client/client.h"
 #include "net/limits.h"
-#include "storage/import/table_plan.h"
+#include "storage/import/import_plan.h"
 
 namespace trifecta::cmd {
-
-enum class LoadFormat {
-  kAuto,    // by the beginning of each input
-  kLines,   // a word a line, or a word, a tab and its weight
-  kCounts,  // a number and a word a line, or a word and a number
-  kNdjson,  // a JSON value with a word a line
-  kJson,    // JSON however it is laid out
-  kCsv,     // a table with any separator; also what kTsv and kXlsx are read as
-  kTsv,
-  kXlsx,
-  kBackup,  // what `trifecta backup` writes
-};
 
 struct SyncOptions {
   bool keep_weights = false;
@@ -40,7 +28,9 @@ struct SyncOptions {
 struct LoadOptions {
   net::BulkOp op = net::BulkOp::kAdd;
   std::vector<std::string> files = {"-"};
-  LoadFormat format = LoadFormat::kAuto;
+  FileFormat format = FileFormat::kAuto;
+  bool is_backup = false;                      // the file is what `trifecta backup` writes
+  bool is_ranked = false, takes_last = false;  // see ImportOptions
   RecordRules fields;    // the columns of tables, or the members of JSON objects
   std::string encoding;  // of inputs without a byte order mark; empty: UTF-8
   std::string sheet;     // of workbooks: a name, or a number from 1; empty: the first with cells
@@ -69,23 +59,15 @@ struct LoadOptions {
   ProgressKind progress = ProgressKind::kAuto;
   bool terse = false;           // the summary is that of add and del
   uint64_t weight = kNoWeight;  // of each word whose line has none
+  bool needs_records = false;   // see ImportOptions
   bool syncs = false;
   bool is_stream = false;  // an input is a pipe, and is stored as it comes; RunLoadJob finds out
   bool updates_words = false;    // likewise
-  bool takes_patches = false;    // likewise: a line of JSON may be a patch, in the form of the API
   bool has_known_flags = false;  // likewise: flags have named columns, as the collection does
   bool names_policy = false;     // likewise: a flag has hidden, discarded or searched
   SyncOptions sync;
   LoadTarget target;  // RunLoadJob finds it
 
-  TableUse use() const {
-    if (op == net::BulkOp::kAdd || updates_words) return TableUse::kAdd;
-    return op == net::BulkOp::kDelete ? TableUse::kDelete : TableUse::kIncrement;
-  }
-  // Whether an input that has the collection's stored columns is read by them.
-  bool recalls_fields() const {
-    return target.history.stored && (op == net::BulkOp::kAdd || !fields.has_column_flags());
-  }
   char terminator() const { return null ? '\0' : '\n'; }
   bool deletes_unlisted() const { return replace || syncs; }
   // Whether nothing is written before the whole input has been compared with the collection.

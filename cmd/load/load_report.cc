@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "cmd/load/plan_notes.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {
@@ -9,8 +10,6 @@ namespace {
 
 // Words that a dry run shows.
 constexpr size_t kShownWords = 10;
-
-constexpr size_t kNotesMax = 100;
 
 }  // namespace
 
@@ -60,23 +59,36 @@ void LoadReport::Note(std::string_view line) {
   progress_ ? progress_->Print(line) : out_.Note(line);
 }
 
-void LoadReport::NoteOnLine(std::string_view input, uint64_t line, std::string_view sentence) {
-  if (options_.terse || totals_.notes.size() >= kNotesMax) return;
-  totals_.notes.push_back(StrCat(Escaped(input), ":", line, ": ", Escaped(sentence)));
-  Note("note: " + totals_.notes.back());
+void LoadReport::NoteFinding(std::string_view input, const Finding& finding) {
+  const MutexLock lock(&findings_mutex_);
+  const bool is_loss = finding.kind == Finding::kLoss;
+  if (!findings_.Add(finding) || (options_.terse && !is_loss)) return;
+  totals_.notes.push_back(
+      StrCat(Escaped(input), ":", finding.line, ": ", Escaped(WithAdvice(finding))));
+  if (!is_loss) return Note("note: " + totals_.notes.back());
+  if (!out_.json()) progress_->Print("trifecta: " + totals_.notes.back());
 }
 
-void LoadReport::ReportFault(std::string_view input, uint64_t line, std::string_view sentence) {
-  ++faults_;
-  if (totals_.notes.size() >= kNotesMax) return;
-  totals_.notes.push_back(StrCat(Escaped(input), ":", line, ": ", Escaped(sentence)));
-  if (!out_.json()) progress_->Print("trifecta: " + totals_.notes.back());
+void LoadReport::CountNumbers(const ItemObject& entry) {
+  if (entry.unread_numbers.empty() && entry.item.field(kNumbersMember.number).empty()) return;
+  const MutexLock lock(&findings_mutex_);
+  findings_.CountNumbers(entry);
 }
 
 void LoadReport::TakeResult(const Batch& batch, const net::BulkSummary& summary) {
   for (const RejectedLine& line : batch.rejected) {
     rejects_.Take(InputName(options_, batch.input), line);
   }
+  std::vector<Finding> findings;
+  for (const auto& [lines_before, json] : summary.findings) {
+    Finding& found = findings.emplace_back(FindingOfJson(json));
+    found.line = batch.LineOf(lines_before + std::max<uint64_t>(found.line, 1) - 1);
+  }
+  if (summary.lines > 0 && batch.has_records) {
+    const MutexLock lock(&findings_mutex_);
+    findings_.BeginPart(findings);
+  }
+  for (const Finding& found : findings) NoteFinding(InputName(options_, batch.input), found);
   uint64_t end_line = batch.end_line;
   const uint64_t taken = options_.dry_run
                              ? batch.words + batch.kept
@@ -103,7 +115,7 @@ void LoadReport::TakeResult(const Batch& batch, const net::BulkSummary& summary)
   words_ += taken;
 }
 
-int LoadReport::Finish(const NumberTally& numbers, std::optional<LoadFailure> failure,
+int LoadReport::Finish(std::optional<LoadFailure> failure,
                        const std::optional<Error>& not_replaced) {
   progress_->Stop();
   if (failure) failure->stored = position_;
@@ -111,10 +123,14 @@ int LoadReport::Finish(const NumberTally& numbers, std::optional<LoadFailure> fa
   totals_.items = totals_.of_items ? totals_.words : 0;
   totals_.rejected = rejected_;
   totals_.seconds = Elapsed();
-  const std::vector<Finding> unread = numbers.Findings();
+  const std::vector<Finding> unread = findings_.OfNumbers();
+  uint64_t faults = 0;
+  for (const Finding& one : findings_.All())
+    faults += one.topic == Finding::kInvalidPart ? one.count : 0;
   for (const Finding& one : unread) {
     totals_.notes.push_back(Escaped(one.sentence));
-    if (one.kind != Finding::kNoNumbers && !out_.json()) out_.Note("note: " + totals_.notes.back());
+    if (one.topic != Finding::kNoNumbers && !out_.json())
+      out_.Note("note: " + totals_.notes.back());
   }
   if (out_.json()) {
     out_.Data(SummaryJson(totals_, options_, failure ? failure->GoOnAt() : position_, rejects_,
@@ -126,13 +142,13 @@ int LoadReport::Finish(const NumberTally& numbers, std::optional<LoadFailure> fa
     if (totals_.of_items && totals_.unchanged > totals_.blocked && !options_.terse &&
         options_.op == net::BulkOp::kAdd && !options_.deletes_unlisted())
       out_.Note("note: items that were already present are overwritten");
-    if (faults_ > 0)
-      out_.Note(StrCat("note: ", Thousands(faults_), " invalid optional ",
-                       faults_ == 1 ? "cell was" : "cells were", " left out"));
+    if (faults > 0)
+      out_.Note(StrCat("note: ", Thousands(faults), " invalid optional ",
+                       faults == 1 ? "cell was" : "cells were", " left out"));
     if (totals_.published && totals_.former) out_.Note(ReplacedText(*totals_.former));
     out_.Note(SummaryText(totals_, options_));
     for (const Finding& one : unread) {
-      if (one.kind == Finding::kNoNumbers) out_.Warn("warning: " + Escaped(one.sentence));
+      if (one.topic == Finding::kNoNumbers) out_.Warn("warning: " + Escaped(one.sentence));
     }
   }
   const Status written = rejects_.Finish();
@@ -145,7 +161,7 @@ int LoadReport::Finish(const NumberTally& numbers, std::optional<LoadFailure> fa
 int LoadReport::ExitStatusOf() const {
   const uint64_t taken = totals_.changed + totals_.unchanged;
   if (totals_.rejected > 0) return options_.terse && taken == 0 ? kExitRefused : kExitPartial;
-  if (faults_ > 0) return kExitPartial;
+  if (findings_.has_loss()) return kExitPartial;
   const bool none_deleted =
       options_.op == net::BulkOp::kDelete && totals_.changed == 0 && totals_.unchanged > 0;
   return options_.terse && none_deleted ? kExitNo : kExitDone;

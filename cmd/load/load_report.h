@@ -12,7 +12,8 @@
 
 #include "cmd/load/load_summary.h"
 #include "cmd/load/progress.h"
-#include "storage/import/number_tally.h"
+#include "storage/base/mutex.h"
+#include "storage/import/finding_log.h"
 
 namespace trifecta::cmd {
 
@@ -28,11 +29,10 @@ class LoadReport {
 
   // Prints a line, unless the output is JSON or quiet.
   void Note(std::string_view line);
-  // These three also keep the sentence for --json.
+  // These two also keep the sentence for --json. Any thread may call the second and the third.
   void KeepNote(std::string sentence);
-  void NoteOnLine(std::string_view input, uint64_t line, std::string_view sentence);
-  // The item of the line is taken without a part.
-  void ReportFault(std::string_view input, uint64_t line, std::string_view sentence);
+  void NoteFinding(std::string_view input, const Finding& finding);
+  void CountNumbers(const ItemObject& entry);
   // A dry run shows the first of these words.
   void Show(std::string_view word, uint64_t weight);
 
@@ -43,8 +43,7 @@ class LoadReport {
 
   // Prints the summary, and returns the exit status. There is a `failure` unless all input is
   // stored. `not_replaced` says why other entries are still there.
-  int Finish(const NumberTally& numbers, std::optional<LoadFailure> failure,
-             const std::optional<Error>& not_replaced);
+  int Finish(std::optional<LoadFailure> failure, const std::optional<Error>& not_replaced);
 
   LoadTotals& totals() { return totals_; }
   Rejects& rejects() { return rejects_; }
@@ -64,7 +63,8 @@ class LoadReport {
   LoadPosition position_;
   Rejects rejects_;
   std::vector<ShownWord> shown_;
-  uint64_t faults_ = 0;  // parts that items were taken without
+  Mutex findings_mutex_;  // taken last but for the mutex of the progress
+  FindingLog findings_;
   std::atomic<uint64_t> words_ = 0, rejected_ = 0;
   std::optional<Progress> progress_;
 };

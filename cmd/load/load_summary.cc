@@ -90,7 +90,7 @@ std::string SummaryText(const LoadTotals& totals, const LoadOptions& options) {
   const char* verb = "loaded ";
   if (options.op == net::BulkOp::kDelete) verb = "unloaded ";
   if (options.op >= net::BulkOp::kIncrement) verb = "counted ";
-  if (options.format == LoadFormat::kBackup) verb = "restored ";
+  if (options.is_backup) verb = "restored ";
   if (options.syncs) verb = "synced ";
   if (options.dry_run || (options.compares() && !totals.synced)) verb = "checked ";
   const double rate = totals.seconds > 0 ? static_cast<double>(totals.words) / totals.seconds : 0;
@@ -136,7 +136,7 @@ std::string SummaryJson(const LoadTotals& totals, const LoadOptions& options,
   json.Key("seconds").Number(totals.seconds, 3).Key("words_per_second").Number(rate, 0);
   if (totals.former) json.Key("replaced").Number(*totals.former);
   json.Key("dry_run").Bool(options.dry_run).Key("complete").Bool(complete);
-  if (!complete && !options.deletes_unlisted() && options.format != LoadFormat::kBackup) {
+  if (!complete && !options.deletes_unlisted() && !options.is_backup) {
     json.Key("file").String(Escaped(options.files[position.input]));
     json.Key("start_line").Number(position.line);
   }

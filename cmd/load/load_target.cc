@@ -1,6 +1,7 @@
 #include "cmd/load/load_target.h"
 
 #include "cmd/load/load_job.h"
+#include "net/protocol_version.h"
 #include "storage/base/text.h"
 #include "storage/json/json_source.h"
 
@@ -62,7 +63,9 @@ LoadTarget FindLoadTarget(net::Client& client, const std::string& name,
   }
   const RecordRules& flags = options.fields;
   const bool has_tags = history.stored && !history.stored->tags().empty();
-  if (!client.Protocol().ok()) target.problem = client.problem();
+  const Result<uint64_t> protocol = client.Protocol();
+  if (!protocol.ok()) target.problem = client.problem();
+  target.reports_findings = protocol.ok() && *protocol > net::kProtocolFloor;
   target.search_gives_aliases =
       target.collection && !target.collection->settings.contains("ranking");
   target.gives_leaves =

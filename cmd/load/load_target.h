@@ -4,9 +4,9 @@
 #include <optional>
 #include <string>
 
-#include "cmd/load/value_shape.h"
 #include "net/client/client.h"
 #include "storage/import/field_choice.h"
+#include "storage/import/value_shape.h"
 
 namespace trifecta::cmd {
 
@@ -19,6 +19,7 @@ struct LoadTarget {
   bool keeps_records = false;                     // likewise
   bool search_gives_aliases = false;              // likewise
   bool gives_leaves = false;                      // likewise
+  bool reports_findings = false;                  // on the lines of a bulk request
   LoadHistory history;
   ValueShape values;  // with --update
 

@@ -42,6 +42,8 @@ bool IsStoredByLoad(std::string_view role, const LoadOptions& options) {
 void ImplyItems(LoadOptions* options) {
   const LoadHistory& history = options->target.history;
   RecordRules& flags = options->fields;
+  flags.items |= options->op == net::BulkOp::kDelete && history.stored &&
+                 !history.stored->id.empty() && flags.empty();
   flags.items |=
       options->op == net::BulkOp::kAdd && (history.is_first || history.stored) &&
       !(flags.id.empty() && flags.tags().empty() && flags.members[kAliasesMember].empty());

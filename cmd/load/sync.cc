@@ -67,9 +67,9 @@ Status Sync::Export() {
   return Status::Ok();
 }
 
-Status Sync::Add(size_t input, const Line& line, const LoadEntry& entry) {
-  const SyncRow row{entry.key, input * kOriginsPerInput + line.number, originals_.bytes(),
-                    entry.weight, entry.encoded};
+Status Sync::Add(size_t input, const Line& line, SyncRow row) {
+  row.origin = input * kOriginsPerInput + line.number;
+  row.original = originals_.bytes();
   if (!options_.rejects.empty()) TRIFECTA_RETURN_IF_ERROR(originals_.Append(line.text));
   return plan_.AddInput(row);
 }

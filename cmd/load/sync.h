@@ -15,7 +15,6 @@
 #include "cmd/load/load_job.h"
 #include "cmd/load/load_summary.h"
 #include "cmd/load/progress.h"
-#include "cmd/load/record_parser.h"
 #include "cmd/load/sync_plan.h"
 
 namespace trifecta::cmd {
@@ -31,7 +30,8 @@ class Sync {
        bool rewrites_all, Reject reject);
   ~Sync() { abandoned_ = true; }
 
-  Status Add(size_t input, const Line& line, const LoadEntry& entry);
+  // `row` has a key, a weight and JSON.
+  Status Add(size_t input, const Line& line, SyncRow row);
   void NoteEmptyInput(size_t input) { empty_input_ = input; }
 
   // After the whole input, which had `rows`, of which `rejected` were rejected. Writes nothing, and

@@ -197,6 +197,8 @@ constexpr Parameter kParameters[] = {
     {kAlgoliaKeyName, kString, "A search key or a token. A header of this name also works."},
     {"op", R"({"type":"string","enum":["add","delete","increment","update"],"default":"add"})",
      "The operation to apply to each word."},
+    {"on_repeat", R"({"type":"string","enum":["reject","last"],"default":"reject"})",
+     "What to do if a table or a file has a word with two weights, or an id with two texts."},
     {"on_error", R"({"type":"string","enum":["skip","stop"],"default":"skip"})",
      "Whether to skip an invalid line or to stop at it."},
 };

@@ -164,7 +164,8 @@ std::vector<ObjectSchema> Schemas() {
                   {"unlisted", "integer", false},
                   {"blocked", "integer", false}, {"rejected", "integer"},
                   {"errors", "LineError[]"}, {"ignored_columns", "string[]", false},
-                  {"notes", "string[]", false}, {"ranking", "string", false}}},
+                  {"notes", "string[]", false}, {"findings", "Finding[]", false},
+                  {"ranking", "string", false}}},
     {"LineError", {{"line", "integer"}, {"code", "string"}, {"detail", "string"}}},
 
     {"ItemWrite", ItemProperties(
@@ -193,7 +194,8 @@ std::vector<ObjectSchema> Schemas() {
                  {"sheets", "string[]", false}, {"price_column", "string", false}}},
     {"Finding", {{"kind", "string"}, {"detail", "string"}, {"refuses", "boolean", false},
                  {"role", "string", false}, {"column", "string", false},
-                 {"value", "string", false}}},
+                 {"value", "string", false}, {"loses", "boolean", false},
+                 {"line", "integer", false}, {"count", "integer", false}}},
     {"Column", {{"name", "string"}, {"filled", "integer"}, {"examples", "string[]"},
                 {"roles", "string[]", false}, {"granted", "string[]", false},
                 {"fixed", "Object", false}, {"exposure", "string", false}}},

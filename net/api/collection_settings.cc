@@ -11,6 +11,7 @@
 #include "storage/base/word.h"
 #include "storage/json/json_source.h"
 #include "storage/record/fields_history.h"
+#include "storage/record/number_style.h"
 
 namespace trifecta::net {
 namespace {
@@ -290,6 +291,10 @@ Vocabulary VocabularyOf(const SettingValues& values) {
   for (const ItemMember& member : kItemMembers) {
     if (!JsonMember(kFieldsSetting.In(values), member.name).empty())
       needed.item_members = member.number;
+  }
+  for (const MemberText& style : MembersOf(JsonMember(kFieldsSetting.In(values), kStylesName))) {
+    if (!JsonMember(style.value, "scale").empty() || !JsonMember(style.value, "first").empty())
+      return kNewInThisRelease;
   }
   return needed;
 }

@@ -201,7 +201,9 @@ struct BulkSummary {
   uint64_t blocked = 0;  // skipped; also counted in `missing` if that applies, else in `unchanged`
   uint64_t rejected = 0;
   std::vector<BulkError> errors;  // the first of them, at most 100
-  bool stopped = false;           // nothing after the line rejected was stored
+  // See storage/import/finding_log.h. Each has the number of the lines before its request.
+  std::vector<std::pair<uint64_t, JsonValue>> findings;
+  bool stopped = false;  // nothing after the line rejected was stored
   // An earlier attempt may have stored a part: `changed` lacks that, and `unchanged` has it.
   bool repeated = false;
 };

@@ -43,6 +43,8 @@ BulkSummary ParseSummary(const JsonValue& json, BulkOp op) {
     summary.errors.push_back({error["line"].number(), std::string(error["code"].string()),
                               std::string(error["detail"].string())});
   }
+  for (const JsonValue& finding : json["findings"].array())
+    summary.findings.emplace_back(0, finding);
   return summary;
 }
 
@@ -388,12 +390,14 @@ Result<BulkSummary> Client::Bulk(BulkOp op, std::string_view body, bool ndjson, 
                             ndjson ? "application/x-ndjson" : "text/plain; charset=utf-8");
   const bool counts = op == BulkOp::kIncrement || op == BulkOp::kIncrementExisting;
   auto reply = Call(std::move(call), {.patience = patience, .once = counts});
-  const bool stopped = !reply.ok() && stop && problem_.http_status == 422;
-  if (!reply.ok() && !stopped) return reply.status();
-  auto json = ParseJson(stopped ? problem_.body : reply->body);
+  // It has stopped at a line, or rejected all.
+  const bool has_rejected =
+      !reply.ok() && problem_.http_status == 422 && !JsonMember(problem_.body, "lines").empty();
+  if (!reply.ok() && !has_rejected) return reply.status();
+  auto json = ParseJson(has_rejected ? problem_.body : reply->body);
   if (!json.ok()) return NotOurs(json.status());
   BulkSummary summary = ParseSummary(*json, op);
-  summary.stopped = stopped;
+  summary.stopped = has_rejected && stop;
   summary.repeated = unsure_;
   return summary;
 }

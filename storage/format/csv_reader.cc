@@ -9,6 +9,19 @@
 
 namespace trifecta {
 
+namespace {
+
+std::vector<std::string> SplitAtBlanks(std::string_view line) {
+  std::vector<std::string> parts;
+  for (size_t end = 0, begin = 0; (begin = line.find_first_not_of(" \t\r", end)) < line.size();) {
+    end = line.find_first_of(" \t\r", begin);
+    parts.emplace_back(line.substr(begin, end - begin));
+  }
+  return parts;
+}
+
+}  // namespace
+
 bool CsvRow::is_blank() const {
   return problem.ok() && std::ranges::all_of(cells, &std::string_view::empty);
 }
@@ -146,6 +159,9 @@ CsvReader::Parsed CsvReader::ParseLine(std::string_view line) {
   const auto on_row = [](int /*terminator*/, void* self) {
     static_cast<CsvReader*>(self)->complete_ = true;
   };
+  // Columns are often aligned with further spaces.
+  const std::string squeezed = separator_ == ' ' ? StrJoin(SplitAtBlanks(line), " ") : "";
+  if (separator_ == ' ') line = squeezed;
   for (const std::string_view part : {line, std::string_view("\n")}) {
     if (csv_parse(parser_.get(), part.data(), part.size(), on_cell, on_row, this) != part.size()) {
       return Parsed::kMalformed;

@@ -20,6 +20,9 @@ Status FileText::Open() {
   TRIFECTA_RETURN_IF_ERROR(ReadSample());
   const bool repairs_all = options_.repairs == Options::kAll;
   if (repairs_all && begin_.starts_with(kZipMagic)) return OpenWorkbook();
+  if (!options_.sheet.empty())
+    return InvalidArgument(
+        StrCat(options_.name, ": not an xlsx workbook, so it has no sheet to name"));
   const std::string_view marked = EncodingOfMark(begin_);
   has_mark_ = begin_.starts_with(kByteOrderMark);
   if (has_mark_) {

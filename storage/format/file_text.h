@@ -67,6 +67,10 @@ class FileText {
   bool is_converted() const { return is_converted_; }
   // Set if the text is a sheet, whose `csv` this object has taken.
   const std::optional<OpenedSheet>& sheet() const { return sheet_; }
+  // Whether that sheet was not named, and the user may have meant another.
+  bool has_other_sheets() const {
+    return sheet_ && options_.sheet.empty() && sheet_->other_sheets > sheet_->skipped_sheets;
+  }
   // Not null if the file is a zip archive but no workbook. Then there is no text.
   const ZipFile* archive() const { return archive_.get(); }
 

@@ -81,11 +81,13 @@ std::string ShownNumber(std::string text) {
   return {first, std::to_chars(first, last, *number, std::chars_format::general, kShownDigits).ptr};
 }
 
-void AppendCsvCell(std::string* row, std::string_view text) {
-  if (text.find_first_of(",\"\r\n") == std::string_view::npos) return void(row->append(text));
-  row->push_back('"');
-  for (const char c : text) row->append(c == '"' ? 2 : 1, c);
-  row->push_back('"');
+std::string AsCsvCell(std::string text, bool is_number) {
+  if (text.find_first_of(",\"\r\n") == std::string::npos &&
+      (is_number || !HasThreeDecimals(Trim(text))))
+    return text;
+  std::string cell = "\"";
+  for (const char c : text) cell.append(c == '"' ? 2 : 1, c);
+  return cell + '"';
 }
 
 }  // namespace
@@ -233,6 +235,7 @@ void SheetParser::EndCell() {
     text = ShownNumber(std::move(text));
     if (options_.formats != nullptr) text = options_.formats->Show(style_, text).value_or(text);
   }
+  text = AsCsvCell(std::move(text), type_.empty() || type_ == "n");
   AppendMergedCells(column_);
   AppendCell(column_, text);
   const size_t last_row =
@@ -253,7 +256,7 @@ void SheetParser::AppendCell(size_t column, std::string_view text) {
   if (column <= widest_ + kGapMax) widest_ = std::max(widest_, column);
   row_.append(column - cells_, ',');
   cells_ = written_ = column;
-  AppendCsvCell(&row_, text);
+  row_.append(text);
   if (row_.size() > kRowBytesMax) {
     Fail(InvalidSheet(StrCat("row ", row_number_, " is longer than 1 MiB; shorten it")));
   }

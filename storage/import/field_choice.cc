@@ -20,7 +20,7 @@ namespace trifecta {
 namespace {
 
 Finding UpdateWithoutIds() {
-  return {"an update needs the items' ids", Finding::kNoUpdateId, "id"};
+  return {"an update needs the items' ids", Finding::kAmbiguity, Finding::kNoUpdateId, "id"};
 }
 
 class FieldChooser : FieldDraft {
@@ -50,7 +50,7 @@ class FieldChooser : FieldDraft {
         given_.members[kLocationMember].empty() &&
         (location_.size() == 1 ? MatchLocationName(location_[0]) == LocationName::kReserved
                                : picks_public_);
-    ChooseNumberStyles(sample_, history_, &choice_);
+    if (adds() || given_.patches) ChooseNumberStyles(sample_, history_, &choice_);
     if (adds() && !choice_.is_recalled) choice_.unsearched = UnsearchedColumn(sample_, fields_);
     if (adds() && history_.creates) choice_.offered = OfferedNumbers(sample_, fields_);
     for (const Column& column : sample_.columns()) {
@@ -148,7 +148,8 @@ class FieldChooser : FieldDraft {
   void RecallNumbering() {
     fields_.numbers_repeats = true;
     if (!adds() || given_.patches || history_.may_be_part)
-      choice_.doubt = {std::string(kNumberedIdsCause), Finding::kNumberedIds, "id"};
+      choice_.doubt = {std::string(kNumberedIdsCause), Finding::kAmbiguity, Finding::kNumberedIds,
+                       "id"};
   }
 
   // The node derives the rest from the merged record.
@@ -199,14 +200,18 @@ class FieldChooser : FieldDraft {
       if (!fields_.IsExact(name)) fields_.exact.push_back(name);
       for (const std::string& tag : tags) {
         if (NameOfTag(tag) != name || !FindName(stored_->tags(), tag).empty()) continue;
-        choice_.doubt = {StrCat("the tag '", name, "' is exact"), Finding::kRenamedExactTag,
-                         "exact"};
+        choice_.doubt = {StrCat("the tag '", name, "' is exact"), Finding::kAmbiguity,
+                         Finding::kRenamedExactTag, "exact"};
       }
       const bool may_be_there = ColumnOf(kTagsMember, field) != nullptr || MayComeLater();
       if (adds() && !may_be_there) {
         choice_.doubt = {StrCat("it lacks '", FieldPath(kTagsMember, field),
                                 "', so no tenant would find its items"),
-                         Finding::kAbsentExactTag, "exact", "", name};
+                         Finding::kAmbiguity,
+                         Finding::kAbsentExactTag,
+                         "exact",
+                         "",
+                         name};
       }
       const bool is_read = !given_.patches || !tags.empty();
       if (!is_read || (follows_ && !IsGiven(kTagsMember)) || std::ranges::count(tags, field) > 0)
@@ -277,7 +282,9 @@ class FieldChooser : FieldDraft {
         {StrCat(sample_.is_json() && sample_.is_partial ? "the first records lack '"
                                                         : "the input lacks '",
                 field, "', so ", effect),
-         Finding::kRemark, role});
+         Finding::kRemark,
+         {},
+         role});
   }
 
   bool IsSettled() const { return follows_ && history_.adds_no_roles; }
@@ -330,14 +337,15 @@ class FieldChooser : FieldDraft {
       fields_.weight = kNoWeightField;
     const size_t merged = id_doubt_.empty() ? 0 : ChooseListedId(sample_, &fields_);
     if (merged > 0) NumberRepeats(merged);
-    const bool is_about_id = choice_.doubt.kind == Finding::kNoUniqueId;
+    const bool is_about_id = choice_.doubt.topic == Finding::kNoUniqueId;
     const bool is_told = merged > 0 && is_about_id;
     if (is_about_id && !fields_.id_parts.empty()) {
       choice_.doubt.sentence += StrCat(", so the id is '", fields_.id, "' and '",
                                        StrJoin(fields_.id_parts, "' and '"), "'");
     }
     if (!is_told && (!choice_.lacks_text || !NamesTitle(fields_.word)))
-      choice_.notes.emplace_back(choice_.doubt).kind = Finding::kGuess;
+      choice_.notes.push_back({choice_.doubt.sentence, Finding::kRemark, Finding::kGuess,
+                               choice_.doubt.role, choice_.doubt.column, choice_.doubt.value});
     choice_.doubt = {};
     choice_.suggested = {};
   }
@@ -351,7 +359,9 @@ class FieldChooser : FieldDraft {
                                     merged == 1 ? " record has" : " records have",
                                     " the id of an earlier one, so such ids end in |2, |3 and so "
                                     "on; later loads must sync or replace the whole file"),
-                             Finding::kRemark, "id"});
+                             Finding::kRemark,
+                             {},
+                             "id"});
     fields_.numbers_repeats = true;
   }
 
@@ -416,7 +426,7 @@ class FieldChooser : FieldDraft {
         fields_.members[kValueMember].push_back(column.field);
       } else if (stored_ == nullptr && choice_.doubt.empty()) {
         choice_.doubt = {StrCat("the items have no place for '", column.field, "'"),
-                         Finding::kPublicValue, "value", column.field};
+                         Finding::kRemark, Finding::kPublicValue, "value", column.field};
       }
     }
   }

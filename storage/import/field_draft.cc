@@ -38,7 +38,8 @@ bool FieldDraft::IsRead(const Column& column) const {
 }
 
 bool FieldDraft::IsFreeText(const Column& column) const {
-  return column.has_text() && !IsRead(column) && FindName(fields_.values(), column.field).empty();
+  return column.has_text() && !column.numbers.HasPrices() && !IsRead(column) &&
+         FindName(fields_.values(), column.field).empty();
 }
 
 std::string FieldDraft::Label(const Column* column) {

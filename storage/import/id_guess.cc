@@ -42,7 +42,7 @@ class IdGuess : FieldDraft {
     const Column* id = sample_.Find(fields_.id);
     if (id != nullptr && id->code_lists > 0) {
       choice_.notes.push_back(
-          {Label(id) + " has lists of codes, so it is not the id", Finding::kRemark, "id"});
+          {Label(id) + " has lists of codes, so it is not the id", Finding::kRemark, {}, "id"});
       id = FindUniqueId(text, NameMatch::kLastWord);
       fields_.id = id == nullptr ? "" : id->field;
     }
@@ -62,7 +62,7 @@ class IdGuess : FieldDraft {
     if (better != nullptr) {
       fields_.id = better->field;
       choice_.notes.push_back(
-          {StrCat(fault, ", so the id is ", Label(better)), Finding::kRemark, "id"});
+          {StrCat(fault, ", so the id is ", Label(better)), Finding::kRemark, {}, "id"});
       return;
     }
     if (faults.merged == 0) return;
@@ -80,11 +80,16 @@ class IdGuess : FieldDraft {
         least == NameMatch::kNone && id != nullptr && CheckKey({&text}, text).merged == 0;
     if (id != nullptr && !text_serves && !loses_texts && FindUniqueId(text, least) == nullptr)
       return choice_.notes.push_back(
-          {reason + "; the last of each counts", Finding::kRemark, "id"});
+          {reason + "; the last of each counts", Finding::kRemark, {}, "id"});
     better = FindUniqueId(text, least, true);
     if (better == nullptr && text_serves) better = &text;
     if (better == nullptr)
-      *no_id = {reason, Finding::kNoUniqueId, "id", "", Label(id != nullptr ? id : &text)};
+      *no_id = {reason,
+                Finding::kAmbiguity,
+                Finding::kNoUniqueId,
+                "id",
+                "",
+                Label(id != nullptr ? id : &text)};
     Doubt(better == nullptr ? *no_id : Finding{reason}, &Fields::id, better);
     if (better != nullptr || picks_public_) return;
     Fields listed = fields_;

@@ -14,8 +14,9 @@ RecordSample SampleJson(const Layout& layout, ByteSource source, const RecordRul
                         const LoadHistory& history,
                         const std::function<std::string(std::string_view)>& record_of) {
   RecordSample sample(SampledPathsOf(given, history));
-  ImportPlan plan{.layout = layout, .bytes_max = kJsonRecordBytesMax};
-  plan.rules.renames = given.renames;
+  ReaderPlan plan{{}, layout};
+  plan.bytes_max = kJsonRecordBytesMax;
+  plan.fields.renames = given.renames;
   RecordReader reader(std::move(source), std::move(plan));
   size_t count = 0;
   while (count < kSampledRecords && reader.Next()) {
@@ -70,7 +71,7 @@ void CheckJsonChoice(std::span<const std::string> values, const RecordSample& sa
   const auto is_valid = [&read](const std::string& value) { return read(value).ok(); };
   if (is_valid(values[0]) || std::ranges::count_if(values, is_valid) * 2 >= std::ssize(values))
     return;
-  choice->doubt = {"most weights are invalid: " + read(values[0]).message(),
+  choice->doubt = {"most weights are invalid: " + read(values[0]).message(), Finding::kAmbiguity,
                    Finding::kInvalidWeights, "weight", choice->fields.weight};
   if (!choice->is_recalled) choice->suggested.weight = kNoWeightField;
 }

@@ -24,8 +24,8 @@ void CheckLocationFields(FieldChoice* choice) {
       fields[0].swap(fields[1]);
   } else if (first == LocationName::kLatitude || first == LocationName::kLongitude) {
     // With a decimal comma, it would pass for both.
-    choice->doubt = {StrCat('\'', fields[0], "' is one coordinate"), Finding::kOneCoordinate,
-                     kLocationMember.name};
+    choice->doubt = {StrCat('\'', fields[0], "' is one coordinate"), Finding::kAmbiguity,
+                     Finding::kOneCoordinate, kLocationMember.name};
   }
 }
 

@@ -10,44 +10,118 @@
 namespace trifecta {
 namespace {
 
-NumberEvidence::Context ContextOf(const RecordSample& sample, const SampledColumn& column,
-                                  NumberStyle earlier) {
-  return {sample.usual_mark, sample.is_workbook, NamesMoney(column.field), std::move(earlier)};
-}
-
-// Those from 1970 to 2099, under a header of dates.
-bool HasSpreadsheetDays(const SampledColumn& column) {
-  const auto is_day = [](const std::string& cell) {
+// A spreadsheet's days from 1970 to 2099, days such as 20260301, or Unix times in milliseconds.
+bool HasNumericDates(const SampledColumn& column) {
+  const auto is_date = [](const std::string& cell) {
     const double number = ParseDecimal<double>(cell).value_or(0);
-    return number >= 25'569 && number <= 73'050;
+    return (number >= 25'569 && number <= 73'050) || (number >= 1e12 && number < 1e13) ||
+           (number > 19e6 && number < 22e6 &&
+            NumberOfCell(cell, {.dates = NumberStyle::kYearFirst}).value);
   };
   return RankAsDate(column.field) > 1 && !column.examples.empty() &&
-         std::ranges::all_of(column.examples, is_day);
+         std::ranges::all_of(column.examples, is_date);
 }
 
-NumberStyle StyleOfColumn(const RecordSample& sample, const std::string& path,
-                          const NumberStyle& earlier, std::vector<Finding>* notes) {
+NumberEvidence::Context ContextOf(const RecordSample& sample, const SampledColumn& column,
+                                  NumberStyle earlier) {
+  return {sample.usual_mark, sample.is_workbook, NamesMoney(column.field), HasNumericDates(column),
+          std::move(earlier)};
+}
+
+bool States(const RecordRules& fields, std::string_view path, std::string_view word) {
+  return std::ranges::any_of(fields.stated_styles, [&](const auto& one) {
+    return IsSameName(one.first, path) && one.second == word;
+  });
+}
+
+NumberStyle WithStated(NumberStyle style, const RecordRules& fields, std::string_view path) {
+  if (States(fields, path, "point")) style.decimal = NumberStyle::kPoint;
+  if (States(fields, path, "comma")) style.decimal = NumberStyle::kComma;
+  if (States(fields, path, "dmy")) style.dates = NumberStyle::kDayFirst;
+  if (States(fields, path, "mdy")) style.dates = NumberStyle::kMonthFirst;
+  return style;
+}
+
+Finding StyleDoubt(std::string_view path, std::string_view what, std::string_view word,
+                   const NumberStyle& style) {
+  Finding doubt = Finding::OfOption(StrCat('\'', path, "' has ", what, " (the style ", word,
+                                           ", or in the fields ", style.SettingFor(path), ')'),
+                                    "style", StrCat(path, '=', word));
+  doubt.column = path;
+  return doubt;
+}
+
+// `doubt` is set unless it has been.
+NumberStyle StyleOfColumn(const RecordSample& sample, const RecordRules& fields,
+                          const std::string& path, const NumberStyle& earlier, Finding* doubt) {
   const SampledColumn* const column = sample.Find(path);
   if (column == nullptr) return earlier;
-  if (HasSpreadsheetDays(*column)) {
-    notes->push_back({StrCat('\'', path,
-                             "' seems to hold a spreadsheet's day numbers, which are not read as "
-                             "dates; format the column as dates, and save the file again"),
-                      Finding::kRemark, kNumbersMember.name, path});
+  const NumberEvidence& cells = column->numbers;
+  const NumberEvidence::Context context =
+      ContextOf(sample, *column, WithStated(earlier, fields, path));
+  const NumberStyle style = WithStated(cells.Decide(context), fields, path);
+  // Algolia's routes read each facet as a number too, although most facets are texts.
+  if (!doubt->empty() || !FindName(fields.tags(), path).empty()) return style;
+  if (cells.HasAmbiguousMark(context)) {
+    const char mark = cells.commoner_mark();
+    *doubt = StyleDoubt(path,
+                        StrCat("numbers such as 1", mark,
+                               "299, which may be fractions or thousands, but are more likely ",
+                               style.IsDecimal(mark, context.usual) ? "fractions" : "thousands"),
+                        style.decimal == NumberStyle::kPoint ? "point" : "comma", style);
+  } else if (cells.HasAmbiguousDates(style)) {
+    *doubt = StyleDoubt(path,
+                        "dates such as 03/04/2027, which may have the month first (mdy) or the day",
+                        "dmy", {.dates = NumberStyle::kDayFirst});
+  } else if (const std::string units = cells.MixedUnits(context);
+             !units.empty() && !States(fields, path, "mixed")) {
+    *doubt = StyleDoubt(path, units + "; convert them to one unit, or let them count as they are",
+                        "mixed", style);
   }
-  const NumberEvidence::Context context = ContextOf(sample, *column, earlier);
-  NumberStyle style = column->numbers.Decide(context), other = style;
-  if (!column->numbers.IsGuess(context)) return style;
-  const char mark = column->numbers.commoner_mark();
-  const bool is_decimal = style.IsDecimal(mark, context.usual);
-  other.decimal = is_decimal    ? NumberStyle::kNeither
-                  : mark == '.' ? NumberStyle::kPoint
-                                : NumberStyle::kComma;
-  notes->push_back({StrCat("in '", path, "', a number such as 1", mark, "299 is read as ",
-                           is_decimal ? "a fraction" : "1299",
-                           "; if that is wrong, give the fields ", other.SettingFor(path)),
-                    Finding::kRemark, kNumbersMember.name, path});
   return style;
+}
+
+// Scores such as 0.12 would all be rounded to 0.
+double ScaleOfWeights(const SampledColumn* column) {
+  constexpr double kSmallMax = 2, kScaledMin = 100;
+  double scale = 1;
+  if (column == nullptr || !column->Mostly(column->fractions) || column->figure_max > kSmallMax)
+    return scale;
+  while (column->figure_max * scale < kScaledMin && scale < kWeightScaleMax) scale *= 1000;
+  return scale;
+}
+
+// Only the fields can hold these two styles, since each item must follow its record.
+void ChooseLastingStyles(const RecordSample& sample, bool stores, FieldChoice* choice) {
+  RecordRules& fields = choice->fields;
+  const auto set = [&](const std::string& path, const NumberStyle& style) {
+    if (style == fields.styles[path]) return;
+    if (stores) return fields.styles.Set(path, style);
+    choice->doubt = {StrCat("the collection reads '", path,
+                            "' in another style; first give its fields ", style.SettingFor(path))};
+  };
+  if (const double given = std::exchange(fields.weight_scale, 1); fields.has_weight()) {
+    NumberStyle style = fields.styles[fields.weight];
+    if (given != 1 || (stores && style.scale == 1))
+      style.scale = given != 1 ? given : ScaleOfWeights(sample.Find(fields.weight));
+    if (given == 1 && style != fields.styles[fields.weight])
+      choice->notes.push_back({StrCat("the weights in '", fields.weight, "' are multiplied by ",
+                                      static_cast<uint64_t>(style.scale))});
+    set(fields.weight, style);
+  }
+  const std::vector<std::string>& location = fields.members[kLocationMember];
+  const SampledColumn* const column = location.size() == 1 ? sample.Find(location[0]) : nullptr;
+  if (column == nullptr || column->pairs == 0 || location[0].ends_with("coordinates")) return;
+  const std::string& path = location[0];
+  if (States(fields, path, "lat-first") || States(fields, path, "lon-first"))
+    return set(path, {.is_lon_first = States(fields, path, "lon-first")});
+  if (!stores || fields.styles.Find(path) != nullptr) return;
+  if (column->has_longitudes[0] != column->has_longitudes[1])
+    return set(path, {.is_lon_first = column->has_longitudes[0]});
+  if (choice->doubt.empty())
+    choice->doubt =
+        StyleDoubt(path, "pairs that may have the latitude first (lat-first) or the longitude",
+                   "lon-first", {.is_lon_first = true});
 }
 
 }  // namespace
@@ -62,13 +136,20 @@ void ChooseNumberStyles(const RecordSample& sample, const LoadHistory& history,
   for (const std::string& path : fields.members[kNumbersMember]) {
     if (given.Find(path) != nullptr) continue;
     const NumberStyle& earlier = stored.styles[path];
-    NumberStyle style = StyleOfColumn(sample, path, earlier, &choice->notes);
+    NumberStyle style = StyleOfColumn(sample, fields, path, earlier, &choice->doubt);
     if (stores || FindName(stored.members[kNumbersMember], path).empty()) {
       if (style != NumberStyle()) fields.styles.Set(path, std::move(style));
     } else if (style != earlier) {
       fields.file_styles.Set(path, std::move(style));
     }
   }
+  // A replacement keeps them.
+  for (const auto& [path, style] : stored.styles.list()) {
+    if ((style.scale != 1 || style.is_lon_first) && !history.starts_over &&
+        fields.styles.Find(path) == nullptr)
+      fields.styles.Set(path, style);
+  }
+  ChooseLastingStyles(sample, stores, choice);
 }
 
 void CheckMergedNumbers(const RecordSample& sample, const Fields& stored, FieldChoice* choice) {
@@ -82,13 +163,19 @@ void CheckMergedNumbers(const RecordSample& sample, const Fields& stored, FieldC
       choice->doubt = {StrCat("the collection would misread the numbers in '", path,
                               "'; write them like 1299.5 or 2027-01-31, or give the fields ",
                               own.SettingFor(path)),
-                       Finding::kRemark, kNumbersMember.name, path};
+                       Finding::kRemark,
+                       {},
+                       kNumbersMember.name,
+                       path};
     } else if (column->texts + column->figures == column->judged &&
                column->numbers.CountReadable(earlier) < column->filled &&
                FindName(stored.tags(), path).empty()) {
       choice->notes.push_back(
           {StrCat("some cells of '", path, "' give no number, so their items lose it"),
-           Finding::kRemark, kNumbersMember.name, path});
+           Finding::kRemark,
+           {},
+           kNumbersMember.name,
+           path});
     }
   }
 }
@@ -96,8 +183,10 @@ void CheckMergedNumbers(const RecordSample& sample, const Fields& stored, FieldC
 void AddNumberStyles(const RecordSample& sample, Fields* fields, std::vector<Finding>* notes) {
   for (const std::string& path : fields->members[kNumbersMember]) {
     if (fields->styles.Find(path) != nullptr) continue;
-    if (NumberStyle style = StyleOfColumn(sample, path, {}, notes); style != NumberStyle())
-      fields->styles.Set(path, std::move(style));
+    Finding doubt;
+    NumberStyle style = StyleOfColumn(sample, {*fields}, path, {}, &doubt);
+    if (style != NumberStyle()) fields->styles.Set(path, std::move(style));
+    if (!doubt.empty()) notes->push_back(std::move(doubt));
   }
 }
 
@@ -120,8 +209,9 @@ std::vector<std::string> OfferedNumbers(const RecordSample& sample, const Fields
     for (const SampledColumn& column : sample.columns()) {
       // A sale price is mostly empty.
       const int own = rank(column) * (column.filled * 2 > sample.size() ? 2 : 1);
-      if (own <= best_rank || !is_free(column)) continue;
-      best = &column;
+      if (own < best_rank || own == 0 || !is_free(column)) continue;
+      // Of two prices, one may be what the shop pays.
+      if (own > best_rank || rank == +rank_as_price) best = own > best_rank ? &column : nullptr;
       best_rank = own;
     }
     if (best != nullptr && FindName(fields.members[kNumbersMember], best->field).empty())

@@ -1,7 +1,6 @@
 #include "storage/import/number_evidence.h"
 
 #include <algorithm>
-#include <cassert>
 
 #include "storage/base/ascii.h"
 #include "storage/base/text.h"
@@ -37,6 +36,7 @@ void NumberEvidence::Observe(std::string_view cell) {
   cell = Trim(cell);
   const auto digits = std::ranges::count_if(cell, IsDecimalDigit);
   booleans_ += EqualsIgnoringCase(cell, "true") || EqualsIgnoringCase(cell, "false") ? 1 : 0;
+  words_ += digits == 0 && !cell.empty() ? 1 : 0;
   if (digits == 0) return;
   ++cells_;
   years_ += IsYear(cell) ? 1 : 0;
@@ -51,6 +51,13 @@ void NumberEvidence::Observe(std::string_view cell) {
     marks_.Observe(amount->number);
     currencies_ += amount->currency.empty() ? 0 : 1;
     has_mills_ |= amount->has_mills();
+    // A word, or a symbol and a code, may be two names of one currency.
+    const std::string_view currency = amount->currency == "￥" ? "¥" : amount->currency;
+    const auto is_capital = [](char c) { return c >= 'A' && c <= 'Z'; };
+    const bool is_code = currency.size() == 3 && std::ranges::all_of(currency, is_capital);
+    if (auto& seen = is_code ? codes_ : symbols_;
+        (is_code || CountCharacters(currency) == 1) && currency != seen[0])
+      seen[seen[0].empty() ? 0 : 1] = currency;
     if (amount->pattern.empty()) {
       ++bare_amounts_;
     } else if (patterns_.contains(amount->pattern) ||
@@ -101,44 +108,41 @@ char NumberEvidence::EvidentDecimal(char usual) const {
   return VotesFor(usual, marks_) > 0 ? usual : '\0';
 }
 
-bool NumberEvidence::IsGuess(const Context& context) const {
-  if (marks_.point.either + marks_.comma.either == 0) return false;
-  if (EvidentDecimal(context.usual) == 0) return context.earlier.decimal == NumberStyle::kUnstated;
-  return VotesFor('.', marks_) > 0 && VotesFor(',', marks_) > 0;
+bool NumberEvidence::HasAmbiguousMark(const Context& context) const {
+  if (marks_.point.either + marks_.comma.either == 0 ||
+      context.earlier.decimal != NumberStyle::kUnstated)
+    return false;
+  if (EvidentDecimal(context.usual) != 0)
+    return VotesFor('.', marks_) > 0 && VotesFor(',', marks_) > 0;
+  return marks_[context.usual].either > 0 && !has_mills_;
+}
+
+std::string NumberEvidence::MixedUnits(const Context& context) const {
+  for (const auto& seen : {symbols_, codes_}) {
+    if (!seen[1].empty()) return StrCat("amounts in ", seen[0], " and in ", seen[1]);
+  }
+  const auto* const shared = SharedPattern();
+  if (shared == nullptr || shared->first.ends_with('#') || bare_amounts_ == 0 ||
+      shared->first == context.earlier.pattern)
+    return "";
+  return StrCat("amounts with and without '", shared->first.substr(shared->first.find('#') + 1),
+                '\'');
 }
 
 NumberStyle::Decimal NumberEvidence::DecideDecimal(const Context& context) const {
-  const char mark = EvidentDecimal(context.usual);
-  if (mark == 0) return IsGuess(context) ? GuessDecimal(context) : context.earlier.decimal;
-  const bool is_open = marks_.point.either + marks_.comma.either == 0;
-  if (is_open && mark == '.' && context.usual == '.' &&
-      context.earlier.decimal == NumberStyle::kUnstated)
-    return NumberStyle::kUnstated;
-  // A price without thousandths has groups by either mark, also in a later file of another locale.
-  const bool has_only_cents = (context.names_money || has_currency()) && !has_mills_ &&
-                              marks_[mark].either + marks_[mark].long_decimals == 0;
-  return has_only_cents ? NumberStyle::kNeither : DecimalOf(mark);
-}
-
-NumberStyle::Decimal NumberEvidence::GuessDecimal(const Context& context) const {
-  // Of so many fractions without their last zeros, one would have fewer than three digits.
-  constexpr uint64_t kTellingCells = 30;
-  const char mark = commoner_mark();
-  const MarkCounts::Mark& seen = marks_[mark];
-  assert(seen.either > 0);
-  const bool is_money = (context.names_money || has_currency()) && !has_mills_;
-  if (mark != context.usual) return is_money ? NumberStyle::kNeither : DecimalOf(context.usual);
-  if (context.is_workbook && !has_currency()) return DecimalOf(mark);
-  // A database prints every cell of a column with three decimals, and without a currency.
-  const bool has_groups =
-      marks_.integers > 0 ? marks_.long_integers == 0 && (is_money || seen.either >= kTellingCells)
-                          : is_money && (has_currency() || SharedPattern() != nullptr) &&
-                                !(seen.may_be_unit_prices && seen.either > 1);
-  return has_groups ? NumberStyle::kNeither : DecimalOf(mark);
+  if (const char mark = EvidentDecimal(context.usual)) return DecimalOf(mark);
+  if (marks_.point.either + marks_.comma.either == 0 ||
+      context.earlier.decimal != NumberStyle::kUnstated)
+    return context.earlier.decimal;
+  const MarkCounts::Mark& seen = marks_[context.usual];
+  const bool has_groups = seen.either > 0 && !has_mills_ &&
+                          (context.names_money || has_currency()) && !seen.may_be_unit_prices;
+  return DecimalOf(has_groups ? OtherMark(context.usual) : context.usual);
 }
 
 NumberStyle::Dates NumberEvidence::DecideDates(const Context& context) const {
   if (context.is_workbook && durations_ * 2 > cells_) return NumberStyle::kDays;
+  if (context.has_numeric_dates && !context.earlier.has_dates()) return NumberStyle::kYearFirst;
   if (!has_dates()) return context.earlier.dates;
   if (day_first_ > 0 && month_first_ > 0) return NumberStyle::kYearFirst;
   if (day_first_ + month_first_ > 0)

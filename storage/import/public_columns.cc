@@ -106,7 +106,8 @@ constexpr std::string_view kPriceWords =
 // Amounts that are not what a visitor pays.
 constexpr std::string_view kOtherMoneyWords =
     " cost purchase wholesale supplier compare old original discount tax shipping margin fee salary"
-    " revenue budget ek einkaufspreis kosten achat cout coste costo custo ";
+    " revenue budget ek einkaufspreis kosten achat cout coste costo custo buy buying dealer"
+    " trade compra acquisto beli inkoop ";
 constexpr std::string_view kDateWords = " date datum fecha data created added posted ";
 constexpr std::string_view kVoteWords = " votes reviews stimmen bewertungen avis votos ";
 

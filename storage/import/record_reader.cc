@@ -35,8 +35,11 @@ Status CheckIsNotRounded(std::string_view id, const Fields& fields) {
 
 }  // namespace
 
-RecordReader::RecordReader(ByteSource text, ImportPlan plan) : plan_(std::move(plan)) {
+RecordReader::RecordReader(ByteSource text, ReaderPlan plan) : plan_(std::move(plan)) {
   const Layout& layout = plan_.layout;
+  const Fields& all = plan_.fields;
+  naming_rules_ = RecordRules::Of(
+      {.word = all.word, .id = all.id, .joined = all.joined, .id_parts = all.id_parts});
   assert(plan_.table.has_value() == (layout.form == Layout::kTable));
   if (plan_.table) {
     table_.emplace(std::move(text), *plan_.table).on_note = [this](Finding finding) {
@@ -65,8 +68,8 @@ void RecordReader::Follow(const RecordRules& rules) {
 bool RecordReader::Next() {
   if (!table_) {
     if (!(lines_ ? lines_->Next(&line_) : json_->Next(&line_))) return false;
-    if (plan_.rules.renames.empty() || line_.overlong()) return true;
-    line_.text = renamed_ = WithMembersRenamed(plan_.rules.renames, line_.text);
+    if (plan_.fields.renames.empty() || line_.overlong()) return true;
+    line_.text = renamed_ = WithMembersRenamed(plan_.fields.renames, line_.text);
     line_.bytes = renamed_.size();
     return true;
   }
@@ -93,15 +96,15 @@ bool RecordReader::is_blank() const {
 }
 
 const RecordRules& RecordReader::rules() const {
-  return later_rules_ ? *later_rules_ : plan_.table ? plan_.table->fields : plan_.rules;
+  return later_rules_ ? *later_rules_ : plan_.rules();
 }
 
-Result<bool> RecordReader::Convert(ItemObject* entry) {
+Result<bool> RecordReader::Read(ItemObject* entry, std::string* record) {
   if (!table_) TRIFECTA_RETURN_IF_ERROR(CheckJson(text()));
   if (adds_items() &&
       (table_ ? shop_.OmitsRow(*row(), rules(), note_) : shop_.OmitsObject(text(), rules(), note_)))
     return false;
-  TRIFECTA_RETURN_IF_ERROR(table_ ? ConvertRow(entry) : ConvertValue(entry));
+  TRIFECTA_RETURN_IF_ERROR(table_ ? ConvertRow(entry, record) : ConvertValue(entry, record));
   if (!adds_items()) return true;
   if (OmitsVariant(entry->item)) return false;
   if (rules().items && !rules().id.empty())
@@ -126,22 +129,29 @@ void RecordReader::Skip() {
   on_finding = std::move(sink);
 }
 
-Status RecordReader::ConvertRow(ItemObject* entry) {
+Status RecordReader::ConvertRow(ItemObject* entry, std::string* named) {
+  if (named != nullptr && table_->Name(entry, named)) return Status::Ok();
   if (!later_rules_) return table_->Convert(entry, plan_.of_items);
   const Result<std::string> record = ToRecord();
   if (!record.ok()) return record.status();
-  return TakeEntry(Derive({*record, true}, rules(), plan_.rules.leniency, note_), entry);
+  return TakeEntry(Derive({*record, true}, rules(), plan_.fields.leniency, note_), entry);
 }
 
-Status RecordReader::ConvertValue(ItemObject* entry) {
+Status RecordReader::ConvertValue(ItemObject* entry, std::string* named) {
   const RecordRules& fields = rules();
-  const Leniency leniency = plan_.rules.leniency;
+  const Leniency leniency = plan_.fields.leniency;
   std::string_view json = WithoutJsonSpace(text());
   // In a list such as ["Drill","Saw"], a string is the text of its record.
   std::string wrapped;
   if (json.starts_with('"') && fields.id.empty() && !fields.word.empty())
     json = wrapped = JsonWriter().BeginObject().Key(fields.word).Raw(json).EndObject().Take();
   if (!plan_.sampled_members.empty()) NoteUnsampledMembers(MembersOf(json));
+  if (named != nullptr && json.size() < kNamedRecordBytesMax &&
+      TakeEntry(ItemOfRecord(json, MembersOf(json), naming_rules_, note_), entry).ok() &&
+      !entry->item.text.empty()) {
+    *named = CompactJson(json);
+    return Status::Ok();
+  }
   if (!fields.patches) return TakeEntry(Derive({json}, fields, leniency, note_), entry);
   return TakeEntry(
       ItemOfRecord(json, MembersOf(json), fields, note_, {.is_json = true, .leniency = leniency}),

@@ -1,5 +1,5 @@
-// Reads the records of a text, for the CLI, bulk requests and previews alike. It divides the text,
-// omits what a shop does not show, and converts each other record. import_choice.h makes its plan.
+// Divides a text into lines, values or rows. Of records, it omits those that a shop does not show,
+// and converts the others. Only the importer and its samples use it.
 #pragma once
 
 #include <cstddef>
@@ -23,14 +23,21 @@ namespace trifecta {
 // An item is often a small part of its record, such as the name of a country with its borders.
 inline constexpr size_t kJsonRecordBytesMax = size_t{16} << 20;
 
-struct ImportPlan {
-  Layout layout{};
-  std::optional<TablePlan> table{};  // with Layout::kTable
-  RecordRules rules{};               // for JSON; a table's plan has its own
-  TableUse use = TableUse::kAdd;
-  bool of_items = true;  // otherwise, the rows of a table are words
+// The shape of a file whose rows or objects are read by fields.
+struct Records {
+  RecordRules fields{};  // for JSON; a table's plan has its own
+  std::optional<TablePlan> table{};
   // Sorted. If there are any, a later object with another member gets a note.
   std::vector<std::string> sampled_members{};
+  bool are_dumped = false;  // the fields apply to the records in the lines of a dump
+
+  const RecordRules& rules() const { return table ? table->fields : fields; }
+};
+
+struct ReaderPlan : Records {
+  Layout layout{};
+  TableUse use = TableUse::kAdd;
+  bool of_items = true;              // otherwise, the rows of a table are words
   size_t bytes_max = kLineBytesMax;  // of a line or a JSON value
   std::string name = "the file";     // for errors
 };
@@ -39,7 +46,7 @@ struct ImportPlan {
 class RecordReader {
  public:
   // `text` gives UTF-8 from its first line, without a byte order mark.
-  RecordReader(ByteSource text, ImportPlan plan);
+  RecordReader(ByteSource text, ReaderPlan plan);
   RecordReader(const RecordReader&) = delete;
   RecordReader& operator=(const RecordReader&) = delete;
 
@@ -55,7 +62,7 @@ class RecordReader {
   // Moves to the next line, value or row. False at the end, and after a failure: see status().
   bool Next();
   const Status& status() const;
-  const ImportPlan& plan() const { return plan_; }
+  const ReaderPlan& plan() const { return plan_; }
   // See JsonReader::found_beside.
   std::string_view found_beside() const { return json_ ? json_->found_beside() : ""; }
 
@@ -73,7 +80,10 @@ class RecordReader {
 
   // For a record that is neither blank nor overlong. Returns false if it is omitted, which a
   // finding explains. The item of a record without a text has only an id.
-  Result<bool> Convert(ItemObject* entry);
+  Result<bool> Convert(ItemObject* entry) { return Read(entry, nullptr); }
+  // The same for a caller that leaves the derivation to a node, if the record alone gives the same
+  // item. The entry then has only the id and the text, and `record` is set.
+  Result<bool> Name(ItemObject* entry, std::string* record) { return Read(entry, record); }
   // For a record that an earlier load has stored, so that later ones get the same ids as in that.
   void Skip();
   // For a caller that has converted a record itself: whether Convert would have omitted the item.
@@ -84,15 +94,17 @@ class RecordReader {
  private:
   const RecordRules& rules() const;
   bool adds_items() const { return plan_.of_items && plan_.use == TableUse::kAdd; }
-  Status ConvertRow(ItemObject* entry);
-  Status ConvertValue(ItemObject* entry);
+  Result<bool> Read(ItemObject* entry, std::string* record);
+  Status ConvertRow(ItemObject* entry, std::string* record);
+  Status ConvertValue(ItemObject* entry, std::string* record);
   void NoteUnsampledMembers(const std::vector<MemberText>& members);
 
-  const ImportPlan plan_;
+  const ReaderPlan plan_;
   std::optional<LineReader> lines_;  // exactly one of these three is set
   std::optional<JsonReader> json_;
   std::optional<TableReader> table_;
   std::optional<RecordRules> later_rules_;
+  RecordRules naming_rules_;  // read only the id and the text
   ShopRows shop_;
   RepeatedIds repeated_ids_;
   Line line_;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <cmath>
 #include <utility>
 
 #include "storage/base/text.h"
@@ -72,8 +73,9 @@ RecordSample::RecordSample(std::vector<std::string> paths) : paths_(std::move(pa
   std::erase_if(paths_, [](const auto& path) { return path.find('.') == std::string::npos; });
 }
 
-RecordSample::RecordSample(const TableShape& shape, ByteSource source)
+RecordSample::RecordSample(const TableShape& shape, ByteSource source, bool is_sheet)
     : usual_mark(shape.separator == ';' ? ',' : '.'),
+      is_workbook(is_sheet),
       is_regular(shape.has_header || shape.is_regular),
       is_json_(false),
       has_names_(shape.has_header) {
@@ -96,7 +98,9 @@ RecordSample::RecordSample(const TableShape& shape, ByteSource source)
     for (size_t i = 0; i < width; ++i) {
       const std::string_view cell = IsFailedCell(row.cells[i]) ? "0" : row.cells[i];
       AddCell(i, cell, true);
-      columns_[i].numbers.Observe(cell);
+      NumberEvidence& numbers = columns_[i].numbers;
+      is_sheet&& IsSheetFraction(cell, row.text) ? numbers.ObserveJson(cell)
+                                                 : numbers.Observe(cell);
     }
     ++size_;
   }
@@ -174,6 +178,14 @@ void RecordSample::AddCell(size_t index, std::string_view cell, bool is_scalar) 
     if (column.unpublished.empty()) column.unpublished = state;
     column.unpublished_count += state == column.unpublished ? 1 : 0;
   }
+  if (const auto pair =
+          JsonParts(cell.starts_with('[') && cell.size() < kExampleBytesMax ? cell : "");
+      pair.size() == 2) {
+    const std::optional<double> degrees[] = {ParseDecimal<double>(pair[0]),
+                                             ParseDecimal<double>(pair[1])};
+    column.pairs += degrees[0] && degrees[1] ? 1 : 0;
+    for (const size_t i : {0, 1}) column.has_longitudes[i] |= std::abs(degrees[i].value_or(0)) > 90;
+  }
   if (column.number_max != UINT64_MAX)
     column.number_max =
         std::max(column.number_max, ParseDecimal<uint64_t>(cell).value_or(UINT64_MAX));
@@ -194,6 +206,8 @@ void RecordSample::AddCell(size_t index, std::string_view cell, bool is_scalar) 
   ++(is_figure ? column.figures : column.texts);
   column.fractions +=
       is_figure && (has(".") || has(",")) && !WeightColumn().Parse(cell).ok() ? 1 : 0;
+  if (is_figure)
+    column.figure_max = std::max(column.figure_max, NumberOfCell(cell, {}).value.value_or(0));
   column.part_codes += IsPartCode(cell) ? 1 : 0;
   column.code_lists += IsListOfCodes(cell) ? 1 : 0;
   column.hyphenated += is_figure && cell.find('-', 1) < cell.size() - 1 ? 1 : 0;

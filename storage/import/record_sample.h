@@ -1,6 +1,7 @@
 // What the first records of a table or of JSON have in each column. Cells are kept as hashes.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -36,6 +37,9 @@ struct SampledColumn {
   size_t strings = 0, array_literals = 0;    // of all JSON strings; see TextsOfArrayCell
   bool has_counts = false;                   // see ColumnSample; only in tables
   bool has_locations = false;  // under a usual name for them, some cell has both coordinates
+  double figure_max = 0;       // of the first cells
+  size_t pairs = 0;            // arrays of two numbers
+  std::array<bool, 2> has_longitudes{};  // in those, by place: numbers that no latitude can be
   bool has_header = true;
   bool is_concealed = false;       // see RecordSample::Conceal
   std::string_view unpublished{};  // the first result of UnpublishedStateOf
@@ -64,7 +68,7 @@ class RecordSample {
   // Of JSON objects, with a column for each member, each member of those, and each of `paths`.
   explicit RecordSample(std::vector<std::string> paths);
   // Of the table that `source` gives from its first line.
-  RecordSample(const TableShape& shape, ByteSource source);
+  RecordSample(const TableShape& shape, ByteSource source, bool is_sheet);
 
   // `json` is valid. Anything but an object is ignored.
   void AddObject(std::string_view json);

@@ -40,7 +40,11 @@ Finding FindUnpublished(const RecordSample& sample, const SampledColumn& column,
              " of ", sample.is_partial ? "the first " : "", sample.size(),
              " records, which visitors would find too; remove them from the file, or give that "
              "column a role"),
-      Finding::kUnpublished, kTagsMember.name, column.field, std::string(column.unpublished)};
+      Finding::kRemark,
+      Finding::kUnpublished,
+      kTagsMember.name,
+      column.field,
+      std::string(column.unpublished)};
 }
 
 bool FindTranslatedExport(TablePlan* plan) {

@@ -67,7 +67,7 @@ Finding FindAbsentRole(const RecordSample& sample, const RecordRules& given, con
       return;
     absent.push_back({StrCat("it lacks the column '", path, "', which has the role ", role,
                              ", so the stored items would lose that part"),
-                      Finding::kAbsentRole, role, std::string(entry)});
+                      Finding::kAmbiguity, Finding::kAbsentRole, role, std::string(entry)});
   };
   for (const ItemMember& member : kItemMembers) {
     const auto is_given = [&](const auto& field) {

@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "storage/base/text.h"
-#include "storage/format/failed_cell.h"
 #include "storage/import/shop_rows.h"
 
 namespace trifecta {
@@ -33,25 +32,10 @@ bool HasWholeIds(const TablePlan& plan, std::string_view lines, const LoadHistor
 
 }  // namespace
 
-std::optional<TableShape> DetectKnownTable(const TableText& text, const RecordRules& given,
-                                           const LoadHistory& history, TableUse use,
-                                           bool* is_stored) {
-  const std::string lines = WithoutFailedCellMarks(text.sheet != nullptr ? text.lines : "");
-  const std::string_view plain = text.sheet != nullptr ? lines : text.lines;
-  TableHints hints{TableHints::kCertain, text.sheet != nullptr ? ',' : '\0', given.Names(),
-                   given.items};
-  hints.fears_lines = given.items || history.stored;
-  hints.guesses_header = history.GuessesHeader(given);
-  std::optional<TableShape> shape = DetectStoredTable(plain, hints, given, history, use);
-  if (is_stored != nullptr) *is_stored = shape.has_value();
-  if (history.stored && !history.starts_over) hints.names = history.stored->Names();
-  return shape ? shape : DetectTable(plain, hints);
-}
-
 ChosenTable ChooseTable(TableShape shape, const TableText& text, const RecordRules& given,
                         const LoadHistory& history, TableUse use) {
-  RecordSample sample(shape, text.source ? text.source : SourceOf(text.lines));
-  sample.is_workbook = text.sheet != nullptr;
+  RecordSample sample(shape, text.source ? text.source : SourceOf(text.lines),
+                      text.sheet != nullptr);
   // Stored items keep the columns that they have.
   const bool is_new = history.is_first && !history.stored && !history.keeps_ids;
   for (size_t i = 0; text.sheet != nullptr && is_new &&
@@ -66,8 +50,8 @@ ChosenTable ChooseTable(TableShape shape, const TableText& text, const RecordRul
   plan.checks_short_rows = use == TableUse::kAdd;
   if (plan.source == nullptr && FindTranslatedExport(&plan)) {
     std::erase_if(choice.notes,
-                  [](const Finding& note) { return note.kind == Finding::kUnpublished; });
-    if (choice.doubt.kind == Finding::kUnpublished) choice.doubt = {};
+                  [](const Finding& note) { return note.topic == Finding::kUnpublished; });
+    if (choice.doubt.topic == Finding::kUnpublished) choice.doubt = {};
   }
   if (!plan.problem.empty()) return {std::move(sample), std::move(choice), std::move(plan)};
   if (given.has_records() && history.is_first && !choice.is_recalled)

@@ -1,4 +1,4 @@
-// Plans a table of items, for the CLI, bulk requests and previews.
+// Plans a table of items.
 #pragma once
 
 #include <optional>
@@ -20,11 +20,6 @@ struct ChosenTable {
   FieldChoice choice;
   TablePlan plan;  // its problem comes before the doubt of the choice
 };
-
-// For a text that is known to be a table. `is_stored` tells whether DetectStoredTable found it.
-std::optional<TableShape> DetectKnownTable(const TableText& text, const RecordRules& given,
-                                           const LoadHistory& history, TableUse use,
-                                           bool* is_stored = nullptr);
 
 ChosenTable ChooseTable(TableShape shape, const TableText& text, const RecordRules& given,
                         const LoadHistory& history, TableUse use);

@@ -44,7 +44,8 @@ class Planner {
     if (fields_.whole_record) KeepAllColumns();
     if (!plan_.problem.empty()) return;
     if (!fields_.is_chosen && fields_.weight.empty() && use_ != TableUse::kDelete) ChooseWeight();
-    if (!fields_.is_chosen && fields_.word.empty()) ChooseWord();
+    if (!fields_.is_chosen && fields_.word.empty() && !ChooseLinks()) ChooseWord();
+    if (!fields_.is_chosen && fields_.word.empty() && fields_.weight.empty()) CheckWeight();
     if (use_ == TableUse::kDelete) plan_.weight.reset();
   }
 
@@ -54,7 +55,7 @@ class Planner {
     plan_.weights = WeightColumn(plan_.is_workbook              ? Point::kLikelyDecimal
                                  : plan_.shape.separator == ';' ? Point::kLikelyGroups
                                                                 : Point::kUnknown,
-                                 fields_.items);
+                                 fields_.items, fields_.WeightScale());
     std::vector<std::string> first;
     for (CsvReader reader(SourceOf(sample), plan_.shape.separator); reader.Next();) {
       const CsvRow& row = reader.row();
@@ -67,9 +68,9 @@ class Planner {
     }
     const Status valid = plan_.weights.CheckMost(first);
     if (valid.ok() || !plan_.problem.empty()) return;
-    plan_.problem = {
-        StrCat("most weights in ", plan_.Label(*plan_.weight), " are invalid: ", valid.message()),
-        Finding::kInvalidWeights, "weight", columns_[*plan_.weight].name};
+    plan_.problem = plan_.weights.Refusal(
+        StrCat("most weights in ", plan_.Label(*plan_.weight), " are invalid: ", valid.message()));
+    plan_.problem.column = columns_[*plan_.weight].name;
   }
 
  private:
@@ -143,6 +144,38 @@ class Planner {
 
   void ChooseWeight() {
     plan_.weight = ChooseByName("weight", MatchWeightName, &ColumnSample::has_figures, plan_.word);
+    if (!plan_.weight)
+      plan_.weight =
+          ChooseByName("weight", MatchReportedCount, &ColumnSample::has_figures, plan_.word);
+  }
+
+  // A weight that no usual header names may be a rank, or the first row may be no header.
+  void CheckWeight() {
+    if (!plan_.weight || !plan_.problem.empty()) return;
+    const ColumnSample& column = columns_[*plan_.weight];
+    if (plan_.shape.has_header && !plan_.shape.is_header_certain &&
+        MatchWeightName(column.name) == NameMatch::kNone &&
+        MatchReportedCount(column.name) == NameMatch::kNone)
+      Doubt(StrCat("its first line may be a header, or have the invalid weight ",
+                   plan_.Label(*plan_.weight)));
+  }
+
+  // A table of short links or redirects would lose its targets. But search keys can read values, so
+  // the user must ask for them.
+  bool ChooseLinks() {
+    const std::vector<size_t> links =
+        Select([](const ColumnSample& one) { return one.has_links(); });
+    if (links.empty() || links.back() == 0 || use_ != TableUse::kAdd || !fields_.values().empty())
+      return false;
+    const bool has_paths = links.size() > 1 && (links[0] == 0 || !plan_.shape.has_header);
+    if (!has_paths && (links[0] != 1 || !columns_[0].has_text() ||
+                       MatchWordName(columns_[0].name) != NameMatch::kNone ||
+                       MatchIdName(columns_[0].name) == NameMatch::kWhole))
+      return false;
+    plan_.word = has_paths ? links[0] : 0;
+    plan_.target = links[has_paths ? 1 : 0];
+    Doubt(StrCat(plan_.Label(*plan_.target), " seems to have the target of each link"));
+    return true;
   }
 
   // "Brand name" is not the word if "Product" stands before it. A code, such as "A1", is no rival.
@@ -180,9 +213,10 @@ class Planner {
     std::erase(counts, plan_.word);
     std::erase(counts, plan_.id);
     const bool needs_weight = !plan_.weight && fields_.weight.empty() && !counts.empty();
-    if (needs_weight && counts.size() == 1) {
-      plan_.weight = counts[0];
-    }
+    const auto likeliest = std::ranges::find_if(
+        counts, [this](size_t i) { return !NamesOtherNumbers(columns_[i].name); });
+    if (needs_weight && likeliest != counts.end() && (counts.size() == 1 || plan_.shape.has_header))
+      plan_.weight = *likeliest;
     const TableShape& shape = plan_.shape;
     // A number before the word, with no header above it, is as likely an id or a rank.
     const bool is_pair = columns_.size() == 2 && needs_weight &&

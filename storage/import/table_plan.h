@@ -41,6 +41,7 @@ struct TablePlan {
   Finding problem{};
   // With a problem: the word and the weight are guesses that the user can confirm.
   bool is_guess = false;
+  std::optional<size_t> target{};  // so is this column of links, as the value
 
   // How a message names a column: "Clicks" or "column 2".
   std::string Label(size_t index) const;

@@ -1,7 +1,6 @@
 #include "storage/import/table_reader.h"
 
 #include <algorithm>
-#include <array>
 #include <span>
 #include <utility>
 
@@ -51,6 +50,12 @@ VariantCells VariantCellsOf(const TablePlan& plan) {
 }
 
 }  // namespace
+
+bool NamesTotal(std::string_view word) {
+  constexpr std::string_view kNames[] = {"total", "totals", "grand total",
+                                         "sum",   "summe",  "gesamt"};
+  return std::ranges::any_of(kNames, [word](auto name) { return EqualsIgnoringCase(word, name); });
+}
 
 TableReader::TableReader(ByteSource source, TablePlan plan)
     : plan_(std::move(plan)),
@@ -269,23 +274,17 @@ bool TableReader::RepeatsHeader() const {
 // "total" may also be a word, so its weight must be the sum. Analytics leaves the word empty, and
 // its total includes rows that were not exported.
 bool TableReader::IsTotal() const {
-  constexpr std::array<std::string_view, 6> kNames = {"total", "totals", "grand total",
-                                                      "sum",   "summe",  "gesamt"};
-  const auto is_name = [&kNames](std::string_view cell) {
-    return std::ranges::any_of(kNames,
-                               [cell](auto name) { return EqualsIgnoringCase(cell, name); });
-  };
   if (!plan_.word) return false;
   const std::string_view word = Cell(*plan_.word), id = plan_.id ? Cell(*plan_.id) : "";
-  if (!word.empty() && !is_name(word)) return false;
-  if (plan_.fields.items && !id.empty() && !is_name(id)) return false;
+  if (!word.empty() && !NamesTotal(word)) return false;
+  if (plan_.fields.items && !id.empty() && !NamesTotal(id)) return false;
   if (!plan_.weight) {
     // The column that it sums is not read.
-    const auto fits = [&](auto cell) { return cell.empty() || is_name(cell) || IsFigure(cell); };
+    const auto fits = [&](auto cell) { return cell.empty() || NamesTotal(cell) || IsFigure(cell); };
     return plan_.fields.items && plan_.id && (id.empty() || word.empty()) &&
            std::ranges::any_of(row().cells, IsFigure) && std::ranges::all_of(row().cells, fits);
   }
-  if (word.empty() && std::ranges::any_of(row().cells, is_name)) return true;
+  if (word.empty() && std::ranges::any_of(row().cells, NamesTotal)) return true;
   const Result<uint64_t> weight = WeightColumn(plan_.weights).Parse(Cell(*plan_.weight));
   return weight.ok() && weighted_rows_ > 1 && sum_ > 0 &&
          (word.empty() ? *weight >= sum_ : *weight == sum_);
@@ -386,7 +385,24 @@ Status TableReader::ReadWeight(Record* record) {
   return Status::Ok();
 }
 
-Status TableReader::Convert(ItemObject* entry, bool is_item) {
+RecordField TableReader::FieldAt(const NamedColumn& column) const {
+  return {column.name.empty() ? plan_.shape.columns[column.index].name : column.name,
+          Cell(column.index),
+          column.name,
+          {},
+          CheckCell(column.index),
+          IsFraction(column.index)};
+}
+
+// The record has such a cell as a JSON number, to which no style applies.
+bool TableReader::IsFraction(size_t index) const {
+  return plan_.is_workbook && IsSheetFraction(Cell(index), row().text) && index != plan_.id &&
+         index != plan_.weight && !is_exact_[index] &&
+         std::ranges::count(plan_.id_parts, index, &NamedColumn::index) == 0;
+}
+
+// The id, the text and the weight.
+Status TableReader::ReadNames(bool is_item, Record* record) {
   TRIFECTA_RETURN_IF_ERROR(CheckRow());
   if (is_item && plan_.checks_short_rows) TRIFECTA_RETURN_IF_ERROR(CheckShortItemRow());
   if (const auto key = plan_.id ? plan_.id : plan_.word;
@@ -394,23 +410,39 @@ Status TableReader::Convert(ItemObject* entry, bool is_item) {
     return {key == plan_.word ? StatusCode::kInvalidWord : StatusCode::kInvalidItem,
             StrCat(plan_.Label(*key), " is empty")};
   }
-  const auto field_of = [this](const NamedColumn& column) {
-    return RecordField{column.name.empty() ? plan_.shape.columns[column.index].name : column.name,
-                       Cell(column.index),
-                       column.name,
-                       {},
-                       CheckCell(column.index)};
-  };
+  record->is_item = is_item;
+  record->leniency = plan_.fields.leniency;
+  if (plan_.word) record->text.content = Cell(*plan_.word);
+  for (const NamedColumn& column : plan_.joined) record->joined.push_back(FieldAt(column));
+  if (plan_.id) record->id = {plan_.fields.id, Cell(*plan_.id)};
+  for (const NamedColumn& column : plan_.id_parts) record->id_parts.push_back(FieldAt(column));
+  if (plan_.weight && !Cell(*plan_.weight).empty()) record->weight_problem = ReadWeight(record);
+  return Status::Ok();
+}
+
+bool TableReader::Name(ItemObject* entry, std::string* record) {
+  // A record lacks invalid cells, and what its column has told of the marks in a weight.
+  if (!plan_.word || Cell(*plan_.word).empty() || text().size() > kNamedRecordBytesMax / 2 ||
+      variants() > 0 || !IsValidUtf8(row().text) ||
+      (plan_.weight && !Cell(*plan_.weight).empty() && !IsDigits(Cell(*plan_.weight))))
+    return false;
+  Record names;
+  const NoteSink note = [this](const Finding& finding) { Note(finding); };
+  if (!ReadNames(true, &names).ok() || !ConvertRecord(names, plan_.fields, note, entry).ok())
+    return false;
+  entry->faults.clear();  // the node reports them
+  *record = RowJson();
+  if (record->size() > kNamedRecordBytesMax) record->clear();
+  return !record->empty();
+}
+
+Status TableReader::Convert(ItemObject* entry, bool is_item) {
   const RecordRules& fields = plan_.fields;
-  Record record{.is_item = is_item, .leniency = fields.leniency};
-  if (plan_.word) record.text.content = Cell(*plan_.word);
-  for (const NamedColumn& column : plan_.joined) record.joined.push_back(field_of(column));
-  if (plan_.id) record.id = {fields.id, Cell(*plan_.id)};
-  for (const NamedColumn& column : plan_.id_parts) record.id_parts.push_back(field_of(column));
-  if (plan_.weight && !Cell(*plan_.weight).empty()) record.weight_problem = ReadWeight(&record);
+  Record record;
+  TRIFECTA_RETURN_IF_ERROR(ReadNames(is_item, &record));
   for (const ItemMember& member : kItemMembers) {
     for (const NamedColumn& column : plan_.members[member]) {
-      RecordField& field = record.members[member].emplace_back(field_of(column));
+      RecordField& field = record.members[member].emplace_back(FieldAt(column));
       if (member == kTagsMember
               ? fields.IsExact(column.name)
               : member == kValueMember && fields.whole_record && is_exact_[column.index])
@@ -431,7 +463,8 @@ void TableReader::KeepRow(const NoteSink& note, ItemObject* entry) const {
   const std::optional<uint64_t> weight = entry->weight;
   // A row alone may not tell what its column has told of the weight's marks.
   if (weight && !ParseDecimal<uint64_t>(Cell(*plan_.weight))) {
-    const auto alone = WeightColumn::ParseAlone(Trim(Cell(*plan_.weight)), fields.decimal);
+    const auto alone =
+        WeightColumn::ParseAlone(Trim(Cell(*plan_.weight)), fields.decimal, fields.WeightScale());
     entry->weight = alone.ok() ? *alone : 0;
   }
   KeepRecord({fields.whole_record ? std::string(entry->item.value) : RowJson(), true}, fields, note,
@@ -446,7 +479,8 @@ std::string TableReader::RowJson() const {
   for (size_t i = 0; i < std::min(keys_.size(), row().cells.size()); ++i) {
     const std::string_view cell = is_exact_[i] ? UntrimmedCell(i) : Cell(i);
     if (cell.empty() || !IsValidUtf8(cell)) continue;
-    AppendJsonString(&json.append(",").append(keys_[i]), cell);
+    json.append(",").append(keys_[i]);
+    IsFraction(i) ? StrAppend(&json, cell) : AppendJsonString(&json, cell);
   }
   for (size_t i = 0; variants() > 0 && i < keys_.size(); ++i) {
     if (variants_.ListOf(i).empty()) continue;
@@ -466,7 +500,7 @@ Result<std::string> TableReader::ToRecord() const {
 }
 
 void TableReader::Note(const Finding& finding) {
-  if (on_note && noted_.insert(finding.sentence).second) on_note(finding);
+  if (on_note) on_note(finding);
 }
 
 }  // namespace trifecta

@@ -3,7 +3,6 @@
 
 #include <cstdint>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 
@@ -15,6 +14,12 @@
 #include "storage/record/record.h"
 
 namespace trifecta {
+
+// A longer record may not be kept, so a node cannot be left to derive its item.
+inline constexpr size_t kNamedRecordBytesMax = size_t{32} << 10;
+
+// Whether the word of a row may be that of a total.
+bool NamesTotal(std::string_view word);
 
 // One thread.
 class TableReader {
@@ -46,11 +51,13 @@ class TableReader {
   // Converts the row, which is not blank, with ConvertRecord. An item keeps it as its record if the
   // fields say so.
   Status Convert(ItemObject* entry, bool is_item = false);
+  // See RecordReader::Name. False if the row needs Convert.
+  bool Name(ItemObject* entry, std::string* record);
   // The row as a JSON object of its filled cells.
   Result<std::string> ToRecord() const;
 
   CsvReader& csv() { return csv_; }
-  // If set, receives the findings about the current row. Each kind of note comes once.
+  // If set, receives the findings about the current row.
   NoteSink on_note;
 
  private:
@@ -70,6 +77,9 @@ class TableReader {
   Status CheckCell(size_t index) const;
   Status CheckShortItemRow() const;
   Status CheckRow() const;
+  Status ReadNames(bool is_item, Record* record);
+  RecordField FieldAt(const NamedColumn& column) const;
+  bool IsFraction(size_t index) const;
   Status ReadWeight(Record* record);
   void KeepRow(const NoteSink& note, ItemObject* entry) const;
   std::string RowJson() const;
@@ -99,7 +109,6 @@ class TableReader {
   uint64_t weighted_rows_ = 0, sum_ = 0;  // of the converted rows
   bool follows_gap_ = false;              // the previous row was blank or a comment
   bool in_another_table_ = false;
-  std::set<std::string, std::less<>> noted_;
 };
 
 }  // namespace trifecta

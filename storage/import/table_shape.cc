@@ -79,8 +79,9 @@ bool NamesRecordText(std::string_view cell) {
 bool NamesNumbers(std::string_view cell) {
   constexpr std::array<std::string_view, 7> kMissing = {"n/a",  "na",  "nan", "null",
                                                         "none", "inf", "\\n"};
+  const bool has_wide_digit = cell.substr(0, 3) >= "\uff10" && cell.substr(0, 3) <= "\uff19";
   return !cell.empty() && cell.find_first_of("0123456789+-.#?") != 0 && !IsFigure(cell) &&
-         std::ranges::find(kMissing, LowerCase(cell)) == kMissing.end();
+         !has_wide_digit && std::ranges::find(kMissing, LowerCase(cell)) == kMissing.end();
 }
 
 ColumnSample SampleColumn(std::span<const SampleRow> rows, size_t index) {
@@ -95,6 +96,7 @@ ColumnSample SampleColumn(std::span<const SampleRow> rows, size_t index) {
     const std::string& cell = row.cells[index];
     if (column.filled++ == 0) column.example = cell;
     distinct.insert(cell);
+    column.links += IsLink(cell) ? 1 : 0;
     if (!IsFigure(cell)) continue;
     ++column.figures;
     column.weights += weights.Parse(cell).ok() ? 1 : 0;
@@ -127,7 +129,7 @@ class Reading {
   bool IsTable(DumpLikeness likeness) const {
     if (separator_ == kNoSeparator) return IsOneColumn(likeness);
     if (width_ < 2) return false;
-    if (hints_.fears_lines && IsDivided()) return true;
+    if ((hints_.fears_lines && IsDivided()) || HasTargets()) return true;
     if (likeness != DumpLikeness::kNone && !(hints_.fears_lines && is_named_) &&
         !std::ranges::all_of(rows_, [this](const auto& row) { return Fits(row); })) {
       return false;
@@ -168,7 +170,8 @@ class Reading {
                      .is_regular = fitting_ == body_.size() && !may_be_list,
                      .columns = {}};
     const uint64_t top = header_ != nullptr ? header_->line : rows_.empty() ? 1 : rows_[0].line;
-    shape.has_comments = first_comment_ < top;
+    shape.has_comments = first_comment_ < top || HasTargets();
+    shape.is_header_certain = is_header_certain_;
     shape.lines_above = top - 1;
     const size_t shorter = CountRows(body_, [this](const SampleRow& row) {
       return row.cells.size() > 1 && row.cells.size() < width_;
@@ -176,10 +179,14 @@ class Reading {
     const bool has_trimmed_rows = shorter > 2 && shorter * 10 > body_.size();
     shape.full_width = has_trimmed_rows ? 0 : width_;
     shape.first_line = header_ != nullptr ? header_->last_line + 1 : top;
-    const size_t count = header_ != nullptr ? header_->cells.size() : width_;
+    size_t count = header_ != nullptr ? header_->cells.size() : width_;
+    // Only some redirects have a status.
+    for (const SampleRow& row : separator_ == ' ' && HasTargets() ? body_ : body_.first(0))
+      count = std::max(count, row.cells.size());
     for (size_t i = 0; i < count; ++i) {
       shape.columns.push_back(SampleColumn(body_, i));
-      if (header_ != nullptr) shape.columns.back().name = header_->cells[i];
+      if (header_ != nullptr)
+        shape.columns.back().name = i < header_->cells.size() ? header_->cells[i] : "";
     }
     return shape;
   }
@@ -291,7 +298,12 @@ class Reading {
     const bool is_plain = std::ranges::all_of(first->cells, IsPlainName);
     size_t named = 0, unnamed = 0;
     for (size_t i = is_plain ? 0 : 1; i < width_; ++i) {
-      if (!SampleColumn(below, i).has_figures()) continue;
+      const ColumnSample column = SampleColumn(below, i);
+      if (column.has_links()) ++(IsPlainName(first->cells[i]) && is_plain ? named : unnamed);
+      if (!column.has_figures()) continue;
+      // "lamp,many" may as well be a row.
+      is_header_certain_ = width_ > 2 || first->cells[i].empty() || first->cells[i][0] < 'a' ||
+                           first->cells[i][0] > 'z';
       named += NamesNumbers(first->cells[i]) ? 1 : 0;
       unnamed += IsFigure(first->cells[i]) ? 1 : 0;
     }
@@ -319,6 +331,16 @@ class Reading {
     }
     return static_cast<double>(std::ranges::count(has_repeat, false)) <=
            kChanceMax * static_cast<double>(below.size());
+  }
+
+  // Whether the rows lead somewhere, as those of short links and redirects do. With spaces between
+  // the cells, that takes two links, since a word may end with one.
+  bool HasTargets() const {
+    const auto has_target = [this](const SampleRow& row) {
+      return separator_ == ' ' ? std::ranges::count_if(row.cells, IsLink) > 1
+                               : row.cells.size() > 1 && IsLink(row.cells[1]);
+    };
+    return CountRows(body_, has_target) * 2 > body_.size();
   }
 
   // A tab needs no such rule, since no text may have one.
@@ -428,6 +450,7 @@ class Reading {
   uint64_t first_comment_ = UINT64_MAX;
   size_t width_ = 1;
   const SampleRow* header_ = nullptr;
+  bool is_header_certain_ = true;
   bool is_named_ = false;  // the header has usual or expected names
   std::span<const SampleRow> body_;
   size_t fitting_ = 0;  // rows of `body_` that have `width_` cells
@@ -460,6 +483,11 @@ std::vector<std::string> TableShape::Names() const {
   std::vector<std::string> names(columns.size());
   std::ranges::transform(columns, names.begin(), &ColumnSample::name);
   return names;
+}
+
+bool IsLink(std::string_view cell) {
+  return (cell.starts_with('/') || cell.find("://") < cell.find_first_of("/ ")) &&
+         cell.find(' ') == std::string_view::npos;
 }
 
 bool HasFigureAfterTab(std::string_view line) {

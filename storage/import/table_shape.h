@@ -13,6 +13,8 @@
 
 namespace trifecta {
 
+// Whether it is a URL or an absolute path.
+bool IsLink(std::string_view cell);
 bool HasFigureAfterTab(std::string_view line);
 // Whether text directly follows the first of `,;|`. Prose has a space there: "Paris, TX".
 bool HasTightSeparator(std::string_view line);
@@ -52,22 +54,24 @@ struct TableHints {
 struct ColumnSample {
   std::string name;  // empty without a header
   std::string example;
-  size_t filled = 0, figures = 0, weights = 0, distinct = 0;
+  size_t filled = 0, figures = 0, weights = 0, distinct = 0, links = 0;
   bool is_row_number = false;
 
   bool has_text() const { return figures * 2 < filled; }
   bool has_figures() const { return figures * 2 > filled; }
+  bool has_links() const { return links * 2 > filled; }
   bool has_counts() const { return weights * 2 > filled && !is_row_number; }
 };
 
 struct TableShape {
   char separator = 0;
   bool has_header = false;
-  bool has_comments = false;  // lines that begin with '#', above the table
-  bool is_regular = true;     // no sampled line looks like a title, or like one word
-  size_t full_width = 0;      // of nearly all rows; 0 if many omit their last cells
-  uint64_t lines_above = 0;   // titles, comments and blank lines
-  uint64_t first_line = 1;    // of the data
+  bool is_header_certain = true;  // otherwise, it may be a row with an invalid number
+  bool has_comments = false;      // lines that begin with '#', above the table
+  bool is_regular = true;         // no sampled line looks like a title, or like one word
+  size_t full_width = 0;          // of nearly all rows; 0 if many omit their last cells
+  uint64_t lines_above = 0;       // titles, comments and blank lines
+  uint64_t first_line = 1;        // of the data
   std::vector<ColumnSample> columns;
 
   std::vector<std::string> Names() const;

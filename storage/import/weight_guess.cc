@@ -28,20 +28,21 @@ class WeightGuess : FieldDraft {
         return one.figures > 0 && one.figures * 2 >= one.judged;
       });
     if (std::erase_if(found, [this](const Column* one) { return IsMass(*one); }) > 0 && !follows_)
-      choice_.notes.push_back(
-          {"'weight' seems to be a mass, so it does not rank", Finding::kMass, "weight", "weight"});
+      choice_.notes.push_back({"'weight' seems to be a mass, so it does not rank", Finding::kRemark,
+                               Finding::kMass, "weight", "weight"});
     if (found.empty()) return;
     const bool refuses = !follows_ && !sample_.is_json();
     if (found.size() > 1) {
       const std::string both =
           StrCat("both ", Label(found[0]), " and ", Label(found[1]), " could be the weight");
       if (refuses) return Doubt({both}, &Fields::weight, found[0]);
-      choice_.notes.push_back({both + ", so neither is", Finding::kRivalWeights, "weight"});
+      choice_.notes.push_back(
+          {both + ", so neither is", Finding::kRemark, Finding::kRivalWeights, "weight"});
     } else if (IsSameName(found[0]->name, "weight") && found[0]->fractions > 1 &&
                found[0]->fractions * 10 > found[0]->judged) {
       if (follows_) return;
-      Doubt({Label(found[0]) + " has fractions, as a mass does", Finding::kMass, "weight",
-             found[0]->field},
+      Doubt({Label(found[0]) + " has fractions, as a mass does", Finding::kRemark, Finding::kMass,
+             "weight", found[0]->field},
             &Fields::weight, nullptr);
       choice_.suggested.weight = kNoWeightField;
     } else {

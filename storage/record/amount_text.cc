@@ -29,11 +29,16 @@ constexpr std::string_view kCurrencies[] = {
     "KWD", "BHD", "OMR", "JOD", "TND"};
 constexpr size_t kCurrenciesWithMills = 5;  // the last ones
 // clang-format on
-// They change the amount, so they are no text to ignore.
+// They change the amount, so they are no text to ignore. They count only beside a currency, because
+// 5 m may be a length. kScales has their powers of ten.
 constexpr std::string_view kMultipliers[] = {
-    "k",       "K",       "M",       "B",       "mn",   "bn",   "Mio",   "Mrd",
-    "million", "Million", "billion", "Billion", "lakh", "Lakh", "crore", "Crore",
-    "Cr",      "тыс",     "млн",     "万",      "萬",   "千",   "億",    "亿"};
+    "k",       "K",       "Tsd.", "Tsd",  "тыс.", "тыс",     "rb",     "ribu", "千",
+    "万",      "萬",      "lakh", "Lakh", "m",    "M",       "mn",     "Mio.", "Mio",
+    "million", "Million", "млн",  "jt",   "juta", "crore",   "Crore",  "Cr",   "億",
+    "亿",      "B",       "bn",   "Mrd.", "Mrd",  "billion", "Billion"};
+constexpr int kScales[] = {3, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5, 6, 6, 6, 6,
+                           6, 6, 6, 6, 6, 6, 7, 7, 7, 8, 8, 9, 9, 9, 9, 9, 9};
+static_assert(std::size(kScales) == std::size(kMultipliers));
 
 // A byte of a Latin or Cyrillic letter.
 bool MayBeLetter(char c) {
@@ -82,7 +87,7 @@ std::string_view TakeLastWord(std::span<const std::string_view> words, std::stri
 
 // Leaves in `before` what is neither a currency nor the sign.
 void ReadBeforeAmount(std::string_view* before, WrittenAmount* amount) {
-  constexpr std::string_view kSigns[] = {"-", "\u2212", "+"};
+  constexpr std::string_view kSigns[] = {"-", "\u2212", "\u2013", "+"};
   std::string_view sign = TakeLastWord(kSigns, before);
   *before = Trim(*before);
   for (int i = 0; i < 2; ++i) {  // as in "USD $5"
@@ -104,11 +109,20 @@ void ReadAfterAmount(std::string_view* after, WrittenAmount* amount) {
   constexpr std::string_view kNoCents[] = {",--",     ".--",     ",-", ".-",
                                            ",\u2013", ".\u2013", "/-", ":-"};
   TakeFirstWord(kNoCents, after);
-  *after = Trim(*after);
+  const std::string_view all = *after = Trim(*after);
+  const std::string_view multiplier = TakeFirstWord(kMultipliers, after);
   for (int i = 0; i < 2; ++i) {
     const std::string_view found = TakeFirstWord(kCurrencies, after);
     if (found.empty()) break;
     amount->currency = found;
+  }
+  if (!multiplier.empty() && amount->currency.empty()) {
+    *after = all;
+  } else if (!multiplier.empty()) {
+    amount->exponent = kScales[std::ranges::find(kMultipliers, multiplier) - kMultipliers];
+  } else if (*after == "¢") {
+    *amount = {std::move(amount->number), amount->is_negative, "$", "", -2};
+    *after = {};
   }
 }
 
@@ -127,7 +141,8 @@ bool AreMereWords(std::string_view before, std::string_view after, bool has_curr
       (!has_currency || std::ranges::any_of(kCurrencies, has_currency_after) ||
        !(MayBeLetter(after[0]) || after[0] == '/' || after[0] == '(')))
     return false;
-  return TakeFirstWord(kMultipliers, &after).empty();
+  const std::string_view multiplier = TakeFirstWord(kMultipliers, &after);
+  return multiplier.empty() || (multiplier == "m" && !has_currency);
 }
 
 }  // namespace

@@ -47,6 +47,7 @@ struct WrittenAmount {
   std::string_view currency{};  // static
   // The further text, with # in place of the rest, as in "from#" or "#incl. tax". Mostly empty.
   std::string pattern{};
+  int exponent = 0;  // the amount is the number times ten to this power, as in £1.2m
 };
 
 // How the numbers of a column use the point and the comma.

@@ -52,6 +52,11 @@ NameMatch MatchPopularityName(std::string_view name) {
   return std::min(MatchName(counted, kUses), NameMatch::kLastWord);
 }
 
+NameMatch MatchReportedCount(std::string_view name) {
+  constexpr std::string_view kNames[] = {"volume", "clics", "clic", "cliques", "klicks", "freq"};
+  return MatchName(name, kNames);
+}
+
 bool NamesOtherNumbers(std::string_view name) {
   constexpr std::array<std::string_view, 12> kNames = {"id",   "code",  "zip",      "plz",
                                                        "rank", "rang",  "position", "year",

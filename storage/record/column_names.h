@@ -19,6 +19,8 @@ NameMatch MatchWordName(std::string_view name);
 NameMatch MatchWeightName(std::string_view name);
 // The same, without measures of the thing itself, such as "pageCount" and "Shipping weight".
 NameMatch MatchPopularityName(std::string_view name);
+// Further names in the reports of search engines. They do not rank items, which may have a volume.
+NameMatch MatchReportedCount(std::string_view name);
 // Whether the name is a usual one for numbers that are not counts, such as prices.
 bool NamesOtherNumbers(std::string_view name);
 

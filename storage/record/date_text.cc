@@ -40,7 +40,11 @@ class DateReader {
                                           std::chrono::month(month_),
                                           std::chrono::day(has_day ? day_ : 1));
     // Without a day, a code such as 0209-02 would pass.
-    if (!day.ok() || (!has_day && (year_ < 1000 || year_ > 2999))) return std::nullopt;
+    // Those of the Thai and the Persian calendar.
+    const bool is_foreign =
+        (year_ >= 2400 && year_ < 2700) || (year_ >= 1300 && year_ < 1500 && !date_.is_iso);
+    if (!day.ok() || is_foreign || (!has_day && (year_ < 1000 || year_ > 2999)))
+      return std::nullopt;
     seconds_ = std::chrono::sys_seconds(std::chrono::sys_days(day)).time_since_epoch().count();
     if (rest_.empty()) {
       const std::chrono::year_month_day last =

@@ -93,7 +93,7 @@ void SetOriginOf(RecordText record, uint8_t flags, const RecordRules& fields, co
                  kItemBodyBytesMax,
                  " bytes together with its item, is not kept, so the item cannot follow other "
                  "fields; list its large members in \"discard\""),
-          Finding::kOversizedRecord, "discard"});
+          Finding::kLoss, Finding::kOversizedRecord, "discard"});
   }
   assert(Origin::Of(item).revision == fields.revision && Origin::Of(item).edited.empty());
   assert(fields.has_records() || RecordOf(item).empty());

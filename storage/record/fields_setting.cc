@@ -227,8 +227,11 @@ JsonValue ReplacedFields(const JsonValue& stored, JsonValue given) {
   JsonValue& styles =
       members.try_emplace(std::string(kStylesName), stored[kStylesName]).first->second;
   if (auto* const by_path = std::get_if<JsonValue::Object>(&styles.value_)) {
-    const std::vector<std::string> numbers = NamesInSetting(given[kNumbersMember.name]);
-    std::erase_if(*by_path, [&numbers](auto& one) { return FindName(numbers, one.first).empty(); });
+    std::vector<std::string> styled;
+    for (const std::string_view role :
+         {kNumbersMember.name, kLocationMember.name, std::string_view("weight")})
+      std::ranges::move(NamesInSetting(given[role]), std::back_inserter(styled));
+    std::erase_if(*by_path, [&styled](auto& one) { return FindName(styled, one.first).empty(); });
   }
   if (styles.object().empty()) members.erase(std::string(kStylesName));
   for (const std::string_view name : {kRederiveName, kNumberRepeatsName}) {

@@ -30,7 +30,7 @@ class UndeclaredNumbers {
     if (json[0] != '[' && json[0] != '{') return Add(json);
     if (depth == kDepthMax) return void(is_cut_ = true);
     if (json[0] == '[') {
-      for (const std::string_view part : JsonParts(json)) Read(WithoutJsonSpace(part), depth + 1);
+      for (const std::string_view part : JsonParts(json)) Read(part, depth + 1);
       return;
     }
     const size_t outer = path_.size();

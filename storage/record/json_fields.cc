@@ -69,23 +69,25 @@ void AddVariants(const std::vector<MemberText>& members, const RecordRules& fiel
 
 Status ReadWeightOf(const RecordField& field, const RecordRules& fields, const NoteSink& note,
                     Record* record) {
+  const double scale = fields.WeightScale();
   if (!record->is_json && !field.is_json) {
     const std::string_view cell = Trim(field.content);
     if (cell.empty() || IsWeightPlaceholder(cell)) return Status::Ok();
-    const Result<uint64_t> weight = WeightColumn::ParseAlone(cell, fields.decimal);
+    const Result<uint64_t> weight = WeightColumn::ParseAlone(cell, fields.decimal, scale);
     if (weight.ok()) record->weight = *weight;
     return weight.status();
   }
   Status exact = ReadJsonWeight(field.content, &record->weight);
-  if (exact.ok() || !fields.items || field.content.starts_with('[')) return exact;
+  if (scale == 1 && (exact.ok() || !fields.items)) return exact;
+  if (field.content.starts_with('[')) return exact;
   const auto texts = TextsOfJson(field.content);
   if (!texts.ok()) return exact;
   if (texts->empty() ||
       (record->leniency != Leniency::kNone && IsWeightPlaceholder(texts->front())))
     return Status::Ok();
-  record->weight = RoundedWeight(texts->front());
-  if (!record->weight) return exact;
-  note({std::string(kRoundedWeightsNote)});
+  record->weight = RoundedWeight(texts->front(), scale);
+  if (!record->weight) return exact.ok() ? WeightOf(-1).status() : exact;
+  if (scale == 1) note({std::string(kRoundedWeightsNote)});
   return Status::Ok();
 }
 

@@ -60,13 +60,6 @@ MaybeLocation LocationOfPair(std::string_view lat, std::string_view lon) {
   return std::optional(*location);
 }
 
-std::vector<std::string_view> TrimmedElements(std::string_view array) {
-  std::vector<std::string_view> elements = JsonParts(array);
-  for (std::string_view& element : elements) element = WithoutJsonSpace(element);
-  std::erase(elements, "");
-  return elements;
-}
-
 // Anything but a scalar stays JSON.
 std::string CellOfJson(std::string_view json) {
   if (json.starts_with('[')) return std::string(json);
@@ -88,22 +81,23 @@ MaybeLocation LocationOfObject(std::string_view json, const NoteSink& note) {
   if (members.empty() || !lat.empty() || !lon.empty())
     return LocationOfPair(CellOfJson(lat), CellOfJson(lon));
   if (type.empty() || !coordinates.starts_with('[')) return NotALocation();
-  const std::vector<std::string_view> numbers = TrimmedElements(coordinates);
+  const std::vector<std::string_view> numbers = JsonParts(coordinates);
   if (LowerCase(type) != R"("point")" || numbers.empty()) return SkipShape(note);
   if (numbers.size() < 2) return NotALocation();
   return LocationOfPair(CellOfJson(numbers[1]), CellOfJson(numbers[0]));
 }
 
 // Programs disagree on the order of two numbers, so the note says how they were read.
-MaybeLocation LocationOfArray(std::string_view field, std::string_view json, const NoteSink& note) {
-  const std::vector<std::string_view> parts = TrimmedElements(json);
+MaybeLocation LocationOfArray(std::string_view field, std::string_view json, bool is_lon_first,
+                              const NoteSink& note) {
+  const std::vector<std::string_view> parts = JsonParts(json);
   if (parts.empty()) return std::optional<Location>();
   if (parts[0].starts_with('{')) {
     if (parts.size() > 1)
-      note({"an item has one location; further ones are skipped", Finding::kLoss, "location"});
+      note({"an item has one location; further ones are skipped", Finding::kLoss, {}, "location"});
     return LocationOfObject(parts[0], note);
   }
-  const bool is_geojson = field.ends_with("coordinates");
+  const bool is_geojson = is_lon_first || field.ends_with("coordinates");
   if (parts.size() != 2 && !(is_geojson && parts.size() == 3)) return NotALocation();
   note({StrCat('\'', field, "' is read as ",
                is_geojson ? "[longitude, latitude]" : "[latitude, longitude]")});
@@ -156,7 +150,8 @@ LocationName MatchLocationName(std::string_view field) {
 }
 
 Result<std::optional<Location>> LocationOfFields(std::span<const RecordField> parts, bool is_json,
-                                                 bool is_patch, const NoteSink& note) {
+                                                 bool is_patch, const NoteSink& note,
+                                                 bool is_lon_first) {
   const auto cell_of = [is_json](const RecordField& part) {
     return is_json || part.is_json ? CellOfJson(part.content)
                                    : std::string(WithoutJsonSpace(part.content));
@@ -166,7 +161,7 @@ Result<std::optional<Location>> LocationOfFields(std::span<const RecordField> pa
     if (first.find_first_of("{[") != 0 || !CheckJson(first).ok())
       return LocationOfText(first, note);
     return first[0] == '{' ? LocationOfObject(first, note)
-                           : LocationOfArray(parts[0].name, first, note);
+                           : LocationOfArray(parts[0].name, first, is_lon_first, note);
   }
   const std::string second = cell_of(parts[1]);
   if (!is_patch || PlainDegrees(first).empty() == PlainDegrees(second).empty())

@@ -24,6 +24,7 @@ LocationName MatchLocationName(std::string_view field);
 // they are empty, or a shape other than a point. If `is_patch`, one of two may be absent; the other
 // is then only checked.
 Result<std::optional<Location>> LocationOfFields(std::span<const RecordField> parts, bool is_json,
-                                                 bool is_patch, const NoteSink& note);
+                                                 bool is_patch, const NoteSink& note,
+                                                 bool is_lon_first = false);
 
 }  // namespace trifecta

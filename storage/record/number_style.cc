@@ -32,18 +32,26 @@ std::optional<NumberStyle> StyleOfJson(const JsonValue& json) {
   bool is_valid = std::holds_alternative<JsonValue::Object>(json.value_);
   for (const auto& [name, value] : json.object()) {
     if (name == "pattern") style.pattern = value.string();
+    if (name == "scale") style.scale = value.real();
+    if (name == "first") style.is_lon_first = value.string() == "lon";
     is_valid &= name == "decimal" ? ReadStyleChoice(kDecimalNames, value.string(), &style.decimal)
-                : name == "date"
-                    ? ReadStyleChoice(kDateNames, value.string(), &style.dates)
+                : name == "date"  ? ReadStyleChoice(kDateNames, value.string(), &style.dates)
+                : name == "scale" ? value.number() >= 1 && value.number() <= kWeightScaleMax
+                : name == "first"
+                    ? style.is_lon_first || value.string() == "lat"
                     : name == "pattern" && style.pattern.find('#') < style.pattern.size();
   }
   return is_valid ? std::optional(style) : std::nullopt;
 }
 
-// Among dates, 2025 and 20250301 are dates too, and a longer number is a Unix time.
+// Among dates, 2025, 20250301 and a spreadsheet's day 45717 are dates too, and a longer number is a
+// Unix time.
 std::optional<double> AmongDates(std::string_view text, double number) {
   constexpr double kFirstMilliseconds = 1e12;
   constexpr size_t kYearBytes = 4, kDayBytes = 8;
+  constexpr double kDayOf1970 = 25'569, kDayOf2100 = 73'051, kDaySeconds = 86'400;
+  if (number >= kDayOf1970 && number < kDayOf2100)
+    return std::round((number - kDayOf1970) * kDaySeconds);
   if (text.size() > kDayBytes) return number >= kFirstMilliseconds ? number / 1000 : number;
   if (text.size() != kYearBytes && text.size() != kDayBytes) return std::nullopt;
   const auto date = WrittenDate::Of(StrCat(text, text.size() == kYearBytes ? "-01" : "T00"));
@@ -62,7 +70,8 @@ ReadNumber NumberOfAmount(WrittenAmount amount, const NumberStyle& style, char u
   MarkedNumber& number = amount.number;
   const bool is_guess = number.is_ambiguous() && style.decimal == NumberStyle::kUnstated;
   if (number.is_ambiguous()) number.Settle(style.IsDecimal(number.group_mark, usual));
-  const std::optional<double> value = ParseDecimal<double>(number.Plain());
+  const std::optional<double> value = ParseDecimal<double>(
+      amount.exponent == 0 ? number.Plain() : StrCat(number.Plain(), 'e', amount.exponent));
   assert(value && std::isfinite(*value));
   return {amount.is_negative ? -*value : *value, is_guess ? ReadNumber::kMark : ReadNumber::kNone};
 }
@@ -75,6 +84,8 @@ std::string NumberStyle::Json() const {
   if (decimal != kUnstated) json.Key("decimal").String(kDecimalNames[decimal]);
   if (dates != kNoDates) json.Key("date").String(kDateNames[dates]);
   if (!pattern.empty()) json.Key("pattern").String(pattern);
+  if (scale != 1) json.Key("scale").Number(static_cast<uint64_t>(scale));
+  if (is_lon_first) json.Key("first").String("lon");
   return json.EndObject().Take();
 }
 
@@ -94,7 +105,8 @@ Result<NumberStyles> NumberStyles::Of(const JsonValue& json) {
   if (is_valid) return all;
   return InvalidArgument(
       R"("styles" must be like {"price":{"decimal":","}}; a style may have "decimal" (".", "," or )"
-      R"("none"), "date" ("ymd", "dmy", "mdy" or "days") and "pattern" (such as "#incl. tax"))");
+      R"("none"), "date" ("ymd", "dmy", "mdy" or "days"), "pattern" (such as "#incl. tax"), )"
+      R"("scale" (a whole number) and "first" ("lat" or "lon"))");
 }
 
 std::string NumberStyles::Json() const {

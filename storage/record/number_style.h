@@ -14,6 +14,8 @@
 
 namespace trifecta {
 
+inline constexpr uint64_t kWeightScaleMax = 1'000'000'000'000;
+
 struct NumberStyle {
   // Which mark is a decimal one if three digits follow it. Any other separates thousands.
   enum Decimal : uint8_t { kUnstated, kPoint, kComma, kNeither };
@@ -35,7 +37,9 @@ struct NumberStyle {
 
   Decimal decimal = kUnstated;
   Dates dates = kNoDates;
-  std::string pattern{};  // see WrittenAmount
+  std::string pattern{};      // see WrittenAmount
+  double scale = 1;           // multiplies a weight
+  bool is_lon_first = false;  // in the array of a location
 };
 
 // The member `styles` of the setting `fields`. Letter case does not matter in its paths.

@@ -186,7 +186,8 @@ class RecordConverter {
     if (!is_number || item_.id.find_first_of(".eE") == std::string::npos) return Status::Ok();
     const Result<uint64_t> whole = ParseWeight(item_.id);
     if (!fields_.items && !fields_.id.empty()) {
-      if (whole.ok()) note_({"an id such as 7.0 is stored as written", Finding::kFractionalId});
+      if (whole.ok())
+        note_({"an id such as 7.0 is stored as written", Finding::kRemark, Finding::kFractionalId});
       return Status::Ok();
     }
     if (!whole.ok()) return Invalid(field, "not a string or an integer");
@@ -217,13 +218,14 @@ class RecordConverter {
                     fields_.items
                         ? R"( in a string, which is one tag unless "split" in the fields names it)"
                         : ""),
-             fields_.items ? Finding::kRemark : Finding::kUnreadArray, "split",
+             Finding::kRemark, fields_.items ? Finding::kGeneral : Finding::kUnreadArray, "split",
              std::string(field.name)});
     }
     const bool splits = member == kAliasesMember && !IsJson(field);  // at the usual separators
     if (splits || !fields_.list_separator.empty()) return SplitCell(cell, fields_.list_separator);
     if (const size_t at = cell.find_first_of(",;|"); !array && at != std::string::npos) {
       note_({StrCat("'", field.name, "' is not split"),
+             Finding::kRemark,
              Finding::kUnsplitList,
              "separator",
              std::string(field.name),
@@ -248,7 +250,8 @@ class RecordConverter {
 
   Status SetLocation(const ItemMember& member) {
     const std::vector<RecordField>& parts = record_.members[member];
-    const auto read = LocationOfFields(parts, record_.is_json, fields_.patches, note_);
+    const auto read = LocationOfFields(parts, record_.is_json, fields_.patches, note_,
+                                       fields_.styles[parts[0].name].is_lon_first);
     if (read.ok()) {
       if (const std::optional<Location> location = *read) item_.Set(member, {location->ToString()});
       return Status::Ok();
@@ -257,7 +260,7 @@ class RecordConverter {
     if (parts.size() > 1) StrAppend(&problem, " and \"", parts[1].name, '"');
     StrAppend(&problem, " is invalid: ", read.status().message());
     if (!fields_.skips_bad_locations) return {StatusCode::kInvalidItem, std::move(problem)};
-    note_({problem + "; such locations are skipped", Finding::kLoss, kLocationMember.name});
+    note_({problem + "; such locations are skipped", Finding::kLoss, {}, kLocationMember.name});
     faults_.push_back({member.name, {StatusCode::kInvalidItem, problem}, true});
     return Status::Ok();
   }
@@ -312,7 +315,9 @@ class RecordConverter {
     if (is_cut) {
       note_({StrCat('"', kDetailsMember.name, "\" has at most ", kDetailsMember.bytes_max,
                     " bytes; longer texts are cut"),
-             Finding::kLoss, kDetailsMember.name});
+             Finding::kLoss,
+             {},
+             kDetailsMember.name});
     }
     return Status::Ok();
   }
@@ -324,7 +329,7 @@ class RecordConverter {
     if (!list.ok() && !fields_.items) return Invalid(field, list.status().message());
     if (!list.ok()) {
       note_({StrCat("'", field.name, "' is skipped where it is ", list.status().message()),
-             Finding::kUnreadableMember, member.name, std::string(field.name)});
+             Finding::kLoss, Finding::kUnreadableMember, member.name, std::string(field.name)});
       return std::vector<std::string>();
     }
     const bool trims = member != kTagsMember || !IsWhole(field);
@@ -396,7 +401,9 @@ class RecordConverter {
       if (!fields_.IsExact(tag) && (is_named || !HasMappedName(tag))) continue;
       note_({StrCat("tags named '", NameOfTag(tag), "' in '", field.name,
                     "' are skipped, because another field gives that name"),
-             Finding::kLoss, kTagsMember.name});
+             Finding::kLoss,
+             {},
+             kTagsMember.name});
       tag.clear();
     }
     std::erase(*tags, "");
@@ -423,7 +430,9 @@ class RecordConverter {
       if (prunes && (aliases->size() == kItemAliasesMax || bytes > kItemTextBytesMax)) {
         note_({StrCat("an item has at most ", kItemAliasesMax, " aliases and ", kItemTextBytesMax,
                       " bytes of text; further aliases are skipped"),
-               Finding::kLoss, kAliasesMember.name});
+               Finding::kLoss,
+               {},
+               kAliasesMember.name});
         break;
       }
       aliases->push_back(std::move(alias));

@@ -62,8 +62,7 @@ class RecordNumbers {
   void ReadJson(std::string_view json, size_t depth) {
     if (depth > kNumberDepthMax || json == "null" || json == "\"\"") return;
     if (json.starts_with('[')) {
-      for (const std::string_view part : JsonParts(json))
-        ReadJson(WithoutJsonSpace(part), depth + 1);
+      for (const std::string_view part : JsonParts(json)) ReadJson(part, depth + 1);
     } else if (!json.starts_with('{') || TextsOfJson(json).ok()) {
       Read(json, true);
     } else if (fields_.gives_leaves && fields_.IsExact(name_)) {
@@ -146,7 +145,9 @@ class RecordNumbers {
 
   // Nobody has asked for the number of an index's facet, so its loss must not fail a write.
   void NoteLoss(std::string sentence) const {
-    note_({std::move(sentence), fields_.IsExact(name_) ? Finding::kRemark : Finding::kLoss,
+    note_({std::move(sentence),
+           fields_.IsExact(name_) ? Finding::kRemark : Finding::kLoss,
+           {},
            kNumbersMember.name});
   }
 
@@ -164,7 +165,17 @@ class RecordNumbers {
     } else {
       sentence += "gives no number where it is not one amount or date, such as $4.99 or 2027-01-31";
     }
-    note_({std::move(sentence), Finding::kRemark, kNumbersMember.name, std::string(name_)});
+    // Where a point is the decimal mark, a comma before three digits separates thousands.
+    const bool has_two_readings =
+        !IsFacet() &&
+        (read.doubt == ReadNumber::kOrderOfDate ||
+         (read.doubt == ReadNumber::kMark &&
+          text.find_first_of(StrCat('.', record_.is_json ? '.' : fields_.decimal)) < text.size()));
+    note_({std::move(sentence),
+           has_two_readings ? Finding::kAmbiguity : Finding::kRemark,
+           {},
+           kNumbersMember.name,
+           std::string(name_)});
     if (!read.value)
       entry_.unread_numbers.emplace_back(name_, FirstBytesOf(text, kNumberExampleBytes));
   }

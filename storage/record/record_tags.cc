@@ -147,7 +147,9 @@ void SkipSurplusTags(const NoteSink& note, std::vector<std::string>* tags,
   tags->resize(count);
   note({StrCat("an item has at most ", kItemTagsMax, " tags, of ", kTagBytesMax, " bytes each and ",
                kItemTagBytesMax, " together; further tags are skipped"),
-        Finding::kLoss, kTagsMember.name});
+        Finding::kLoss,
+        {},
+        kTagsMember.name});
 }
 
 }  // namespace trifecta

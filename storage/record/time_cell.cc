@@ -29,8 +29,8 @@ std::optional<uint64_t> TimeOfCell(std::string_view cell, const NoteSink& note) 
   const std::optional<WrittenDate> date = WrittenDate::Of(cell);
   if (!date || !date->is_iso || date->seconds <= 0) return std::nullopt;
   if (!date->has_zone)
-    note({"an expiry without a time zone is read as UTC, and a date as the start of that day"});
-  return std::min(static_cast<uint64_t>(std::ceil(date->seconds)), kUtcSecondsMax);
+    note({"an expiry without a time zone is read as UTC, and a date as the end of that day"});
+  return std::min(static_cast<uint64_t>(std::ceil(date->seconds + date->span)), kUtcSecondsMax);
 }
 
 }  // namespace trifecta

@@ -25,8 +25,8 @@ bool IsFigure(std::string_view text) {
          WithPlainSpaces(text).find_first_not_of("0123456789 .,+-%<>$") == std::string::npos;
 }
 
-std::optional<uint64_t> RoundedWeight(std::string_view number) {
-  const double real = ParseDecimal<double>(number).value_or(-1);
+std::optional<uint64_t> RoundedWeight(std::string_view number, double scale) {
+  const double real = ParseDecimal<double>(number).value_or(-1) * scale;
   const Result<uint64_t> weight = WeightOf(real < 0 ? real : std::round(real));
   return weight.ok() ? std::optional(*weight) : std::nullopt;
 }
@@ -40,8 +40,8 @@ bool IsWeightPlaceholder(std::string_view cell) {
   return std::ranges::count(kPlaceholders, cell) > 0;
 }
 
-Result<uint64_t> WeightColumn::ParseAlone(std::string_view cell, char decimal_mark) {
-  WeightColumn column(Point::kUnknown, true);
+Result<uint64_t> WeightColumn::ParseAlone(std::string_view cell, char decimal_mark, double scale) {
+  WeightColumn column(Point::kUnknown, true, scale);
   for (const char mark : {'.', ','})
     column.MeaningOf(mark) = mark == decimal_mark ? Meaning::kDecimal : Meaning::kGroups;
   return column.Parse(cell);
@@ -68,6 +68,7 @@ WeightColumn::Meaning WeightColumn::Decide(char character) {
   constexpr uint64_t kCellsPerStrayFraction = 20;
   const MarkCounts::Mark& mark = marks_[character];
   if (mark.groups > mark.decimals) return Meaning::kGroups;
+  if (scale_ != 1 && (character == '.' || mark.decimals > 0)) return Meaning::kDecimal;
   if (mark.decimals * kCellsPerStrayFraction >= mark.either) {
     return marks_.integers == 0 || (rounds_ && mark.decimals > 1) ? Meaning::kDecimal
                                                                   : Meaning::kUnclear;
@@ -85,9 +86,10 @@ Result<uint64_t> WeightColumn::Parse(std::string_view cell) {
   std::optional<MarkedNumber> number = IsDigits(cell) ? std::nullopt : MarkedNumber::Of(cell);
   const auto parse = [this](std::string_view plain) -> Result<uint64_t> {
     Result<uint64_t> exact = ParseWeight(plain);
-    const auto rounded = rounds_ && !exact.ok() ? RoundedWeight(plain) : std::nullopt;
+    const auto rounded =
+        scale_ != 1 || (rounds_ && !exact.ok()) ? RoundedWeight(plain, scale_) : std::nullopt;
     if (!rounded) return exact;
-    if (!std::exchange(noted_, true)) note_ = kRoundedWeightsNote;
+    if (scale_ == 1 && !std::exchange(noted_, true)) note_ = kRoundedWeightsNote;
     return *rounded;
   };
   if (!number) return parse(cell);
@@ -119,6 +121,12 @@ Status WeightColumn::CheckMost(std::span<const std::string> cells) const {
     if (!status.ok() && invalid++ == 0) first = status;
   }
   return invalid > 1 && invalid * 2 > cells.size() ? first : Status::Ok();
+}
+
+Finding WeightColumn::Refusal(std::string sentence) const {
+  if (scale_ == 1 && marks_.point.decimals + marks_.comma.decimals > 0 && !rounds_)
+    return Finding::OfOption(std::move(sentence), "weight-scale", "1000");
+  return {std::move(sentence), Finding::kAmbiguity, Finding::kInvalidWeights, "weight"};
 }
 
 std::optional<std::string> WeightColumn::TakeNote() { return std::exchange(note_, std::nullopt); }

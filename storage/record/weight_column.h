@@ -14,6 +14,7 @@
 
 #include "storage/base/status.h"
 #include "storage/record/amount_text.h"
+#include "storage/record/finding.h"
 
 namespace trifecta {
 
@@ -21,9 +22,8 @@ namespace trifecta {
 bool IsFigure(std::string_view text);
 
 // The weight that is nearest to a decimal number; nothing if it is negative or too large.
-std::optional<uint64_t> RoundedWeight(std::string_view number);
-inline constexpr std::string_view kRoundedWeightsNote =
-    "weights with fractions are rounded; to keep finer differences, multiply them by 1000, say";
+std::optional<uint64_t> RoundedWeight(std::string_view number, double scale = 1);
+inline constexpr std::string_view kRoundedWeightsNote = "weights with fractions are rounded";
 
 // 7 for 7.0; any other text as it is.
 std::string_view WithoutZeroFraction(std::string_view text);
@@ -44,10 +44,12 @@ class WeightColumn {
   };
 
   WeightColumn() = default;
-  explicit WeightColumn(Point point, bool rounds = false) : point_(point), rounds_(rounds) {}
+  // Each weight is multiplied by `scale`, and then rounded unless that is 1.
+  explicit WeightColumn(Point point, bool rounds = false, double scale = 1)
+      : point_(point), rounds_(rounds || scale != 1), scale_(scale) {}
 
   // For a cell without its column. It rounds fractions.
-  static Result<uint64_t> ParseAlone(std::string_view cell, char decimal_mark);
+  static Result<uint64_t> ParseAlone(std::string_view cell, char decimal_mark, double scale = 1);
   // The mark with which ParseAlone reads the observed cells like Parse.
   char DecimalMark();
 
@@ -58,6 +60,9 @@ class WeightColumn {
 
   // Fails like the first of `cells` that is invalid, if most of them are.
   Status CheckMost(std::span<const std::string> cells) const;
+
+  // The refusal of a column that fails CheckMost. If it has fractions, a scale would settle it.
+  Finding Refusal(std::string sentence) const;
 
   // A sentence about the first weight that could have been read in two ways; once.
   std::optional<std::string> TakeNote();
@@ -70,6 +75,7 @@ class WeightColumn {
 
   Point point_ = Point::kUnknown;
   bool rounds_ = false;  // fractions, instead of rejecting them
+  double scale_ = 1;
   MarkCounts marks_;
   std::array<Meaning, 2> meanings_{};
   bool noted_ = false;

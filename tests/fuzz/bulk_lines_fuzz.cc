@@ -5,15 +5,15 @@
 #include <string>
 #include <vector>
 
-#include "daemon/api/bulk/bulk_reader.h"
+#include "daemon/api/bulk/bulk_body.h"
 #include "daemon/api/decompressing_reader.h"
+#include "storage/import/importer.h"
 
 namespace {
 
+using trifecta::FileFormat;
 using trifecta::Result;
 using trifecta::daemon::BodyCoding;
-using trifecta::daemon::BodyType;
-using trifecta::daemon::BulkReader;
 
 class Pieces : public trifecta::net::BodyReader {
  public:
@@ -38,21 +38,20 @@ struct Lines {
   bool broken_off = false;
 };
 
-Lines Read(trifecta::net::BodyReader* body, BodyType format) {
+Lines Read(trifecta::net::BodyReader* body, FileFormat format) {
   Lines lines;
-  BulkReader reader;
-  (void)reader.Begin(trifecta::daemon::SourceOfBody(body), format);
-  while (reader.line() < kLinesMax) {
-    const Result<bool> more = reader.Next();
-    lines.broken_off = !more.ok();
-    if (!more.ok() || !*more) break;
-    lines.all.push_back(std::to_string(reader.line()) + ":");
-    lines.all.back() += reader.problem().ok() ? reader.word() : reader.problem().message();
+  trifecta::Importer importer({.format = format, .is_declared = true});
+  importer.Begin(trifecta::daemon::SourceOfBody(body));
+  while (lines.all.size() < kLinesMax && importer.Next()) {
+    lines.all.push_back(std::to_string(importer.line().number) + ":" +
+                        importer.problem().message());
+    if (importer.outcome() == trifecta::Importer::kWrite) lines.all.back() += importer.key();
   }
+  lines.broken_off = !importer.status().ok();
   return lines;
 }
 
-Lines LinesOf(std::string_view bytes, size_t piece, BodyType format, BodyCoding coding) {
+Lines LinesOf(std::string_view bytes, size_t piece, FileFormat format, BodyCoding coding) {
   Pieces body(bytes, piece);
   if (coding == BodyCoding::kNone) return Read(&body, format);
   trifecta::daemon::DecompressingReader plain(&body, coding);
@@ -64,7 +63,7 @@ Lines LinesOf(std::string_view bytes, size_t piece, BodyType format, BodyCoding 
 // The first byte says how the rest is read.
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   if (size == 0) return 0;
-  const BodyType format = (data[0] & 1) != 0 ? BodyType::kNdjson : BodyType::kLines;
+  const FileFormat format = (data[0] & 1) != 0 ? FileFormat::kNdjson : FileFormat::kLines;
   constexpr BodyCoding kCodings[] = {BodyCoding::kNone, BodyCoding::kGzip, BodyCoding::kNone,
                                      BodyCoding::kZstd};
   const BodyCoding coding = kCodings[data[0] >> 1 & 3];

@@ -1,37 +1,39 @@
-// Reads any bytes as a first load of items does. Records come in order, and a taken item is valid.
+// Reads any bytes with an importer. Lines come in order, and each write is a valid bulk line.
 #pragma once
 
 #include <cstdint>
 #include <cstdlib>
-#include <optional>
-#include <string>
 #include <string_view>
+#include <utility>
 
-#include "storage/import/import_choice.h"
+#include "storage/import/importer.h"
 
 namespace trifecta {
 
-inline void FuzzImport(const uint8_t* data, size_t size, std::optional<Layout::Form> form) {
-  const std::string_view bytes(reinterpret_cast<const char*>(data), size);
+inline void FuzzImporter(std::string_view bytes, ImportOptions options) {
   FileText text(SourceOf(bytes),
                 {.read_ahead_bytes = kSampleBytes,
                  .open_zip = [bytes](const ByteSource&) { return ZipFile::Open(bytes); }});
-  if (!text.Open().ok() || text.archive() != nullptr) return;
-  ImportOptions options{.given = RecordRules::Of({}), .history = {.creates = true}, .form = form};
+  Importer importer(std::move(options));
+  if (!text.Open().ok() || !importer.Open(&text).ok() || importer.plan().is_refused()) return;
+  const bool has_items = importer.plan().has_items || importer.options().has_items;
+  if (has_items) importer.ReadItems();
+  importer.Begin(text.Reread());
+  for (uint64_t line = 0; importer.Next(); line = importer.line().number) {
+    if (importer.line().number <= line) std::abort();
+    if (importer.outcome() != Importer::kWrite || importer.entry().patch) continue;
+    const std::string_view json = importer.ToJson(true);
+    if (!(has_items ? ParseItemObject(json).ok() : ParseWordObject(json).ok())) std::abort();
+  }
+}
+
+// As a first load of items does.
+inline void FuzzImport(const uint8_t* data, size_t size, FileFormat format) {
+  ImportOptions options{
+      .format = format, .given = RecordRules::Of({}), .history = {.creates = true}};
   options.given.keeps_records = true;
   options.given.leniency = Leniency::kOptional;
-  const Result<ChosenImport> chosen = ChooseImport(&text, options);
-  if (!chosen.ok() || !chosen->choice.doubt.empty()) return;
-  RecordReader reader(text.Reread(), chosen->plan);
-  ItemObject entry;
-  for (uint64_t line = 0; reader.Next(); line = reader.line().number) {
-    if (reader.line().number <= line) std::abort();
-    if (reader.is_blank() || reader.line().overlong()) continue;
-    const Result<bool> is_taken = reader.Convert(&entry);
-    if (is_taken.ok() && *is_taken && reader.row() == nullptr &&
-        !ValidateItemId(entry.item.id).ok())
-      std::abort();
-  }
+  FuzzImporter({reinterpret_cast<const char*>(data), size}, std::move(options));
 }
 
 }  // namespace trifecta

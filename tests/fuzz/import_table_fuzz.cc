@@ -2,6 +2,6 @@
 #include "tests/fuzz/import_fuzz.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  trifecta::FuzzImport(data, size, trifecta::Layout::kTable);
+  trifecta::FuzzImport(data, size, trifecta::FileFormat::kCsv);
   return 0;
 }

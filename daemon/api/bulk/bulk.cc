@@ -8,7 +8,7 @@
 #include "daemon/api/bulk/bulk_body.h"
 #include "daemon/api/bulk/bulk_call.h"
 #include "daemon/api/bulk/bulk_fields.h"
-#include "daemon/api/bulk/bulk_reader.h"
+#include "daemon/api/bulk/bulk_report.h"
 #include "daemon/api/bulk/bulk_writer.h"
 #include "daemon/api/bulk/unlisted_items.h"
 #include "daemon/api/bulk/upload_reader.h"
@@ -22,6 +22,7 @@
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
+#include "storage/import/finding_log.h"
 #include "storage/record/entry_json.h"
 
 namespace trifecta::daemon {
@@ -71,8 +72,7 @@ class Bulk {
   Response Run() {
     if (const Status usable = writer_.Begin(); !usable.ok()) return net::ResponseFor(usable);
     if (const Status kept = CheckBasis(); !kept.ok()) return net::ResponseFor(kept);
-    Adopt(writer_.settings());
-    is_new_ = !settings_;
+    is_new_ = !writer_.settings();
     if (call_.patches() && !call_.records && !HasJsonObjects(type_)) {
       return Unsupported(
           "op=update requires application/x-ndjson or application/json, or records=true");
@@ -83,29 +83,33 @@ class Bulk {
                  "application/octet-stream or ",
                  kWorkbookMediaType));
     }
-    if (const Status mapped = fields_.Adopt(has_items_, is_new_); !mapped.ok())
-      return net::ResponseFor(mapped);
-    if (call_.patches()) reader_.ReadPatches();
+    Result<ImportOptions> options =
+        fields_.Adopt(!is_new_ && writer_.settings()->type == CollectionType::kItems, is_new_);
+    if (!options.ok()) return net::ResponseFor(options.status());
+    importer_.emplace(std::move(*options)).Follow(fields_.rules());
+    importer_->on_finding = [this](const Finding& found) { findings_.Add(found); };
     Result<bool> more = BeginBody();
-    if (!more.ok() && call_.records) return BodyProblem(more.status());
-    if (!reader_.problem().ok()) return net::ResponseFor(reader_.problem());
+    if (!more.ok() && (call_.records || type_ == BodyType::kFile))
+      return BodyProblem(more.status());
+    if (const Status refused = CheckPlan(); !refused.ok()) return net::ResponseFor(refused);
     if (more.ok() && !*more) {
       return Unsupported(
           "the body is not a JSON array: put the objects in [ ], or send one per line with "
           "'Content-Type: application/x-ndjson'");
     }
-    while (!stopped_ && failure_.ok() && more.ok() && (more = reader_.Next()).ok() && *more) {
-      if (is_sampling_) StrAppend(&sample_, reader_.text(), '\n');
+    while (!stopped_ && failure_.ok() && more.ok() && (more = Next()).ok() && *more) {
+      if (is_sampling_) StrAppend(&sample_, importer_->text().substr(0, kSampleBytes), '\n');
       // Nothing is stored before the sample is judged.
       if (is_sampling_ &&
           (sample_.size() >= kSampleBytes || writer_.IsFull(context_.batch_words))) {
         if (auto refusal = JudgeSample()) return std::move(*refusal);
       }
       if (!settings_) {
-        const bool is_open = HasJsonObjects(type_) && !reader_.problem().ok();
-        Adopt(is_open ? SettingsFor(reader_.text()) : CollectionSettings());
+        const bool is_open = HasJsonObjects(type_) && importer_->outcome() == Importer::kRejected;
+        Adopt(is_open ? SettingsFor(importer_->text()) : CollectionSettings());
       }
-      if (const Status kept = fields_.CheckTextStays(); !kept.ok()) return net::ResponseFor(kept);
+      if (const Status kept = fields_.CheckTextStays(*importer_); !kept.ok())
+        return net::ResponseFor(kept);
       TakeLine();
     }
     if (auto refusal = is_sampling_ && more.ok() ? JudgeSample() : std::nullopt) {
@@ -117,7 +121,8 @@ class Bulk {
     TakeRejectedPatches();
     writer_.AddTotalsTo(context_.metrics);
     LogDeletions(more.ok() && failure_.ok() && !stopped_);
-    if (stopped_ && failure_.ok()) return Stopped();
+    if (stopped_ && failure_.ok())
+      return Rejection(errors_.back(), "all earlier lines are stored, and no later ones", true);
     const bool adds_up = call_.operation == WriteCall::kIncrement;
     if (!more.ok() && TimedOut(more.status())) {
       return WriteProblem(submitted_ ? BulkTimeout() : BulkTimeout().WithNothingDone(), adds_up,
@@ -138,21 +143,33 @@ class Bulk {
  private:
   static constexpr size_t kSampleBytes = 16 * 1024;
 
-  TableUse UseOfTable() const {
-    if (call_.operation == WriteCall::kIncrement || call_.patches()) return TableUse::kIncrement;
-    return call_.operation == WriteCall::kAdd ? TableUse::kAdd : TableUse::kDelete;
+  Status CheckPlan() const {
+    if (importer_->plan().has_items && settings_ && !has_items_)
+      return {StatusCode::kWrongCollectionType,
+              "the file has items, but the collection holds words"};
+    return RefusalOf(*importer_);
+  }
+
+  // Moves to the next line that is written or rejected. A status says that the body broke off.
+  Result<bool> Next() {
+    while (importer_->Next()) {
+      line_ = importer_->line().number + importer_->line().more;
+      if (importer_->outcome() <= Importer::kRejected) return true;
+    }
+    TRIFECTA_RETURN_IF_ERROR(importer_->status());
+    return false;
   }
 
   std::optional<Response> JudgeSample() {
     is_sampling_ = false;
-    const std::string other = OtherThanLines(StrCat(reader_.overlong_start(), sample_), type_);
+    const std::string other = OtherThanLines(sample_, type_);
     return other.empty() ? std::nullopt : std::optional(Unsupported(StrCat("the body is ", other)));
   }
 
   // For a form whose only line is too long or has many weights.
   void AdviseOnCurl() {
-    if (type_ != BodyType::kForm || reader_.line() != 1 || errors_.empty()) return;
-    if (reader_.problem().ok() && sample_.size() <= kWordBytesMax + 1) return;
+    if (type_ != BodyType::kForm || line_ != 1 || errors_.empty()) return;
+    if (importer_->problem().ok() && sample_.size() <= kWordBytesMax + 1) return;
     Status& reason = errors_[0].reason;
     reason = {reason.code(),
               StrCat(reason.message(), "; curl -d strips line breaks, so use --data-binary")};
@@ -176,7 +193,7 @@ class Bulk {
     settings_ = settings;
     has_items_ = settings && settings->type == CollectionType::kItems;
     if (!has_items_) return;
-    reader_.ReadItems();
+    importer_->ReadItems();
     writer_.ExpectItems();
   }
 
@@ -189,51 +206,79 @@ class Bulk {
       if (IsOverdue()) return BulkTimeout();
       const Result<std::string_view> piece = text();
       fields_.Reread();
+      importer_->Follow(fields_.rules());
       return piece;
     };
   }
 
-  // See BulkReader::Begin.
+  // False if the body is said to be an array, and is none. Begins no importer that refuses its
+  // file.
   Result<bool> BeginBody() {
     constexpr size_t kTableSampleBytes = size_t{256} << 10;
     ByteSource bytes = SourceOfBody(body_);
-    if (call_.records) {
+    Adopt(writer_.settings());
+    FileText* text = nullptr;
+    if (call_.records || type_ == BodyType::kFile) {
       TRIFECTA_RETURN_IF_ERROR(upload_.Open(std::move(bytes), type_ != BodyType::kNdjson));
-      if (type_ == BodyType::kFile)
-        reader_.reserve = [this](size_t more) { return request_.Reserve(more); };
-      if (!upload_.note().empty()) reader_.Note({upload_.note()});
+      text = &upload_.text();
     } else if (type_ == BodyType::kTable) {
-      table_.emplace(Guarded(std::move(bytes)),
-                     FileText::Options{.repairs = FileText::Options::kNone,
-                                       .sample_bytes = kTableSampleBytes});
+      text = &table_.emplace(Guarded(std::move(bytes)),
+                             FileText::Options{.repairs = FileText::Options::kNone,
+                                               .sample_bytes = kTableSampleBytes});
       TRIFECTA_RETURN_IF_ERROR(table_->Open());
       TRIFECTA_RETURN_IF_ERROR(table_->failure());
-    } else {
-      return reader_.Begin(Guarded(std::move(bytes)), type_);
     }
-    return reader_.Begin(
-        table_ ? &*table_ : &upload_.text(), type_, UseOfTable(), call_.records,
-        [this] { return table_ ? table_->Take() : Guarded(upload_.text().Take()); });
+    // Lines of JSON may come slowly, so nothing waits for a sample of them.
+    if (text != nullptr &&
+        (type_ != BodyType::kNdjson || text->sheet() || text->archive() != nullptr)) {
+      TRIFECTA_RETURN_IF_ERROR(importer_->Open(text));
+      if (importer_->plan().is_refused()) return true;
+      TakePlan(*text);
+    }
+    if (type_ == BodyType::kFile) {
+      upload_.Import(Guarded(text->Take()), &*importer_);
+    } else if (!importer_->Begin(
+                   table_ ? table_->Take()
+                          : Guarded(text != nullptr ? text->Take() : std::move(bytes)))) {
+      TRIFECTA_RETURN_IF_ERROR(importer_->status());
+      return false;
+    }
+    return true;
+  }
+
+  void TakePlan(const FileText& text) {
+    const ImportPlan& plan = importer_->plan();
+    if (!settings_ && plan.has_items) Adopt(CollectionSettings{CollectionType::kItems});
+    if (const Finding sheets = NoteOnSheets(text); !sheets.empty()) findings_.Add(sheets);
+    for (const Finding& remark : plan.remarks) findings_.Add(remark);
+    const TablePlan* const table = plan.table();
+    if (table == nullptr || table->fields.has_records()) return;
+    for (const size_t index : table->Unused()) {
+      const std::string& name = table->shape.columns[index].name;
+      ignored_columns_.push_back(IsValidUtf8(name) ? name : "");
+    }
   }
 
   void TakeLine() {
+    const ItemObject& record = importer_->entry();
     Result<CheckedWrite> write = CheckLine();
-    if (writer_.IsFull(context_.batch_words) || (write.ok() && !writer_.Takes(reader_.word()))) {
-      if (!SubmitBefore(reader_.line()).ok() || stopped_) return;
+    if (writer_.IsFull(context_.batch_words) || (write.ok() && !writer_.Takes(importer_->key()))) {
+      if (!SubmitBefore(line_).ok() || stopped_) return;
       write = CheckLine();  // the lexicon may have changed
     }
-    if (!write.ok()) return Reject({reader_.line(), write.status()});
-    if (!record_.hidden_by.empty() && call_.may_create()) {
-      if (record_.hidden_by != hidden_by_) FollowHiddenBy();
+    if (!write.ok()) return Reject({line_, write.status()});
+    if (!record.hidden_by.empty() && call_.may_create()) {
+      if (record.hidden_by != hidden_by_) FollowHiddenBy();
       if (!failure_.ok()) return;
-      if (!hides_alike_.ok()) return Reject({reader_.line(), hides_alike_});
+      if (!hides_alike_.ok()) return Reject({line_, hides_alike_});
     }
-    writer_.Add(reader_.line(), reader_.word(), record_, *write);
-    if (unlisted_) failure_ = unlisted_->List(reader_.word());
+    findings_.CountNumbers(record);
+    writer_.Add(line_, importer_->key(), record, *write);
+    if (unlisted_) failure_ = unlisted_->List(importer_->key());
   }
 
   void FollowHiddenBy() {
-    hidden_by_ = record_.hidden_by;
+    hidden_by_ = importer_->entry().hidden_by;
     const Result<net::SettingValues> settings = SettingsOfHiddenBy(hidden_by_);
     if (settings.ok()) failure_ = writer_.AdoptSettings(*settings);
     hides_alike_ = settings.ok() ? CheckHidesAlike(*settings, writer_.scope()) : settings.status();
@@ -266,16 +311,17 @@ class Bulk {
   }
 
   Result<CheckedWrite> CheckLine() const {
-    TRIFECTA_RETURN_IF_ERROR(reader_.problem());
+    TRIFECTA_RETURN_IF_ERROR(importer_->problem());
+    const ItemObject& record = importer_->entry();
     // Any other bulk request can be repeated after a failure.
-    if (record_.increment && call_.operation != WriteCall::kIncrement) {
+    if (record.increment && call_.operation != WriteCall::kIncrement) {
       return InvalidArgument("\"increment\" in a bulk line requires op=increment");
     }
-    TRIFECTA_RETURN_IF_ERROR(ValidateWord(reader_.word()));
+    TRIFECTA_RETURN_IF_ERROR(ValidateWord(importer_->key()));
     if (call_.operation != WriteCall::kDelete) {
-      TRIFECTA_RETURN_IF_ERROR(lexicon_->Check(has_items_ ? record_.item.text : reader_.word()));
+      TRIFECTA_RETURN_IF_ERROR(lexicon_->Check(has_items_ ? record.item.text : importer_->key()));
     }
-    return CheckWrite(record_, call_, has_items_ ? CollectionType::kItems : CollectionType::kWords);
+    return CheckWrite(record, call_, has_items_ ? CollectionType::kItems : CollectionType::kWords);
   }
 
   void Reject(RejectedLine rejected) {
@@ -312,7 +358,7 @@ class Bulk {
   Status Finish() { return unlisted_ && !stopped_ ? FinishSync() : StoreRest(); }
 
   Status StoreRest() {
-    TRIFECTA_RETURN_IF_ERROR(writer_.Submit(reader_.line()));
+    TRIFECTA_RETURN_IF_ERROR(writer_.Submit(line_));
     return writer_.Wait();
   }
 
@@ -321,7 +367,7 @@ class Bulk {
     const BulkWriter::Totals totals = writer_.totals();
     const uint64_t fresh = totals.words - totals.existed;
     JsonWriter json;
-    json.BeginObject().Key("lines").Number(stopped_ ? errors_.back().line : reader_.line());
+    json.BeginObject().Key("lines").Number(stopped_ ? errors_.back().line : line_);
     if (call_.operation == WriteCall::kDelete) {
       json.Key("deleted").Number(totals.existed).Key("missing").Number(fresh);
     } else {
@@ -336,10 +382,9 @@ class Bulk {
           .Number(unlisted_->deleted());
     if (totals.blocked > 0) json.Key("blocked").Number(totals.blocked);
     WriteRejectedLines(rejected_, errors_, &json);
-    if (!reader_.ignored_columns().empty()) {
-      json.Key("ignored_columns").Strings(reader_.ignored_columns());
-    }
-    if (!cut_short && !reader_.notes().empty()) WriteNotes(reader_.notes(), &json);
+    if (!ignored_columns_.empty()) json.Key("ignored_columns").Strings(ignored_columns_);
+    if (const std::vector<Finding> found = findings_.All(); !cut_short && !found.empty())
+      WriteFindings(found, &json);
     if (!cut_short && is_new_ && has_items_ && writer_.settings())
       json.Key("ranking").String(RankingSettingOf(writer_.scope()));
     if (cut_short) json.Key("durable_through_line").Number(totals.through_line);
@@ -348,21 +393,23 @@ class Bulk {
   }
 
   Response Done() const {
+    // Until the switch, the CLI of the previous release may send such a batch.
+    if (rejected_ > 0 && writer_.totals().words == 0 &&
+        context_.coordinator->protocol() > net::kProtocolFloor)
+      return Rejection(errors_.front(), "no line was valid, so nothing was stored", false);
     Response response;
     response.body = StrCat("{", Counters(false), "}");
     return response;
   }
 
-  Response Stopped() const {
-    const RejectedLine& bad = errors_.back();
+  Response Rejection(const RejectedLine& bad, std::string_view effect, bool cut_short) const {
     const bool is_value = bad.reason.code() == StatusCode::kInvalidValue;
     return net::ProblemResponse(422,
                                 is_value     ? "invalid_value"
                                 : has_items_ ? "invalid_item"
                                              : "invalid_word",
-                                StrCat("line ", bad.line, ": ", bad.reason.message(),
-                                       "; all earlier lines are stored, and no later ones"),
-                                Counters(true));
+                                StrCat("line ", bad.line, ": ", bad.reason.message(), "; ", effect),
+                                Counters(cut_short));
   }
 
   const ApiContext& context_;
@@ -372,15 +419,17 @@ class Bulk {
   std::shared_ptr<const Lexicon> lexicon_;
   net::BodyReader* const body_;
   const Request& request_;
-  UploadReader upload_;            // with records=true
-  std::optional<FileText> table_;  // of a table without that
-  BulkReader reader_;
-  const ItemObject& record_ = reader_.record();  // of the current line
+  UploadReader upload_;            // of a file, or with records=true
+  std::optional<FileText> table_;  // of any other table
+  std::optional<Importer> importer_;
+  uint64_t line_ = 0;  // the last one so far, empty or not
+  FindingLog findings_;
+  std::vector<std::string> ignored_columns_;  // of a table
   bool is_sampling_ =
       !HasJsonObjects(type_) && type_ != BodyType::kTable && type_ != BodyType::kFile;
   std::string sample_;  // the first lines
   BulkWriter writer_;
-  BulkFields fields_{context_, call_, type_, &reader_, &writer_};
+  BulkFields fields_{context_, call_, type_, &writer_};
   std::optional<UnlistedItems> unlisted_;       // of a sync
   std::optional<CollectionSettings> settings_;  // none until a line decides a new collection's type
   bool has_items_ = false;
@@ -431,13 +480,14 @@ std::vector<ApiRoute> BulkRoutes() {
   ApiRoute bulk{"POST",
                 "/api/v1/bulk",
                 RunBulk,
-                {"op", "on_error", "existing", "raw_weights", "consistency"},
+                {"op", "on_error", "on_repeat", "existing", "raw_weights", "sheet", "encoding",
+                 "consistency"},
                 net::Lane::kStream,
                 true};
   bulk.problem_of = TypeProblem;
   ApiRoute named = InCollection(bulk, "/api/v1/collections/*/bulk");
-  named.parameters.insert(named.parameters.end(), {"records", "sheet", "encoding", "fields", "sync",
-                                                   "force", "basis", "whole"});
+  named.parameters.insert(named.parameters.end(),
+                          {"records", "fields", "sync", "force", "basis", "whole"});
   return {bulk, named};
 }
 

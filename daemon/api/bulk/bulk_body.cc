@@ -9,30 +9,36 @@
 #include "storage/base/text.h"
 #include "storage/base/word.h"
 #include "storage/format/zip_file.h"
-#include "storage/import/table_shape.h"
-#include "storage/json/json.h"
+#include "storage/import/importer.h"
 #include "storage/json/json_source.h"
 #include "storage/record/column_names.h"
 
 namespace trifecta::daemon {
 namespace {
 
-// As uniq -c prints it: "      2 trial".
-bool IsCountedLine(std::string_view line) {
-  const std::string_view rest = Trim(line);
-  const size_t space = rest.find(' ');
-  return line.starts_with(' ') && space != std::string_view::npos &&
-         ParseDecimal<uint64_t>(rest.substr(0, space));
-}
-
-// Whether the lines begin with these characters, apart from white space.
-bool BeginsWithMarks(std::string_view lines, std::string_view marks) {
-  for (const char mark : marks) {
-    lines = WithoutJsonSpace(lines);
-    if (!lines.starts_with(mark)) return false;
-    lines.remove_prefix(1);
+// What a file that begins so is taken for, if that is not a list of words.
+std::string_view OtherReadingOf(std::string_view sample, bool minds_only_objects) {
+  FileText text(SourceOf(sample), {.repairs = FileText::Options::kNone});
+  Importer importer({.takes_last = true});
+  if (!text.Open().ok() || !importer.Open(&text).ok()) return {};
+  const ImportPlan& plan = importer.plan();
+  const std::string_view first = WithoutJsonSpace(sample);
+  const bool is_list = std::holds_alternative<WordLines>(plan.shape) && !plan.is_refused();
+  const bool is_array = first.starts_with('[');
+  if (!is_list && WithoutJsonSpace(first.substr(is_array ? 1 : 0)).starts_with('{')) {
+    return is_array ? "a JSON array of objects: send it with 'Content-Type: application/json'"
+                    : "JSON objects: send one per line with 'Content-Type: application/x-ndjson'";
   }
-  return true;
+  if (is_list || minds_only_objects) return {};
+  if (is_array) return "a JSON array: send it with 'Content-Type: application/octet-stream'";
+  // Many words end with a number.
+  const std::string_view word = first.substr(0, first.find(' '));
+  if (plan.refusal.value == "counts" &&
+      (sample.starts_with(' ') || MatchWordName(word) == NameMatch::kWhole))
+    return "counts and words, as from uniq -c: use 'trifecta load --format counts'";
+  // One line, such as "Paris,1919", is too little to go by.
+  if (plan.table() == nullptr || FilledLines(sample, 2).size() < 2) return {};
+  return "a table: send it with 'Content-Type: text/csv' and a header, or use 'trifecta load'";
 }
 
 }  // namespace
@@ -53,9 +59,8 @@ Result<BodyType> BodyTypeOf(const net::Request& request) {
   if (type == "text/csv" || type == "text/tab-separated-values") return BodyType::kTable;
   // Browsers on Windows give the second of these to CSV files.
   if (type == kWorkbookMediaType || type == "application/vnd.ms-excel" ||
-      type == "application/octet-stream") {
-    if (request.Query("records") == "true") return BodyType::kFile;
-  }
+      type == "application/octet-stream")
+    return BodyType::kFile;
   if (type == "application/x-ndjson" || type == "application/ndjson" ||
       type == "application/jsonl") {
     return BodyType::kNdjson;
@@ -63,8 +68,8 @@ Result<BodyType> BodyTypeOf(const net::Request& request) {
   return Status(StatusCode::kInvalidArgument,
                 StrCat("Content-Type ", Shown(type),
                        " is not supported; send application/json (an array of objects), "
-                       "application/x-ndjson (one object per line), text/csv, or text/plain (one "
-                       "text per line); a workbook needs records=true"));
+                       "application/x-ndjson (one object per line), text/csv, text/plain (one "
+                       "text per line), or application/octet-stream (any file)"));
 }
 
 ByteSource SourceOfBody(net::BodyReader* body) {
@@ -85,7 +90,8 @@ std::string_view DescribePacked(std::string_view beginning) {
       {"\xfd\x37zX", "xz data: decompress it first, or use 'trifecta load'"},
       {"BZh", "bzip2 data: decompress it first, or use 'trifecta load'"},
       {"\x04\x22\x4d\x18", "lz4 data: decompress it first, or use 'trifecta load'"},
-      {kZipMagic, "a workbook or zip archive: use 'trifecta load'"}};
+      {kZipMagic,
+       "a workbook or zip archive: send it with 'Content-Type: application/octet-stream'"}};
   for (const auto& [magic, description] : kKinds) {
     if (beginning.starts_with(magic)) return description;
   }
@@ -93,47 +99,15 @@ std::string_view DescribePacked(std::string_view beginning) {
 }
 
 std::string OtherThanLines(std::string_view sample, BodyType type) {
-  const std::vector<std::string_view> lines = FilledLines(sample);
-  if (lines.empty()) return "";
-  const std::string_view first = lines[0], second = lines.size() > 1 ? Trim(lines[1]) : "";
-  if (!ValidateWord(first).ok()) {
-    if (const std::string_view packed = DescribePacked(first); !packed.empty())
-      return std::string(packed);
-  }
-  if (type == BodyType::kLines) return "";
-  constexpr std::string_view kVerbatim =
-      "; send 'Content-Type: text/plain' to store each line verbatim";
-  if (BeginsWithMarks(sample, "{\"") && (CheckJson(first).ok() || Trim(first) == "{")) {
-    return StrCat("JSON objects: send one per line with 'Content-Type: application/x-ndjson'",
-                  kVerbatim);
-  }
-  if (BeginsWithMarks(sample, "[{\"")) {
-    return StrCat("a JSON array of objects: send it with 'Content-Type: application/json'",
-                  kVerbatim);
-  }
-  if (type == BodyType::kFetch) return "";
-  if (first.starts_with("[\"") ||
-      (first == "[" && (second.starts_with('"') || second.starts_with('{')))) {
-    return StrCat("a JSON array: send one word per line (jq -r '.[]') or use 'trifecta load'",
-                  kVerbatim);
-  }
-  const size_t space = first.rfind(' ');
-  const bool has_header = space != std::string_view::npos &&
-                          MatchWordName(first.substr(0, space)) == NameMatch::kWhole &&
-                          MatchWeightName(first.substr(space + 1)) == NameMatch::kWhole &&
-                          ParseDecimal<uint64_t>(second.substr(second.rfind(' ') + 1));
-  if (has_header || std::ranges::count_if(lines, IsCountedLine) * 2 > std::ssize(lines)) {
-    return StrCat("counts and words, as from uniq -c: use 'trifecta load --format counts'",
-                  kVerbatim);
-  }
-  // One line, such as "Paris,1919", is too little to go by.
-  if (lines.size() > 1 && DetectTable(sample, {})) {
-    return StrCat(
-        "a table: send it with 'Content-Type: text/csv' and a header, or use 'trifecta "
-        "load'",
-        kVerbatim);
-  }
-  return "";
+  const std::string_view first = sample.substr(0, sample.find('\n'));
+  if (const std::string_view packed = DescribePacked(first);
+      !packed.empty() && !ValidateWord(first).ok())
+    return std::string(packed);
+  const std::string_view other =
+      type == BodyType::kLines ? "" : OtherReadingOf(sample, type == BodyType::kFetch);
+  return other.empty()
+             ? ""
+             : StrCat(other, "; send 'Content-Type: text/plain' to store each line verbatim");
 }
 
 }  // namespace trifecta::daemon

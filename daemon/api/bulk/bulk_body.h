@@ -16,7 +16,7 @@ enum class BodyType {
   kNdjson,  // application/x-ndjson: {"word": "...", "weight": 120} a line
   kTable,   // text/csv with a header; a row counts as the line on which it ends
   kArray,   // application/json: an array of the objects of kNdjson, each of which counts as a line
-  kFile,    // a workbook, or any other file of records: its content decides
+  kFile,    // a workbook, or any other file: its content decides
   kFetch,   // what fetch sends unless it is told a type; read as kLines
 };
 

@@ -1,5 +1,6 @@
 #include "daemon/api/bulk/bulk_call.h"
 
+#include "daemon/api/bulk/bulk_body.h"
 #include "daemon/api/bulk/trial_fields.h"
 #include "daemon/api/collection_request.h"
 #include "daemon/api/parameters.h"
@@ -44,8 +45,13 @@ Result<BulkCall> ParseBulkCall(const net::Request& request) {
       {static_cast<WriteCall::Operation>(*operation)}, *on_error == 1, *options, *collection};
   call.existing = *existing == 1 && call.operation == WriteCall::kIncrement;
   call.records = *records == 1;
-  if (!call.records && (request.Query("sheet") || request.Query("encoding")))
-    return InvalidArgument("sheet and encoding require records=true");
+  const Result<size_t> on_repeat = ChoiceParameter(request, "on_repeat", {"reject", "last"});
+  if (!on_repeat.ok()) return on_repeat.status();
+  call.takes_last = *on_repeat == 1;
+  const Result<BodyType> type = BodyTypeOf(request);
+  if (!call.records && (request.Query("sheet") || request.Query("encoding")) &&
+      !(type.ok() && *type == BodyType::kFile))
+    return InvalidArgument("sheet and encoding require records=true or application/octet-stream");
   call.fields = WithoutJsonSpace(request.Query("fields").value_or(""));
   TRIFECTA_RETURN_IF_ERROR(CheckTrialFields(call.fields));
   if (!call.fields.empty() &&

@@ -9,17 +9,43 @@
 
 namespace trifecta::daemon {
 
-Status BulkFields::Adopt(bool has_items, bool is_new) {
-  if (has_items) TRIFECTA_RETURN_IF_ERROR(FollowFields());
+namespace {
+
+ImportOptions OptionsOfBody(const BulkCall& call, BodyType type) {
+  constexpr ImportOp kOps[] = {ImportOp::kAdd, ImportOp::kDelete, ImportOp::kIncrement,
+                               ImportOp::kUpdate};
+  ImportOptions options{.op = kOps[call.operation],
+                        .format = type == BodyType::kFile     ? FileFormat::kAuto
+                                  : type == BodyType::kTable  ? FileFormat::kCsv
+                                  : type == BodyType::kArray  ? FileFormat::kJsonArray
+                                  : type == BodyType::kNdjson ? FileFormat::kNdjson
+                                                              : FileFormat::kLines,
+                        .is_declared = type != BodyType::kFile,
+                        .takes_last = call.takes_last};
+  if (options.op == ImportOp::kAdd && !call.stop_on_error)
+    options.given.leniency = Leniency::kOptional;
+  return options;
+}
+
+}  // namespace
+
+Result<ImportOptions> BulkFields::Adopt(bool has_items, bool is_new) {
+  ImportOptions options = OptionsOfBody(call_, type_);
+  options.has_items = has_items;
+  follows_ = has_items && call_.fields.empty();
+  if (follows_) TakeStoredFields();
+  if (has_items && !follows_) TRIFECTA_RETURN_IF_ERROR(TakeGivenFields());
   const std::string_view setting = given_.empty() ? FieldsSettingOf(writer_.scope()) : given_;
-  if (!call_.records && (type_ != BodyType::kTable || setting.empty())) return Status::Ok();
+  const bool may_have_records = type_ == BodyType::kTable || type_ == BodyType::kFile;
+  if (!call_.records && (!may_have_records || setting.empty())) return options;
   if (setting.empty()) {
-    return {is_new      ? StatusCode::kCollectionNotFound
-            : has_items ? StatusCode::kInvalidArgument
-                        : StatusCode::kWrongCollectionType,
-            StrCat("records=true requires a collection of items with the setting fields; ",
-                   has_items ? "set it with PATCH {" : R"(create one with PUT {"type":"items",)",
-                   R"("fields":{"id":"sku","text":"name"}})")};
+    return Status{
+        is_new      ? StatusCode::kCollectionNotFound
+        : has_items ? StatusCode::kInvalidArgument
+                    : StatusCode::kWrongCollectionType,
+        StrCat("records=true requires a collection of items with the setting fields; ",
+               has_items ? "set it with PATCH {" : R"(create one with PUT {"type":"items",)",
+               R"("fields":{"id":"sku","text":"name"}})")};
   }
   if (call_.patches() &&
       (fields_->id.empty() || !(fields_->whole_record || fields_->has_records()))) {
@@ -28,12 +54,14 @@ Status BulkFields::Adopt(bool has_items, bool is_new) {
         "send whole records, or patches of items without records=true");
   }
   TRIFECTA_RETURN_IF_ERROR(CheckNumberedIdsStay());
-  reader_.ReadRecords();
-  reader_.is_stored = [this](std::string_view id) {
+  options.are_records = call_.records || type_ == BodyType::kFile;
+  options.given.patches = call_.patches();
+  options.Follow(*fields_);
+  options.history.is_stored = [this](std::string_view id) {
     const Result<Lookup> stored = FindStored(id);
     return !stored.ok() || stored->live();
   };
-  return Status::Ok();
+  return options;
 }
 
 // A part of a file would be numbered differently, and overwrite other items.
@@ -50,15 +78,6 @@ Status BulkFields::CheckNumberedIdsStay() const {
              "replace all items through a new generation"));
 }
 
-Status BulkFields::FollowFields() {
-  if (call_.operation == WriteCall::kAdd)
-    reader_.AddWholeItems(call_.stop_on_error ? Leniency::kNone : Leniency::kOptional);
-  if (!call_.fields.empty()) return TakeGivenFields();
-  follows_ = true;
-  TakeStoredFields();
-  return Status::Ok();
-}
-
 void BulkFields::Reread() {
   if (!follows_) return;
   writer_.RereadSettings();
@@ -67,7 +86,7 @@ void BulkFields::Reread() {
 
 void BulkFields::TakeStoredFields() {
   const Schema& schema = *writer_.scope().schema;
-  if (schema.has_fields()) reader_.SetFields(fields_ = schema.rules);
+  if (schema.has_fields()) fields_ = schema.rules;
 }
 
 // The items get no revision, as those that a client has derived.
@@ -80,7 +99,7 @@ Status BulkFields::TakeGivenFields() {
   mapping.fields = given_;
   mapping.splits_tags = WouldSplitTags(scope);
   mapping.revision = 0;
-  reader_.SetFields(fields_ = mapping.Parse());
+  fields_ = mapping.Parse();
   writer_.ExpectFields(fields_);
   return Status::Ok();
 }
@@ -92,20 +111,19 @@ Result<Lookup> BulkFields::FindStored(std::string_view id) const {
 
 // A plain line is both the id and the text of its item, so a list of ids would rename them all.
 // The first lines tell, before anything is stored.
-Status BulkFields::CheckTextStays() {
+Status BulkFields::CheckTextStays(const Importer& importer) const {
   constexpr uint64_t kJudgedIdsMax = 16;
-  if (HasJsonObjects(type_) || type_ == BodyType::kTable || call_.records ||
-      call_.operation != WriteCall::kAdd || reader_.line() > kJudgedIdsMax ||
-      !reader_.problem().ok() || !ValidateWord(reader_.word()).ok() || fields_ == nullptr ||
-      fields_->id.empty()) {
+  const std::string_view id = importer.key();
+  if (importer.line().number > kJudgedIdsMax || importer.options().format != FileFormat::kLines ||
+      call_.operation != WriteCall::kAdd || importer.outcome() != Importer::kWrite ||
+      !ValidateWord(id).ok() || fields_ == nullptr || fields_->id.empty()) {
     return Status::Ok();
   }
-  const std::string_view id = reader_.word();
   const Result<Lookup> stored = FindStored(id);
   if (!stored.ok() || !stored->live() || ItemView(id, stored->value.bytes()).text() == id)
     return stored.status();
   return InvalidArgument(
-      StrCat("line ", reader_.line(), " would replace the text of the item ", Shown(id),
+      StrCat("line ", importer.line().number, " would replace the text of the item ", Shown(id),
              " by its id, so nothing was stored; send JSON or CSV with the collection's fields, or "
              "change parts of items with 'trifecta load --update'"));
 }

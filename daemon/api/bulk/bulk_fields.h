@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
+#include "daemon/api/bulk/bulk_body.h"
 #include "daemon/api/bulk/bulk_call.h"
-#include "daemon/api/bulk/bulk_reader.h"
 #include "daemon/api/bulk/bulk_writer.h"
 
 namespace trifecta::daemon {
@@ -14,22 +14,22 @@ namespace trifecta::daemon {
 class BulkFields {
  public:
   // The arguments must outlive this object.
-  BulkFields(const ApiContext& context, const BulkCall& call, BodyType type, BulkReader* reader,
-             BulkWriter* writer)
-      : context_(context), call_(call), type_(type), reader_(*reader), writer_(*writer) {}
+  BulkFields(const ApiContext& context, const BulkCall& call, BodyType type, BulkWriter* writer)
+      : context_(context), call_(call), type_(type), writer_(*writer) {}
 
-  // Gives the reader its fields, or says why the collection cannot take the body. Call it after the
-  // writer's Begin, and before the reader's. `is_new`: the collection does not exist.
-  Status Adopt(bool has_items, bool is_new);
+  // Says how the body is read, or why the collection cannot take it. Call it after the writer's
+  // Begin. `is_new`: the collection does not exist.
+  Result<ImportOptions> Adopt(bool has_items, bool is_new);
+  // Null unless the collection has items, and fields.
+  const std::shared_ptr<const RecordRules>& rules() const { return fields_; }
   // Call it for each piece of the body. Each line then follows the fields that were in force when
   // it arrived, however long the body lasts.
   void Reread();
   // Call it for each line, before the line is stored.
-  Status CheckTextStays();
+  Status CheckTextStays(const Importer& importer) const;
 
  private:
   Status CheckNumberedIdsStay() const;
-  Status FollowFields();
   void TakeStoredFields();
   Status TakeGivenFields();
   Result<Lookup> FindStored(std::string_view id) const;
@@ -37,11 +37,10 @@ class BulkFields {
   const ApiContext& context_;
   const BulkCall& call_;
   const BodyType type_;
-  BulkReader& reader_;
   BulkWriter& writer_;
-  std::string given_;                          // the setting that `call_.fields` makes
-  std::shared_ptr<const RecordRules> fields_;  // null unless it has items, and fields
-  bool follows_ = false;                       // the collection's fields
+  std::string given_;  // the setting that `call_.fields` makes
+  std::shared_ptr<const RecordRules> fields_;
+  bool follows_ = false;  // the collection's fields
 };
 
 }  // namespace trifecta::daemon

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "daemon/api/api.h"
-#include "daemon/api/bulk/bulk_reader.h"
+#include "daemon/api/bulk/bulk_report.h"
 #include "daemon/api/write_call.h"
 #include "daemon/coordinator/coordinator.h"
 #include "storage/base/status.h"

@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
-#include "daemon/api/bulk/bulk_reader.h"
+#include "daemon/api/bulk/bulk_body.h"
+#include "daemon/api/bulk/bulk_report.h"
 #include "daemon/api/bulk/role_changes.h"
 #include "daemon/api/bulk/trial_fields.h"
 #include "daemon/api/bulk/upload_reader.h"
@@ -19,6 +19,7 @@
 #include "storage/base/decay.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
+#include "storage/import/finding_log.h"
 #include "storage/import/json_choice.h"
 #include "storage/import/number_choice.h"
 #include "storage/record/edit_sources.h"
@@ -55,24 +56,13 @@ class Preview {
     FileText& text = upload.text();
     has_file_ = !WithoutJsonSpace(text.sample()).empty();
     if (!has_file_) return Status::Ok();
-    if (!upload.note().empty()) Note({upload.note(), Finding::kOtherSheets});
+    if (const Finding sheets = NoteOnSheets(text); !sheets.empty()) Note(sheets);
     if (const std::optional<OpenedSheet>& sheet = text.sheet()) {
       AppendJsonString(&(file_members_ = R"("sheet":)"), sheet->name);
       file_members_.append(R"(,"sheets":)").append(JsonWriter().Strings(sheet->names).Take());
     }
-    Result<ChosenImport> chosen = ChooseImport(&text, {Given(), History()});
-    if (chosen.ok() && chosen->sample && !changes_.empty()) {
-      TRIFECTA_RETURN_IF_ERROR(ApplyRoleChanges(changes_, *chosen->sample, std::nullopt, &given_));
-      chosen = ChooseImport(&text, {Given(), History()});
-    }
-    if (!chosen.ok()) {
-      if (const std::string guess = text.GuessEncoding().value_or(""); !guess.empty())
-        AppendJsonString(&(file_members_ = R"("encoding":)"), guess);
-      return chosen.status();
-    }
-    sample_ = std::move(chosen->sample);
-    TakeChoice(chosen->choice);
-    if (Adopt()) TRIFECTA_RETURN_IF_ERROR(DeriveFile(&text));
+    TRIFECTA_RETURN_IF_ERROR(ChooseForFile(&text));
+    if (Adopt()) TRIFECTA_RETURN_IF_ERROR(DeriveFile(&upload));
     if (text.failure().code() != StatusCode::kDataDamaged) return text.failure();
     if (!is_truncated) Note({text.failure().message(), Finding::kLoss});
     return Status::Ok();
@@ -128,15 +118,33 @@ class Preview {
     const std::string of_file = StrCat('{', file_members_, '}');
     for (const MemberText& member : MembersOf(of_file)) json.Key(member.name).Raw(member.value);
     WriteRejectedLines(rejected_, errors_, &json);
-    WriteNotes(notes_, &json);
-    json.Key("findings").BeginArray();
-    if (!doubt_.empty()) WriteFinding(doubt_, true, &json);
-    for (const auto& [sentence, note] : notes_) WriteFinding(note, false, &json);
-    json.EndArray().Key("doubt");
+    std::vector<Finding> findings = findings_.All();
+    if (!doubt_.empty()) findings.insert(findings.begin(), doubt_);
+    WriteFindings(findings, &json);
+    json.Key("doubt");
     return (doubt_.empty() ? json.Raw("null") : json.String(doubt_.sentence)).EndObject().Take();
   }
 
  private:
+  // The changes of roles apply to what is chosen without them.
+  Status ChooseForFile(FileText* text, bool has_changed_roles = false) {
+    Importer importer(
+        {.takes_last = true, .given = Given(), .are_records = true, .history = History()});
+    TRIFECTA_RETURN_IF_ERROR(importer.Open(text));
+    const ImportPlan& plan = importer.plan();
+    if (plan.refusal.role == "encoding")
+      AppendJsonString(&(file_members_ = R"("encoding":)"), plan.refusal.value);
+    if (plan.name.empty()) TRIFECTA_RETURN_IF_ERROR(RefusalOf(importer));
+    if (plan.sample && !changes_.empty() && !has_changed_roles) {
+      TRIFECTA_RETURN_IF_ERROR(ApplyRoleChanges(changes_, *plan.sample, std::nullopt, &given_));
+      return ChooseForFile(text, true);
+    }
+    sample_ = plan.sample;
+    Doubt(plan.refusal);
+    TakeChoice(plan.choice);
+    return Status::Ok();
+  }
+
   Status ReadItems(std::vector<StoredItem>* items) const {
     const CallOptions options =
         CallOptionsOf(request_, Consistency::kQuorum).ForPart(context_.request_timeout);
@@ -178,7 +186,7 @@ class Preview {
     std::vector<Finding> notes;
     sample_->usual_mark = are_rows ? styled.decimal : '.';
     AddNumberStyles(*sample_, &styled, &notes);
-    for (const Finding& note : notes) Note(note);
+    for (const Finding& note : notes) note.kind == Finding::kAmbiguity ? Doubt(note) : Note(note);
     if (styled.styles == fields_->styles) return false;
     setting_ = WithMember(setting_, kStylesName, styled.styles.Json());
     return true;
@@ -191,16 +199,15 @@ class Preview {
     for (const ItemMember* member : {&kNumbersMember, &kTagsMember})
       of_numbers.members[*member] = fields_->members[*member];
     const NoteSink note = [this](const Finding& found) {
-      if (found.role == kNumbersMember.name) Note(found);
+      if (found.role == kNumbersMember.name)
+        Note({found.sentence, Finding::kRemark, {}, found.role, found.column});
     };
-    NumberTally tally;
     for (const StoredItem& one : items) {
       const RecordText record = RecordText::Of(one.item);
       if (record.json.empty()) continue;
       if (const auto derived = Derive(record, of_numbers, Leniency::kAll, note); derived.ok())
-        tally.Add(*derived);
+        findings_.CountNumbers(*derived);
     }
-    for (const Finding& counted : tally.Findings()) Note(counted);
   }
 
   RecordRules Given() const {
@@ -236,8 +243,8 @@ class Preview {
     if (!text.ok()) return false;
     setting_ = std::move(*text);
     for (const std::string& path : LiftedPaths(stored_.fields, setting_))
-      Note({StrCat('\'', path, "' is no longer hidden or discarded"), Finding::kPublicValue,
-            "value", path});
+      Note({StrCat('\'', path, "' is no longer hidden or discarded"), Finding::kRemark,
+            Finding::kPublicValue, "value", path});
     Mapping mapping{setting_, WouldSplitTags(scope_), true, stored_.revision + 1};
     mapping.gives_leaves = stored_.gives_leaves;
     fields_ = mapping.Parse();
@@ -260,42 +267,44 @@ class Preview {
     }
   }
 
-  // With the reader of bulk requests, so that it shows what one would store.
-  Status DeriveFile(FileText* text) {
-    BulkReader reader;
-    reader.reserve = [this](size_t bytes) { return request_.Reserve(bytes); };
-    reader.ReadItems();
-    reader.ReadRecords();
-    reader.SetFields(fields_);
-    reader.AddWholeItems(Leniency::kOptional);
-    Result<bool> more = reader.Begin(text, BodyType::kFile, TableUse::kAdd, true,
-                                     [text] { return text->Reread(); });
-    if (!more.ok()) return more.status();
-    Doubt({reader.problem().message()});
+  // As a bulk request would read it.
+  Status DeriveFile(UploadReader* upload) {
+    ImportOptions options{.are_records = true, .has_items = true};
+    options.given.leniency = Leniency::kOptional;
+    options.Follow(*fields_);
+    Importer importer(std::move(options));
+    TRIFECTA_RETURN_IF_ERROR(importer.Open(&upload->text()));
+    const Finding& refusal = importer.plan().refusal;
+    if (!refusal.empty()) {
+      Doubt(refusal.topic == Finding::kGeneral ? Finding{RefusalOf(importer).message()} : refusal);
+      return Status::Ok();
+    }
+    for (const Finding& remark : importer.plan().remarks) Note(remark);
+    importer.ReadItems();
+    importer.on_finding = [this](const Finding& found) { Note(found); };
+    upload->Import(upload->text().Reread(), &importer);
     size_t count = 0, record_bytes = 0;
-    std::set<std::string> ids;
-    std::vector<std::string> repeated;
-    for (; count < kSampledRecords && (more = reader.Next()).ok() && *more; ++count) {
-      const ItemObject& entry = reader.record();
-      const Status valid = reader.problem().ok() ? ValidateItem(entry.item) : reader.problem();
-      valid.ok() ? Show(entry.item, entry.weight.value_or(0)) : Reject(reader.line(), valid);
-      if (valid.ok() && !ids.insert(entry.item.id).second) repeated.push_back(entry.item.id);
-      record_bytes += valid.ok() ? entry.item.field(kRecordField).size() : 0;
+    while (count < kSampledRecords && importer.Next()) {
+      if (importer.outcome() > Importer::kRejected) continue;
+      ++count;
+      const ItemObject& entry = importer.entry();
+      const Status valid = importer.problem().ok() ? ValidateItem(entry.item) : importer.problem();
+      if (!valid.ok()) {
+        Reject(importer.line().number + importer.line().more, valid);
+        continue;
+      }
+      Show(entry.item, entry.weight.value_or(0));
+      findings_.CountNumbers(entry);
+      record_bytes += entry.item.field(kRecordField).size();
     }
     // Otherwise, the text has failed, or only its beginning was read.
-    if (!more.ok() && text->failure().ok() && more.status().code() != StatusCode::kCancelled)
-      Doubt({more.status().message()});
-    for (const auto& [sentence, note] : reader.notes()) Note(note);
-    if (!repeated.empty()) {
-      Note({StrCat(repeated.size(), " of the first ", count,
-                   " rows would replace an earlier row with the same id, such as ",
-                   Shown(repeated[0]), "; to keep them, add a column to the id"),
-            Finding::kNoUniqueId, "id"});
-    }
+    if (const Status read = importer.status();
+        upload->text().failure().ok() && read.code() != StatusCode::kCancelled)
+      Doubt({read.message()});
     if (record_bytes > count * kCostlyRecordBytes)
       Note(
           {R"(the records are large, which slows loads and clicks; list long members in "discard")",
-           Finding::kOversizedRecord, "discard"});
+           Finding::kRemark, Finding::kOversizedRecord, "discard"});
     return Status::Ok();
   }
 
@@ -320,25 +329,10 @@ class Preview {
     errors_.push_back({line, reason});
   }
 
-  void Note(const Finding& finding) { notes_.emplace(finding.sentence, finding); }
+  void Note(const Finding& finding) { findings_.Add(finding); }
 
   void Doubt(const Finding& finding) {
-    if (doubt_.empty()) doubt_ = finding;
-  }
-
-  static void WriteFinding(const Finding& finding, bool refuses, JsonWriter* json) {
-    json->BeginObject()
-        .Key("kind")
-        .String(finding.kind_name())
-        .Key("detail")
-        .String(finding.sentence);
-    if (refuses) json->Key("refuses").Bool(true);
-    const std::pair<std::string_view, std::string_view> parts[] = {
-        {"role", finding.role}, {"column", finding.column}, {"value", finding.value}};
-    for (const auto& [name, text] : parts) {
-      if (!text.empty()) json->Key(name).String(text);
-    }
-    json->EndObject();
+    if (doubt_.empty()) (doubt_ = finding).kind = Finding::kAmbiguity;
   }
 
   void WriteColumns(JsonWriter* json) const {
@@ -370,7 +364,7 @@ class Preview {
   std::vector<std::string> items_;
   uint64_t rejected_ = 0;
   std::vector<RejectedLine> errors_;
-  FindingsBySentence notes_;
+  FindingLog findings_;
 };
 
 void RunPreview(const ApiContext& context, const net::Request& request, net::Response& response) {

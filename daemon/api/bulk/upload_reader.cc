@@ -7,10 +7,8 @@
 #include <utility>
 
 #include "daemon/api/bulk/bulk_body.h"
-#include "storage/base/ascii.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
-#include "storage/json/json_source.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -81,42 +79,30 @@ Status UploadReader::Begin(ByteSource source, FileText::Options options) {
                          " MiB; save the sheet as CSV, or use 'trifecta load'"));
   };
   TRIFECTA_RETURN_IF_ERROR(text_.emplace(std::move(source), std::move(options)).Open());
-  return text_->sheet() ? Status::Ok() : CheckIsText();
+  const std::string_view packed =
+      text_->sheet() || text_->archive() != nullptr ? "" : DescribePacked(text_->sample());
+  return packed.empty() ? Status::Ok() : InvalidArgument(StrCat("the file is ", packed));
 }
 
-Status UploadReader::CheckIsText() const {
-  if (const ZipFile* const zip = text_->archive()) {
-    return InvalidArgument(
-        IsOfficeDocument(*zip)
-            ? "the file is an office document, but no xlsx workbook; save the table as CSV or xlsx"
-            : "the file is a zip archive, but no xlsx workbook; unpack it first");
-  }
-  const std::string_view begin = text_->sample();
-  if (begin.starts_with("\xd0\xcf\x11\xe0")) {
-    return InvalidArgument(
-        "the file is an xls workbook, or has a password; save it as xlsx without one, or as CSV");
-  }
-  for (const std::string_view magic : {"%PDF", "\x89PNG", "\xff\xd8\xff", "GIF8"}) {
-    if (begin.starts_with(magic))
-      return InvalidArgument("the file is a PDF or an image; send CSV, JSON or xlsx");
-  }
-  if (const std::string_view packed = DescribePacked(begin); !packed.empty())
-    return InvalidArgument(StrCat("the file is ", packed));
-  for (const std::string_view markup : {"<!doctype", "<html", "<?xml"}) {
-    if (EqualsIgnoringCase(WithoutJsonSpace(begin).substr(0, markup.size()), markup))
-      return InvalidArgument("the file is HTML or XML; send CSV, JSON or xlsx");
-  }
-  if (request_.Query("sheet").value_or("").empty()) return Status::Ok();
-  return InvalidArgument("the file is no xlsx workbook; omit sheet");
-}
-
-std::string UploadReader::note() const {
-  const std::optional<OpenedSheet>& sheet = text_->sheet();
-  if (!sheet || !request_.Query("sheet").value_or("").empty() ||
-      sheet->other_sheets <= sheet->skipped_sheets)
-    return "";
-  return StrCat("sheet '", sheet->name, "' is read; the parameter sheet chooses from ",
-                sheet->choices);
+// Counts the pieces within which no record has ended.
+void UploadReader::Import(ByteSource text, Importer* importer) {
+  constexpr size_t kBytesPerByte = 16;  // the record, its copies, and the parser's
+  if (!importer->options().followed || importer->plan().table() != nullptr)
+    return void(importer->Begin(std::move(text)));
+  const auto reserving = [this, importer, text = std::move(text), rows = UINT64_MAX,
+                          last = size_t{0}, unfinished = size_t{0},
+                          reserved = size_t{0}]() mutable -> Result<std::string_view> {
+    unfinished = std::exchange(rows, importer->rows()) == importer->rows()
+                     ? std::min(unfinished + last, kJsonRecordBytesMax)
+                     : 0;
+    if (unfinished > reserved)
+      TRIFECTA_RETURN_IF_ERROR(
+          request_.Reserve(kBytesPerByte * (unfinished - std::exchange(reserved, unfinished))));
+    const Result<std::string_view> piece = text();
+    last = piece.ok() ? piece->size() : 0;
+    return piece;
+  };
+  importer->Begin(reserving, kJsonRecordBytesMax);
 }
 
 }  // namespace trifecta::daemon

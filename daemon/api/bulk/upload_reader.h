@@ -7,6 +7,7 @@
 
 #include "daemon/api/api.h"
 #include "storage/format/file_text.h"
+#include "storage/import/importer.h"
 
 namespace trifecta::daemon {
 
@@ -20,8 +21,8 @@ class UploadReader {
   UploadReader(const ApiContext& context, const net::Request& request)
       : context_(context), request_(request) {}
 
-  // These two read the parameters `sheet` and `encoding`, and refuse what is neither a text nor a
-  // workbook. `body` is decompressed. A failure is one for BodyProblem.
+  // These two read the parameters `sheet` and `encoding`, and refuse what is still
+  // compressed. `body` is decompressed. A failure is one for BodyProblem.
 
   // `needs_sample` is false for lines of JSON, which may come slowly.
   Status Open(ByteSource body, bool needs_sample);
@@ -31,12 +32,11 @@ class UploadReader {
 
   // After either.
   FileText& text() { return *text_; }
-  // Which of several sheets was chosen; empty if there was no choice.
-  std::string note() const;
+  // Begins the importer with that text. Before a record takes memory, the request reserves it.
+  void Import(ByteSource text, Importer* importer);
 
  private:
   Status Begin(ByteSource source, FileText::Options options);
-  Status CheckIsText() const;
   // Fills `whole_`, and waits for the turn of this request.
   Status ReadWhole(const ByteSource& source);
 

@@ -1,6 +1,6 @@
 #include "storage/format/json_reader.h"
 
-#include "cmd/load/json_words.h"
+#include "storage/import/json_words.h"
 #include "tests/support/catch.h"
 
 namespace trifecta::cmd {

@@ -67,6 +67,9 @@ class TableLoader {
     return {result.status, result.error, node.Run({"-C", collection, "dump", "-w"}).output};
   }
 
+  // That of the last Load.
+  std::string collection() const { return StrCat("c", collections_); }
+
   Files files;
   LiveNode node;
   size_t compared = 0;  // files that were also previewed and uploaded

@@ -1,7 +1,8 @@
-#include "daemon/api/bulk/bulk_reader.h"
-
+#include "daemon/api/bulk/bulk_body.h"
 #include "daemon/api/decompressing_reader.h"
 #include "net/limits.h"
+#include "storage/base/text.h"
+#include "storage/import/importer.h"
 #include "tests/daemon/api/api_fixture.h"
 #include "tests/support/gzip.h"
 
@@ -10,24 +11,24 @@ namespace {
 
 using daemon::BodyCoding;
 using daemon::BodyType;
-using daemon::BulkReader;
 using daemon::DecompressingReader;
 using net::kBulkLineBytesMax;
 
 // Every line that holds something, "NUMBER:WORD" or "NUMBER!", then "=LINES" or "?LINES" where the
 // body broke off.
 std::string Lines(net::BodyReader* body, BodyType format = BodyType::kLines) {
-  BulkReader reader;
-  REQUIRE(*reader.Begin(daemon::SourceOfBody(body), format));
+  Importer importer(
+      {.format = format == BodyType::kLines ? FileFormat::kLines : FileFormat::kNdjson,
+       .is_declared = true});
+  REQUIRE(importer.Begin(daemon::SourceOfBody(body)));
   std::string found;
-  while (true) {
-    const Result<bool> more = reader.Next();
-    if (!more.ok() || !*more) {
-      return found + (more.ok() ? "=" : "?") + std::to_string(reader.line());
-    }
-    found.append(std::to_string(reader.line()));
-    found.append(reader.problem().ok() ? ":" + std::string(reader.word()) : "!").append(" ");
+  uint64_t line = 0;
+  while (importer.Next()) {
+    line = importer.line().number;
+    if (importer.outcome() == Importer::kRejected) StrAppend(&found, line, "! ");
+    if (importer.outcome() == Importer::kWrite) StrAppend(&found, line, ':', importer.key(), ' ');
   }
+  return StrCat(found, importer.status().ok() ? "=" : "?", line);
 }
 
 std::string LinesOf(std::string_view text, size_t piece = 64 * 1024,
@@ -102,15 +103,9 @@ TEST_CASE("Many lines go through the buffer without loss") {
   std::string text;
   for (int i = 0; i < 50'000; ++i) text += "word" + std::to_string(i) + "\n";
   PiecewiseBody body(text, 777);
-  BulkReader reader;
-  REQUIRE(*reader.Begin(daemon::SourceOfBody(&body), BodyType::kLines));
-  for (int i = 0; i < 50'000; ++i) {
-    const Result<bool> more = reader.Next();
-    REQUIRE((more.ok() && *more));
-    REQUIRE(reader.word() == "word" + std::to_string(i));
-  }
-  CHECK_FALSE(*reader.Next());
-  CHECK(reader.line() == 50'000);
+  std::string expected;
+  for (int i = 0; i < 50'000; ++i) StrAppend(&expected, i + 1, ":word", i, ' ');
+  CHECK((Lines(&body) == expected + "=50000"));
 }
 
 TEST_CASE("A line of NDJSON is one word object, and another line is bad alone") {

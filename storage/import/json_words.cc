@@ -1,11 +1,11 @@
-#include "cmd/load/json_words.h"
+#include "storage/import/json_words.h"
 
 #include <algorithm>
 
 #include "storage/base/text.h"
 #include "storage/record/json_fields.h"
 
-namespace trifecta::cmd {
+namespace trifecta {
 
 Result<WordObject> WordOfJson(std::string_view value, const std::string& field, bool with_weight) {
   TRIFECTA_RETURN_IF_ERROR(CheckJson(value));
@@ -27,6 +27,11 @@ Result<WordObject> WordOfJson(std::string_view value, const std::string& field, 
 }
 
 Result<ItemObject> EntryOfJson(std::string_view value, const RecordRules& fields) {
+  if (fields.weight_scale != 1 && fields.weight.empty()) {
+    RecordRules named = fields;
+    named.weight = "weight";
+    return EntryOfJson(value, named);
+  }
   Result<WordObject> word = WordOfJson(value, fields.word, fields.weight.empty());
   if (!word.ok()) return word.status();
   std::string text;
@@ -52,4 +57,4 @@ bool HasForeignMember(std::string_view value) {
          });
 }
 
-}  // namespace trifecta::cmd
+}  // namespace trifecta

@@ -1,4 +1,4 @@
-#include "cmd/load/item_line.h"
+#include "storage/import/item_line.h"
 
 #include <algorithm>
 #include <optional>
@@ -14,7 +14,7 @@
 #include "storage/record/json_fields.h"
 #include "storage/record/named_details.h"
 
-namespace trifecta::cmd {
+namespace trifecta {
 namespace {
 
 bool NamesMember(std::string_view object, std::string_view name) {
@@ -240,28 +240,4 @@ Result<ItemLine> ParseItemLine(std::string_view value, const RecordRules& fields
   return line;
 }
 
-Status FitToOperation(net::BulkOp op, ItemLine* line) {
-  ItemObject& object = line->object;
-  const Item& item = object.item;
-  if (item.text.empty() && (item.id.empty() || (op == net::BulkOp::kAdd && !object.blocked))) {
-    return MissingItemText();
-  }
-  if (!line->verbatim) {
-    TRIFECTA_RETURN_IF_ERROR(item.text.empty() ? ValidateItemId(item.id) : ValidateItem(item));
-  }
-  if (op == net::BulkOp::kDelete) {
-    *line = {{{std::move(object.item.id), {}}}, false};
-    return Status::Ok();
-  }
-  if (object.increment && (op == net::BulkOp::kAdd || object.weight)) {
-    return InvalidArgument(R"("increment" requires --increment and excludes "weight")");
-  }
-  if (op != net::BulkOp::kAdd && (object.increment || object.blocked)) {
-    if (object.increment) object.weight = std::exchange(object.increment, std::nullopt);
-    object.blocked.reset();
-    line->verbatim = false;
-  }
-  return Status::Ok();
-}
-
-}  // namespace trifecta::cmd
+}  // namespace trifecta

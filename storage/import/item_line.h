@@ -6,12 +6,11 @@
 #include <string>
 #include <string_view>
 
-#include "net/client/client.h"
 #include "storage/base/status.h"
 #include "storage/record/entry_json.h"
 #include "storage/record/record.h"
 
-namespace trifecta::cmd {
+namespace trifecta {
 
 // Whether a load reads `value` as the API does, and whether it also has the id and the weight
 // that `dump` prints. Names and types decide, not their order or spacing.
@@ -45,7 +44,4 @@ struct ItemLine {
 Result<ItemLine> ParseItemLine(std::string_view value, const RecordRules& fields,
                                std::span<const std::string> named, const NoteSink& note);
 
-// Validates the item for `op`, and removes what `op` does not take.
-Status FitToOperation(net::BulkOp op, ItemLine* line);
-
-}  // namespace trifecta::cmd
+}  // namespace trifecta

@@ -1,4 +1,4 @@
-#include "cmd/load/value_shape.h"
+#include "storage/import/value_shape.h"
 
 #include <algorithm>
 #include <vector>
@@ -7,7 +7,7 @@
 #include "storage/json/json_source.h"
 #include "storage/record/column_names.h"
 
-namespace trifecta::cmd {
+namespace trifecta {
 namespace {
 
 bool IsNumberOrBoolean(std::string_view json) {
@@ -59,4 +59,4 @@ std::string ValueShape::Fit(std::string_view value, bool cells) const {
   return json.EndObject().Take();
 }
 
-}  // namespace trifecta::cmd
+}  // namespace trifecta

@@ -8,7 +8,7 @@
 #include "storage/record/entry_json.h"
 #include "storage/record/record_rules.h"
 
-namespace trifecta::cmd {
+namespace trifecta {
 
 // The word of a value: a string, or the string that an object has as its member `field` (empty:
 // "word"), with the object's "weight". "a.b" is the member b of the object a, where no member has
@@ -24,4 +24,4 @@ bool HasJsonMember(std::string_view value, std::string_view name);
 // Whether it is an object with a member that the lines of a bulk request cannot have.
 bool HasForeignMember(std::string_view value);
 
-}  // namespace trifecta::cmd
+}  // namespace trifecta

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-namespace trifecta::cmd {
+namespace trifecta {
 
 // Values are valid JSON, or empty.
 class ValueShape {
@@ -31,4 +31,4 @@ class ValueShape {
   std::map<std::string, Types> members_;
 };
 
-}  // namespace trifecta::cmd
+}  // namespace trifecta
