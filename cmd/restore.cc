@@ -2,11 +2,11 @@
 
 #include <chrono>
 
+#include "cmd/backup/backup_reader.h"
+#include "cmd/backup/restore_job.h"
 #include "cmd/cli/command.h"
-#include "cmd/load/backup_reader.h"
 #include "cmd/load/load_failure.h"
 #include "cmd/load/load_summary.h"
-#include "cmd/load/restore_job.h"
 #include "storage/base/text.h"
 #include "storage/json/json.h"
 

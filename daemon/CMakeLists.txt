@@ -13,8 +13,8 @@ trifecta_compile_by_folder(trifecta_upgrade)
 target_link_libraries(trifecta_upgrade PUBLIC trifecta_net trifecta_storage)
 
 # The daemon: joins the store and the network.
-file(GLOB daemon_sources CONFIGURE_DEPENDS *.cc config/*.cc coordinator/*.cc admin/*.cc cluster/*.cc
-     api/*.cc api/*/*.cc algolia/*.cc console/*.cc)
+file(GLOB daemon_sources CONFIGURE_DEPENDS *.cc config/*.cc collections/*.cc coordinator/*.cc
+     admin/*.cc cluster/*.cc api/*.cc api/*/*.cc algolia/*.cc console/*.cc)
 list(REMOVE_ITEM daemon_sources ${CMAKE_CURRENT_SOURCE_DIR}/main.cc)
 include(console/files.cmake)
 add_library(trifecta_daemon STATIC ${daemon_sources}

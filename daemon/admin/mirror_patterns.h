@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "daemon/admin/cluster_snapshot.h"
-#include "daemon/coordinator/collections.h"
+#include "daemon/collections/collections.h"
 #include "storage/base/logger.h"
 
 namespace trifecta::daemon {

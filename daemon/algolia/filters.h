@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/coordinator/collections.h"
+#include "daemon/collections/collections.h"
 #include "net/url.h"
 #include "storage/base/status.h"
 #include "storage/json/json.h"

@@ -7,7 +7,7 @@
 #include <cstdint>
 
 #include "daemon/algolia/request.h"
-#include "daemon/coordinator/requests.h"
+#include "daemon/collections/requests.h"
 
 namespace trifecta::daemon::algolia {
 

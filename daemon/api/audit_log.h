@@ -11,8 +11,8 @@
 #include <string_view>
 
 #include "daemon/api/api.h"
-#include "daemon/coordinator/change_observer.h"
-#include "daemon/coordinator/requests.h"
+#include "daemon/collections/change_observer.h"
+#include "daemon/collections/requests.h"
 #include "net/http/http.h"
 
 namespace trifecta::daemon {

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "daemon/api/routes.h"
-#include "daemon/coordinator/collections.h"
+#include "daemon/collections/collections.h"
 
 namespace trifecta::daemon {
 

@@ -10,7 +10,7 @@
 #include "daemon/api/hidden_by.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/routes.h"
-#include "daemon/coordinator/block_list.h"
+#include "daemon/collections/block_list.h"
 #include "storage/base/clock.h"
 #include "storage/base/remembered.h"
 #include "storage/base/text.h"

@@ -13,7 +13,7 @@
 #include "daemon/api/costly_page.h"
 #include "daemon/api/slow_log.h"
 #include "daemon/api/visitors/query_stats.h"
-#include "daemon/coordinator/collection_counters.h"
+#include "daemon/collections/collection_counters.h"
 #include "daemon/coordinator/search_route.h"
 #include "net/http/http_server.h"
 #include "storage/store.h"

@@ -11,7 +11,7 @@
 #include <string_view>
 
 #include "daemon/api/decompressing_reader.h"
-#include "daemon/coordinator/requests.h"
+#include "daemon/collections/requests.h"
 #include "net/http/http.h"
 #include "storage/base/status.h"
 

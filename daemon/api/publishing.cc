@@ -6,7 +6,7 @@
 #include "daemon/admin/cluster_snapshot.h"
 #include "daemon/api/audit_log.h"
 #include "daemon/catalog/unpublished.h"
-#include "daemon/coordinator/block_list.h"
+#include "daemon/collections/block_list.h"
 #include "daemon/coordinator/coordinator.h"
 #include "storage/base/text.h"
 

@@ -9,7 +9,7 @@
 #include <string>
 
 #include "daemon/api/api.h"
-#include "daemon/coordinator/collections.h"
+#include "daemon/collections/collections.h"
 #include "storage/base/status.h"
 
 namespace trifecta::daemon {

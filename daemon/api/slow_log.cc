@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "daemon/api/credential.h"
-#include "daemon/coordinator/catalog_client.h"
+#include "daemon/collections/catalog_client.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon {

@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "daemon/coordinator/collections.h"
+#include "daemon/collections/collections.h"
 #include "storage/base/clock.h"
 #include "storage/record/entry_json.h"
 

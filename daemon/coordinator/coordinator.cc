@@ -6,8 +6,8 @@
 #include <unordered_set>
 #include <utility>
 
-#include "daemon/coordinator/block_list.h"
-#include "daemon/coordinator/local_read.h"
+#include "daemon/collections/block_list.h"
+#include "daemon/collections/local_read.h"
 #include "daemon/replication/lookup_operation.h"
 #include "daemon/replication/shards_operation.h"
 #include "daemon/replication/states_operation.h"

@@ -12,10 +12,10 @@
 #include <string_view>
 #include <vector>
 
+#include "daemon/collections/collections.h"
+#include "daemon/collections/requests.h"
 #include "daemon/coordinator/alarm.h"
-#include "daemon/coordinator/collections.h"
 #include "daemon/coordinator/coordinator_parts.h"
-#include "daemon/coordinator/requests.h"
 #include "daemon/coordinator/search_router.h"
 #include "daemon/coordinator/system_runtime.h"
 #include "daemon/coordinator/task_pool.h"

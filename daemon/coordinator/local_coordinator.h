@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "daemon/catalog/catalog.h"
+#include "daemon/collections/requests.h"
 #include "daemon/coordinator/hybrid_clock.h"
-#include "daemon/coordinator/requests.h"
 #include "daemon/replication/promises.h"
 #include "daemon/replication/word_batch.h"
 

@@ -6,7 +6,7 @@
 #include <optional>
 #include <utility>
 
-#include "daemon/coordinator/local_read.h"
+#include "daemon/collections/local_read.h"
 #include "daemon/coordinator/merged_count.h"
 #include "daemon/coordinator/operation_runner.h"
 #include "daemon/replication/pause_operation.h"

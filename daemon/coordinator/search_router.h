@@ -22,7 +22,7 @@
 #include <utility>
 #include <vector>
 
-#include "daemon/coordinator/requests.h"
+#include "daemon/collections/requests.h"
 #include "daemon/coordinator/search_groups.h"
 #include "daemon/coordinator/search_route.h"
 #include "daemon/search/catch_up.h"

@@ -5,7 +5,7 @@
 #include <optional>
 #include <utility>
 
-#include "daemon/coordinator/catalog_runtime.h"
+#include "daemon/collections/catalog_runtime.h"
 #include "daemon/coordinator/coordinator_parts.h"
 #include "daemon/coordinator/task_pool.h"
 #include "storage/base/random.h"

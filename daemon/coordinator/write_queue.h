@@ -18,7 +18,7 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/coordinator/requests.h"
+#include "daemon/collections/requests.h"
 #include "daemon/coordinator/write_pace.h"
 #include "daemon/update/write_route.h"
 #include "net/request_trace.h"

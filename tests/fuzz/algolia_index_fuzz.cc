@@ -8,7 +8,7 @@
 #include "daemon/algolia/browse_cursor.h"
 #include "daemon/algolia/request.h"
 #include "daemon/catalog/unpublished.h"
-#include "daemon/coordinator/copy_progress.h"
+#include "daemon/collections/copy_progress.h"
 #include "net/api/algolia_name.h"
 #include "net/api/search_key.h"
 #include "storage/record/order_weight.h"

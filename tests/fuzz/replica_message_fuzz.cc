@@ -7,7 +7,7 @@
 
 #include "daemon/catalog/catalog.h"
 #include "daemon/catalog/rule_chunks.h"
-#include "daemon/coordinator/publish_intent.h"
+#include "daemon/collections/publish_intent.h"
 #include "daemon/replication/messages.h"
 #include "daemon/replication/range_messages.h"
 #include "daemon/replication/round_messages.h"

@@ -42,19 +42,20 @@ daemon/update: $store net $records net/api daemon/topology daemon/replication da
 daemon/repair: $store storage/log net net/ring daemon/topology daemon/replication daemon/catalog daemon/search
 daemon/upgrade: storage storage/base storage/log storage/tablet net net/ring
 daemon/config: storage/base net net/api net/tls net/ring
-daemon/coordinator: $store storage/collect net $records net/api net/ring net/peer $protocols
-daemon/admin: $store net net/ring net/membership net/peer daemon/config daemon/coordinator $protocols
-daemon/cluster: $store net net/api net/tls net/ring net/membership net/peer daemon/config daemon/coordinator daemon/admin $protocols
-daemon/api: $store net $records $files net/api net/http net/ring net/tls daemon/catalog daemon/coordinator daemon/admin daemon/cluster daemon/api/search daemon/api/visitors
-daemon/api/bulk: $store $records $files net net/api net/http daemon/coordinator daemon/admin daemon/api
-daemon/api/search: $store $records net net/api net/http daemon/catalog daemon/coordinator daemon/api daemon/api/visitors
-daemon/api/visitors: $store storage/json net net/api net/http daemon/coordinator daemon/api daemon/api/search
+daemon/collections: $store net $records net/api net/ring $protocols
+daemon/coordinator: $store storage/collect net $records net/api net/ring net/peer $protocols daemon/collections
+daemon/admin: $store net net/ring net/membership net/peer daemon/config daemon/collections daemon/coordinator $protocols
+daemon/cluster: $store net net/api net/tls net/ring net/membership net/peer daemon/config daemon/collections daemon/coordinator daemon/admin $protocols
+daemon/api: $store net $records $files net/api net/http net/ring net/tls daemon/catalog daemon/collections daemon/coordinator daemon/admin daemon/cluster daemon/api/search daemon/api/visitors
+daemon/api/bulk: $store $records $files net net/api net/http daemon/collections daemon/coordinator daemon/admin daemon/api
+daemon/api/search: $store $records net net/api net/http daemon/catalog daemon/collections daemon/coordinator daemon/api daemon/api/visitors
+daemon/api/visitors: $store storage/json net net/api net/http daemon/collections daemon/coordinator daemon/api daemon/api/search
 daemon/console: storage/base daemon/admin daemon/api
-daemon/algolia: $store net net/tls net/http $records storage/format net/api daemon/catalog daemon/admin daemon/coordinator daemon/api daemon/api/bulk daemon/api/search daemon/api/visitors
-daemon: $store storage/check net net/tls net/http net/client net/peer daemon/config daemon/coordinator daemon/admin daemon/cluster daemon/api daemon/api/visitors daemon/algolia daemon/upgrade
+daemon/algolia: $store net net/tls net/http $records storage/format net/api daemon/catalog daemon/admin daemon/collections daemon/coordinator daemon/api daemon/api/bulk daemon/api/search daemon/api/visitors
+daemon: $store storage/check net net/tls net/http net/client net/peer daemon/config daemon/collections daemon/coordinator daemon/admin daemon/cluster daemon/api daemon/api/visitors daemon/algolia daemon/upgrade
 cmd/cli: storage/base storage/json net net/api net/tls net/client
-cmd/backup: $records net net/client
-cmd/load: storage/base net $records $files net/api net/client cmd/cli cmd/backup
+cmd/load: storage/base net $records $files net/api net/client cmd/cli
+cmd/backup: $records $files net net/api net/client cmd/cli cmd/load
 cmd: storage/base storage/query storage/check net $records $files net/api net/client cmd/cli cmd/backup cmd/load daemon/upgrade
 "
 

@@ -7,7 +7,7 @@
 
 #include "daemon/api/bulk/carry_over.h"
 #include "daemon/api/metrics.h"
-#include "daemon/coordinator/block_list.h"
+#include "daemon/collections/block_list.h"
 #include "net/limits.h"
 
 namespace trifecta::daemon {

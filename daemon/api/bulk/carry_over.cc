@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "daemon/api/write_call.h"
-#include "daemon/coordinator/block_list.h"
+#include "daemon/collections/block_list.h"
 #include "storage/base/expiry.h"
 #include "storage/base/text.h"
 #include "storage/record/internal_numbers.h"

@@ -2,8 +2,8 @@
 // them: a replacement has its own keys, and an item replaces its predecessor.
 #pragma once
 
-#include "daemon/coordinator/collections.h"
-#include "daemon/coordinator/key_space.h"
+#include "daemon/collections/collections.h"
+#include "daemon/collections/key_space.h"
 
 namespace trifecta::daemon {
 

@@ -9,7 +9,7 @@
 #include "daemon/api/collection_request.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/publishing.h"
-#include "daemon/coordinator/block_list.h"
+#include "daemon/collections/block_list.h"
 #include "net/limits.h"
 #include "storage/json/json.h"
 #include "storage/record/rederive.h"

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "daemon/coordinator/collections.h"
+#include "daemon/collections/collections.h"
 
 namespace trifecta::daemon {
 

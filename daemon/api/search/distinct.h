@@ -12,7 +12,7 @@
 #include <string>
 #include <unordered_map>
 
-#include "daemon/coordinator/requests.h"
+#include "daemon/collections/requests.h"
 #include "storage/base/grouping.h"
 
 namespace trifecta::daemon {

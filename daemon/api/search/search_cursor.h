@@ -19,7 +19,7 @@
 #include <string>
 #include <string_view>
 
-#include "daemon/coordinator/requests.h"
+#include "daemon/collections/requests.h"
 #include "storage/query/search_plan.h"
 
 namespace trifecta::daemon {

@@ -13,7 +13,7 @@
 #include "daemon/api/parameters.h"
 #include "daemon/api/search/distinct.h"
 #include "daemon/api/search/visibility.h"
-#include "daemon/coordinator/collections.h"
+#include "daemon/collections/collections.h"
 #include "storage/query/ranking.h"
 #include "storage/query/search_plan.h"
 

@@ -10,7 +10,7 @@
 
 #include "daemon/api/search/visible_result.h"
 #include "daemon/catalog/schema.h"
-#include "daemon/coordinator/requests.h"
+#include "daemon/collections/requests.h"
 #include "net/api/grant.h"
 
 namespace trifecta::daemon {

@@ -11,7 +11,7 @@
 #include <variant>
 #include <vector>
 
-#include "daemon/coordinator/requests.h"
+#include "daemon/collections/requests.h"
 #include "storage/query/item_matcher.h"
 
 namespace trifecta::daemon {

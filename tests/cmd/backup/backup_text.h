@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
+#include "cmd/backup/backup_reader.h"
 #include "cmd/backup/backup_writer.h"
-#include "cmd/load/backup_reader.h"
 #include "storage/base/crc32c.h"
 #include "storage/format/zstd_decompressor.h"
 

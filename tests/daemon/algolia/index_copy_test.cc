@@ -3,8 +3,8 @@
 #include <string>
 
 #include "daemon/catalog/unpublished.h"
-#include "daemon/coordinator/catalog_keeper.h"
-#include "daemon/coordinator/copy_progress.h"
+#include "daemon/collections/catalog_keeper.h"
+#include "daemon/collections/copy_progress.h"
 #include "tests/daemon/api/index_fixture.h"
 #include "tests/support/fake_client.h"
 

@@ -1,4 +1,4 @@
-#include "daemon/coordinator/catalog_client.h"
+#include "daemon/collections/catalog_client.h"
 
 #include <future>
 

@@ -2,7 +2,7 @@
 #include <string>
 #include <string_view>
 
-#include "daemon/coordinator/catalog_keeper.h"
+#include "daemon/collections/catalog_keeper.h"
 #include "storage/json/json_source.h"
 #include "tests/daemon/api/index_fixture.h"
 

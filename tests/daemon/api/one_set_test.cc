@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "daemon/coordinator/catalog_keeper.h"
+#include "daemon/collections/catalog_keeper.h"
 #include "storage/base/text.h"
 #include "tests/daemon/api/index_fixture.h"
 

@@ -6,7 +6,7 @@
 
 #include "daemon/catalog/dead_generations.h"
 #include "daemon/catalog/unpublished.h"
-#include "daemon/coordinator/catalog_keeper.h"
+#include "daemon/collections/catalog_keeper.h"
 #include "storage/json/json_source.h"
 #include "tests/daemon/api/index_fixture.h"
 

@@ -2,7 +2,7 @@
 #include "daemon/search/catch_up.h"
 
 #include "daemon/catalog/catalog_leases.h"
-#include "daemon/coordinator/local_read.h"
+#include "daemon/collections/local_read.h"
 #include "daemon/replication/round_server.h"
 #include "tests/daemon/replication/routed_cluster.h"
 #include "tests/daemon/replication/uneven_cluster.h"

@@ -1,5 +1,5 @@
 // Blocks and unblocks that overlap publishes, over bad links.
-#include "daemon/coordinator/publish_intent.h"
+#include "daemon/collections/publish_intent.h"
 #include "tests/sim/collections/sim_collections.h"
 #include "tests/sim/sim_cluster.h"
 #include "tests/support/catch.h"

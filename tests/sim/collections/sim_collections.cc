@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "daemon/cluster/generation_sweeper.h"
-#include "daemon/coordinator/local_read.h"
+#include "daemon/collections/local_read.h"
 #include "daemon/repair/mirror_keeper.h"
 #include "daemon/replication/lookup_operation.h"
 #include "daemon/replication/states_operation.h"

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "daemon/catalog/dead_generations.h"
-#include "daemon/coordinator/collections.h"
+#include "daemon/collections/collections.h"
 #include "daemon/update/updater.h"
 #include "tests/sim/collections/collection_history.h"
 #include "tests/sim/collections/fibers.h"

@@ -1,5 +1,5 @@
 // Creations, settings and drops. Names are resolved in collection_scopes.cc.
-#include "daemon/coordinator/collections.h"
+#include "daemon/collections/collections.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "daemon/coordinator/block_list.h"
+#include "daemon/collections/block_list.h"
 
 #include <algorithm>
 #include <unordered_map>

@@ -3,7 +3,7 @@
 #include <cassert>
 #include <utility>
 
-#include "daemon/coordinator/collections.h"
+#include "daemon/collections/collections.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon {

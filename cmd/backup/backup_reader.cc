@@ -1,4 +1,4 @@
-#include "cmd/load/backup_reader.h"
+#include "cmd/backup/backup_reader.h"
 
 #include "cmd/cli/output.h"
 #include "storage/base/crc32c.h"

@@ -1,4 +1,4 @@
-#include "cmd/load/restored_settings.h"
+#include "cmd/backup/restored_settings.h"
 
 #include <algorithm>
 #include <string>

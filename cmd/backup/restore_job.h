@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "cmd/backup/backup_format.h"
+#include "cmd/backup/restored_settings.h"
 #include "cmd/cli/command.h"
 #include "cmd/load/load_job.h"
-#include "cmd/load/restored_settings.h"
 
 namespace trifecta::cmd {
 

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string_view>
 
-#include "daemon/coordinator/requests.h"
+#include "daemon/collections/requests.h"
 #include "daemon/search/catch_up.h"
 #include "storage/base/expiry.h"
 

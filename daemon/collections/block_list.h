@@ -20,7 +20,7 @@
 #include <utility>
 #include <vector>
 
-#include "daemon/coordinator/key_space.h"
+#include "daemon/collections/key_space.h"
 #include "storage/record/record_rules.h"
 
 namespace trifecta::daemon {

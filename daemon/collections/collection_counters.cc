@@ -1,9 +1,9 @@
-#include "daemon/coordinator/collection_counters.h"
+#include "daemon/collections/collection_counters.h"
 
 #include <optional>
 
 #include "daemon/catalog/dead_generations.h"
-#include "daemon/coordinator/catalog_client.h"
+#include "daemon/collections/catalog_client.h"
 #include "daemon/replication/range_reader.h"
 #include "storage/base/key.h"
 #include "storage/base/text.h"

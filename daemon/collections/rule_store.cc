@@ -1,4 +1,4 @@
-#include "daemon/coordinator/rule_store.h"
+#include "daemon/collections/rule_store.h"
 
 #include <exception>
 #include <utility>

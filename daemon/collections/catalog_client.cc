@@ -1,11 +1,11 @@
-#include "daemon/coordinator/catalog_client.h"
+#include "daemon/collections/catalog_client.h"
 
 #include <algorithm>
 #include <exception>
 #include <map>
 #include <utility>
 
-#include "daemon/coordinator/change_observer.h"
+#include "daemon/collections/change_observer.h"
 #include "storage/base/limits.h"
 
 namespace trifecta::daemon {

@@ -6,8 +6,8 @@
 #include <variant>
 
 #include "daemon/catalog/unpublished.h"
-#include "daemon/coordinator/collections.h"
-#include "daemon/coordinator/local_read.h"
+#include "daemon/collections/collections.h"
+#include "daemon/collections/local_read.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon {

@@ -1,4 +1,4 @@
-#include "cmd/load/restore_job.h"
+#include "cmd/backup/restore_job.h"
 
 #include <algorithm>
 #include <atomic>
@@ -8,8 +8,9 @@
 #include <string>
 #include <utility>
 
+#include "cmd/backup/backup_reader.h"
+#include "cmd/backup/stored_words.h"
 #include "cmd/cli/client_pool.h"
-#include "cmd/load/backup_reader.h"
 #include "cmd/load/batch_sender.h"
 #include "cmd/load/index_wait.h"
 #include "cmd/load/load_failure.h"
@@ -17,7 +18,6 @@
 #include "cmd/load/load_target.h"
 #include "cmd/load/loss_guard.h"
 #include "cmd/load/rejects.h"
-#include "cmd/load/stored_words.h"
 #include "net/api/lasting_lists.h"
 #include "storage/base/clock.h"
 #include "storage/base/text.h"

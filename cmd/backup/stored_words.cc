@@ -1,4 +1,4 @@
-#include "cmd/load/stored_words.h"
+#include "cmd/backup/stored_words.h"
 
 namespace trifecta::cmd {
 

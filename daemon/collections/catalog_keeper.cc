@@ -1,4 +1,4 @@
-#include "daemon/coordinator/catalog_keeper.h"
+#include "daemon/collections/catalog_keeper.h"
 
 #include <algorithm>
 

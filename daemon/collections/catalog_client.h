@@ -15,8 +15,8 @@
 #include <vector>
 
 #include "daemon/catalog/catalog_leases.h"
-#include "daemon/coordinator/catalog_runtime.h"
-#include "daemon/coordinator/requests.h"
+#include "daemon/collections/catalog_runtime.h"
+#include "daemon/collections/requests.h"
 #include "storage/base/mutex.h"
 
 namespace trifecta::daemon {

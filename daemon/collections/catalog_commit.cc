@@ -7,8 +7,8 @@
 #include <cassert>
 #include <utility>
 
-#include "daemon/coordinator/change_observer.h"
-#include "daemon/coordinator/collections.h"
+#include "daemon/collections/change_observer.h"
+#include "daemon/collections/collections.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon {

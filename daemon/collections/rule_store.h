@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "daemon/catalog/rule_chunks.h"
-#include "daemon/coordinator/catalog_client.h"
-#include "daemon/coordinator/key_space.h"
+#include "daemon/collections/catalog_client.h"
+#include "daemon/collections/key_space.h"
 
 namespace trifecta::daemon {
 

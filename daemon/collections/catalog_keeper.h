@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "daemon/coordinator/collections.h"
+#include "daemon/collections/collections.h"
 #include "storage/base/mutex.h"
 #include "storage/record/stale_survey.h"
 

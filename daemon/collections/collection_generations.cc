@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "daemon/catalog/unpublished.h"
-#include "daemon/coordinator/block_list.h"
-#include "daemon/coordinator/collections.h"
-#include "daemon/coordinator/publish_intent.h"
+#include "daemon/collections/block_list.h"
+#include "daemon/collections/collections.h"
+#include "daemon/collections/publish_intent.h"
 #include "storage/base/item.h"
 #include "storage/base/text.h"
 #include "storage/json/json_source.h"

@@ -1,7 +1,7 @@
 // The methods of Coordinator that Collections and BlockList use. The simulator has its own.
 #pragma once
 
-#include "daemon/coordinator/requests.h"
+#include "daemon/collections/requests.h"
 #include "storage/base/limits.h"
 
 namespace trifecta::daemon {

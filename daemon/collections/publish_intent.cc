@@ -1,4 +1,4 @@
-#include "daemon/coordinator/publish_intent.h"
+#include "daemon/collections/publish_intent.h"
 
 #include <algorithm>
 

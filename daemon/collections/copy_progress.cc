@@ -1,4 +1,4 @@
-#include "daemon/coordinator/copy_progress.h"
+#include "daemon/collections/copy_progress.h"
 
 #include <algorithm>
 #include <array>
