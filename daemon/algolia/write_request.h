@@ -25,7 +25,7 @@ struct RecordWrite {
   // Receives the notes of a conversion.
   NoteSink LossSink() {
     return [this](const Finding& note) {
-      if (loss.empty() && note.is_loss()) loss = note.sentence;
+      if (loss.empty() && note.kind == Finding::kLoss) loss = note.sentence;
     };
   }
 };

@@ -111,7 +111,7 @@ std::optional<TableShape> DetectStoredTable(std::string_view lines, TableHints h
   std::optional<TableShape> shape = DetectTable(lines, hints);
   if (!shape || (shape->columns.size() == 1 && (!shape->has_header || shape->lines_above > 0)))
     return std::nullopt;
-  const RecordSample first(*shape, SourceOf(shape->has_header ? "" : lines));
+  const RecordSample first(*shape, SourceOf(shape->has_header ? "" : lines), false);
   const bool has_id = shape->has_header && HasStoredColumn(first, history.stored->id);
   if (FollowsStoredFields(first, given, history, use) || (history.must_fit && has_id)) return shape;
   return std::nullopt;

@@ -42,7 +42,7 @@ daemon/update: $store net $records net/api daemon/topology daemon/replication da
 daemon/repair: $store storage/log net net/ring daemon/topology daemon/replication daemon/catalog daemon/search
 daemon/upgrade: storage storage/base storage/log storage/tablet net net/ring
 daemon/config: storage/base net net/api net/tls net/ring
-daemon/collections: $store net $records net/api net/ring $protocols
+daemon/collections: $store storage/collect net $records net/api net/ring $protocols
 daemon/coordinator: $store storage/collect net $records net/api net/ring net/peer $protocols daemon/collections
 daemon/admin: $store net net/ring net/membership net/peer daemon/config daemon/collections daemon/coordinator $protocols
 daemon/cluster: $store net net/api net/tls net/ring net/membership net/peer daemon/config daemon/collections daemon/coordinator daemon/admin $protocols

@@ -14,9 +14,8 @@ struct BulkCall : WriteCall {
   bool stop_on_error = false;
   CallOptions options;  // the deadline is that of the whole request
   CollectionRef collection;
-  std::string_view fields {
-    bool takes_last = false;  // see ImportOptions
-  };                          // in place of the collection's
+  std::string_view fields{};  // in place of the collection's
+  bool takes_last = false;    // see ImportOptions
   std::optional<SyncOptions> sync{};
   bool is_whole = false;  // the entries take nothing from those that they replace
 
