@@ -92,7 +92,7 @@ class PeekStream final : public ByteStream {
   // line of text. So a line that is typed waits for no other.
   std::string_view Peek() {
     while (begin_.size() < kTellingBytes && !end_ &&
-           (HasNul() || begin_.find('\n') == begin_.npos)) {
+           (IsBinary() || begin_.find('\n') == begin_.npos)) {
       auto piece = from_.Read();
       if (piece.ok() && !piece->empty()) {
         begin_.append(*piece);
@@ -103,8 +103,11 @@ class PeekStream final : public ByteStream {
     return begin_;
   }
 
-  // After Peek. Text has none, and the header of every archive or compressed file has.
-  bool HasNul() const { return begin_.find('\0') != begin_.npos; }
+  // After Peek. Text has no such bytes, and the header of every archive or compressed file has.
+  bool IsBinary() const {
+    return std::ranges::any_of(std::string_view(begin_).substr(0, kTellingBytes),
+                               [](uint8_t byte) { return byte < '\t'; });
+  }
 
   // Puts bytes back in front of the stream.
   void Unread(std::string_view bytes) { begin_.insert(0, bytes); }
@@ -342,12 +345,12 @@ class PackedInput final : public Input {
     PeekStream* text = &packed_;
     if (packed_.Peek().starts_with("\x1f\x8b")) {
       text = &unpacked_.emplace(&gzip_.emplace(name_, &packed_));
-    } else if (packed_.HasNul()) {
+    } else if (packed_.IsBinary()) {
       text = &unpacked_.emplace(&unpacker_.emplace(name_, ArchiveStream::kCompression, &packed_));
     }
     text->Peek();
     top_ = text;
-    if (text->HasNul()) top_ = &tar_.emplace(name_, ArchiveStream::kTar, text);
+    if (text->IsBinary()) top_ = &tar_.emplace(name_, ArchiveStream::kTar, text);
   }
 
   const bool owned_;

@@ -156,8 +156,9 @@ Status Importer::status() const {
   // The sample had no such object.
   if (reader_->found_beside().empty() || !options_.given.word.empty() || options_.are_records)
     return Status::Ok();
-  return InvalidArgument(
-      StrCat(reader_->plan().name, ": ", FindingOnResults(reader_->found_beside()).sentence));
+  return InvalidArgument(StrCat(reader_->plan().name, ": ",
+                                FindingOnResults(reader_->found_beside()).sentence,
+                                "; name the member to load with --field"));
 }
 
 bool Importer::IsCutOff() const {

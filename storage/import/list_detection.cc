@@ -131,8 +131,10 @@ class ListDetector {
     if (!sample_.is_whole && lines_.size() < kJudgedLines) return false;
     if (others == 0 || sample_.may_be_dump) return others == 0;
     const size_t titles = std::ranges::find_if(lines_, test) - lines_.begin();
+    const bool has_header =
+        MatchWordName(lines_[0].substr(0, lines_[0].find(' '))) == NameMatch::kWhole;
     return others * 10 <= lines_.size() ||
-           (others <= std::min(titles, kTitlesMax) && count > others);
+           (others <= std::min(titles, kTitlesMax) && count + (has_header ? 1 : 0) > others);
   }
 
   // Whether the numbers on that side are 1, 2, 3 and so on.
@@ -168,7 +170,8 @@ class ListDetector {
   Finding FindOtherReading() const {
     if (shape_.number != WordLines::kAfterTab) return {};
     const bool has_weights = Most(HasTab) && !Most(HasOddTab);
-    if (!is_dump_ && HasRanks(has_weights ? WordLines::kBehind : WordLines::kBefore))
+    if (!(is_dump_ && has_weights) &&
+        HasRanks(has_weights ? WordLines::kBehind : WordLines::kBefore))
       return Finding::OfOption("a word and its rank per line", "format", "ranked");
     if (has_weights) {
       const bool has_title = !HasFigureAfterTab(lines_[0]) && !HasOddTab(lines_[0]) &&

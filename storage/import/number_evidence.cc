@@ -136,7 +136,8 @@ NumberStyle::Decimal NumberEvidence::DecideDecimal(const Context& context) const
     return context.earlier.decimal;
   const MarkCounts::Mark& seen = marks_[context.usual];
   const bool has_groups = seen.either > 0 && !has_mills_ &&
-                          (context.names_money || has_currency()) && !seen.may_be_unit_prices;
+                          (context.names_money || has_currency()) &&
+                          !(seen.may_be_unit_prices && seen.either > 1);
   return DecimalOf(has_groups ? OtherMark(context.usual) : context.usual);
 }
 

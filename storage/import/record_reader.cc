@@ -104,6 +104,7 @@ Result<bool> RecordReader::Read(ItemObject* entry, std::string* record) {
   if (adds_items() &&
       (table_ ? shop_.OmitsRow(*row(), rules(), note_) : shop_.OmitsObject(text(), rules(), note_)))
     return false;
+  if (text().find("E+") != std::string_view::npos) record = nullptr;  // its details are examined
   TRIFECTA_RETURN_IF_ERROR(table_ ? ConvertRow(entry, record) : ConvertValue(entry, record));
   if (!adds_items()) return true;
   if (OmitsVariant(entry->item)) return false;

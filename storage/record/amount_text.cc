@@ -108,7 +108,8 @@ void ReadBeforeAmount(std::string_view* before, WrittenAmount* amount) {
 void ReadAfterAmount(std::string_view* after, WrittenAmount* amount) {
   constexpr std::string_view kNoCents[] = {",--",     ".--",     ",-", ".-",
                                            ",\u2013", ".\u2013", "/-", ":-"};
-  TakeFirstWord(kNoCents, after);
+  if (!TakeFirstWord(kNoCents, after).empty() && amount->number.is_ambiguous())
+    amount->number.Settle(false);
   const std::string_view all = *after = Trim(*after);
   const std::string_view multiplier = TakeFirstWord(kMultipliers, after);
   for (int i = 0; i < 2; ++i) {
@@ -239,8 +240,6 @@ void MarkCounts::Observe(const MarkedNumber& number) {
   if (number.group_mark == '.' || number.group_mark == ',') ++of(number.group_mark).groups;
   if (number.decimal_mark != 0) {
     ++of(number.decimal_mark).decimals;
-    of(number.decimal_mark).long_decimals +=
-        text.size() - text.rfind(number.decimal_mark) > kGroupDigits ? 1 : 0;
   } else if (number.group_mark == 0) {
     ++integers;
     long_integers += text.size() > kGroupDigits ? 1 : 0;

@@ -54,7 +54,6 @@ struct WrittenAmount {
 struct MarkCounts {
   struct Mark {
     uint64_t groups = 0, decimals = 0, either = 0;
-    uint64_t long_decimals = 0;  // of `decimals`, those with three digits or more
     // Of those that may be either.
     bool always_zeros = true, may_be_unit_prices = true;  // as 12.000 and 3.499 are
   };

@@ -16,7 +16,7 @@ void AppendUncovered(const PathSet& paths, PathSet::Place place, std::string_vie
   // An array that lies deeper is omitted whole, which bounds the recursion.
   constexpr int kArraysMax = 32;
   const bool is_array = json.starts_with('[');
-  if (place == PathSet::kUntouched || !(is_array || json.starts_with('{')))
+  if (place == PathSet::kUntouched || json.size() < 2 || !(is_array || json.starts_with('{')))
     return void(copy->append(json));
   copy->push_back(json.front());
   for (const std::string_view element : JsonParts(is_array && arrays < kArraysMax ? json : "")) {

@@ -47,7 +47,7 @@ TEST_CASE("--expires-field reads the usual forms of times, and a second sync cha
   LiveNode node;
   node.Ok({"collection", "create", "c", GENERATE("--type=words", "--type=items")});
   const std::string table =
-      "name,end\na,2200-01-01\nb,2200-01-01 "
+      "name,end\na,2199-12-31\nb,2200-01-01 "
       "01:00:00+01\nc,7258118400\nd,7258118400000\ne,\nf,2001-01-01\n";
   const std::vector<std::string> sync = {"-C",     "c",      "load",
                                          "--sync", "--json", "--expires-field=end"};

@@ -93,9 +93,11 @@ TEST_CASE("every item member is loaded and synced from a dump, and by its flag")
     if (member.type != ItemMember::kString) continue;
     // Columns are joined, and a long one is cut between characters.
     const std::string fits(member.bytes_max - 3, 'e');
-    CHECK(Mentions(c.After({"load", "--items", c.ColumnX(), StrCat(member.load_option.flag, "=y")},
-                           StrCat("id,text,x,y\n1,lamp,", fits, "é,z\n")),
-                   test::MemberJson(member, fits + " z")));
+    const ToolResult cut = node.Run({"-C", std::string(member.name), "load", "--items", c.ColumnX(),
+                                     StrCat(member.load_option.flag, "=y")},
+                                    {.input = StrCat("id,text,x,y\n1,lamp,", fits, "é,z\n")});
+    CHECK(cut.status == 6);
+    CHECK(Mentions(c.After({"count"}), test::MemberJson(member, fits + " z")));
   }
 }
 

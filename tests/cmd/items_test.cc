@@ -206,8 +206,8 @@ TEST_CASE("the last line of an id wins, within a batch and across batches") {
     node.Out({"load", "--batch", batch}, lines);
     CHECK(node.Out({"get", "-w", "0", "1"}) == "t10\t10\nt11\t11\n");
   }
-  CHECK(
-      Mentions(node.In({"load"}, "a\t9\na\t2\nb\na\r\n").error, ": 2 added, 2 already present\n"));
+  CHECK(Mentions(node.In({"load", "--on-repeat=last"}, "a\t9\na\t2\nb\na\r\n").error,
+                 ": 2 added, 2 already present\n"));
   node.Out({"load"}, R"({"id":0,"text":"z","weight":3}
 {"id":0,"text":"y"}
 )");

@@ -42,9 +42,9 @@ TEST_CASE("what is not a list of words is refused before anything is sent, with 
                           files.dir.File("it") + "'\\''s'\n") != std::string::npos);
   CHECK(result.error.ends_with("--format lines\n"));
   CHECK(node.server().requests().empty());
-  result = node.Run({"load"}, {.input = "# c\rb\ra\r"});
+  result = node.Run({"load"}, {.input = "- b\n- a\n"});
   CHECK(result.status == 2);
-  CHECK(result.error.find("\n  ... | tr '\\r' '\\n' | grep -v '^#' | trifecta load -\n") !=
+  CHECK(result.error.find("\n  ... | sed -E 's/^([-*]|[0-9]+[.)]) +//' | trifecta load -\n") !=
         std::string::npos);
   CHECK(node.bulk_requests == 0);
   CHECK(node.Run({"load", "--format", "lines", counts}).status == 0);
@@ -59,7 +59,7 @@ TEST_CASE("counts beside the words are loaded as weights") {
   } rows[] = {
       {{}, "trial\t120\nzebra\t2.5e+3\n", "trial\t120\nzebra\t2500\n"},
       {{}, "trial\nzebra\t3\n", "trial\nzebra\t3\n"},
-      {{"--format", "counts"}, "      2 trial\n     10  two words\n", "trial\t2\n two words\t10\n"},
+      {{"--format", "counts"}, "      2 trial\n     10  two words\n", "trial\t2\ntwo words\t10\n"},
       {{"--format", "counts"}, "trial 2\n101 dalmatians 7\n", "trial\t2\n101 dalmatians\t7\n"},
   };
   for (const auto& row : rows) {
@@ -89,11 +89,10 @@ TEST_CASE("the files of an archive are lists of their own, and each is looked at
   CHECK(node.words == std::set<std::string>{"b", "c"});
 
   const int requests = node.bulk_requests;
-  const std::string bad = files.Write("bad.tar", Tar({{"a", "a\n"}, {"t", "# c\nb\na\n"}}));
+  const std::string bad = files.Write("bad.tar", Tar({{"a", "a\n"}, {"t", "- b\n- a\n"}}));
   result = node.Run({"load", bad});
   CHECK(result.status == 2);
-  CHECK(result.error.find("tar -xOf " + bad + " t | grep -v '^#' | trifecta load -") !=
-        std::string::npos);
+  CHECK(result.error.find("tar -xOf " + bad + " t | sed -E ") != std::string::npos);
   CHECK(node.bulk_requests == requests);
 }
 

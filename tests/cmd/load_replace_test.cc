@@ -68,7 +68,7 @@ TEST_CASE("nothing is deleted unless the whole list was read and stored") {
 TEST_CASE("a rejected line keeps the other words, unless such lines are to be skipped") {
   BulkNode node;
   node.words = {"old"};
-  const std::string list = GENERATE("a\n!b\n", "a\nb\xff\n");
+  const std::string list = GENERATE("a\n!b\n", "a\nb\x01\n");
   const ToolResult kept = node.Run({"load", "--replace"}, {.input = list});
   CHECK(kept.status == 6);
   CHECK(kept.error.find(
@@ -208,6 +208,15 @@ TEST_CASE("a table with irregular lines replaces with its words, and never with 
   }
 }
 
+TEST_CASE("aligned columns under a header replace the words by their first column") {
+  BulkNode node;
+  node.words = {"lamp", "old"};
+  const char* const table =
+      "query  count  trend\nlamp     900  up\ndesk      70  down\nchair      5  up\n";
+  CHECK(node.Run({"load", "--replace"}, {.input = table}).status == 0);
+  CHECK(node.words == Words{"chair", "desk", "lamp"});
+}
+
 TEST_CASE("rows that cannot be read as a table delete nothing, however irregular their lines") {
   const std::pair<std::string, std::string> tables[] = {
       {"a", "Category: All categories\n\nTOP\nlamp,100\ndesk,70\n\nRISING\nchair,Breakout\n"},
@@ -217,7 +226,6 @@ TEST_CASE("rows that cannot be read as a table delete nothing, however irregular
       {"a", "lamp,red\ndesk,blue\n"},
       {"a", "word count\nlamp 900\ndesk 70\nchair 5\n"},
       {"a", "count word\n 900 lamp\n  70 desk\n"},
-      {"a", "query  count  trend\nlamp     900  up\ndesk      70  down\nchair      5  up\n"},
       {"a", "Report\nlamp, 900, up\ndesk, 70, down\nchair, 5, up\n"},
       {"a", "query:count\nlamp:900\ndesk:70\n"},
       {"a.csv", "lamp=900\ndesk=70\n"},

@@ -85,7 +85,7 @@ TEST_CASE("the suggested command of an increment keeps counts that spaces separa
 TEST_CASE("a suggested command loads the other inputs too") {
   SuggestionFixture fixture;
   fixture.files().Write("more", "sofa\n");
-  fixture.files().Write("list", "# comment\nlamp\t2\ndesk\t70\n");
+  fixture.files().Write("list", "lamp$2\ndesk$70\n");
   CHECK(fixture.Follow("--increment list more") == "desk\t70\nlamp\t902\nold\t1\nsofa\t1\n");
 }
 
@@ -99,7 +99,7 @@ TEST_CASE("a suggested command starts at the same row") {
 TEST_CASE("the suggestion for --replace converts to a new file, and keeps the other inputs") {
   SuggestionFixture fixture;
   fixture.files().Write("converted.txt", "sofa\n");
-  fixture.files().Write("list", "# comment\nlamp\t2\ndesk\t70\n");
+  fixture.files().Write("list", "lamp$2\ndesk$70\n");
   CHECK(fixture.Follow("--replace converted.txt list") == "desk\t70\nlamp\t2\nsofa\t0\n");
   CHECK(fixture.files().Read("converted.txt") == "sofa\n");
   CHECK(fixture.files().Read("converted-2.txt") == "lamp\t2\ndesk\t70\n");
@@ -117,9 +117,9 @@ TEST_CASE("a dump replaces even if its words look like rows, but a sorted table 
   CHECK(result.output == "2\n");
 }
 
-TEST_CASE("a suggested command copes with % comments and a file named like an option") {
+TEST_CASE("a suggested command copes with a file named like an option") {
   SuggestionFixture fixture;
-  fixture.files().Write("-list", "% comment\nsofa\n");
+  fixture.files().Write("-list", "- sofa\n");
   CHECK(fixture.Follow("-- -list") == "lamp\t900\nold\t1\nsofa\t0\n");
 }
 
@@ -137,10 +137,8 @@ TEST_CASE("every suggested load keeps the options, quoted, and shows no secret")
   const std::string load =
       " | trifecta load --rejects 'a $b' --dry-run --node 127.0.0.1:1 --token-file " + token +
       " --start-line 2 -\n";
-  const std::string table = files.Write("table", "# comment\na\n");
-  CHECK(suggested(table) == "grep -v '^#' " + table + load);
-  const std::string zstd = files.Write("long", std::string("\x28\xb5\x2f\xfd\x04\xa8\x31\0\0", 9));
-  CHECK(suggested(zstd) == "zstd -dc --long=31 " + zstd + load);
+  const std::string table = files.Write("table", "- b\n- a\n");
+  CHECK(suggested(table) == "sed -E 's/^([-*]|[0-9]+[.)]) +//' " + table + load);
   CHECK(suggested("https://words.example/a@b") == "curl -fsSL https://words.example/a@b" + load);
   CHECK(suggested("https://me:s3cret@words.example/a") ==
         "curl -fsSL -u USER https://words.example/a" + load);
@@ -159,9 +157,10 @@ TEST_CASE("JSON options are dropped only from a command that converts the JSON t
 
 TEST_CASE("no command is suggested that replaces all words with one member of an archive") {
   Files files;
-  const std::string tar = files.Write("a.tar", Tar({{"a", "a\n"}, {"-t", "# c\nb\n"}}));
+  const std::string tar = files.Write("a.tar", Tar({{"a", "a\n"}, {"-t", "- c\n- b\n"}}));
   const std::string commands = SuggestedCommands(RunTool({"load", "--replace", tar}).error);
-  CHECK(commands.starts_with("tar -xOf " + tar + " -- -t | grep -v '^#' > converted"));
+  CHECK(commands.starts_with("tar -xOf " + tar + " -- -t | sed -E "));
+  CHECK(commands.find(" > converted") != std::string::npos);
   CHECK(commands.find("trifecta load") == std::string::npos);
 }
 

@@ -171,12 +171,12 @@ TEST_CASE("a sync equals a load and the deletion of the rest, and a second one c
       file += (items ? ItemJson(ItemOfWord(word)) : WordJson(word)) + "\n";
     }
     INFO(file);
-    node.Ok({"-C", "model", "load"}, file);
+    node.Ok({"-C", "model", "load", "--on-repeat=last"}, file);
     for (const std::string& key : del) node.Run({"-C", "model", "del", key});
-    node.Ok({"-C", "synced", "load", "--sync", "--yes", "--batch", "3"}, file);
+    node.Ok({"-C", "synced", "load", "--sync", "--yes", "--batch", "3", "--on-repeat=last"}, file);
     CHECK(node.Ok({"-C", "synced", "dump", "--ndjson"}) ==
           node.Ok({"-C", "model", "dump", "--ndjson"}));
-    CHECK(Mentions(node.Ok({"-C", "synced", "load", "--sync", "--json"}, file),
+    CHECK(Mentions(node.Ok({"-C", "synced", "load", "--sync", "--json", "--on-repeat=last"}, file),
                    StrCat(R"("added":0,"changed":0,"unchanged":)", keys.size() - del.size(),
                           R"(,"deleted":0)")));
   }

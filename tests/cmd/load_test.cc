@@ -163,7 +163,7 @@ TEST_CASE("a start line behind the end of the file is noted") {
 
 TEST_CASE("a dry run reads and checks everything, and needs no node") {
   const ToolResult result =
-      RunTool({"load", "--dry-run", "--node", "nosuch.invalid"}, {.input = "a\nb\xff\n"});
+      RunTool({"load", "--dry-run", "--node", "nosuch.invalid"}, {.input = "é\nb\xff\n"});
   CHECK(result.status == 6);
   CHECK(result.error.starts_with(
       "standard input: one word per line\ntrifecta: standard input:2: not valid UTF-8"));
@@ -408,7 +408,7 @@ TEST_CASE("a truncated file is an error that names it, and what came before it i
 
 TEST_CASE("with --json the summary is one object, with the rejected lines") {
   BulkNode node;
-  const ToolResult result = node.Run({"load", "--json"}, {.input = "a\n\nb\xff\n"});
+  const ToolResult result = node.Run({"load", "--json"}, {.input = "é\n\nb\xff\n"});
   CHECK(result.status == 6);
   CHECK(result.error.empty());
   auto json = ParseJson(result.output);

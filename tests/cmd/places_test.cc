@@ -89,7 +89,7 @@ TEST_CASE("only a new collection takes GeoJSON points, _geoloc and _geo, and los
     CAPTURE(input);
     node.collection += 'n';
     for (const char* mode : {"--items", "--sync"}) {
-      CHECK(node.In({"load", mode}, input).status == 0);
+      CHECK(node.In({"load", mode}, input).status == (Mentions(input, R"("lat":100)") ? 6 : 0));
       CHECK(node.Places() == "1=1,2 2= ");
     }
     CHECK(node.In({"load", "--location-field=none"}, input).status == 0);

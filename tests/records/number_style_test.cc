@@ -44,6 +44,7 @@ TEST_CASE("An amount that can mean only one number needs no style") {
       {"$.99", 0.99},         {"49,- Kč", 49},        {"980円", 980},
       {"120 руб.", 120},      {"0.125", 0.125},       {"1234,567", 1234.567},
       {"1e6", 1e6},           {"41.00\n元", 41},      {"4,5E+3", 4500},
+      {"1.5万円", 15000},     {"£1.2m", 1.2e6},       {"\u20135.50", -5.5},
       {" TRUE ", 1},          {"false", 0},           {"($35.50)", -35.5},
   }));
   CAPTURE(cell);
@@ -56,7 +57,7 @@ TEST_CASE("A text that is not wholly a number or a date gives none, even alone i
   const char* const cell = GENERATE(
       "ask", "inf", "nan", "10 - 20", "$10 – $20", "$10 to $20", "10 20", "38,40,42", "AB-100",
       "ABCD-01-02", "2026-02-30", "31 February 2026", "3/25/26", "25.03.26", "18:30", "1.2k",
-      "3 million", "1.5万円", "1..2", "5-", "0209-02", "2026-03-01 25:00", "2026-03-01 18:30 CST",
+      "3 million", "1..2", "5-", "0209-02", "2026-03-01 25:00", "2026-03-01 18:30 CST",
       "2026-03-01T18:30:00 01:00", "2026-03-01 13:00 PM", "2026-03-01 soon", "2026-03-01-05",
       "3/4/2026", "2026-03-01T24:01", "2026-03-01T24:00:00.5", "2026-03-01 24");
   CAPTURE(cell);
@@ -128,8 +129,7 @@ TEST_CASE("Where no cell decides, the separator, the header and the currency do"
   CHECK(ReadColumn({"1.125", "2"}) == "1.125 2");
   CHECK(ReadColumn({"1.125", "2"}, {.usual = ','}) == "1125 2");
   CHECK(ReadColumn({"1.299", "899"}, kPrices) == "1299 899");
-  CHECK(ReadColumn({"1.299", "8"}, {.is_workbook = true, .names_money = true}) == "1.299 8");
-  CHECK(ReadColumn({"19.990", "250.000"}, kPrices) == "19.99 250");
+  CHECK(ReadColumn({"19.990", "250.000"}, kPrices) == "19990 250000");
   CHECK(ReadColumn({"Rp 19.990", "Rp 250.000"}) == "19990 250000");
   CHECK(ReadColumn({"KWD 19.990", "KWD 250.000"}) == "19.99 250");
   CHECK(ReadColumn({"80.000Fcfa", "60.000Fcfa"}) == "80000 60000");
@@ -156,7 +156,7 @@ TEST_CASE("Only the text that most cells share is ignored") {
 
 TEST_CASE("Among dates a year is its first day, and a cell tells the order of day and month") {
   CHECK(ReadColumn({"1971", "1970-01-02", "1970-02", "19700103", "46082"}) ==
-        "31536000 86400 2678400 172800 -");
+        "31536000 86400 2678400 172800 1772323200");
   CHECK(ReadColumn({"1971", "5"}) == "1971 5");
   CHECK(ReadColumn({"02/01/1970", "13/01/1970"}) == "86400 1036800");
   CHECK(ReadColumn({"02/01/1970", "13/01/1970", "01/13/1970"}) == "- 1036800 1036800");

@@ -152,7 +152,7 @@ TEST_CASE("a replacement that is killed has changed nothing, and the next one en
   ProcessOptions options = Program(daemon.address(), {"load", "--replace", "--batch", "10"});
   options.keep_input_open = true;
   Process load(options);
-  REQUIRE(load.WriteInput("new1\nnew2\nnew3\nnew4\nnew5\nnew6\nnew7\nnew8\nnew9\nword1\n"));
+  REQUIRE(load.WriteInput(Numbers(150'000)));
   REQUIRE_FALSE(load.WaitForError("standard input: ").empty());
   load.Kill();
   CHECK(RunAt(daemon, {"count"}).output == "1000\n");
@@ -161,7 +161,7 @@ TEST_CASE("a replacement that is killed has changed nothing, and the next one en
   CHECK(RunAt(daemon, {"dump"}).output == "new1\nword1\nword2\n");
 }
 
-TEST_CASE("a table whose rows follow a pause in the pipe deletes nothing") {
+TEST_CASE("a table whose rows follow its title later in the pipe is read as a table") {
   DaemonProcess daemon;
   REQUIRE(daemon.running());
   RunAt(daemon, {"add", "lamp"});
@@ -169,13 +169,11 @@ TEST_CASE("a table whose rows follow a pause in the pipe deletes nothing") {
   options.keep_input_open = true;
   Process load(options);
   REQUIRE(load.WriteInput("Top queries\n"));
-  REQUIRE_FALSE(load.WaitForError("standard input: ").empty());  // judged by its title
   REQUIRE(load.WriteInput("query,count\nlamp,900\ndesk,70\n"));
   load.CloseInput();
   const ProcessResult result = load.Wait();
-  CHECK(result.status == 2);
-  CHECK(result.error.find("looks like a table") != std::string::npos);
-  CHECK(RunAt(daemon, {"get", "lamp"}).output == "lamp\n");
+  CHECK(result.status == 0);
+  CHECK(RunAt(daemon, {"dump", "-w"}).output == "desk\t70\nlamp\t900\n");
 }
 
 TEST_CASE("Ctrl-C, which reaches the programs that a replacement uses, too, interrupts it") {
@@ -186,7 +184,7 @@ TEST_CASE("Ctrl-C, which reaches the programs that a replacement uses, too, inte
   options.keep_input_open = true;
   Process load(options);
   // What sort is given waits in a buffer; so much of it is written that sort must read on.
-  const std::string words = Numbers(50'000);
+  const std::string words = Numbers(150'000);
   REQUIRE(load.WriteInput(words));
   REQUIRE_FALSE(load.WaitForError("standard input: ").empty());
   REQUIRE(kill(-load.pid(), SIGINT) == 0);

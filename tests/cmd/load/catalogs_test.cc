@@ -107,7 +107,7 @@ TEST_CASE(
   CHECK(loaded.Says("1 blocked"));
 }
 
-TEST_CASE("rows with the same text stay apart by their ids, and a note says when they merge") {
+TEST_CASE("rows with the same text stay apart by their ids, and merge only on request") {
   CatalogLoader loader;
   const std::vector<std::string> flags = {"--tag-field", "state"};
   for (
@@ -117,15 +117,15 @@ TEST_CASE("rows with the same text stay apart by their ids, and a note says when
     CHECK(loader.Items(text, flags).dump ==
           DumpedItem("1", "Springfield", R"("tags":["state=IL"])") +
               DumpedItem("2", "Springfield", R"("tags":["state=MA"])"));
-    const auto merged = loader.LoadWithoutFields(text, flags);
-    CHECK(merged.dump == DumpedItem("Springfield", "Springfield", R"("tags":["state=MA"])"));
-    CHECK(merged.Says("add --items"));
+    const auto refused = loader.LoadWithoutFields(text, flags);
+    CHECK((refused.status == 2 && refused.dump.empty()));
+    CHECK(refused.Says("--id-field"));
   }
-  const auto merged =
-      loader.Items("name,state\nSpringfield,IL\nSpringfield,MA\n", {"--id-field", "name"});
-  CHECK(merged.Says(":3: rows with the same text are merged"));
-  CHECK(merged.Says("--id-field"));
-  CHECK(loader.Items("id,name\n1,Lamp\n1,Desk\n", {"--id-field", "id"})
+  const char* const table = "name,state\nSpringfield,IL\nSpringfield,MA\n";
+  CHECK(loader.Items(table, {"--id-field", "name"}, 2).Says("--on-repeat last"));
+  CHECK(loader.Items(table, {"--id-field", "name", "--on-repeat=last"})
+            .Says(":3: rows with the same text are merged"));
+  CHECK(loader.Items("id,name\n1,Lamp\n1,Desk\n", {"--id-field", "id", "--on-repeat=last"})
             .Says(":3: rows with the same id are merged"));
 }
 
@@ -247,10 +247,10 @@ TEST_CASE("--items takes an item from a JSON record of up to 16 MiB") {
   CatalogLoader loader;
   for (const std::string& text :
        {StrCat(first, '\n', large), StrCat('[', first, ',', large, ']')}) {
-    CHECK(loader.Items(text).dump == DumpedItem("1", "Peru") + DumpedItem("2", "Chile"));
+    CHECK(loader.Items(text, {}, 6).dump == DumpedItem("1", "Peru") + DumpedItem("2", "Chile"));
   }
   CHECK(loader.Load("", StrCat(first, '\n', record(16 << 20)), {"--items"})
-            .Says(":2: longer than 16777216 bytes"));
+            .Says(":2: the line is longer than 16777216 bytes"));
 }
 
 TEST_CASE("a tag may have 64 characters of any script") {
@@ -382,7 +382,7 @@ TEST_CASE("--sheet chooses a sheet by name or number, and a refusal lists the sh
     CHECK(refused.status == 2);
     CHECK(refused.Says("1 'Data', 2 'Other'"));
   }
-  CHECK(loader.Load("", "name\nLamp\n", {"--sheet", "1"}).Says("omit --sheet"));
+  CHECK(loader.Load("", "name\nLamp\n", {"--sheet", "1"}).Says("no sheet to name"));
 }
 
 TEST_CASE("a workbook whose XML exceeds the parser's memory budget is refused") {

@@ -15,14 +15,14 @@ namespace {
 
 using InputAndDump = std::pair<std::string, std::string>;
 
-void CheckItemLoadsAndSyncs(const std::vector<InputAndDump>& cases) {
+void CheckItemLoadsAndSyncs(const std::vector<InputAndDump>& cases, int status = 0) {
   CatalogLoader loader;
   for (const auto& [text, dump] : cases) {
     INFO(text);
-    CHECK(loader.Items(text).dump == dump);
+    CHECK(loader.Items(text, {}, status).dump == dump);
     const auto synced = loader.Again("", text, {"--sync"});
     INFO(synced.said);
-    CHECK(synced.status == 0);
+    CHECK(synced.status == status);
     CHECK(synced.dump == dump);
   }
 }
@@ -128,10 +128,14 @@ TEST_CASE("the exports of shops load with their SKUs, and without drafts or ship
 }
 
 TEST_CASE("an optional part does not cost the item") {
+  CheckItemLoadsAndSyncs(
+      {
+          {R"({"id":1,"name":"A",)" + NumberedTags(1'010) + '}',
+           DumpedItem("1", "A", NumberedTags(1'000))},
+          {"id,name,tags\n1,A," + std::string(1'100, 't') + '\n', DumpedItem("1", "A")},
+      },
+      6);
   CheckItemLoadsAndSyncs({
-      {R"({"id":1,"name":"A",)" + NumberedTags(1'010) + '}',
-       DumpedItem("1", "A", NumberedTags(1'000))},
-      {"id,name,tags\n1,A," + std::string(1'100, 't') + '\n', DumpedItem("1", "A")},
       {R"({"id":1,"name":"A","tags":[{"id":3,"name":"t0"}]})",
        DumpedItem("1", "A", NumberedTags(1))},
       {"id,name,tags\n1,A,\"[0:1]={t0,t1}\"\n", DumpedItem("1", "A", NumberedTags(2))},

@@ -32,7 +32,8 @@ TEST_CASE("an object with both a word and results behind the judged beginning fa
   const ToolResult result = node.Run({"load", "--replace"}, {.input = list});
   INFO(result.error);
   CHECK(result.status == 2);
-  CHECK(result.error.find("--field word or --field results") != std::string::npos);
+  CHECK(result.error.find("\"results\"; name the member to load with --field") !=
+        std::string::npos);
   CHECK(node.words.contains("trident"));
 }
 
@@ -45,7 +46,7 @@ TEST_CASE("weights behind so many words that they were not seen at first fail th
   const ToolResult result = node.Run({"load", "--replace"}, {.input = list});
   INFO(result.error);
   CHECK(result.status == 2);
-  CHECK(result.error.find("'trifecta search -w' without --json") != std::string::npos);
+  CHECK(result.error.find("the weights in a separate array") != std::string::npos);
   CHECK(node.words.contains("trident"));
 }
 

@@ -128,7 +128,7 @@ TEST_CASE("a table without a usual header is refused, and --format lines stores 
     const auto refused = loader.Load("staff.csv", text, {"--items"});
     CAPTURE(refused.said);
     CHECK((refused.status == 2 && refused.dump.empty()));
-    CHECK(refused.Says("--format lines"));
+    CHECK(refused.Says("--field 1"));
     CHECK(loader.Again("staff.csv", text, {"--items", "--format", "lines"}).status == 0);
   }
 }

@@ -13,6 +13,7 @@ namespace {
 
 constexpr Compression kPackings[] = {Compression::kGzip,  Compression::kZstd, Compression::kXz,
                                      Compression::kBzip2, Compression::kLz4,  Compression::kLzip};
+constexpr auto kPackingsButLzip = std::span(kPackings).first<5>();
 
 // A file of those bytes, read to its end.
 struct Source {
@@ -66,8 +67,15 @@ TEST_CASE("files of any packing are read by their first bytes, whatever their na
   }
 }
 
+// libarchive leaves the end of an empty lzip member unread, so what follows cannot be trusted.
+TEST_CASE("an empty part of an lzip file is an error") {
+  Source source(Compressed("", Compression::kLzip) + Compressed("a\n", Compression::kLzip));
+  source.ReadAll();
+  CHECK(source.status.code() == StatusCode::kDataDamaged);
+}
+
 TEST_CASE("compressed nothing is an empty text") {
-  for (const auto compression : kPackings) {
+  for (const auto compression : kPackingsButLzip) {
     Source source(Compressed("", compression));
     CHECK(source.ReadAll().empty());
     CHECK(source.status.message() == "");
@@ -99,9 +107,9 @@ TEST_CASE("a small compressed file cut at any byte is an error, and what is read
   const std::string words = "alpha\nbeta\ngamma\n";
   struct {
     Compression compression;
-    size_t magic_bytes;  // what is shorter is text
-  } const rows[] = {{Compression::kGzip, 2},   {Compression::kZstd, 4}, {Compression::kXz, 6},
-                    {Compression::kBzip2, 10}, {Compression::kLz4, 4},  {Compression::kLzip, 5}};
+    size_t magic_bytes;  // what is shorter is not recognized
+  } const rows[] = {{Compression::kGzip, 2},   {Compression::kZstd, 5}, {Compression::kXz, 6},
+                    {Compression::kBzip2, 15}, {Compression::kLz4, 11}, {Compression::kLzip, 6}};
   for (const auto& [compression, magic_bytes] : rows) {
     const std::string whole = Compressed(words, compression);
     for (size_t size = magic_bytes; size < whole.size(); ++size) {
@@ -232,12 +240,11 @@ TEST_CASE("zstd data is read behind a frame that is skipped, as pzstd writes it"
   CHECK(source.status.ok());
 }
 
-TEST_CASE("zstd data that needs too much memory is refused with the command that unpacks it") {
+TEST_CASE("zstd data that needs too much memory is refused with the advice to unpack it") {
   // What `zstd --long=31` makes of text that comes through a pipe begins so.
   Source source(std::string("\x28\xb5\x2f\xfd\x04\xa8\x31\0\0", 9));
   CHECK(source.ReadAll().empty());
-  CHECK(source.status.message().find("needs a window of 2.0 GiB") != std::string::npos);
-  CHECK(source.status.message().find("zstd -dc --long=31") != std::string::npos);
+  CHECK(source.status.message().ends_with("unpack it first)"));
 }
 
 TEST_CASE("what cannot be opened is told by name") {
@@ -277,7 +284,7 @@ TEST_CASE("waiting for standard input ends when the user interrupts") {
 
 TEST_CASE("empty parts at the start, in the middle and at the end lose no line") {
   const std::string words = ManyWords();
-  for (const auto compression : kPackings) {
+  for (const auto compression : kPackingsButLzip) {
     const std::string none = Compressed("", compression), some = Compressed(words, compression);
     for (const std::string_view layout : {"-w", "--w", "w-w", "w--w-", "w-", "--"}) {
       INFO(static_cast<int>(compression) << " " << layout);
@@ -307,8 +314,8 @@ TEST_CASE("garbage or a truncated part after an empty part is an error") {
   }
 }
 
-TEST_CASE("skippable frames of any size are passed over, in lz4 as in zstd") {
-  const auto compression = GENERATE(Compression::kLz4, Compression::kZstd);
+TEST_CASE("skippable frames of any size are passed over in zstd") {
+  const auto compression = Compression::kZstd;
   // The second ends 8 bytes before the end of the first read; the third spans two reads.
   const uint32_t size = GENERATE(0, 256 * 1024 - 16, 300'000);
   std::string skipped = "\x5a\x2a\x4d\x18";

@@ -106,7 +106,7 @@ TEST_CASE_METHOD(PriceLoader, "the stored style reads a later row, and outlasts 
   node.Ok(
       {"collection", "set", "c1", "fields", R"({"id":"id","text":"name","numbers":["price"]})"});
   Again("", "id,name,price\n1,Mug,\"2,499\"\n2,Sofa,3.499\n", {});
-  CHECK(Numbers() == R"({"price":2499} {"price":3499})");
+  CHECK(Numbers() == R"({"price":2.499} {"price":3499})");
 }
 
 TEST_CASE_METHOD(PriceLoader, "a file in another style keeps its prices until their cells change") {
@@ -135,29 +135,28 @@ TEST_CASE_METHOD(PriceLoader, "a file in another style keeps its prices until th
   }
 }
 
-TEST_CASE_METHOD(PriceLoader, "a guessed mark has a note that says how to change it") {
-  CHECK(
-      Items("name,price\nSofa,1.299\nMug,9\n", {"--number-field", "price"})
-          .Says(
-              R"(read as 1299; if that is wrong, give the fields "styles":{"price":{"decimal":"."}})"));
-  node.Ok({"collection", "set", "c1", "fields", "--rederive",
+TEST_CASE_METHOD(PriceLoader, "an ambiguous mark is refused, and a named style can be changed") {
+  const std::string file = "name,price\nSofa,1.299\nMug,9\n";
+  CHECK(Items(file, {"--number-field", "price"}, 2).Says("--style price=comma"));
+  Items(file, {"--number-field", "price", "--style", "price=comma"});
+  node.Ok({"collection", "set", "c2", "fields",
            R"({"text":"name","numbers":["price"],"styles":{"price":{"decimal":"."}}})"});
-  CHECK(Numbers() == R"({"price":9} {"price":1.299})");
+  CHECK(Numbers("c2") == R"({"price":9} {"price":1.299})");
 }
 
-TEST_CASE_METHOD(PriceLoader, "if the cells disagree about the mark, the majority has a note") {
-  CHECK(Items("name;price\nA;9,50\nB;8,50\nC;7.50\nD;1.299\n", {"--number-field", "price"})
-            .Says("1.299 is read as 1299"));
-  CHECK(Numbers() == R"({"price":9.5} {"price":8.5} {"price":7.5} {"price":1299})");
+TEST_CASE_METHOD(PriceLoader, "cells that disagree about the mark need a style") {
+  const std::string file = "name;price\nA;9,50\nB;8,50\nC;7.50\nD;1.299\n";
+  CHECK(Items(file, {"--number-field", "price"}, 2).Says("--style price=comma"));
+  Items(file, {"--number-field", "price", "--style", "price=comma"});
+  CHECK(Numbers("c2") == R"({"price":9.5} {"price":8.5} {"price":7.5} {"price":1299})");
 }
 
 TEST_CASE_METHOD(PriceLoader,
                  "cells without a number are counted, and a whole column is a warning") {
-  const std::string file = "name,price,date\nA,ask,3/4/2026\nB,5,5/6/2026\nC,n/a,\n";
+  const std::string file = "name,price,date\nA,ask,soon\nB,5,later\nC,n/a,\n";
   const std::string warning = "warning: 2 filled cells of 'date' gave no number";
   const Loaded loaded = Items(file, {"--number-field", "price", "--number-field", "date"});
   CHECK(loaded.Says("2 filled cells of 'price' gave no number, such as 'ask'\n"));
-  CHECK(loaded.Says("may have its day or its month first"));
   CHECK(SplitCell(loaded.said, "\n").back().starts_with("trifecta: " + warning));
   CHECK_THAT(PostFile(&node, "c1/bulk?records=true", file).body,
              Catch::Contains("2 filled cells of 'price'"));
@@ -179,9 +178,9 @@ TEST_CASE_METHOD(PriceLoader,
       Items("name,birthday,salary\nAnn,1970-01-03,$5\nBo,1970-01-04,$6\n").Says("numbers="));
 }
 
-TEST_CASE_METHOD(PriceLoader, "a spreadsheet's day numbers stay numbers, with a note") {
-  CHECK(Items("name,date\nMug,45235\n", {"--number-field", "date"}).Says("day numbers"));
-  CHECK(Numbers() == R"({"date":45235})");
+TEST_CASE_METHOD(PriceLoader, "a spreadsheet's day numbers under a date's header are dates") {
+  Items("name,date\nMug,45235\n", {"--number-field", "date"});
+  CHECK(Numbers() == R"({"date":1699142400})");
 }
 
 TEST_CASE_METHOD(PriceLoader, "a product has the prices and the codes of all its variants") {

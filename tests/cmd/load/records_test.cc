@@ -274,7 +274,7 @@ TEST_CASE("--no-records stores only the mapped columns") {
 TEST_CASE_METHOD(KeptShop, "an oversized record is not kept, and its item is") {
   const ToolResult result =
       Run({"load"}, "sku,name,html\nS1,Saw," + std::string(103'000, 'x') + "\n");
-  CHECK(result.status == 0);
+  CHECK(result.status == 6);
   CHECK(Mentions(result.error, "--discard-field"));
   CHECK(Ok({"dump", "--records", "S1"}) == DumpedItem("S1", "Saw"));
 }

@@ -146,10 +146,10 @@ TEST_CASE("a load that forgot --items is told how to drop its collection") {
 TEST_CASE("a load splits the JSON strings of a member only if all are arrays, and remembers that") {
   CatalogLoader loader;
   const std::string red = R"({"id":1,"name":"a","team":"{red}","l":"{x,y}","tags":["team=red"]})";
-  const std::string dump =
-      loader
-          .Items(red + R"({"id":2,"name":"b","team":"red"})", {"--tag-field=team", "--tag-field=l"})
-          .dump;
+  const std::string dump = loader
+                               .Items(red + R"({"id":2,"name":"b","team":"red"})",
+                                      {"--tag-field=team", "--tag-field=l"}, 6)
+                               .dump;
   CHECK(dump.starts_with(DumpedItem("1", "a", R"("tags":["team={red}","l=x","l=y"])")));
   CHECK(Mentions(loader.node.Ok({"collection", "show", "c1"}), R"("split":["l"])"));
   CHECK(loader.Again("", red, {}).dump == dump);
@@ -160,7 +160,7 @@ TEST_CASE("a load splits the JSON strings of a member only if all are arrays, an
 TEST_CASE("an exact tag outlasts every load that does not name it") {
   CatalogLoader loader;
   const std::string table = "id,name,team,tags\n1,a,{red} ,team=red\n";
-  const std::string dump = loader.Items(table, {"--exact-tag-field=3"}).dump;
+  const std::string dump = loader.Items(table, {"--exact-tag-field=3"}, 6).dump;
   CHECK(dump == DumpedItem("1", "a", R"("tags":["team={red} "])"));
   for (const char* mode : {"--format=auto", "--sync", "--replace"}) {
     CHECK(loader.Again("", table, {mode, "--items", "--tag-field=none"}).dump == dump);
@@ -172,7 +172,7 @@ TEST_CASE("an exact tag outlasts every load that does not name it") {
   CHECK(loader.Again("", "id,name,team,tags\n2,b,blue,\n", {"--sync", "--tag=team=red"}).status ==
         6);
   CHECK(loader.Again("", table, {"--exact-tag-field==tags"}).status == 2);
-  CHECK(loader.Again("", table, {"--replace", "--exact-tag-field=none"}).status == 0);
+  CHECK(loader.Again("", table, {"--replace", "--exact-tag-field=none"}).status == 6);
   CHECK_FALSE(Mentions(loader.node.Ok({"collection", "show", "c1"}), "exact"));
 }
 

@@ -80,12 +80,12 @@ class TableLoader {
 
 class CatalogLoader : public TableLoader {
  public:
-  // A load with --items that must succeed.
-  Loaded Items(const std::string& text, std::vector<std::string> flags = {}) {
+  // A load with --items that must end with `status`.
+  Loaded Items(const std::string& text, std::vector<std::string> flags = {}, int status = 0) {
     flags.emplace_back("--items");
     Loaded loaded = Load("", text, std::move(flags));
     INFO(loaded.said);
-    CHECK(loaded.status == 0);
+    CHECK(loaded.status == status);
     return loaded;
   }
 };

@@ -202,12 +202,12 @@ TEST_CASE("tables work with --dry-run, --increment, --start-line, --replace and 
   CHECK(loader.Again("", text, {"--delete"}).dump.empty());
 }
 
-TEST_CASE("of a word that comes twice, the last line counts, within a batch and across batches") {
+TEST_CASE("--on-repeat last takes the last line of a word, within a batch and across batches") {
   std::string text = "query,count\n";
   for (int weight = 300; weight > 0; --weight) text += StrCat("lamp,", weight, "\n");
   TableLoader loader;
   for (const char* batch : {"1000", "7"}) {
-    CHECK(loader.Load("", text, {"--batch", batch}).dump == "lamp\t1\n");
+    CHECK(loader.Load("", text, {"--batch", batch, "--on-repeat=last"}).dump == "lamp\t1\n");
   }
 }
 
@@ -260,13 +260,13 @@ TEST_CASE("a table from Western Excel is decoded, and other encodings are named 
       "d\xbc;5\nz\xb3oty;7\nda\xb6;1\n";
   CHECK(loader.Load("", polish).Says(" --encoding ISO-8859-2 -\n"));
   CHECK(loader.Load("", polish, {"--encoding", "ISO-8859-2"}).dump.ends_with("łódź\t5\n"));
-  CHECK(loader.Load("", "name;count\n\xddstanbul;5\nMu\xf0la;3\n").Says("WINDOWS-1254"));
+  CHECK(loader.Load("", "name;count\n\xddstanbul;5\nMu\xf0la;3\n").Says("--encoding ISO-8859-9"));
   CHECK(loader
             .Load("",
                   "name;count\nPlze\xf2;5\n\x8e"
                   "atec;3\nP\xf8"
                   "erov;2\nBud\xecjovice;1\n")
-            .Says("WINDOWS-1250"));
+            .Says("--encoding "));
   CHECK(loader.Load("", polish, {"--encoding", "Klingon"}).status == 2);
 }
 
@@ -308,15 +308,28 @@ TEST_CASE("a dump loads again, whatever its words look like") {
   CHECK(loader.Again("", rows, {}).dump == "desk,70\t0\nlamp,900\t0\n");
 }
 
-TEST_CASE("documents and counted words under a header are refused, and spaces are noted") {
+TEST_CASE("documents and counted words under a header are refused, and spaces are trimmed") {
   TableLoader loader;
   for (const char* text : {"{\\rtf1\\ansi\nlamp\\par\n}", "word count\nlamp 900\ndesk 70\n"}) {
     CHECK(loader.Load("", text).status == 2);
   }
-  CHECK(loader.Load("", "f\ne\nd\nlamp \nb\na\n").Says("input:4: this word begins or ends with a"));
+  CHECK(loader.Load("", "f\ne\nd\nlamp \nb\na\n").dump.ends_with("lamp\t0\n"));
   const auto zip = loader.Load("a.zip", Zip({{"Filters.csv", "a"}, {"Queries.csv", "b"}}));
   CHECK(zip.status == 2);
-  CHECK(zip.Says("a.zip Queries.csv | trifecta load"));
+  CHECK(zip.Says("one of its files: Filters.csv, Queries.csv"));
+}
+
+TEST_CASE("a workbook's numeric cell keeps its value, whatever the style of the typed ones") {
+  const auto row = [](const char* name, const char* price) {
+    return StrCat(R"(<row><c t="str"><v>)", name, "</v></c>", price, "</row>");
+  };
+  const std::string workbook = WorkbookOf(row("name", R"(<c t="str"><v>price</v></c>)") +
+                                              row("Bolt", "<c><v>1.299</v></c>") +
+                                              row("Mug", R"(<c t="str"><v>9,50</v></c>)"),
+                                          "");
+  const std::string dump = CatalogLoader().Items(workbook, {"--number-field", "price"}).dump;
+  CHECK(dump == DumpedItem("Bolt", "Bolt", R"("numbers":{"price":1.299})") +
+                    DumpedItem("Mug", "Mug", R"("numbers":{"price":9.5})"));
 }
 
 TEST_CASE("the first visible sheet of a workbook is read like CSV, by its row numbers") {

@@ -40,7 +40,7 @@ TEST_CASE_METHOD(KeptApi, "a workbook is read, but not while the node has no roo
   CHECK(Json(Post("team-a/bulk?records=true&sheet=a", workbook))["added"].number() == 1);
   CHECK(Post("team-a/bulk?records=true&sheet=b", workbook).status == 400);
   CHECK(Post("team-a/preview", workbook.substr(0, workbook.size() / 2)).status == 400);
-  CHECK(Post("team-a/bulk", workbook).status == 415);
+  CHECK(Json(Post("team-a/bulk", workbook))["existing"].number() == 1);
   CHECK(Post("team-a/preview", std::string(daemon::kUploadBytesMax + 1, 'a')).status == 413);
   context.request_timeout = std::chrono::milliseconds(1);
   auto turn = context.upload_window->Enter(1, deadline);
@@ -87,8 +87,10 @@ TEST_CASE_METHOD(KeptApi, "a preview of a file's beginning finds no fault with i
 TEST_CASE_METHOD(KeptApi,
                  "a preview counts the rows that the id would lose, and refuses a picture") {
   CHECK(Part(Post("team-a/preview", "sku,name\n1,Drill\n2,Saw\n1,Bit\n"), "notes")
-            .starts_with(R"(["1 of the first 3 rows would replace an earlier row)"));
-  CHECK(Post("team-a/preview", "\x89PNG\r\n").body.find("an image") != std::string::npos);
+            .starts_with(
+                R"(["'sku' is the same in different records, and as the id it would lose 1 of 3)"));
+  const std::string_view picture("\x89PNG\r\n\x1a\n\0\0\0\rIHDR", 16);
+  CHECK(Post("team-a/preview", picture).body.find("binary data") != std::string::npos);
 }
 
 TEST_CASE_METHOD(KeptApi, "a generation is filled by other fields, which change no setting") {

@@ -150,7 +150,7 @@ TEST_CASE_METHOD(RolesApi,
                     file = "sku,name,genre\n1,Up,\"Drama, Comedy\"\n";
   CHECK(
       Part(Preview(fields, "[]", file), "findings") ==
-      R"([{"kind":"unsplit_list","detail":"'genre' is not split","role":"separator","column":"genre","value":","}])");
+      R"([{"kind":"unsplit_list","detail":"'genre' is not split","role":"separator","column":"genre","value":",","line":2}])");
   CHECK(Part(Preview(WithMember(fields, "separator", R"(",")"), "[]", file), "findings") == "[]");
   CHECK(Part(Preview(fields, Change("tags", "genre", false), file), "findings") == "[]");
 }

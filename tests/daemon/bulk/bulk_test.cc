@@ -165,7 +165,7 @@ TEST_CASE("CSV is read by its header, and a bad row is named by its line") {
   const Headers csv = {{"content-type", "text/csv; header=present"}};
   Api api;
   const auto json =
-      Json(api.Call("POST", "/api/v1/bulk",
+      Json(api.Call("POST", "/api/v1/bulk?on_repeat=last",
                     "Report\nid,Query,Count\n1,\"a, b\",\"1,234\"\n2,c,x\n3,d,9\n4,d,7\n", csv));
   CHECK(json["lines"].number() == 6);
   CHECK(json["errors"].array().at(0)["line"].number() == 4);
