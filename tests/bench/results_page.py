@@ -103,16 +103,25 @@ def write_documents(meilisearch: Server, method: str, lines: Path) -> None:
 
 
 @contextlib.contextmanager
-def loaded_meilisearch(program: Path, lines: Path, *last_rules: str) -> Iterator[Server]:
+def started_meilisearch(program: Path, directory: Path) -> Iterator[Server]:
     with socket.create_server(("127.0.0.1", 0)) as probe:
         port = probe.getsockname()[1]
     process = subprocess.Popen(
         [program.resolve(), "--no-analytics", f"--http-addr=127.0.0.1:{port}", "--log-level=OFF",
          "--http-payload-size-limit=1GB"],
-        cwd=lines.parent, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        cwd=directory, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
     try:
         server = Server(port, process.pid)
         server.await_idle()
+        yield server
+    finally:
+        process.kill()
+        process.wait()
+
+
+@contextlib.contextmanager
+def loaded_meilisearch(program: Path, lines: Path, *last_rules: str) -> Iterator[Server]:
+    with started_meilisearch(program, lines.parent) as server:
         server.send([("PATCH", "/indexes/c/settings", {
             "searchableAttributes": ["name"], "filterableAttributes": TAGS + NUMBERS,
             "sortableAttributes": NUMBERS, "pagination": {"maxTotalHits": 10**7},
@@ -120,9 +129,6 @@ def loaded_meilisearch(program: Path, lines: Path, *last_rules: str) -> Iterator
                              *last_rules]})])
         write_documents(server, "POST", lines)
         yield server
-    finally:
-        process.kill()
-        process.wait()
 
 
 @dataclass
