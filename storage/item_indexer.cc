@@ -154,10 +154,7 @@ bool ItemIndexer::Index(RecentItems* items, bool defers) const {
     const Epoch::Guard guard(layers_->epoch());
     return layers_->view().index;
   }();
-  const auto is_searched = [this](std::string_view lead) {
-    constexpr std::chrono::seconds kVisitorsPauseMax{10};
-    return searched_.HasSince(lead, Clock::now() - kVisitorsPauseMax);
-  };
+  const auto is_searched = [this](std::string_view lead) { return HasVisitors(lead); };
   std::optional<RecentItems::Deferral> deferral;
   if (defers) deferral = {Clock::now(), working_since_, is_searched};
   return items->Index(*segments, find, deferral);

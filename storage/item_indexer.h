@@ -31,6 +31,10 @@ class ItemIndexer {
   ~ItemIndexer() { stopping_ = true; }
 
   const SearchedLeads& searched() const { return searched_; }
+  bool HasVisitors(std::string_view lead) const {
+    constexpr std::chrono::seconds kVisitorsPauseMax{10};
+    return searched_.HasSince(lead, Clock::now() - kVisitorsPauseMax);
+  }
   // Call it before each search, outside a guard of the epoch. It notes that the collection has
   // visitors. If they are the first ones of a load, thousands of items are unindexed. With
   // `may_wait`, it then waits for their index, which matching them in each search would delay.

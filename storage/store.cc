@@ -82,6 +82,9 @@ class StoreOnDisk : public Store {
   Status Close() override;
   StoreStats Stats() const override;
   uint64_t UnindexedItems() const override { return ItemIndexer::Backlog(layers_); }
+  bool HasVisitors(std::string_view lead) const override {
+    return writes_->indexer().HasVisitors(lead);
+  }
   bool IsDiskFull() const override { return writes_->disk_full() || checkpointer_->disk_full(); }
   uint64_t BytesToKeepFree() const override {
     return checkpointer_->Reserve() + 2 * options_.log_segment_bytes;

@@ -260,6 +260,9 @@ class Store {
   virtual uint64_t BytesToKeepFree() const { return 0; }
   // Written items that the index does not have yet. Every search of their collection reads them.
   virtual uint64_t UnindexedItems() const = 0;
+  // Whether a collection of items has been searched in the last seconds. If not, large writes are
+  // indexed once, at their end.
+  virtual bool HasVisitors(std::string_view /*lead*/) const { return true; }
 
   // Called once, from any thread, when the log has failed and the store takes no more writes: the
   // daemon then ends itself, since only a replay can tell what is on the disk.

@@ -271,8 +271,23 @@ Status Coordinator::WriteAndWait(Mutations mutations, const CallOptions& options
   return future.get();
 }
 
-Result<std::vector<Lookup>> Coordinator::FirstStates(std::span<const std::string_view> words,
-                                                     size_t bytes_max, const CallOptions& options) {
+Result<std::vector<Lookup>> Coordinator::SettledStates(std::span<const std::string_view> words,
+                                                       size_t bytes_max,
+                                                       const CallOptions& options) {
+  std::vector<uint32_t> divergent;
+  Result<std::vector<Lookup>> states = ReadFirstStates(words, bytes_max, options, &divergent);
+  if (!states.ok()) return states;
+  for (const uint32_t place : divergent) states->at(place) = Lookup();
+  // The result of an update may not be final.
+  std::ranges::replace_if(
+      *states, [](const Lookup& one) { return !one.stamp.empty(); }, Lookup());
+  return states;
+}
+
+Result<std::vector<Lookup>> Coordinator::ReadFirstStates(std::span<const std::string_view> words,
+                                                         size_t bytes_max,
+                                                         const CallOptions& options,
+                                                         std::vector<uint32_t>* divergent) {
   std::vector<Lookup> states;
   if (const auto alone = parts_.EnterIfAlone()) {
     for (size_t i = 0, bytes = 0; i < words.size() && bytes <= bytes_max; ++i) {
@@ -285,7 +300,8 @@ Result<std::vector<Lookup>> Coordinator::FirstStates(std::span<const std::string
   }
   TRIFECTA_RETURN_IF_ERROR(replication::ReadStates(
       words, options.consistency, options.DeadlineMillis(),
-      [&](const auto& operation) { return Run(operation, options); }, &states, nullptr, bytes_max));
+      [&](const auto& operation) { return Run(operation, options); }, &states, divergent,
+      bytes_max));
   return states;
 }
 

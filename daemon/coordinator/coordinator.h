@@ -74,7 +74,12 @@ class Coordinator final : public KeySpace {
                       std::vector<MutationResult>* written) override;
   // One state per word. Unlike Find, it repairs nothing, and a due entry is still live.
   Result<std::vector<Lookup>> FirstStates(std::span<const std::string_view> words, size_t bytes_max,
-                                          const CallOptions& options) override;
+                                          const CallOptions& options) override {
+    return ReadFirstStates(words, bytes_max, options, nullptr);
+  }
+  // The same, but a state counts as unknown if a later read might miss it.
+  Result<std::vector<Lookup>> SettledStates(std::span<const std::string_view> words,
+                                            size_t bytes_max, const CallOptions& options);
   Result<SearchResult> SearchAndWait(storage::SearchPlan plan, const CallOptions& options) override;
   // Deletes an entry that is due. With Consistency::kOne, full disks or suspended expiry, it only
   // hides it.
@@ -89,6 +94,9 @@ class Coordinator final : public KeySpace {
   std::atomic<uint64_t>& rederived_items() { return rederived_items_; }
 
  private:
+  Result<std::vector<Lookup>> ReadFirstStates(std::span<const std::string_view> words,
+                                              size_t bytes_max, const CallOptions& options,
+                                              std::vector<uint32_t>* divergent);
   // Stores one batch. Runs on `write_threads_`.
   void Execute(Mutations mutations, const CallOptions& options, const OnWritten& done);
   // The same, but returns the outcome unless it has left the call of `done` to the runner.

@@ -17,6 +17,7 @@ namespace {
 
 constexpr Millis kDerivationPatience = 10'000;
 constexpr uint64_t kUnindexedItemsMax = 64;
+constexpr size_t kUnvisitedFactor = 4;  // by which a batch is larger
 constexpr Millis kIndexPause = 2, kIndexPatience = 1'000;
 // Looking for work in vain takes about 1% of the time, within these intervals.
 constexpr Millis kSurveyIntervalMin = 3'000, kSurveyIntervalMax = 60'000, kSurveyIdleFactor = 100;
@@ -40,7 +41,7 @@ Millis DerivationSweeper::Step() {
   const Millis began = parts_.now();
   if (busy_since_) {
     // A load may keep the index behind permanently.
-    if (parts_.store->UnindexedItems() > kUnindexedItemsMax &&
+    if (has_visitors_ && parts_.store->UnindexedItems() > kUnindexedItemsMax &&
         began < *busy_since_ + kIndexPatience)
       return began + kIndexPause;
     rest_until_ = began + (began - *std::exchange(busy_since_, std::nullopt));
@@ -143,8 +144,13 @@ bool DerivationSweeper::Advance(Pass* pass) {
       mapping.revision != pass->record.mapping().revision)
     *pass = {pass->name, record, pass->of_blocks};
 
+  // Without visitors, a sweep is indexed once, like a load. A listing by the index would end that.
+  const std::string lead = LeadOfWords(pass->name, record.generation);
+  has_visitors_ = pass->of_blocks || parts_.store->HasVisitors(lead);
   storage::SearchPlan plan =
-      PlanOfPass(pass->name, record, pass->of_blocks, true, parts_.batch_items);
+      has_visitors_
+          ? PlanOfPass(pass->name, record, pass->of_blocks, true, parts_.batch_items)
+          : storage::SearchPlan{.prefix = lead, .limit = kUnvisitedFactor * parts_.batch_items};
   if (!SkipOthers(*view, plan.prefix, pass)) return false;
   plan.after.key = pass->after;
   plan.bytes_max = parts_.store->PageBytes();
@@ -152,17 +158,17 @@ bool DerivationSweeper::Advance(Pass* pass) {
   if (!parts_.store->Search(plan, &page).ok() || page.empty()) return false;
   pass->after = page.word(page.size() - 1);
 
+  const RecordRules fields = *mapping.Parse();
   std::vector<std::string> keys;
   bool is_responsible = false;
   for (size_t i = 0, partition = SIZE_MAX; i < page.size(); ++i) {
     if (const uint32_t next = view->PartitionOfWord(page.word(i));
         std::exchange(partition, next) != next)
       is_responsible = IsResponsible(*view, next);
-    if (is_responsible) keys.emplace_back(page.word(i));
+    if (is_responsible && (has_visitors_ || HasStaleItem(page.state(i), fields)))
+      keys.emplace_back(page.word(i));
   }
-  if (pass->of_blocks &&
-      !FindStaleBlocks(LeadOfWords(pass->name, record.generation), *mapping.Parse(), &keys).ok())
-    return plan.HasMoreAfter(page);
+  if (pass->of_blocks && !FindStaleBlocks(lead, fields, &keys).ok()) return plan.HasMoreAfter(page);
 
   const Value settings = MergeSettings{record.settings.half_life_seconds, mapping}.Encode();
   std::map<QuorumSet, UpdateRequest> requests;  // apart, so that each set fails alone

@@ -64,6 +64,7 @@ class DerivationSweeper {
   std::deque<Pass> passes_;  // they take turns
   Millis survey_at_ = 0, rest_until_ = 0;
   std::optional<Millis> busy_since_;  // until the last batch is indexed
+  bool has_visitors_ = true;          // the collection of that batch
   uint64_t changes_ = 0;
 };
 

@@ -35,8 +35,9 @@ SERIALS = itertools.count()
 Request = tuple[str, str, Any]
 
 
-def data_set(name: str) -> list[str]:
-    path = subprocess.check_output([Path(__file__).with_name("datasets.sh"), name], text=True)
+def data_set(name: str, *counts: int) -> list[str]:
+    path = subprocess.check_output(
+        [Path(__file__).with_name("datasets.sh"), name, *map(str, counts)], text=True)
     return Path(path.strip()).read_text().splitlines()
 
 

@@ -3,23 +3,31 @@
 
 Usage: table_loads.py BIN_DIRECTORY [--items N...] [--meilisearch FILE] [--rounds N]
 
-The file has an id, a title, a brand and a price. A time is the CPU time of the client and the
-server, until the server is idle, as the median of rounds in which the servers take turns.
+The file has an id, a phrase of datasets.sh, a brand and a price. A time is the CPU time of the
+client and the server, until the server is idle, as the median of rounds in which they take turns.
 """
 import argparse
 import csv
 import os
+import random
 import statistics
 import subprocess
 import tempfile
 from pathlib import Path
-from typing import Callable, Iterable
+from typing import Callable, Iterable, Iterator
 
 from guarded_node import Json, Node
-from results_page import Server, products, started_meilisearch
+from results_page import Server, data_set, started_meilisearch
 
 JOBS = ["a first load", "the same file again", "a tenth of the prices", "a new role"]
 COLUMNS = ["id", "name", "brand", "price"]
+
+
+def products(count: int) -> Iterator[Json]:
+    rng = random.Random(1)
+    for i, line in enumerate(rng.sample(data_set("phrases", count), count)):
+        yield {"id": i, "name": line.partition("\t")[0], "price": rng.randrange(100_000) / 100,
+               "brand": f"b{int(rng.paretovariate(0.7)) % 500}"}
 
 
 def table(path: Path, columns: list[str], rows: Iterable[Json]) -> Path:

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "daemon/api/bulk/carry_over.h"
+#include "daemon/api/bulk/unchanged_items.h"
 #include "daemon/api/metrics.h"
 #include "daemon/collections/block_list.h"
 #include "net/limits.h"
@@ -171,6 +172,8 @@ Status BulkWriter::SubmitNext(uint64_t last_line) {
                             : published.status();
     if (!read.ok()) return failure_ = read.WithNothingDone();
   }
+  unchanged_ =
+      carries_over_ ? RemoveUnchangedItems(coordinator_, options_.ForPart(batch_time_), &next_) : 0;
   std::swap(storing_, next_);
   next_.Clear();
   storing_lines_ = std::exchange(next_lines_, {});
@@ -180,7 +183,10 @@ Status BulkWriter::SubmitNext(uint64_t last_line) {
 
 BulkWriter::Totals BulkWriter::Count(std::span<const MutationResult> results, uint64_t skipped,
                                      uint64_t last_line) const {
-  Totals totals{.words = skipped, .blocked = skipped, .through_line = last_line};
+  Totals totals{.words = skipped + unchanged_,
+                .existed = unchanged_,
+                .blocked = skipped,
+                .through_line = last_line};
   size_t patches = 0;
   for (size_t i = 0; i < results.size(); ++i) {
     const MutationResult& result = results[i];

@@ -294,6 +294,28 @@ TEST_CASE_METHOD(KeptApi, "with rederive, lines that wait for their batch follow
   CHECK(Admin("GET", "team-a/derivation")["done"].boolean());
 }
 
+TEST_CASE_METHOD(KeptApi,
+                 "a load writes only the items that have changed, and the last line wins") {
+  SetFields(R"({"id":"sku","text":"name","weight":"n"})");
+  std::string lines;
+  for (int i = 0; i < 300; ++i) StrAppend(&lines, R"({"sku":")", i, R"(","name":"A","n":5})", '\n');
+  const auto load = [this](const std::string& body) {
+    return Json(Post("team-a/bulk?records=true", body, "application/x-ndjson"));
+  };
+  CHECK(load(lines)["added"].number() == 300);
+  const std::string other = R"({"sku":"99","name":"B","n":6})"
+                            "\n",
+                    same = R"({"sku":"99","name":"A","n":5})"
+                           "\n";
+  CHECK(load(lines + other + same)["existing"].number() == 302);
+  CHECK(Get("team-a/items/99") == R"({"id":"99","text":"A","weight":5})");
+  CHECK(load(lines + other)["existing"].number() == 301);
+  CHECK(Get("team-a/items/99") == R"({"id":"99","text":"B","weight":6})");
+  load(lines);
+  store.FailWrites({StatusCode::kUnavailable, "no write is expected"});
+  CHECK(load(lines)["existing"].number() == 300);
+}
+
 TEST_CASE_METHOD(KeptApi, "a derivation is not done while the index of blocks has a stale item") {
   const std::string record = R"({"sku":"1","name":"A","cost":77})";
   Post("team-a/bulk?records=true", record);

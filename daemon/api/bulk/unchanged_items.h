@@ -1,0 +1,16 @@
+// A catalog that is loaded again is mostly unchanged, and reading an item costs less than writing
+// it.
+#pragma once
+
+#include <cstddef>
+
+#include "daemon/coordinator/coordinator.h"
+
+namespace trifecta::daemon {
+
+// Removes from a large batch the puts of items that a quorum already has as they are, and returns
+// their number. The earlier batches must be stored. A read that fails removes nothing.
+size_t RemoveUnchangedItems(Coordinator* coordinator, const CallOptions& options,
+                            MutationBatch* batch);
+
+}  // namespace trifecta::daemon
