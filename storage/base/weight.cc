@@ -18,7 +18,7 @@ Status Refuse(std::string_view what, double number = 0) {
   const bool is_fraction = number > 0 && std::trunc(number) != number;
   return {StatusCode::kInvalidWeight,
           StrCat("weight ", what, " is not a whole number from 0 to ", kWeightMax,
-                 is_fraction ? "; multiply all weights by 1000, say, and round them" : "")};
+                 is_fraction ? "; scale all weights, by 1000 say" : "")};
 }
 
 // Whether a decimal number that a double can hold is whole by its digits: the double has rounded

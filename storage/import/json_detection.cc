@@ -8,6 +8,7 @@
 #include "storage/import/json_plan.h"
 #include "storage/import/json_words.h"
 #include "storage/record/json_fields.h"
+#include "storage/base/word.h"
 
 namespace trifecta {
 namespace {
@@ -51,19 +52,24 @@ std::optional<ImportPlan> DetectArray(std::string_view text, const FileSample& s
   return PlanValues(std::move(values), sample, name);
 }
 
-// One object whose members have words for names, and numbers: {"trial":120,"zebra":7,...
+// One object whose members have words for names, and numbers or links: {"trial":120,"zebra":7,...
 Finding FindWordsAsNames(std::string_view text) {
   JsonReader reader(SourceOf(text), JsonReader::kObject, kLineBytesMax);
-  size_t count = 0;
+  size_t count = 0, links = 0;
   bool are_weights = true;
   Line member;
   for (reader.Open(); count < kJudgedValues && reader.Next(&member); ++count) {
-    const std::string_view number =
-        WithoutJsonSpace(member.text.substr(member.text.rfind(':') + 1));
-    if (!ParseDecimal<double>(number)) return {};
-    are_weights &= IsDigits(number);
+    const std::string object = StrCat('{', member.text, '}');
+    const std::string_view value = JsonMemberAt(object, 0);
+    const bool is_link = value.starts_with('"') && IsLink(value.substr(1));
+    if (!is_link && !ParseDecimal<double>(value)) return {};
+    links += is_link ? 1 : 0;
+    are_weights &= IsDigits(value);
   }
-  if (count < 2 || !reader.status().ok()) return {};
+  if (count < 2 || !reader.status().ok() || (links > 0 && links < count)) return {};
+  if (links > 0)
+    return OfFilter("a JSON object with a link for each word",
+                    "jq -c 'to_entries[] | {word: .key, value}'");
   return OfFilter(
       "a JSON object with a number for each word",
       are_weights ? R"~(jq -r 'to_entries[] | "\(.key)\t\(.value)"')~" : "jq -r 'keys_unsorted[]'");

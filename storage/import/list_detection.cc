@@ -25,7 +25,8 @@ bool HasCountBefore(std::string_view line) {
 }
 
 bool HasCountBehind(std::string_view line) {
-  return IsCount(SplitWordLine(line, {WordLines::kBehind}).second);
+  const std::string_view number = SplitWordLine(line, {WordLines::kBehind}).second;
+  return IsDigits(number.substr(0, 1)) && ParseDecimal<double>(number);
 }
 
 // "trial 2", but not after a tab, where a weight stands, nor "July 4, 1776".
@@ -90,6 +91,8 @@ class ListDetector {
       if (line.ends_with('\r')) line.remove_suffix(1);
       if (Trim(line).empty() || IsComment(line, shape_)) continue;
       if (lines_.empty()) first_number_ = number;
+      if (lines_.size() == 1) second_number_ = number;
+      last_number_ = number;
       lines_.push_back(line);
     }
   }
@@ -104,14 +107,15 @@ class ListDetector {
       return Refused(std::move(other));
     const Status weights = SampleWeights();
     plan.shape = shape_;
-    if (options_.format != FileFormat::kAuto || lines_.empty()) return plan;
-    plan.name = !is_guess      ? "NUL-terminated words"
-                : Most(HasTab) ? "a word, a tab and a weight per line"
-                               : "one word per line";
-    if (!weights.ok() && Most(HasTab) && !options_.is_ranked) {
-      plan.name.clear();
+    const bool has_counts = options_.format == FileFormat::kCounts && !plan.is_refused();
+    if (!weights.ok() && !options_.is_ranked &&
+        (has_counts || (options_.format == FileFormat::kAuto && Most(HasTab))))
       return plan.Refuse(shape_.weights.Refusal("most weights are invalid: " + weights.message()));
-    }
+    if (options_.format != FileFormat::kAuto || lines_.empty()) return plan;
+    plan.name = !is_guess            ? "NUL-terminated words"
+                : options_.is_ranked ? "a ranked list"
+                : Most(HasTab)       ? "a word, a tab and a weight per line"
+                                     : "one word per line";
     if (Finding remark = Remark(); !remark.empty()) plan.remarks.push_back(std::move(remark));
     return plan;
   }
@@ -140,7 +144,8 @@ class ListDetector {
   // Whether the numbers on that side are 1, 2, 3 and so on.
   bool HasRanks(WordLines::Number side) const {
     size_t rank = 0;
-    return lines_.size() > 2 && std::ranges::all_of(lines_, [&](std::string_view line) {
+    return lines_.size() > (options_.is_ranked ? 1 : 2) &&
+           std::ranges::all_of(lines_, [&](std::string_view line) {
              std::string_view number = SplitWordLine(line, {side}).second;
              if (number.ends_with('.') || number.ends_with(')')) number.remove_suffix(1);
              return ParseDecimal<size_t>(number) == ++rank;
@@ -169,6 +174,9 @@ class ListDetector {
 
   Finding FindOtherReading() const {
     if (shape_.number != WordLines::kAfterTab) return {};
+    if (shape_.is_exact && !shape_.comment_mark.empty())
+      return OfFilter("a sorted list whose first line may be a comment or a word",
+                      StrCat("grep -v '^", shape_.comment_mark, '\''));
     const bool has_weights = Most(HasTab) && !Most(HasOddTab);
     if (!(is_dump_ && has_weights) &&
         HasRanks(has_weights ? WordLines::kBehind : WordLines::kBefore))
@@ -180,6 +188,9 @@ class ListDetector {
       return Finding::OfOption("only the first line has no weight, so it may be a title",
                                "start-line", StrCat(first_number_ + 1));
     }
+    if (HasTitle())
+      return Finding::OfOption("the first line may be a title", "start-line",
+                               StrCat(first_number_ + 1));
     if (Count(HasBullet) == lines_.size())
       return OfFilter("a bulleted or numbered list", R"(sed -E 's/^([-*]|[0-9]+[.)]) +//')");
     const bool has_counts =
@@ -203,6 +214,15 @@ class ListDetector {
     }
     if (Most(HasTab)) return Finding::OfOption("tab-separated columns", "field", "1");
     return sample_.is_whole && lines_.size() == 1 ? FindWordsInOneLine() : Finding();
+  }
+
+  // Whether only the first line ends with a colon, or is a phrase with an empty line below it.
+  bool HasTitle() const {
+    if (lines_.size() < 3 || is_dump_ || first_number_ < options_.first_line) return false;
+    const Test has_colon = [](auto line) { return line.ends_with(':'); };
+    if (has_colon(lines_[0])) return Count(has_colon) == 1;
+    return lines_[0].find(' ') != std::string_view::npos && second_number_ > first_number_ + 1 &&
+           last_number_ - second_number_ + 2 == lines_.size();
   }
 
   // More separators of one kind than a name or a title has.
@@ -254,8 +274,6 @@ class ListDetector {
                   "counts");
     if (Count(is_quoted) > 0)
       return with(share(is_quoted, "are in quotes and are stored with them"), "format", "csv");
-    if (shape_.is_exact && !shape_.comment_mark.empty())
-      return {"the list is sorted like a dump, so lines that look like comments are stored too"};
     if (lines_.size() > 1 && !sample_.may_be_dump && MatchWordName(lines_[0]) == NameMatch::kWhole)
       return with("the first line is stored as a word, but may be a header", "format", "csv");
     return {};
@@ -265,8 +283,8 @@ class ListDetector {
   const ImportOptions& options_;
   const bool is_dump_ = sample_.is_sorted && sample_.may_be_dump;
   WordLines shape_;
-  std::vector<std::string_view> lines_;  // neither empty nor comments
-  uint64_t first_number_ = 0;            // of those
+  std::vector<std::string_view> lines_;                              // neither empty nor comments
+  uint64_t first_number_ = 0, second_number_ = 0, last_number_ = 0;  // of those
 };
 
 }  // namespace

@@ -44,9 +44,10 @@ NumberStyle WithStated(NumberStyle style, const RecordRules& fields, std::string
 
 Finding StyleDoubt(std::string_view path, std::string_view what, std::string_view word,
                    const NumberStyle& style) {
-  Finding doubt = Finding::OfOption(StrCat('\'', path, "' has ", what, " (the style ", word,
-                                           ", or in the fields ", style.SettingFor(path), ')'),
-                                    "style", StrCat(path, '=', word));
+  const std::string setting = word == "mixed" ? "" : ", or in the fields " + style.SettingFor(path);
+  Finding doubt =
+      Finding::OfOption(StrCat('\'', path, "' has ", what, " (the style ", word, setting, ')'),
+                        "style", StrCat(path, '=', word));
   doubt.column = path;
   return doubt;
 }
@@ -142,6 +143,12 @@ void ChooseNumberStyles(const RecordSample& sample, const LoadHistory& history,
     } else if (style != earlier) {
       fields.file_styles.Set(path, std::move(style));
     }
+  }
+  for (const auto& [path, word] : fields.stated_styles) {
+    if (FindName(fields.members[kNumbersMember], path).empty() &&
+        FindName(fields.members[kLocationMember], path).empty())
+      choice->doubt = {
+          StrCat("a style is given for '", path, "', which has neither numbers nor locations")};
   }
   // A replacement keeps them.
   for (const auto& [path, style] : stored.styles.list()) {

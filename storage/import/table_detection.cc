@@ -78,11 +78,28 @@ void CheckTable(const FileSample& sample, TablePlan* table, ImportPlan* plan) {
   }
   plan->Refuse(table->problem);
   choice.suggested = {};
-  if (!table->is_guess) return;
+  // The words may be on another sheet.
+  if (!table->is_guess ||
+      (sample.text.has_other_sheets() && table->problem.topic != Finding::kOtherSheets))
+    return;
   if (given.word.empty()) choice.suggested.word = FieldOfColumn(table->shape, table->word);
   if (given.weight.empty()) choice.suggested.weight = FieldOfColumn(table->shape, table->weight);
   if (table->target)
     choice.suggested.members[kValueMember] = {FieldOfColumn(table->shape, table->target)};
+  const auto has_ranks = [](const ColumnSample& one) {
+    return one.is_row_number && one.name.empty();
+  };
+  if (!table->weight && !table->target && !plan->has_items && options.op == ImportOp::kAdd &&
+      options.format == FileFormat::kAuto && !options.is_ranked &&
+      std::ranges::any_of(table->shape.columns, has_ranks))
+    plan->Refuse(Finding::OfOption(table->problem.sentence, "format", "ranked"));
+}
+
+// "/old /new;"
+bool IsMapLine(std::string_view line) {
+  line = Trim(line);
+  const size_t gap = line.find_first_of(" \t");
+  return gap != std::string_view::npos && line.ends_with(';') && IsLink(Trim(line.substr(gap)));
 }
 
 // Whether a figure follows a gap between columns: "lamp, 900", "lamp   900  up", "lamp，900".
@@ -119,6 +136,12 @@ std::optional<ImportPlan> DetectColumns(const FileSample& sample) {
   const std::string unmarked = sheet ? WithoutFailedCellMarks(sample.lines) : "";
   const std::string_view text = sheet ? unmarked : sample.lines;
   const TableUse use = options.use();
+  if (const auto lines = FilledLines(text, kJudgedValues);
+      options.format == FileFormat::kAuto &&
+      std::ranges::count_if(lines, IsMapLine) * 2 > std::ssize(lines)) {
+    return Refused(OfFilter("a map of redirects, as nginx reads it",
+                            R"(jq -Rc 'capture("^\\s*(?<word>[^#\\s]\\S*)\\s+(?<value>\\S+);")')"));
+  }
   TableHints hints = HintsOf(sample);
   std::optional<TableShape> shape;
   if (options.recalls_fields()) shape = DetectStoredTable(text, hints, given, history, use);

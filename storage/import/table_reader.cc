@@ -276,6 +276,8 @@ bool TableReader::RepeatsHeader() const {
 bool TableReader::IsTotal() const {
   if (!plan_.word) return false;
   const std::string_view word = Cell(*plan_.word), id = plan_.id ? Cell(*plan_.id) : "";
+  // Reports of advertisements have several, which also count rows that they omit.
+  if (word.starts_with("Total: ") && plan_.weight && !plan_.fields.items) return true;
   if (!word.empty() && !NamesTotal(word)) return false;
   if (plan_.fields.items && !id.empty() && !NamesTotal(id)) return false;
   if (!plan_.weight) {

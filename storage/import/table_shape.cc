@@ -37,6 +37,7 @@ struct SampleRow {
   // "#hashtag" may be a word, and "#,query" a header.
   bool is_comment() const {
     if (cells.empty() || !cells[0].starts_with('#')) return false;
+    if (cells[0].ends_with('#') && text.starts_with(cells[0] + ' ')) return true;
     return filled == 1 ? cells.size() > 1 || !IsTag() : cells[0].starts_with("# ") && !has_figure;
   }
   bool is_quoted() const { return text.starts_with('"') && !cells.empty(); }
@@ -100,7 +101,8 @@ ColumnSample SampleColumn(std::span<const SampleRow> rows, size_t index) {
     if (!IsFigure(cell)) continue;
     ++column.figures;
     column.weights += weights.Parse(cell).ok() ? 1 : 0;
-    const std::optional<uint64_t> number = ParseDecimal<uint64_t>(cell);
+    const std::optional<uint64_t> number =
+        ParseDecimal<uint64_t>(std::string_view(cell).substr(0, cell.size() - cell.ends_with('.')));
     successors += number && previous && *number == *previous + 1 ? 1 : 0;
     previous = number;
   }

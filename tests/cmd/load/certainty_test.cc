@@ -92,6 +92,43 @@ TEST_CASE("the printed command keeps the targets of links, and skips their heade
         R"("jobs" "sale" | "https://example.org/j" "https://example.org/s" | 0 0)");
 }
 
+TEST_CASE("a comment above sorted words is refused, since a dump may have it") {
+  const auto refused = CertainLoader().Load("file", "# words\napple\nbanana\n");
+  CHECK((refused.status == 2 && refused.Says("grep -v '^#' ") && refused.Says("--format lines")));
+}
+
+TEST_CASE("a style for a column without numbers or locations is refused") {
+  const Flags flags = {"--number-field=price", "--style=prize=dmy"};
+  CHECK(CertainLoader().Load("file", "name,price\nMug,9\n", flags).status == 2);
+}
+
+TEST_CASE("a title above a plain list is refused, and so are fractions behind its words") {
+  CertainLoader loader;
+  for (const char* title : {"Most common words:\n", "Top 3 words\n\n"})
+    CHECK(loader.Decided(StrCat(title, "lamp\ndesk\n"), {"--start-line", "2"}) ==
+          "desk\t0\nlamp\t0\n");
+  const std::string scores = "aaron 4.625\naback 0.11\nabaft 1.5\n";
+  CHECK(loader.Load("file", scores).Says("--format counts"));
+  CHECK(loader.Decided(scores, {"--weight-scale", "1000"}, {"--format=counts"}) ==
+        "aaron\t4625\naback\t110\nabaft\t1500\n");
+}
+
+TEST_CASE("numbered rows keep their order, and the totals of a report are no words") {
+  CertainLoader loader;
+  CHECK(loader.Decided("1.\tthe\n2.\tof\n3.\tand\n", {"--field", "2", "--format", "ranked"}) ==
+        "and\t999999998\nof\t999999999\nthe\t1000000000\n");
+  CHECK(loader.Plain("Search term,Clicks\nlamp,3\nTotal: Search terms,3\nTotal: Account,9\n") ==
+        "lamp\t3\n");
+}
+
+TEST_CASE("a map of redirects is refused with a filter that keeps its targets") {
+  for (const char* map :
+       {"/a /x;\n/b https://example.org/y;\n", R"({"a":"/x","b":"https://example.org/"})"}) {
+    const auto refused = CertainLoader().Load("file", map);
+    CHECK((refused.status == 2 && refused.Says("  jq -") && refused.Says("value")));
+  }
+}
+
 TEST_CASE("reports keep their popularity, and ranks and codes never become weights") {
   CertainLoader loader;
   CHECK(loader.Plain("Requêtes,Clics,Impressions\npneu,900,9000\npile,7,80\n") ==
