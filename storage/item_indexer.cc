@@ -15,6 +15,15 @@ namespace {
 
 constexpr uint64_t kShortTail = RecentItems::kShortTail;
 
+bool AsksOnlyForMarks(const ItemQuery& query) {
+  const auto is_mark = [](const Clause& one) {
+    return one.kind == Clause::kAnyMark || one.kind == Clause::kNoMark;
+  };
+  const auto& clauses = query.clauses().list();
+  return query.text().empty() && query.relevance() == nullptr && !clauses.empty() &&
+         std::ranges::all_of(clauses, is_mark);
+}
+
 // Its checkpoint indexes it.
 bool HasFrozenBacklog(const Layers& layers) {
   const Epoch::Guard guard(layers.epoch());
@@ -67,9 +76,10 @@ bool ItemIndexer::IsCrowded() const {
 
 void ItemIndexer::OnSearch(const SearchPlan& plan, bool may_wait) {
   constexpr std::chrono::seconds kPatience{5}, kTurn{1};
-  // Listings, and probes for a single item, come from the node's own tasks.
+  // Listings, probes for a single item and searches for marks come from the node's own tasks.
   const auto* const terms = std::get_if<TermQuery>(&plan.query);
-  if (terms == nullptr || terms->parsed->is_listing() || (plan.limit <= 1 && plan.count == nullptr))
+  if (terms == nullptr || terms->parsed->is_listing() ||
+      (plan.limit <= 1 && plan.count == nullptr) || AsksOnlyForMarks(*terms->parsed))
     return;
   const Clock::time_point now = Clock::now();
   searched_.Note(plan.prefix, now);

@@ -8,6 +8,7 @@
 
 #include "daemon/collections/block_list.h"
 #include "daemon/collections/local_read.h"
+#include "daemon/replication/ballot.h"
 #include "daemon/replication/lookup_operation.h"
 #include "daemon/replication/shards_operation.h"
 #include "daemon/replication/states_operation.h"
@@ -274,25 +275,23 @@ Status Coordinator::WriteAndWait(Mutations mutations, const CallOptions& options
 Result<std::vector<Lookup>> Coordinator::SettledStates(std::span<const std::string_view> words,
                                                        size_t bytes_max,
                                                        const CallOptions& options) {
-  std::vector<uint32_t> divergent;
-  Result<std::vector<Lookup>> states = ReadFirstStates(words, bytes_max, options, &divergent);
+  std::vector<uint32_t> unsettled;
+  Result<std::vector<Lookup>> states = ReadFirstStates(words, bytes_max, options, &unsettled);
   if (!states.ok()) return states;
-  for (const uint32_t place : divergent) states->at(place) = Lookup();
-  // The result of an update may not be final.
-  std::ranges::replace_if(
-      *states, [](const Lookup& one) { return !one.stamp.empty(); }, Lookup());
+  for (const uint32_t place : unsettled) states->at(place) = Lookup();
   return states;
 }
 
 Result<std::vector<Lookup>> Coordinator::ReadFirstStates(std::span<const std::string_view> words,
                                                          size_t bytes_max,
                                                          const CallOptions& options,
-                                                         std::vector<uint32_t>* divergent) {
+                                                         std::vector<uint32_t>* unsettled) {
   std::vector<Lookup> states;
   if (const auto alone = parts_.EnterIfAlone()) {
     for (size_t i = 0, bytes = 0; i < words.size() && bytes <= bytes_max; ++i) {
       Result<Lookup> state = parts_.local->Find(words[i], options);
       if (!state.ok()) return state.status();
+      if (unsettled != nullptr && !replication::IsFinalAt(*state, false)) unsettled->push_back(i);
       bytes += state->value.size();
       states.push_back(std::move(*state));
     }
@@ -300,8 +299,8 @@ Result<std::vector<Lookup>> Coordinator::ReadFirstStates(std::span<const std::st
   }
   TRIFECTA_RETURN_IF_ERROR(replication::ReadStates(
       words, options.consistency, options.DeadlineMillis(),
-      [&](const auto& operation) { return Run(operation, options); }, &states, divergent,
-      bytes_max));
+      [&](const auto& operation) { return Run(operation, options); }, &states, nullptr, bytes_max,
+      unsettled));
   return states;
 }
 

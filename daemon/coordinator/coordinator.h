@@ -96,7 +96,7 @@ class Coordinator final : public KeySpace {
  private:
   Result<std::vector<Lookup>> ReadFirstStates(std::span<const std::string_view> words,
                                               size_t bytes_max, const CallOptions& options,
-                                              std::vector<uint32_t>* divergent);
+                                              std::vector<uint32_t>* unsettled);
   // Stores one batch. Runs on `write_threads_`.
   void Execute(Mutations mutations, const CallOptions& options, const OnWritten& done);
   // The same, but returns the outcome unless it has left the call of `done` to the runner.

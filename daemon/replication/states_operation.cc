@@ -114,7 +114,8 @@ void StatesOperation::Merge() {
 
 Status ReadStates(std::span<const std::string_view> words, Consistency consistency, Millis deadline,
                   const RunOperation& run, std::vector<Lookup>* states,
-                  std::vector<uint32_t>* divergent, size_t bytes_max) {
+                  std::vector<uint32_t>* divergent, size_t bytes_max,
+                  std::vector<uint32_t>* unsettled) {
   states->clear();
   for (size_t bytes = 0; states->size() < words.size() && bytes <= bytes_max;) {
     const auto first = static_cast<uint32_t>(states->size());
@@ -124,8 +125,11 @@ Status ReadStates(std::span<const std::string_view> words, Consistency consisten
     TRIFECTA_RETURN_IF_ERROR(read->status());
     states->insert(states->end(), read->states().begin(), read->states().end());
     for (const Lookup& state : read->states()) bytes += state.value.size();
-    if (divergent == nullptr) continue;
-    for (const uint32_t place : read->divergent()) divergent->push_back(first + place);
+    for (const auto& [places, all] :
+         {std::pair(&read->divergent(), divergent), std::pair(&read->unsettled(), unsettled)}) {
+      for (size_t i = 0; all != nullptr && i < places->size(); ++i)
+        all->push_back(first + (*places)[i]);
+    }
   }
   return Status::Ok();
 }

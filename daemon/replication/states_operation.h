@@ -62,10 +62,11 @@ class StatesOperation : public ReadOperation {
 bool IsComplete(const StatesReply& reply, size_t asked);
 
 // Replaces `states` with one for each word, by as many operations as the size of their values
-// requires. `divergent`, unless null, gets the places as StatesOperation::divergent. Once the
-// values exceed `bytes_max`, it leaves out the remaining words.
+// requires. `divergent` and `unsettled`, unless null, get the places that the operations list. Once
+// the values exceed `bytes_max`, it leaves out the remaining words.
 Status ReadStates(std::span<const std::string_view> words, Consistency consistency, Millis deadline,
                   const RunOperation& run, std::vector<Lookup>* states,
-                  std::vector<uint32_t>* divergent = nullptr, size_t bytes_max = SIZE_MAX);
+                  std::vector<uint32_t>* divergent = nullptr, size_t bytes_max = SIZE_MAX,
+                  std::vector<uint32_t>* unsettled = nullptr);
 
 }  // namespace trifecta::replication

@@ -299,8 +299,8 @@ std::string_view Importer::ToJson(bool canonical) {
     return text_;
   if (!record_.empty()) {
     assert(!canonical);
-    AppendJsonString(&json_.assign(R"({"id":)"), key_);
-    StrAppend(&json_, R"(,"record":)", record_, is_table_ ? R"(,"origin":{"row":true}})" : "}");
+    AppendJsonString(&json_.assign(kNamedId), key_);
+    StrAppend(&json_, kNamedRecord, record_, is_table_ ? kNamedRowEnd : "}");
     return json_;
   }
   if (of_items_) return json_ = ItemJson(entry_);

@@ -21,6 +21,10 @@ namespace trifecta {
 // The weight of the first entry of a ranked list. Each further one gets one less.
 inline constexpr uint64_t kFirstRankWeight = 1'000'000'000;
 
+// The parts of a bulk line with a record that is only named.
+inline constexpr std::string_view kNamedId = R"({"id":)", kNamedRecord = R"(,"record":)",
+                                  kNamedRowEnd = R"(,"origin":{"row":true}})";
+
 // One thread.
 class Importer {
  public:

@@ -29,9 +29,37 @@ void NoteFaults(const ItemObject& entry, const NoteSink& note) {
   }
 }
 
+// The record of a line that Importer::ToJson has only named, and its id if that has no escapes.
+// Parsing such a line as any other takes nearly as long as deriving its item.
+std::optional<RecordText> NamedRecordOf(std::string_view line, std::string_view* id) {
+  if (!line.starts_with(kNamedId) || !line.ends_with('}')) return {};
+  line.remove_prefix(kNamedId.size());
+  const size_t end = line.find('"', 1);
+  if (!line.starts_with('"') || end == std::string_view::npos) return {};
+  *id = line.substr(1, end - 1);
+  line.remove_prefix(end + 1);
+  if (id->find('\\') != std::string_view::npos || !line.starts_with(kNamedRecord)) return {};
+  line.remove_prefix(kNamedRecord.size());
+  const bool is_row = line.ends_with(kNamedRowEnd);
+  line.remove_suffix(is_row ? kNamedRowEnd.size() : 1);
+  if (!line.starts_with('{') || !CheckJson(line).ok()) return {};
+  return RecordText{line, is_row};
+}
+
 }  // namespace
 
 Status Importer::ConvertDeclared() {
+  std::string_view id;
+  const bool has_records =
+      of_items_ && collection_ && std::holds_alternative<ApiEntries>(plan_.shape);
+  if (const std::optional<RecordText> record =
+          has_records ? NamedRecordOf(text_, &id) : std::nullopt) {
+    TRIFECTA_RETURN_IF_ERROR(Assign(
+        ReadWholeRecord(*record, *collection_, true, note_, options_.given.leniency), &entry_));
+    NoteFaults(entry_, note_);
+    key_ = entry_.item.id;
+    if (key_ == id) return Status::Ok();
+  }
   if (std::holds_alternative<Patches>(plan_.shape)) {
     TRIFECTA_RETURN_IF_ERROR(
         Assign(of_items_ ? ParseItemPatch(text_) : ParseWordPatch(text_), &entry_));

@@ -194,6 +194,7 @@ Status DeriveLine(const RecordRules& fields, const NoteSink& note, Leniency leni
   if (!line->weight && !line->increment) line->weight = derived->weight;
   line->item = std::move(derived->item);
   line->faults = std::move(derived->faults);
+  line->unread_numbers = std::move(derived->unread_numbers);
   return Status::Ok();
 }
 
