@@ -6,7 +6,23 @@
 #include <cstdint>
 #include <memory>
 
+#include "storage/format/decoded_text.h"
+
 namespace trifecta {
+namespace {
+
+std::string Decoded(std::string_view text, const std::string& encoding) {
+  const Result<ByteSource> source = DecodedText("", SourceOf(text), encoding, "");
+  std::string all;
+  while (source.ok()) {
+    const Result<std::string_view> piece = (*source)();
+    if (!piece.ok() || piece->empty()) break;
+    all += *piece;
+  }
+  return all;
+}
+
+}  // namespace
 
 std::string GuessEncoding(std::string_view text) {
   // uchardet gives these names to one in six Western tables.
@@ -15,8 +31,11 @@ std::string GuessEncoding(std::string_view text) {
   const std::unique_ptr<uchardet, void (*)(uchardet_t)> detector(uchardet_new(), uchardet_delete);
   uchardet_handle_data(detector.get(), text.data(), text.size());
   uchardet_data_end(detector.get());
-  const std::string_view name = uchardet_get_charset(detector.get());
-  return std::string(std::ranges::count(kWestern, name) > 0 ? kWesternCodePage : name);
+  const std::string name = uchardet_get_charset(detector.get()), western(kWesternCodePage);
+  // A few letters fit many encodings, which may not differ in them.
+  const bool is_western = std::ranges::count(kWestern, name) > 0 ||
+                          (!name.empty() && Decoded(text, name) == Decoded(text, western));
+  return is_western ? western : name;
 }
 
 size_t CountLetterParts(std::string_view text) {

@@ -10,21 +10,6 @@
 #include "storage/format/encoding.h"
 
 namespace trifecta {
-namespace {
-
-std::string Decoded(std::string_view text, const std::string& encoding) {
-  const Result<ByteSource> source = DecodedText("", SourceOf(text), encoding, "");
-  std::string all;
-  while (source.ok()) {
-    const Result<std::string_view> piece = (*source)();
-    if (!piece.ok() || piece->empty()) break;
-    all += *piece;
-  }
-  return all;
-}
-
-}  // namespace
-
 std::string_view WholeLinesOf(std::string_view sample, bool is_whole) {
   const size_t last = is_whole ? std::string_view::npos : sample.rfind('\n');
   return last == std::string_view::npos ? sample : sample.substr(0, last + 1);
@@ -63,12 +48,7 @@ std::optional<std::string> FileText::GuessEncoding() const {
   }
   if (invalid <= valid) return {};
   const std::string guess = trifecta::GuessEncoding(sample());
-  // A few letters fit many encodings, which may not differ in them.
-  const std::string western(kWesternCodePage);
-  if (guess == western ||
-      (!guess.empty() && Decoded(sample(), guess) == Decoded(sample(), western)))
-    return western;
-  return invalid > 1 ? std::optional(guess) : std::nullopt;
+  return guess == kWesternCodePage || invalid > 1 ? std::optional(guess) : std::nullopt;
 }
 
 Status FileText::Decode(std::string encoding) {

@@ -258,7 +258,9 @@ Status Importer::CheckRepeat() {
       content.remove_prefix(std::min(content.size(), content.find(plan_.table()->shape.separator)));
     const SeenKeys::Repeat repeat = seen_.Add(key_, hash(content));
     const std::string_view part = text == key_ ? "text" : "id";
-    if (repeat == SeenKeys::kOther && is_record && !options_.takes_last) {
+    // The API's own lines name their ids, and a later one is an update.
+    const bool is_meant = !is_record && (is_verbatim_ || text != key_);
+    if (repeat == SeenKeys::kOther && !is_meant && !options_.takes_last) {
       Note({StrCat("the ", part, " '", key_, "' is that of different records"), Finding::kAmbiguity,
             Finding::kNoUniqueId, "id"});
     } else if (repeat != SeenKeys::kNew) {

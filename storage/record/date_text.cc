@@ -39,10 +39,10 @@ class DateReader {
     const std::chrono::year_month_day day(std::chrono::year(static_cast<int>(year_)),
                                           std::chrono::month(month_),
                                           std::chrono::day(has_day ? day_ : 1));
+    // A year of the Thai or the Persian calendar. A timestamp of ISO 8601 is Gregorian.
+    const bool is_foreign = (year_ >= 2400 && year_ < 2700 && !rest_.starts_with('T')) ||
+                            (year_ >= 1300 && year_ < 1500 && !date_.is_iso);
     // Without a day, a code such as 0209-02 would pass.
-    // Those of the Thai and the Persian calendar.
-    const bool is_foreign =
-        (year_ >= 2400 && year_ < 2700) || (year_ >= 1300 && year_ < 1500 && !date_.is_iso);
     if (!day.ok() || is_foreign || (!has_day && (year_ < 1000 || year_ > 2999)))
       return std::nullopt;
     seconds_ = std::chrono::sys_seconds(std::chrono::sys_days(day)).time_since_epoch().count();

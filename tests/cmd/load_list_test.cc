@@ -92,7 +92,7 @@ TEST_CASE("the files of an archive are lists of their own, and each is looked at
   const std::string bad = files.Write("bad.tar", Tar({{"a", "a\n"}, {"t", "- b\n- a\n"}}));
   result = node.Run({"load", bad});
   CHECK(result.status == 2);
-  CHECK(result.error.find("tar -xOf " + bad + " t | sed -E ") != std::string::npos);
+  CHECK(result.error.find(bad + ": t: a bulleted or numbered list") != std::string::npos);
   CHECK(node.bulk_requests == requests);
 }
 

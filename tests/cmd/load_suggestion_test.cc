@@ -158,10 +158,9 @@ TEST_CASE("JSON options are dropped only from a command that converts the JSON t
 TEST_CASE("no command is suggested that replaces all words with one member of an archive") {
   Files files;
   const std::string tar = files.Write("a.tar", Tar({{"a", "a\n"}, {"-t", "- c\n- b\n"}}));
-  const std::string commands = SuggestedCommands(RunTool({"load", "--replace", tar}).error);
-  CHECK(commands.starts_with("tar -xOf " + tar + " -- -t | sed -E "));
-  CHECK(commands.find(" > converted") != std::string::npos);
-  CHECK(commands.find("trifecta load") == std::string::npos);
+  const ToolResult refused = RunTool({"load", "--replace", tar});
+  CHECK(refused.error.find("convert that with: sed -E ") != std::string::npos);
+  CHECK(refused.error.find("trifecta load") == std::string::npos);
 }
 
 }  // namespace

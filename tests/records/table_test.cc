@@ -190,7 +190,7 @@ TEST_CASE("A weight that could be read in two ways is noted once, and a fraction
   CHECK(column.TakeNote().value_or("").starts_with("weight '1.234' is read as 1234"));
   REQUIRE(column.Parse("2.345").ok());
   CHECK_FALSE(column.TakeNote());
-  CHECK(column.Parse("0,5").status().message().find("multiply") != std::string::npos);
+  CHECK(column.Parse("0,5").status().message().find("scale") != std::string::npos);
 }
 
 }  // namespace

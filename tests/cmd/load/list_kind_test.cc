@@ -173,7 +173,7 @@ TEST_CASE("lists stay lists unless most of their lines have another reading") {
     flagged += "Absto\u00df/JTp\naardvark/MS\nA's\n";
     paths += StrCat("text/css", i, "\nEurope/Rome", i, "\n/usr/share/doc/lib", i, "/NEWS\n");
   }
-  CHECK(KindOf(ranked).flags == " --field 2");
+  CHECK(KindOf(ranked).flags == " --field 2 --format ranked");
   CHECK(KindOf(flagged).command == R"(sed -E -e 's,(/|\t| [a-z]{2}:).*,,')");
   CHECK_FALSE(KindOf(paths).refused);
   CHECK(KindOf(paths).note.empty());

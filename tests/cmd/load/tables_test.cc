@@ -127,7 +127,7 @@ TEST_CASE("an ambiguous table sends nothing, and the message lists its columns a
   CHECK(loader.Load("", "query,count\nlamp,9\n", {"--field", "qeury"}).Says("no column 'qeury'"));
   const auto fractions = loader.Load("", "query,weight\nlamp,0.9\ndesk,0.7\n");
   CHECK(fractions.status == 2);
-  CHECK(fractions.Says("multiply"));
+  CHECK(fractions.Says("--weight-scale"));
 }
 
 TEST_CASE("a bad row costs that row, and the rejects have it unchanged") {
@@ -284,7 +284,7 @@ TEST_CASE("a dump loads again, whatever its words look like") {
   const std::string lists[] = {
       paths,
       "3 body problem\nabc\ndef\nghi\n",
-      "# title\nlamp\nquery,count\n",
+      "#title\nlamp\nquery,count\n",
       "\"Heroes\"\n\"shoes, red\"\nlamp\n",
       "<html>\nlamp,900\nname\n",
       "[\"a\"]\nb\nc\n{\"word\":\"d\"}\n\xef\xbb\xbfmark\n",
@@ -302,6 +302,10 @@ TEST_CASE("a dump loads again, whatever its words look like") {
     CHECK(loader.Load("", list).dump == dump);
     CHECK(loader.Load("", dump).dump == dump);
   }
+  // Only the node can tell this word from a comment.
+  const std::string titled = "# title\t0\nlamp\t0\nsofa\t0\n";
+  CHECK(loader.Load("", titled).dump == titled);
+  CHECK(loader.Again("", "# title\nlamp\nsofa\n", {}).status == 0);
   // Only the node can tell these words from rows.
   const std::string rows = "desk,70\nlamp,900\n";
   CHECK(loader.Load("", "desk,70\t0\nlamp,900\t0\n").status == 0);

@@ -84,11 +84,9 @@ TEST_CASE_METHOD(KeptApi, "a preview of a file's beginning finds no fault with i
   CHECK(Part(preview, "errors") + Part(preview, "notes") + Part(preview, "doubt") == "[][]null");
 }
 
-TEST_CASE_METHOD(KeptApi,
-                 "a preview counts the rows that the id would lose, and refuses a picture") {
-  CHECK(Part(Post("team-a/preview", "sku,name\n1,Drill\n2,Saw\n1,Bit\n"), "notes")
-            .starts_with(
-                R"(["'sku' is the same in different records, and as the id it would lose 1 of 3)"));
+TEST_CASE_METHOD(KeptApi, "a preview names an id that would lose rows, and refuses a picture") {
+  CHECK(Part(Post("team-a/preview", "sku,name\n1,Drill\n2,Saw\n1,Bit\n"), "doubt") ==
+        R"("the id '1' is that of different records")");
   const std::string_view picture("\x89PNG\r\n\x1a\n\0\0\0\rIHDR", 16);
   CHECK(Post("team-a/preview", picture).body.find("binary data") != std::string::npos);
 }
