@@ -4,11 +4,11 @@
 #include <utility>
 
 #include "storage/base/text.h"
+#include "storage/base/word.h"
 #include "storage/import/item_line.h"
 #include "storage/import/json_plan.h"
 #include "storage/import/json_words.h"
 #include "storage/record/json_fields.h"
-#include "storage/base/word.h"
 
 namespace trifecta {
 namespace {

@@ -40,7 +40,7 @@ class DateReader {
                                           std::chrono::month(month_),
                                           std::chrono::day(has_day ? day_ : 1));
     // A year of the Thai or the Persian calendar. A timestamp of ISO 8601 is Gregorian.
-    const bool is_foreign = (year_ >= 2400 && year_ < 2700 && !rest_.starts_with('T')) ||
+    const bool is_foreign = (year_ >= 2400 && year_ < 2700 && !rest_.starts_with('t')) ||
                             (year_ >= 1300 && year_ < 1500 && !date_.is_iso);
     // Without a day, a code such as 0209-02 would pass.
     if (!day.ok() || is_foreign || (!has_day && (year_ < 1000 || year_ > 2999)))

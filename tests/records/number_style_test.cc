@@ -106,6 +106,7 @@ TEST_CASE("A date keeps its time, its zone and its fraction") {
 
 TEST_CASE("An expiry takes only ISO 8601, and is rounded up") {
   CHECK(TimeOfCell("2026-03-01 00:00:00.001 UTC", IgnoreNote) == 1772323201);
+  CHECK(TimeOfCell("2563-01-01T00:00:00Z", IgnoreNote));
   CHECK_FALSE(TimeOfCell("25.03.2026", IgnoreNote));
   CHECK_FALSE(TimeOfCell("2026-03", IgnoreNote));
 }
