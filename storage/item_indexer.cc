@@ -82,10 +82,7 @@ void ItemIndexer::OnSearch(const SearchPlan& plan, bool may_wait) {
       (plan.limit <= 1 && plan.count == nullptr) || AsksOnlyForMarks(*terms->parsed))
     return;
   const Clock::time_point now = Clock::now();
-  // Visitors type or filter, while a load samples the first items.
-  if (!terms->parsed->text().empty() || !terms->parsed->clauses().list().empty() ||
-      plan.count != nullptr)
-    searched_.Note(plan.prefix, now);
+  searched_.Note(plan.prefix, now);
   const auto is_behind = [&] { return HasLongBacklog(*layers_, plan.prefix); };
   if (!background_ || !may_wait || !is_behind()) return;
   // If the index takes longer, the searches match the items in turns, which leaves it the CPUs.
