@@ -115,6 +115,11 @@ int RunCollectionSet(Context& context) {
   net::SettingValues values;
   std::vector<std::string> expected;
   for (const net::Setting& setting : net::kSettings) {
+    if (!setting.can_change() && (key == setting.name || key == LabelOf(setting))) {
+      return context.FailUsage(InvalidArgument(
+          StrCat(setting.name, " is fixed when a collection is created; create another one with ",
+                 setting.flag(), ", and load a dump into it")));
+    }
     if (!setting.can_change()) continue;
     if (key == setting.name || key == LabelOf(setting)) {
       if (!setting.IsWellFormed(value)) return refuse(setting.Expected());

@@ -96,9 +96,18 @@ std::vector<std::string> MatchingWords(Context* context, const std::string& begi
   request.prefix = begin;
   request.limit = kOfferedWords;
   const auto start = std::chrono::steady_clock::now();
-  const auto best = context->client().Search(request);
+  auto best = context->client().Search(request);
   if (!best.ok()) return {};
   if (best->items) return texts ? MatchingTexts(*best, begin) : MatchingIds(context, begin);
+  const auto is_deeper = [&](const std::string& word) {
+    return word.find('/', begin.size()) != word.npos;
+  };
+  if (std::ranges::any_of(best->words, is_deeper)) {  // paths are completed one level at a time
+    request.delimiter = "/";
+    request.limit = net::kSearchLimitMax;
+    best = context->client().Search(request);
+    if (!best.ok()) return {};
+  }
   const bool quick = std::chrono::steady_clock::now() - start < kQuick;
   if (!best->next.empty() && !quick) return {};
   std::vector<std::string> words = best->words;

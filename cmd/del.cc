@@ -11,21 +11,31 @@
 #include "net/limits.h"
 #include "storage/base/tags.h"
 #include "storage/base/text.h"
+#include "storage/base/word.h"
 #include "storage/record/entry_json.h"
 
 namespace trifecta::cmd {
 namespace {
 
 // Returns why not all of them were deleted.
-std::optional<Error> DeleteSelected(Context& context, uint64_t* deleted) {
+std::optional<Error> DeleteSelected(Context& context, const std::string& prefix,
+                                    uint64_t* deleted) {
   net::Client& client = context.client();
+  if (client.scope().tags.empty()) {
+    const Status status = client.DeletePrefix(prefix, deleted);
+    if (status.ok()) return std::nullopt;
+    return ExplainIncomplete(context, client.problem(), status,
+                             *deleted > 0 || client.unsure()
+                                 ? "Some may have been deleted. Run the same command again."
+                                 : "Nothing was deleted.");
+  }
   const SendOptions send{.op = net::BulkOp::kDelete,
                          .patience = context.settings().timeout * kPatienceTimeouts};
   const auto count = [deleted](const Batch& batch, const net::BulkSummary& summary) {
     *deleted += DeletedBy(batch, summary);
   };
   std::optional<BulkQueue> queue;
-  const Status read = client.ExportAll("", false, [&](const net::ExportedEntry& entry) {
+  const Status read = client.ExportAll(prefix, false, [&](const net::ExportedEntry& entry) {
     // If a node or proxy ignored the filter, everything would be deleted.
     if (!entry.item || !PassesTagFilter(entry.item->tags, client.scope().tags)) return Status::Ok();
     if (!queue) {
@@ -45,40 +55,58 @@ std::optional<Error> DeleteSelected(Context& context, uint64_t* deleted) {
             : "Nothing was deleted.");
 }
 
-int DeleteByTags(Context& context) {
+int DeleteByFilter(Context& context, const std::string& prefix) {
   if (const Status valid = SelectByTags(context); !valid.ok()) return context.FailUsage(valid);
   net::Client& client = context.client();
   if (!context.arguments().Has("yes")) {
-    const Result<uint64_t> count = client.Count("");
-    if (!count.ok()) return context.FailCall();
+    const Result<uint64_t> count = client.Count(prefix);
+    const Result<bool> items = !count.ok()                   ? count.status()
+                               : client.scope().tags.empty() ? context.HoldsItems()
+                                                             : true;
+    if (!items.ok()) return context.FailCall();
+    const std::string& name = context.settings().collection;
+    std::string action =
+        StrCat("delete ", Thousands(*count), *items ? " item" : " word", *count == 1 ? "" : "s");
+    if (!prefix.empty()) StrAppend(&action, " with the prefix ", Quoted(prefix));
+    if (!client.scope().tags.empty())
+      StrAppend(&action, " tagged ", Escaped(StrJoin(client.scope().tags, ", ")));
     const auto declined =
-        context.Confirm(StrCat("delete ", Thousands(*count), *count == 1 ? " item" : " items",
-                               " tagged ", Escaped(StrJoin(client.scope().tags, ", ")), " from '",
-                               context.settings().collection, "'"));
+        context.Confirm(name.empty() ? action : StrCat(action, " from '", name, "'"));
     if (declined) return *declined;
   }
   client.LearnNodes();
   Output& out = context.out();
   uint64_t deleted = 0;
-  if (const auto error = DeleteSelected(context, &deleted)) return out.Fail(*error);
+  if (const auto error = DeleteSelected(context, prefix, &deleted)) return out.Fail(*error);
   if (out.json()) {
     out.Data(StrCat(R"({"deleted":)", deleted, "}\n"));
   } else {
     out.Note(StrCat(Thousands(deleted), " deleted"));
   }
-  return deleted > 0 ? kExitDone : kExitNo;
+  return deleted > 0 || client.unsure() ? kExitDone : kExitNo;
 }
 
 }  // namespace
 
 int RunDel(Context& context) {
   const Arguments& arguments = context.arguments();
+  if (arguments.Has("prefix")) {
+    const Result<bool> reads_input = ReadsWordsFromInput(arguments);
+    if (arguments.positional.size() != 1 || arguments.positional[0].empty() || *reads_input)
+      return context.FailUsage(InvalidArgument("--prefix needs one prefix that is not empty"));
+    const std::string& prefix = arguments.positional[0];
+    if (const Status valid = ValidatePrefix(prefix); !valid.ok()) {
+      return context.out().Fail(
+          {kExitRefused, "invalid_word", StrCat(Quoted(prefix), ": ", valid.message()), ""});
+    }
+    return DeleteByFilter(context, prefix);
+  }
   const bool by_tag = arguments.Has("tag");
   if (by_tag != arguments.positional.empty()) {
     return context.FailUsage(InvalidArgument(by_tag ? "--tag cannot be given together with ids"
                                                     : "'del' needs WORD... | -, or --tag"));
   }
-  return by_tag ? DeleteByTags(context) : ChangeWords(context, WordChange::kDelete);
+  return by_tag ? DeleteByFilter(context, "") : ChangeWords(context, WordChange::kDelete);
 }
 
 }  // namespace trifecta::cmd

@@ -18,12 +18,14 @@ class Dump {
     terminator_ = context->arguments().Has("null") ? '\0' : '\n';
     ndjson_ = context->arguments().Has("ndjson");
     weights_ = ndjson_ || context->arguments().Has("weights");
+    values_ = context->arguments().Has("values");
   }
 
   int Run() {
     context_.client().LearnNodes();
     const Status status = context_.client().ExportAll(
-        prefix_, weights_, [this](const net::ExportedEntry& word) { return Print(word); },
+        prefix_, weights_ || values_,
+        [this](const net::ExportedEntry& word) { return Print(word); },
         context_.arguments().Has("blocked"));
     if (!out_.status().ok()) return kExitPipeClosed;  // the caller finds out when the disk is full
     if (!status.ok()) return Fail();
@@ -55,12 +57,17 @@ class Dump {
       printed = out_.Json((is_later ? std::string(word.line) : WordJson(word)) + "\n");
     } else if (out_.json()) {
       std::string text(count_ > 0 ? "," : DumpJsonBegin(false));
-      if (weights_)
-        text += WordJson({word.word, word.weight.value_or(0), {}, "", {}, word.lifetime});
-      if (!weights_) AppendJsonString(&text, word.word);
+      if (weights_ || values_) {
+        text += WordJson(
+            {word.word, word.weight.value_or(0), {}, values_ ? word.value : "", {}, word.lifetime});
+      } else {
+        AppendJsonString(&text, word.word);
+      }
       printed = out_.Data(text);
     } else {
-      printed = out_.Word(word.word, terminator_, weights_ ? word.weight.value_or(0) : kNoWeight);
+      printed = out_.Word(word.word, values_ ? '\t' : terminator_,
+                          weights_ ? word.weight.value_or(0) : kNoWeight) &&
+                (!values_ || out_.Json((word.value.empty() ? "null" : word.value) + terminator_));
     }
     ++count_;
     return printed ? Status::Ok() : out_.status();
@@ -80,7 +87,7 @@ class Dump {
   Output& out_;
   const std::string prefix_;
   char terminator_ = '\n';
-  bool weights_ = false, ndjson_ = false, has_items_ = false;
+  bool weights_ = false, values_ = false, ndjson_ = false, has_items_ = false;
   uint64_t count_ = 0;
 };
 

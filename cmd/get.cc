@@ -1,23 +1,14 @@
+#include <algorithm>
+
 #include "cmd/cli/command.h"
 #include "cmd/word_hints.h"
+#include "cmd/words.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
 #include "storage/record/entry_json.h"
 
 namespace trifecta::cmd {
 namespace {
-
-void PrintValue(Output* out, const std::string& word, const std::string& value) {
-  // Unlike ParseJson, this decodes any string, also one with \u0000.
-  const auto text = ParseWordObject(StrCat(R"({"word":)", value, "}"));
-  if (value.empty()) {
-    out->Note(StrCat(Quoted(word), " has no value"));
-  } else if (text.ok()) {
-    out->Word(text->word, '\n');
-  } else {
-    out->Json(value + "\n");
-  }
-}
 
 // The text, or on a terminal every part.
 void PrintItem(Output* out, const net::WordLookup& entry, bool weights) {
@@ -43,7 +34,8 @@ void PrintItem(Output* out, const net::WordLookup& entry, bool weights) {
   }
 }
 
-std::string LookupJson(const std::string& word, const net::WordLookup& entry, bool is_item) {
+std::string LookupJson(const std::string& word, const net::WordLookup& entry, bool is_item,
+                       bool is_longest) {
   if (is_item && entry.found) {
     std::string json = ItemJson({entry.item, entry.weight, {}, {}});
     return json.insert(json.size() - 1, R"(,"found":true)");
@@ -53,6 +45,7 @@ std::string LookupJson(const std::string& word, const net::WordLookup& entry, bo
   if (entry.found) json.Key("weight").Number(entry.weight);
   if (!entry.value.empty()) json.Key("value").Raw(entry.value);
   if (!entry.expires.empty()) json.Key("expires").String(entry.expires);
+  if (is_longest && entry.found) json.Key("rest").String(entry.rest);
   if (entry.blocked) json.Key("blocked").Bool(true);
   return json.EndObject().Take();
 }
@@ -70,23 +63,32 @@ int RunGet(Context& context) {
   if (records && (weights || only_value)) {
     return context.FailUsage(InvalidArgument("--records cannot be used with --value or --weights"));
   }
+  const bool longest = context.arguments().Has("longest");
+  if (!longest && context.arguments().Has("delimiter"))
+    return context.FailUsage(InvalidArgument("--delimiter needs --longest"));
+  const Result<bool> reads_input = ReadsWordsFromInput(context.arguments());
+  if (!reads_input.ok()) return context.FailUsage(reads_input.status());
   context.ApplyRecordsOption();
-  bool any = false, refused = false, items = false;
+  bool any = false, refused = false, items = false, has_failed = false;
   JsonWriter json;
   json.BeginArray();
-  for (const std::string& word : context.arguments().positional) {
-    if (Status valid = ValidateWord(word); !valid.ok()) {
-      out.Fail({kExitRefused, "invalid_word", StrCat(Quoted(word), ": ", valid.message()), ""});
+  const auto get = [&](const std::string& given) {
+    if (Status valid = ValidateWord(given); !valid.ok()) {
+      out.Fail({kExitRefused, "invalid_word", StrCat(Quoted(given), ": ", valid.message()), ""});
       refused = true;
-      continue;
+      return true;
     }
-    const auto entry = context.client().Get(word);
-    if (!entry.ok()) return context.FailCall();
+    const auto entry =
+        longest ? context.client().GetLongest(given, context.arguments().Value("delimiter"))
+                : context.client().Get(given);
+    has_failed = !entry.ok();
+    if (has_failed) return false;
+    const std::string word = given.substr(0, given.size() - entry->rest.size());
     const bool found = entry->found;
     any |= found;
     items = context.client().scope().items;
     if (out.json()) {
-      json.Raw(LookupJson(word, *entry, items));
+      json.Raw(LookupJson(word, *entry, items, longest));
     } else if (found && only_value) {
       PrintValue(&out, word, entry->value);
     } else if (found && items && records) {
@@ -99,13 +101,21 @@ int RunGet(Context& context) {
         out.Data(StrCat("  expiry  ", Escaped(entry->expires), "\n"));
     } else if (entry->blocked) {
       out.Note(StrCat(Quoted(word), " is blocked"));
+    } else if (longest) {
+      out.Note(StrCat("no stored word begins ", Quoted(word)));
     } else if (items) {
       NoteOnUnknownId(&context, word);
     } else {
       out.Note(StrCat(Quoted(word), " was not found"));
       NoteOnOtherForm(&context, word);
     }
-  }
+    out.Flush();
+    return out.status().ok();
+  };
+  const Status read = *reads_input ? VisitInputLines(context, get) : Status::Ok();
+  if (!*reads_input) std::ranges::find_if_not(context.arguments().positional, get);
+  if (has_failed) return context.FailCall();
+  if (!read.ok()) return FailToReadInput(context, read);
   if (out.json()) {
     out.Data(StrCat(items ? R"({"items":)" : R"({"words":)", json.EndArray().Take(), "}\n"));
   }

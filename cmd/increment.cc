@@ -1,6 +1,7 @@
 #include "cmd/cli/command.h"
 #include "cmd/lifetime_options.h"
 #include "cmd/word_hints.h"
+#include "cmd/words.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
 #include "storage/base/word.h"
@@ -20,27 +21,28 @@ int RunIncrement(Context& context) {
   if (!by.ok()) return context.FailUsage(by.status());
   const Result<Lifetime> lifetime = LifetimeOf(context.arguments());
   if (!lifetime.ok()) return context.FailUsage(lifetime.status());
-  bool blocked = false;
-  const auto weight =
-      context.client().Increment(word, *by, context.arguments().Has("existing"), &blocked,
-                                 *lifetime, RemovedPartsOf(context.arguments()));
-  if (!weight.ok() && context.client().problem().code == "unknown") {
+  const auto entry = context.client().Increment(word, *by, context.arguments().Has("existing"),
+                                                *lifetime, RemovedPartsOf(context.arguments()));
+  if (!entry.ok() && context.client().problem().code == "unknown") {
     return out.Fail({kExitPartial, "unknown",
                      StrCat(Quoted(word), " may or may not have been counted: ",
                             Escaped(context.client().problem().detail)),
                      "Check with 'trifecta get --weights' before you retry."});
   }
-  if (!weight.ok()) return context.FailCall();
-  const bool found = weight->has_value();
+  if (!entry.ok()) return context.FailCall();
+  const bool found = entry->found, blocked = entry->blocked;
   const bool items = context.client().scope().items;
   if (out.json()) {
     JsonWriter json;
     json.BeginObject().Key(items ? "id" : "word").String(word).Key("found").Bool(found);
-    if (found) json.Key("weight").Number(**weight);
+    if (found) json.Key("weight").Number(entry->weight);
+    if (!entry->value.empty()) json.Key("value").Raw(entry->value);
     if (blocked) json.Key("blocked").Bool(true);
     out.Data(json.EndObject().Take() + "\n");
+  } else if (found && context.arguments().Has("value")) {
+    PrintValue(&out, word, entry->value);
   } else if (found) {
-    out.Word(word, '\n', **weight);
+    out.Word(word, '\n', entry->weight);
   } else if (items && !blocked) {
     NoteOnUnknownId(&context, word);
   } else {

@@ -99,6 +99,7 @@ class Search {
     ids_ = arguments.Has("ids");
     request_.after = arguments.Value("after");
     request_.order = arguments.Has("desc") ? "desc" : arguments.Value("order");
+    request_.delimiter = arguments.Value("delimiter");
     request_.fold = arguments.Has("fold");
     request_.typos = arguments.Value("typos");
     request_.ranking = arguments.Value("ranking");
@@ -297,10 +298,6 @@ class Search {
 
 int RunSearch(Context& context) {
   if (context.settings().collection.empty()) {
-    if (const auto& terms = context.arguments().positional; terms.size() > 1) {
-      return context.FailUsage(
-          InvalidArgument(StrCat("'search': unexpected argument '", terms[1], "'")));
-    }
     if (const Status valid = CheckTagFilter(context); !valid.ok()) return context.FailUsage(valid);
     std::vector<std::string_view> of_items = {"ranking", "match", "tolerance", "explain"};
     for (const net::ContextParameter& one : net::kContextParameters) {

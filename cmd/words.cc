@@ -201,26 +201,6 @@ LoadOptions OptionsOfStandardInput(const WordWrite& write) {
   return options;
 }
 
-// SendSingly for the lines of standard input, as they come. Sets `*read` to why those ended.
-Status SendLines(Context& context, const WordWrite& write, Tally* tally, Status* read) {
-  const Process& process = context.process();
-  auto input = Input::Open("-", process.in_fd, process.cancel_fd);
-  if (*read = input.status(); !read->ok()) return Status::Ok();
-  LoadOptions options = OptionsOfStandardInput(write);
-  options.is_stream = IsPipe("-", process.in_fd);
-  BegunInput begun(std::move(*input));
-  if (*read = begun.ReadBegin(options, process, nullptr); !read->ok()) return Status::Ok();
-  LineReader lines(begun.Take(), '\n');
-  for (Line line; lines.Next(&line);) {
-    if (line.text.ends_with('\r')) line.text.remove_suffix(1);
-    if (line.text.empty()) continue;
-    const std::vector<std::string> valid = ValidWords(write, {std::string(line.text)}, tally);
-    TRIFECTA_RETURN_IF_ERROR(SendSingly(&context.client(), write, valid, tally));
-  }
-  *read = lines.status();
-  return Status::Ok();
-}
-
 void PrintJson(Output* out, const Tally& tally, const Names& names) {
   JsonWriter json;
   json.BeginObject();
@@ -299,6 +279,47 @@ Status ReadNumberOptions(std::vector<std::string>* strings) {
 
 }  // namespace
 
+Result<bool> ReadsWordsFromInput(const Arguments& arguments) {
+  const std::span<const std::string> words = arguments.positional;
+  const bool reads = std::ranges::count(words.first(arguments.before_dashes), "-") > 0;
+  if (reads && words.size() > 1) return InvalidArgument("'-' cannot be given together with words");
+  return reads;
+}
+
+Status VisitInputLines(Context& context, const std::function<bool(const std::string&)>& visit) {
+  const Process& process = context.process();
+  auto input = Input::Open("-", process.in_fd, process.cancel_fd);
+  if (!input.ok()) return input.status();
+  LoadOptions options = OptionsOfStandardInput({WordChange::kAdd});
+  options.is_stream = IsPipe("-", process.in_fd);
+  BegunInput begun(std::move(*input));
+  TRIFECTA_RETURN_IF_ERROR(begun.ReadBegin(options, process, nullptr));
+  LineReader lines(begun.Take(), '\n');
+  for (Line line; lines.Next(&line);) {
+    if (line.text.ends_with('\r')) line.text.remove_suffix(1);
+    if (!line.text.empty() && !visit(std::string(line.text))) return Status::Ok();
+  }
+  return lines.status();
+}
+
+int FailToReadInput(Context& context, const Status& read) {
+  return context.out().Fail(read.code() == StatusCode::kCancelled
+                                ? Error{kExitInterrupted, "interrupted", "interrupted", ""}
+                                : Error{kExitPartial, "input", Escaped(read.message()), ""});
+}
+
+void PrintValue(Output* out, const std::string& word, const std::string& value) {
+  // Unlike ParseJson, this decodes any string, also one with \u0000.
+  const auto text = ParseWordObject(StrCat(R"({"word":)", value, "}"));
+  if (value.empty()) {
+    out->Note(StrCat(Quoted(word), " has no value"));
+  } else if (text.ok()) {
+    out->Word(text->word, '\n');
+  } else {
+    out->Json(value + "\n");
+  }
+}
+
 Result<std::string> ValueOfArguments(const Context& context) {
   const Arguments& arguments = context.arguments();
   // Only the node knows whether a named collection holds words.
@@ -354,10 +375,9 @@ Result<std::vector<Detail>> DetailsOfArguments(const Arguments& arguments) {
 
 int ChangeWords(Context& context, WordChange change) {
   const std::vector<std::string>& words = context.arguments().positional;
-  const auto dashes = words.begin() + static_cast<ptrdiff_t>(context.arguments().before_dashes);
-  const bool reads_input = std::find(words.begin(), dashes, "-") != dashes;
-  if (reads_input && words.size() > 1)
-    return context.FailUsage(InvalidArgument("'-' cannot be given together with words"));
+  const Result<bool> has_dash = ReadsWordsFromInput(context.arguments());
+  if (!has_dash.ok()) return context.FailUsage(has_dash.status());
+  const bool reads_input = *has_dash;
   if (reads_input && IsPipe("-", context.process().in_fd)) context.FinishCallsDespiteInterrupts();
   WordWrite write{change};
   if (context.arguments().Has("weight")) {
@@ -397,7 +417,10 @@ int ChangeWords(Context& context, WordChange change) {
   const bool creates = adds && (reads_input || !valid.empty()) && IsNewCollection(&context);
   Status sent, read;
   if (reads_input) {
-    sent = SendLines(context, write, &tally, &read);
+    read = VisitInputLines(context, [&](const std::string& word) {
+      sent = SendSingly(&context.client(), write, ValidWords(write, {word}, &tally), &tally);
+      return sent.ok();
+    });
   } else if (valid.size() <= kSingleWordsMax || !write.IsPlain()) {
     sent = SendSingly(&context.client(), write, valid, &tally);
   } else {
@@ -414,9 +437,7 @@ int ChangeWords(Context& context, WordChange change) {
     PrintText(&context.out(), tally, NamesOf(change),
               change == WordChange::kAdd ? write.weight : kNoWeight);
   }
-  if (read.code() == StatusCode::kCancelled)
-    return context.out().Fail({kExitInterrupted, "interrupted", "interrupted", ""});
-  if (!read.ok()) return context.out().Fail({kExitPartial, "input", Escaped(read.message()), ""});
+  if (!read.ok()) return FailToReadInput(context, read);
   if (change == WordChange::kDelete && tally.changed == 0 && tally.unchanged > 0)
     NoteOnIds(&context, "del");
   if (change == WordChange::kAdd && tally.unchanged > 0 &&

@@ -35,7 +35,7 @@ if [[ ${1-} != --inside ]]; then
   ((EUID == 0)) || isolate+=(--map-root-user)
   "${isolate[@]}" true 2>/dev/null || exit 77
   (($#)) || set -- README.md man/trifecta.7 \
-    docs/getting-started.md docs/data/{collections,expiry,items,records,tables,upkeep,words}.md docs/search/*.md \
+    docs/getting-started.md docs/data/{collections,expiry,items,paths,records,tables,upkeep,words}.md docs/search/*.md \
     docs/web/{algolia,from-algolia,search-keys}.md docs/operate/{backups,search-nodes}.md \
     docs/recipes/{documentation-search,shop-results}.md \
     tests/recipes/another-region.md=tests/recipes/test_another_region.py \

@@ -150,7 +150,7 @@ _trifecta() {
     esac
   done
   COMPREPLY=()
-  [[ $command == get && $previous == --value ]] && previous= # a flag here, unlike in add
+  [[ $previous == --value && $command != add && $command != update ]] && previous= # a flag here
   case $previous in
 )",
       BashValueCases(),
@@ -172,6 +172,7 @@ _trifecta() {
     # insert-completions removes an opening quote, on which that quoting relies.
     [[ $COMP_TYPE == 42 && ${rest%"$2"} == *[\'\"] ]] && return
     mapfile -t COMPREPLY < <("${1/#\~/$HOME}" completion "bash-$asks" -- "$rest" "$2" 2>/dev/null)
+    if [[ ${COMPREPLY[0]-} == */ ]]; then compopt -o nospace 2>/dev/null; fi
   else
     mapfile -t COMPREPLY < <(compgen -W "$words" -- "$current")
   fi
@@ -286,7 +287,8 @@ std::string ZshScript() {
       "  [[ $LBUFFER == *[[:space:]] ]] && line+=('')\n"
       "  line=(\"${(@)line[${line[(I)*trifecta]},-1]}\")\n"
       "  found=(${(f)\"$(${~line[1]} completion $1 -- \"${(@)line[2,-1]}\" 2>/dev/null)\"})\n"
-      "  compadd -a found\n"
+      "  compadd -S '' -- ${(M)found:#*/}\n"
+      "  compadd -- ${found:#*/}\n"
       "}\n",
       functions, ZshFunction("_trifecta", "", cases),
       "if [[ $funcstack[1] == _trifecta ]]; then\n"

@@ -67,7 +67,14 @@ constexpr OptionSpec kOwnAddOptions[] = {
 };
 constexpr auto kAddOptions = WithMembers(kOwnAddOptions, "--id", std::span(kItemMembers));
 
+constexpr OptionSpec kOnlyValueOption = {
+    "--values,--value", "", "print only the value: a string as it is, anything else as JSON", ""};
+
+constexpr OptionSpec kValuesOption = {
+    "--value,--values", "", "print a tab and the value, as JSON, at the end of each line", ""};
+
 constexpr OptionSpec kIncrementOptions[] = {
+    kOnlyValueOption,
     {"--existing", "", "skip a word that does not exist instead of adding it", ""},
     kTtlOption,
 };
@@ -90,8 +97,9 @@ constexpr OptionSpec kTagFilterOption = {
     "only items with this NAME=VALUE; repeated: OR within a name, AND between names", ""};
 
 constexpr OptionSpec kDelOptions[] = {
+    {"--prefix", "", "delete every word, or item by id, that begins with WORD", ""},
     kTagFilterOption,
-    {"--yes", "", "with --tag: do not ask for confirmation", ""},
+    {"--yes", "", "with --prefix or --tag: do not ask for confirmation", ""},
 };
 
 constexpr OptionSpec kCountOptions[] = {kTagFilterOption};
@@ -107,7 +115,10 @@ constexpr OptionSpec kMissesOptions[] = {
 
 constexpr OptionSpec kGetOptions[] = {
     {"-w,--weights", "", "print a tab and the weight after each word", ""},
-    {"--value", "", "print only the value: a string as it is, anything else as JSON", ""},
+    kOnlyValueOption,
+    {"--longest", "", "print the longest stored word that begins each given one", ""},
+    {"--delimiter", "TEXT", "with --longest: that word must end at or with this text, such as /",
+     ""},
     {"--records", "", "print an item as JSON, with the record that it was derived from", ""},
 };
 
@@ -119,7 +130,8 @@ constexpr OptionSpec kOwnSearchOptions[] = {
     {"--desc", "", "same as --order desc", ""},
     {"--after", "NEXT",
      "continue from the cursor of the previous page, or with --order from a word", ""},
-    {"-i,--fold", "", "ignore case and accents", ""},
+    {"--delimiter", "TEXT", "list one level: cut each word after the next TEXT, such as /", ""},
+    {"-i,--fold", "", "ignore case, accents and punctuation", ""},
     {"--typos", "N",
      "typos to allow: 0, 1, 2, or auto: only if nothing else matches (default: 0 for words, auto "
      "for items)",
@@ -135,7 +147,7 @@ constexpr OptionSpec kOwnSearchOptions[] = {
     {"--visitor", "NAME", "who is searching, for the query log (default: this address)", ""},
     {"--ids", "", "print the item's id and a tab before each text", ""},
     {"-w,--weights", "", "print a tab and the weight after each word", ""},
-    {"--values", "", "print a tab and the value, as JSON, at the end of each line", ""},
+    kValuesOption,
     {"-0,--null", "", "end each word with NUL instead of a newline", ""},
 };
 
@@ -191,6 +203,7 @@ constexpr OptionSpec kDumpOptions[] = {
     {"--ndjson", "", "print a JSON object per line, with weight and value", ""},
     {"--records", "", "include the records that items were derived from", ""},
     {"--blocked", "", "print the blocked words instead", ""},
+    kValuesOption,
     {"-w,--weights", "", "print a tab and the weight after each word", ""},
     {"-0,--null", "", "end each word with NUL instead of a newline", ""},
 };
@@ -336,16 +349,20 @@ constexpr CommandSpec kCommands[] = {
      "trifecta -C shop update 42 --add-tag sale", 1, 1, ArgumentKind::kWord, kUpdateOptions,
      RunUpdate},
     {"del", "WORD... | -", "delete words, or items by id or tag",
-     "With -, words are read from standard input, one per line. With --tag in place of words, the "
-     "items that 'dump --tag' lists are deleted, after a confirmation.",
+     "With -, words are read from standard input, one per line. With --prefix or --tag, the "
+     "entries "
+     "that 'dump' lists are deleted, after a confirmation.",
      "trifecta del trial\n"
+     "trifecta del --prefix /usr/share/doc/\n"
      "trifecta -C shop del --tag vendor=acme",
      0, kManyArguments, ArgumentKind::kWord, kDelOptions, RunDel},
-    {"get", "WORD...", "print the given words, or items by id",
-     "The exit status is 1 if none of them exists, and 4 if the collection does not. Of an item, "
+    {"get", "WORD... | -", "print the given words, or items by id",
+     "With -, words are read from standard input, one per line. The exit status is 1 if none of "
+     "them exists, and 4 if the collection does not. Of an item, "
      "the text is printed; a terminal and --json get all of its parts.",
-     "trifecta get trial || echo not found", 1, kManyArguments, ArgumentKind::kWord, kGetOptions,
-     RunGet},
+     "trifecta get trial || echo not found\n"
+     "trifecta -C links get --longest --delimiter / --value go/docs/api",
+     1, kManyArguments, ArgumentKind::kWord, kGetOptions, RunGet},
     {"block",
      "WORD... | -",
      "hide words, also from later loads",
@@ -379,6 +396,7 @@ constexpr CommandSpec kCommands[] = {
      "if the collection does not exist.",
      "trifecta search tria\n"
      "trifecta search zuri --fold --typos auto\n"
+     "trifecta search /usr/share/ --delimiter /\n"
      "trifecta search '' --all --order desc\n"
      "trifecta -C cities search york new --tag country=US\n"
      "trifecta -C cities search spring --near 42.36,-71.06 --facet country",

@@ -21,7 +21,7 @@ bool LacksBody(const ApiRoute& route, const net::HttpHead& head) {
   if (route.instead_of_body.empty() || head.chunked || head.content_length) return false;
   const Result<net::QueryParameters> query = net::ParseQuery(head.query);
   return !query.ok() || std::none_of(query->begin(), query->end(), [&](const auto& parameter) {
-    return parameter.first == route.instead_of_body;
+    return parameter.first == route.instead_of_body || parameter.first == route.is_long_with;
   });
 }
 
@@ -232,7 +232,15 @@ std::vector<ApiRoute> PublicRoutes() {
 std::vector<net::Route> ApiRoutes(const ApiContext& context) {
   std::vector<net::Route> routes;
   for (const auto& group : {PublicRoutes(), PeerRoutes()}) {
-    for (const ApiRoute& route : group) routes.push_back(Gated(context, route));
+    for (const ApiRoute& route : group) {
+      if (!route.is_long_with.empty()) {
+        net::Route& variant = routes.emplace_back(Gated(context, route));
+        variant.only_with = route.is_long_with;
+        variant.lane = net::Lane::kStream;
+        variant.is_quick = nullptr;
+      }
+      routes.push_back(Gated(context, route));
+    }
   }
   return routes;
 }

@@ -107,9 +107,7 @@ Refusal CheckRoute(const net::Grant& grant, const ApiRoute& route, std::string_v
       route.right.value_or(ChangesState(route.method) ? Permission::kWrite : Permission::kRead);
   if (grant.everywhere >= needed) return std::nullopt;
   if (grant.is_search_key) {
-    if (!TakesKeys(route))
-      return KeyForbidden(
-          "a search key allows only searches and clicks; use a token for other requests");
+    if (!TakesKeys(route)) return KeyForbiddenForRoute();
     needed = Permission::kSearch;
   } else if (route.resource == Resource::kCluster) {
     return CheckPermission(grant, std::nullopt, needed);
@@ -237,9 +235,13 @@ bool Admits(Refusal&& refusal, net::Response* response) {
 }
 
 // The methods by which a page of any origin may use the path with a key; empty if there are none.
-std::string_view MethodsForKeys(std::string_view path) {
+std::string_view MethodsForKeys(const net::HttpHead& head) {
+  const std::string_view path = head.path;
   const auto [collection, rest] = SplitCollectionPath(path);
-  if (rest == "/search" || path == "/api/v1/search" || (!collection.empty() && rest == "/tags"))
+  const bool is_longest = (collection.empty() ? path == "/api/v1/words" : rest == "/words") &&
+                          head.query.find("longest=true") != std::string_view::npos;
+  if (rest == "/search" || path == "/api/v1/search" || is_longest ||
+      (!collection.empty() && rest == "/tags"))
     return "GET, HEAD";
   return path.starts_with(kAlgoliaPath) || (!collection.empty() && rest == "/click") ? "POST" : "";
 }
@@ -249,7 +251,7 @@ bool IsReadableByAnyOrigin(const AccessToken* tokens, const net::HttpHead& head)
   // What remains are refusals and preflights. Algolia's clients would report an unreadable refusal
   // as a network failure.
   if (head.path.starts_with(kAlgoliaPath)) return true;
-  if (tokens == nullptr || MethodsForKeys(head.path).empty() || tokens->search_keys() == nullptr)
+  if (tokens == nullptr || MethodsForKeys(head).empty() || tokens->search_keys() == nullptr)
     return false;
   // A preflight carries no credentials. The request that follows is judged by its key.
   return head.method == "OPTIONS" || IsSearchKey(*tokens, CredentialOf(head), head);
@@ -259,6 +261,11 @@ bool IsReadableByAnyOrigin(const AccessToken* tokens, const net::HttpHead& head)
 
 bool RequiresToken(const ApiContext& context) {
   return context.token != nullptr && context.token->required();
+}
+
+net::Response KeyForbiddenForRoute() {
+  return KeyForbidden(
+      "a search key allows only searches and clicks; use a token for other requests");
 }
 
 bool TakesKeys(const ApiRoute& route) {
@@ -345,7 +352,7 @@ void AppendKeyCorsHeaders(const AccessToken* tokens, const net::HttpHead& head,
         "\r\nAccess-Control-Expose-Headers: Retry-After, X-Request-Id, Trifecta-Staleness");
   }
   const std::string requested = net::HeaderList(head.headers, "access-control-request-headers");
-  StrAppend(lines, kAnyOrigin, "\r\nAccess-Control-Allow-Methods: ", MethodsForKeys(head.path),
+  StrAppend(lines, kAnyOrigin, "\r\nAccess-Control-Allow-Methods: ", MethodsForKeys(head),
             "\r\nAccess-Control-Max-Age: 600\r\nVary: Access-Control-Request-Headers",
             "\r\nAccess-Control-Allow-Headers: ", requested.empty() ? "Authorization" : requested);
 }

@@ -17,6 +17,8 @@ namespace trifecta::daemon {
 inline bool ChangesState(std::string_view method) { return method != "GET" && method != "HEAD"; }
 
 bool TakesKeys(const ApiRoute& route);
+// The refusal of a request that no search key may make.
+net::Response KeyForbiddenForRoute();
 
 bool RequiresToken(const ApiContext& context);
 

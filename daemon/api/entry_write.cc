@@ -174,7 +174,9 @@ void RunRecordWrite(const ApiContext& context, const net::Request& request, std:
 void RunSingleWrite(const ApiContext& context, const net::Request& request, SingleWrite&& pending,
                     net::Response& response) {
   const Result<CheckedWrite> checked = CheckSingleWrite(request, pending);
-  if (Refuses(&response, checked.status())) return;
+  const Result<size_t> omits_value = ChoiceParameter(request, "values", {"true", "false"});
+  if (Refuses(&response, checked.status(), omits_value.status())) return;
+  pending.options.returns_bodies |= IsIncrement(checked->kind) && *omits_value == 0;
   pending.checked = *checked;
   pending.clock = context.clock;
   const auto write = std::make_shared<SingleWrite>(std::move(pending));

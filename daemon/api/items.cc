@@ -31,6 +31,8 @@ std::string ItemWritten(const SingleWrite& write, const MutationResult& done) {
   if (IsIncrement(write.checked.kind)) {
     json.Key("weight").Number(
         Decay(done.half_life).CountOf(done.state.weight, write.clock->WallMilliseconds()));
+    if (const std::string_view value = JsonValueOf(done.state.value); !value.empty())
+      json.Key("value").Raw(value);
   }
   if (!write.new_ranking.empty()) json.Key("ranking").String(write.new_ranking);
   if (!write.notes.empty()) json.Key("notes").Strings(write.notes);
@@ -149,21 +151,35 @@ void ForItem(const ApiContext& context, const Request& request, Response& respon
   if (!Refuses(&response, call.status())) handler(context, request, std::move(*call), response);
 }
 
+void DeleteItems(const ApiContext& context, const Request& request, Response& response) {
+  (request.Query("prefix") ? DeletePrefix : ForItem<DeleteItem>)(context, request, response);
+}
+
 }  // namespace
 
 std::vector<ApiRoute> ItemRoutes() {
   constexpr std::string_view kItems = "/api/v1/collections/*/items";
   constexpr std::string_view kItem = "/api/v1/collections/*/items/*";
   std::vector<ApiRoute> routes = {
-      {"POST", kItems, ForItem<AddItem>, {"records", "existing", "consistency", "generation"}},
-      {"PUT", kItems, ForItem<AddItem>, {"id", "records", "existing", "consistency", "generation"}},
-      {"PUT", kItem, ForItem<AddItem>, {"records", "existing", "consistency", "generation"}},
+      {"POST",
+       kItems,
+       ForItem<AddItem>,
+       {"records", "existing", "values", "consistency", "generation"}},
+      {"PUT",
+       kItems,
+       ForItem<AddItem>,
+       {"id", "records", "existing", "values", "consistency", "generation"}},
+      {"PUT",
+       kItem,
+       ForItem<AddItem>,
+       {"records", "existing", "values", "consistency", "generation"}},
       {"PATCH", kItems, ForItem<PatchItem>, {"id", "consistency", "generation"}},
       {"PATCH", kItem, ForItem<PatchItem>, {"consistency", "generation"}},
-      {"DELETE", kItems, ForItem<DeleteItem>, {"id", "consistency", "generation"}},
+      {"DELETE", kItems, DeleteItems, {"id", "prefix", "consistency", "generation"}},
       {"DELETE", kItem, ForItem<DeleteItem>, {"consistency", "generation"}}};
   for (ApiRoute& write : routes) {
     write.is_quick = IsShortWrite;
+    if (write.handler == DeleteItems) write.is_long_with = "prefix";
     if (write.method != "DELETE") write.body_bytes_max = net::kBulkLineBytesMax;
     write.has_bulk_route = !write.pattern.ends_with('*');
     write.inserts = write.method == "POST" || write.method == "PUT";

@@ -13,6 +13,7 @@
 namespace trifecta::daemon {
 namespace {
 
+constexpr std::string_view kFlagOrCount = R"({"oneOf":[{"type":"boolean"},{"type":"integer"}]})";
 constexpr std::string_view kStringOrInteger = R"({"oneOf":[{"type":"integer"},{"type":"string"}]})";
 constexpr std::string_view kAlgoliaTasks =
     R"({"oneOf":[{"type":"integer"},{"$ref":"#/components/schemas/Object"}]})";
@@ -144,11 +145,12 @@ std::vector<ObjectSchema> Schemas() {
                    {"value", "Value", false}, {"expires", "string?", false},
                    {"ttl", "integer?", false}}},
     {"Added", {{"message", "string"}, {"word", "string"}, {"created", "boolean", false},
-               {"weight", "integer", false}, {"blocked", "boolean", false}}},
-    {"Deleted", {{"message", "string"}, {"word", "string"}, {"deleted", "boolean", false},
-                 {"blocked", "boolean", false}}},
+               {"weight", "integer", false}, {"value", "Value", false},
+               {"blocked", "boolean", false}}},
+    {"Deleted", {{"message", "string", false}, {"word", "string", false},
+                 {"deleted", kFlagOrCount, false}, {"blocked", "boolean", false}}},
     {"Found", {{"word", "string"}, {"weight", "integer"}, {"value", "Value", false},
-               {"expires", "string", false}}},
+               {"expires", "string", false}, {"rest", "string", false}}},
     {"Results", {{"results", "string[]"}, {"items", "MatchedItem[]", false},
                  {"weights", "integer[]", false}, {"tiers", "integer[]", false},
                  {"values", "Value[]", false}, {"next", "string?", false},
@@ -202,8 +204,8 @@ std::vector<ObjectSchema> Schemas() {
     {"ShownItem", shown_item},
     {"ItemWritten", {{"id", "string"}, {"created", "boolean", false}, {"weight", "integer", false},
                      {"blocked", "boolean", false}, {"ranking", "string", false},
-                     {"notes", "string[]", false}}},
-    {"ItemDeleted", {{"id", "string"}, {"deleted", "boolean", false},
+                     {"value", "Value", false}, {"notes", "string[]", false}}},
+    {"ItemDeleted", {{"id", "string", false}, {"deleted", kFlagOrCount, false},
                      {"blocked", "boolean", false}}},
     {"Location", {{"lat", R"({"type":"number","format":"double","minimum":-90,"maximum":90})"},
                   {"lon", R"({"type":"number","format":"double","minimum":-180,"maximum":180})"}},
@@ -352,7 +354,7 @@ std::vector<ObjectSchema> Schemas() {
                  {"sheet", "string", false}, {"sheets", "string[]", false},
                  {"rejected", "integer", false}, {"errors", "LineError[]", false},
                  // True for a lookup of a blocked word; a counter for a bulk request.
-                 {"blocked", R"({"oneOf":[{"type":"boolean"},{"type":"integer"}]})", false},
+                 {"blocked", kFlagOrCount, false},
                  {"change_under_way", "boolean", false}, {"reasons", "string[]", false},
                  {"drained", "boolean", false}}},
   };

@@ -123,6 +123,13 @@ Result<std::string_view> PrefixParameter(const net::Request& request, std::strin
   return prefix;
 }
 
+Result<std::string_view> DelimiterParameter(const net::Request& request) {
+  const Result<std::string_view> delimiter = PrefixParameter(request, "delimiter");
+  if (!delimiter.ok() || delimiter->size() <= storage::kDelimiterBytesMax) return delimiter;
+  return BadParameter("delimiter", *delimiter,
+                      StrCat("at most ", storage::kDelimiterBytesMax, " bytes, such as /"));
+}
+
 std::string WithPlainSpaces(std::string_view text) {
   const auto is_white_space = [](char c) { return c >= '\t' && c <= '\r'; };
   std::string plain(text);

@@ -51,6 +51,9 @@ Result<size_t> ChoiceParameter(const net::Request& request, std::string_view nam
 // A valid prefix; "" where it is absent.
 Result<std::string_view> PrefixParameter(const net::Request& request, std::string_view name);
 
+// The parameter `delimiter`; "" if it is absent or empty.
+Result<std::string_view> DelimiterParameter(const net::Request& request);
+
 // With a space for each tab and line break, which pasted text may have.
 std::string WithPlainSpaces(std::string_view text);
 

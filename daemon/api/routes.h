@@ -61,6 +61,8 @@ struct ApiRoute {
   Resource resource = Resource::kCluster;
   // What a token needs for that. None: to read for a GET, and otherwise to write.
   std::optional<net::Permission> right{};
+  // A request with this query parameter runs in the lane of streams, and needs no body.
+  std::string_view is_long_with = {};
 };
 
 std::vector<ApiRoute> WordRoutes();           // words.cc: one word
@@ -81,6 +83,11 @@ std::vector<ApiRoute> HealthRoutes();         // health.cc
 std::vector<ApiRoute> StatusPageRoutes();     // daemon/console/status_page.cc
 std::vector<ApiRoute> OpenApiRoutes();        // openapi.cc
 std::vector<ApiRoute> PeerRoutes();           // peer.cc: other nodes
+
+// The routes of single entries pass these requests on.
+void GetLongestPrefix(const ApiContext& context, const net::Request& request,
+                      net::Response& response);
+void DeletePrefix(const ApiContext& context, const net::Request& request, net::Response& response);
 
 // All of them but those for other nodes (api.cc).
 std::vector<ApiRoute> PublicRoutes();

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "daemon/admin/cluster_snapshot.h"
+#include "daemon/api/authorization.h"
 #include "daemon/api/collection_request.h"
 #include "daemon/api/entry_write.h"
 #include "daemon/api/parameters.h"
@@ -38,7 +39,9 @@ std::string WordWritten(const SingleWrite& write, const MutationResult& done) {
     return body("'", "' is not blocked", R"(,"created":false,"blocked":false)");
   const std::string_view created = done.existed ? R"(,"created":false)" : R"(,"created":true)";
   if (!IsIncrement(write.checked.kind)) return body("Added '", "' to Trifecta db", created);
-  return body("Added '", "' to Trifecta db", created, R"(,"weight":)", done.state.weight);
+  std::string value;
+  AppendValueMember(&value, done.state.value);
+  return body("Added '", "' to Trifecta db", created, R"(,"weight":)", done.state.weight, value);
 }
 
 std::string StoredWordJson(std::string_view word, const WordState& state) {
@@ -174,6 +177,7 @@ void ForQuery(const ApiContext& context, const Request& request, Response& respo
 
 // The word of the query, else that of the body.
 void DeleteOne(const ApiContext& context, const Request& request, Response& response) {
+  if (request.Query("prefix")) return DeletePrefix(context, request, response);
   const auto handler = request.Query("word") ? ForQuery<Delete> : ForBody<Delete>;
   handler(context, request, response);
 }
@@ -184,19 +188,36 @@ void PatchOne(const ApiContext& context, const Request& request, Response& respo
   Patch(context, request, {}, response);
 }
 
+void GetOne(const ApiContext& context, const Request& request, Response& response) {
+  const Result<size_t> longest = ChoiceParameter(request, "longest", {"false", "true"});
+  if (Refuses(&response, longest.status())) return;
+  if (*longest == 1) return GetLongestPrefix(context, request, response);
+  if (request.grant->is_search_key) {
+    response = KeyForbiddenForRoute();
+  } else if (request.Query("delimiter")) {
+    response = net::ResponseFor(InvalidArgument("delimiter requires longest=true"));
+  } else {
+    ForQuery<Get>(context, request, response);
+  }
+}
+
 }  // namespace
 
 std::vector<ApiRoute> WordRoutes() {
-  ApiRoute delete_one{"DELETE", "/api/v1/words", DeleteOne, {"word", "consistency"}};
+  ApiRoute delete_one{"DELETE", "/api/v1/words", DeleteOne, {"word", "prefix", "consistency"}};
   delete_one.instead_of_body = "word";
+  delete_one.is_long_with = "prefix";
   std::vector<ApiRoute> routes = {
       delete_one,
-      {"POST", "/api/v1/words", ForBody<Add>, {"existing", "consistency"}},
+      {"POST", "/api/v1/words", ForBody<Add>, {"existing", "values", "consistency"}},
       {"PUT",
        "/api/v1/words",
        ForQuery<Put>,
-       {"word", "weight", "increment", "existing", "consistency"}},
-      {"PUT", "/api/v1/words/*", ForPath<Put>, {"weight", "increment", "existing", "consistency"}},
+       {"word", "weight", "increment", "existing", "values", "consistency"}},
+      {"PUT",
+       "/api/v1/words/*",
+       ForPath<Put>,
+       {"weight", "increment", "existing", "values", "consistency"}},
       {"PATCH", "/api/v1/words", PatchOne, {"word", "consistency"}},
       {"PATCH", "/api/v1/words/*", ForPath<Patch>, {"consistency"}},
       {"DELETE", "/api/v1/words/*", ForPath<Delete>, {"consistency"}}};
@@ -205,7 +226,8 @@ std::vector<ApiRoute> WordRoutes() {
     write.has_bulk_route = !write.pattern.ends_with('*');
     write.inserts = write.method == "POST" || write.method == "PUT";
   }
-  routes.push_back({"GET", "/api/v1/words", ForQuery<Get>, {"word", "consistency"}});
+  routes.push_back(
+      {"GET", "/api/v1/words", GetOne, {"word", "longest", "delimiter", "consistency", "key"}});
   routes.push_back({"GET", "/api/v1/words/*", ForPath<Get>, {"consistency"}});
   for (const ApiRoute& route : std::vector(routes)) {
     routes.push_back(InCollection(route, route.pattern.ends_with('*')

@@ -126,7 +126,7 @@ void Coordinator::Write(Mutations mutations, const CallOptions& options, OnWritt
   }
   const Mutation& only = mutations[0];
   queue_.Add({only.kind, options.consistency, ReplicasOfKey(*parts_.gate->view(), only.key),
-              RouteOf(mutations, options.consistency)},
+              RouteOf(mutations, options.consistency), options.returns_bodies},
              {only, options, std::move(done)});
 }
 
@@ -389,6 +389,33 @@ Result<Lookup> Coordinator::Find(std::string_view word, const CallOptions& optio
   const Result<Lookup> settled = updater_.Settle(word, options.DeadlineMillis());
   is_full |= parts_.store->IsDiskFull() || settled.status().code() == StatusCode::kDiskFull;
   return !settled.ok() && is_full ? found : settled;
+}
+
+Result<Lookup> Coordinator::FindFirstLive(std::span<const std::string_view> words,
+                                          const CallOptions& options, size_t* index) {
+  std::vector<Lookup> states;  // of the words from `first` on
+  std::vector<uint32_t> unsettled;
+  const bool is_cut_off =
+      HasLastResort(catch_up_, options) && catch_up_.StandingOf(words.front()).is_cut_off;
+  // A node that is alone reads no further than it must.
+  constexpr size_t kLocalWords = 4;
+  const size_t count = parts_.gate->view()->IsSole() ? kLocalWords : words.size();
+  for (size_t i = 0, first = 0; i < words.size(); ++i) {
+    if (!is_cut_off && i == first + states.size()) {
+      unsettled.clear();
+      auto read = ReadFirstStates(words.subspan(i, std::min(count, words.size() - i)),
+                                  kPageBytesMax, options, &unsettled);
+      if (!read.ok()) return read.status();
+      states = std::move(*read);
+      first = i;
+    }
+    const bool is_final = !is_cut_off && std::ranges::count(unsettled, i - first) == 0 &&
+                          ExpiryOf(states[i - first].value.bytes()) == 0;
+    Result<Lookup> found = is_final ? std::move(states[i - first]) : Find(words[i], options);
+    *index = i;
+    if (!found.ok() || found->live()) return found;
+  }
+  return Lookup();
 }
 
 Result<Lookup> Coordinator::FindStored(std::string_view word, const CallOptions& options,

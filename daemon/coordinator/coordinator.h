@@ -55,7 +55,9 @@ class Coordinator final : public KeySpace {
   // Whether a mutation of this key may follow `last` in a batch that stops at a rejection.
   bool MayFollow(const Mutation& last, std::string_view key) const;
   net::ProtocolVersion protocol() const { return parts_.gate->view()->ring->protocol; }
-  Status CheckCarries() const { return parts_.gate->view()->CheckCarries(); }
+  Status CheckCarries(const net::Vocabulary& needed = {}) const {
+    return parts_.gate->view()->CheckCarries(needed);
+  }
 
   Collections& collections() { return collections_; }
   // A version above all that this node has written or seen, which may be ahead of the wall clock.
@@ -84,6 +86,10 @@ class Coordinator final : public KeySpace {
   // Deletes an entry that is due. With Consistency::kOne, full disks or suspended expiry, it only
   // hides it.
   Result<Lookup> Find(std::string_view word, const CallOptions& options);
+  // Find for the first of the words that is live, mostly in one read. Sets `*index` if there is
+  // one.
+  Result<Lookup> FindFirstLive(std::span<const std::string_view> words, const CallOptions& options,
+                               size_t* index);
   // The exact number of live words that begin with `prefix`.
   Result<uint64_t> Count(std::string_view prefix, const CallOptions& options) override;
   // The key prefixes under which `node` holds live words, in order.

@@ -133,7 +133,7 @@ Status LocalCoordinator::Search(const storage::SearchPlan& search, bool partial,
     std::get<storage::ByteRange>(within.emplace(search).query).within.low = kFirstDefaultKey;
   }
   const Status searched = store_->Search(within ? *within : search, &answer->page);
-  if (!partial || !IsUnreadable(searched)) return searched;
+  if (!partial || !IsUnreadable(searched) || !search.delimiter.empty()) return searched;
   return SearchByShard(search, answer);
 }
 

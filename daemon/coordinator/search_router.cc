@@ -52,6 +52,14 @@ Status TakeSortedPage(const storage::SearchPlan& plan, storage::Page* page) {
   return storage::GradePage(plan, page->size(), page);
 }
 
+// Replaces each word by its child.
+void CutToChildren(const storage::SearchPlan& plan, storage::Page* page) {
+  const storage::Query query = plan.WordQuery();
+  const storage::Page words = std::exchange(*page, {});
+  for (size_t i = 0; i < words.size(); ++i)
+    page->Add({query.ChildOf(words.word(i)), words.state(i)});
+}
+
 // The class of the counted matches; 0 if there are none. The page is graded.
 unsigned CountedClassOf(const SearchResult& result) {
   const storage::Page& page = result.page;
@@ -173,8 +181,8 @@ bool SearchRouter::Route(const PendingPtr& search) {
   }
   search->view = parts_.view();
   search->partitions = partition_cache_.Of(search->view->ring, plan);
-  search->has_more_partitions =
-      !plan.is_ranked() && KeepLeadingReplicas(*search->view, plan, &search->partitions);
+  search->has_more_partitions = !plan.is_ranked() && plan.delimiter.empty() &&
+                                KeepLeadingReplicas(*search->view, plan, &search->partitions);
   const auto standing = search->may_be_local
                             ? catch_up_.StandingOf(search->view, search->partitions)
                             : replication::CatchUp::Standing();
@@ -237,7 +245,8 @@ void SearchRouter::AwaitRound(const PendingPtr& search) {
 // One replica of each set ------------------------------------------------------------------------
 
 void SearchRouter::SearchSets(const PendingPtr& search) {
-  if (!search->result.plan.is_ranked()) return Merge(search);
+  // A child may span the partitions of several searchers.
+  if (!search->result.plan.is_ranked() || !search->plan.delimiter.empty()) return Merge(search);
   std::vector<replication::SearchShare> shares =
       searchers_.Cover(search->view, search->partitions, catch_up_.Now());
   if (shares.empty() || shares.back().searcher == search->view->self) return Merge(search);
@@ -570,6 +579,7 @@ void SearchRouter::Finish(const PendingPtr& search) {
 }
 
 void SearchRouter::Succeed(const PendingPtr& search) {
+  if (!search->plan.delimiter.empty()) CutToChildren(search->result.plan, &search->result.page);
   if (!search->is_step)
     counts_[static_cast<size_t>(search->route)].fetch_add(1, std::memory_order_relaxed);
   search->done(Status::Ok(), std::move(search->result));

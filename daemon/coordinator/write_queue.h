@@ -34,6 +34,7 @@ class WriteQueue {
     Consistency consistency = Consistency::kQuorum;
     std::vector<net::NodeNumber> owners;  // of the word, ascending
     replication::WriteRoute route{};
+    bool returns_bodies = false;
     uint32_t time = 0;  // the queue's: that until the deadline, see TimeClass
     auto operator<=>(const Key&) const = default;
   };

@@ -42,7 +42,7 @@ LostRanges LostWords::ranges() const {
 
 WordRange RangeOfScan(const ScanRequest& request, const ScanReply& reply) {
   WordRange range = RangeOfPrefix(request.plan.prefix);
-  if (request.plan.order() == storage::Order::kRanked) return range;
+  if (request.plan.is_ranked() || !request.plan.delimiter.empty()) return range;
   const bool ends_early = !reply.end && !reply.page.empty();
   const std::string_view last = ends_early ? reply.page.word(reply.page.size() - 1) : "";
   if (request.plan.order() == storage::Order::kAscending) {

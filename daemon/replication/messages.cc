@@ -147,10 +147,13 @@ storage::SearchPlan ReadPlan(FieldReader* from) {
                   Plan::kRelevance | Plan::kListing | Plan::kLanguage | Plan::kClauses);
   const bool has_relevance = (flags & Plan::kRelevance) != 0;
   plan.values = (flags & Plan::kWithValues) != 0;
-  if (flags >= Plan::kItems &&
-      (flags & ~Plan::kClauses &
-       ~(has_relevance ? Plan::kRelevance | Plan::kLanguage : Plan::kListing)) !=
-          (Plan::kRanked | Plan::kWithValues | Plan::kItems)) {
+  if ((flags & ~(Plan::kDescending | Plan::kRanked)) == Plan::kListing) {
+    plan.delimiter = from->Text(storage::kDelimiterBytesMax);
+    if (plan.delimiter.empty()) from->Fail("the delimiter is empty");
+  } else if (flags >= Plan::kItems &&
+             (flags & ~Plan::kClauses &
+              ~(has_relevance ? Plan::kRelevance | Plan::kLanguage : Plan::kListing)) !=
+                 (Plan::kRanked | Plan::kWithValues | Plan::kItems)) {
     from->Fail("a search of items is ranked and has values");
   }
   if ((flags & Plan::kRanked) == 0) {
@@ -161,7 +164,8 @@ storage::SearchPlan ReadPlan(FieldReader* from) {
   plan.after.score = from->Number(has_relevance ? UINT64_MAX : kWeightMax, "a weight is too high");
   const bool fold = from->Bool();
   const storage::TypoLimit typos{from->Byte()};
-  if (typos.allowed > storage::Pattern::kErrorsMax) from->Fail("the typo limit is too high");
+  if (typos.allowed > (plan.delimiter.empty() ? storage::Pattern::kErrorsMax : 0))
+    from->Fail("the typo limit is too high");
   if ((flags & Plan::kItems) == 0) {
     plan.query = storage::PrefixQuery{fold, typos};
   } else {
@@ -343,7 +347,8 @@ Status Decode(std::string_view bytes, SearchRequest* request) {
   request->plan = ReadPlan(&from);
   if ((flags & kSearchCounted) != 0) {
     const auto* const terms = std::get_if<storage::TermQuery>(&request->plan.query);
-    if (terms != nullptr && terms->parsed->is_listing()) from.Fail("a listing has no counts");
+    if (terms != nullptr ? terms->parsed->is_listing() : !request->plan.delimiter.empty())
+      from.Fail("a listing has no counts");
     request->plan.count = ReadCountRequest(&from);
   }
   request->budget = from.TrailingSteps();

@@ -1,5 +1,6 @@
 #include "daemon/search/quorum_scan.h"
 
+#include "daemon/replication/peer_budget.h"
 #include "storage/base/key.h"
 #include "storage/query/ranker.h"
 
@@ -45,6 +46,19 @@ std::vector<uint32_t> PartitionsToSearch(const net::Ring& ring, const storage::S
     left.emplace_back(from, middle);
   }
   return found;
+}
+
+bool QuorumScan::AcceptCharged(size_t source, const Result<std::string_view>& reply, Millis now,
+                               Actions* actions, ScanReply* words) {
+  const Result<Refusal> refusal = reply.ok() ? RefusalOf(*reply) : reply.status();
+  if (refusal.ok() && *refusal == Refusal::kOverBudget) {
+    status_ = ExhaustBudget(spec_.plan);
+  } else if (context_->Accept(reply, &cover_, source, now, actions, words)) {
+    status_ = ChargeForPeer(spec_.plan, words->spent, words->page);
+  } else {
+    return false;
+  }
+  return running_ = status_.ok();
 }
 
 bool QuorumScan::GiveUpLost() {

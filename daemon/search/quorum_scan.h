@@ -1,5 +1,5 @@
 // Entries of many replicas, one word after the other, as a quorum has them: in the order of bytes
-// (merged_scan.h), or best first (ranked_scan.h).
+// (merged_scan.h), best first (ranked_scan.h), or one for each child (child_scan.h).
 #pragma once
 
 #include <algorithm>
@@ -47,7 +47,7 @@ inline uint32_t EntriesToAsk(size_t wanted, unsigned rounds) {
   return static_cast<uint32_t>(std::min(entries, kPageEntriesMax));
 }
 
-// What a scan is to find: for both kinds.
+// What a scan is to find: for all kinds.
 struct ScanSpec {
   storage::SearchPlan plan;          // the sink decides on the limit
   std::vector<uint32_t> partitions;  // only words of these; by ascending number
@@ -81,10 +81,10 @@ class QuorumScan {
   // False: not a call of this scan.
   virtual bool OnReply(uint32_t call, const Result<std::string_view>& reply, Millis now,
                        Actions* actions) = 0;
-  void OnTick(Millis now, Actions* actions) {
+  virtual void OnTick(Millis now, Actions* actions) {
     if (running_ && cover_.OnTick(now)) Go(now, actions);
   }
-  Millis next_due() const { return running_ ? cover_.next_due() : kNever; }
+  virtual Millis next_due() const { return running_ ? cover_.next_due() : kNever; }
 
   bool running() const { return running_; }
   // Once it is not running: kUnavailable when it could not be finished.
@@ -106,6 +106,9 @@ class QuorumScan {
   // A partition of which fewer than R owners can still answer ends the scan, or is left out of it:
   // gives whether some were.
   bool GiveUpLost();
+  // ReadContext::Accept for a request with a budget. Ends the scan if that is used up.
+  bool AcceptCharged(size_t source, const Result<std::string_view>& reply, Millis now,
+                     Actions* actions, ScanReply* words);
 
   const ScanSpec spec_;
   ReadContext* const context_;

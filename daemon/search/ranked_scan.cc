@@ -19,12 +19,6 @@ bool AreSame(const storage::Page& a, const storage::Page& b, bool values) {
   return true;
 }
 
-bool IsOverBudget(const Result<std::string_view>& reply) {
-  if (!reply.ok()) return false;
-  const Result<Refusal> refusal = replication::RefusalOf(*reply);
-  return refusal.ok() && *refusal == Refusal::kOverBudget;
-}
-
 }  // namespace
 
 RankedScan::RankedScan(ScanSpec spec, ReadContext* context, QuorumScanSink* sink)
@@ -53,16 +47,8 @@ bool RankedScan::OnReply(uint32_t call, const Result<std::string_view>& reply, M
   } else {
     const size_t source = cover_.Find(call);
     if (source == ReadCover::kNone) return false;
-    if (IsOverBudget(reply)) {
-      running_ = false;
-      status_ = ExhaustBudget(spec_.plan);
-      return true;
-    }
     ScanReply words;
-    if (context_->Accept(reply, &cover_, source, now, actions, &words)) {
-      status_ = ChargeForPeer(spec_.plan, words.spent, words.page);
-      running_ = status_.ok();
-      if (!running_) return true;
+    if (AcceptCharged(source, reply, now, actions, &words)) {
       Told& told = told_[source];
       told.end = words.end;
       if (!words.page.empty()) {

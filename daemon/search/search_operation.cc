@@ -5,6 +5,7 @@
 #include <map>
 #include <utility>
 
+#include "daemon/search/child_scan.h"
 #include "daemon/search/ranked_scan.h"
 #include "storage/base/key.h"
 
@@ -38,7 +39,7 @@ void SearchOperation::BeginScan(Millis now, Actions* actions) {
     return sorted;
   };
   size_t count = left_.size();
-  if (!plan_.is_ranked()) {
+  if (!plan_.is_ranked() && plan_.delimiter.empty()) {
     count = std::min(count, size_t{1} << std::min<size_t>(scans_, 16));
     const std::vector<NodeNumber> first = owners(left_.front());
     while (count < left_.size() && owners(left_[count]) == first) ++count;
@@ -49,7 +50,9 @@ void SearchOperation::BeginScan(Millis now, Actions* actions) {
   left_.erase(left_.begin(), left_.begin() + static_cast<ptrdiff_t>(count));
   std::sort(spec.partitions.begin(), spec.partitions.end());
   QuorumScanSink* const sink = this;
-  if (plan_.is_ranked()) {
+  if (!plan_.delimiter.empty()) {
+    scan_ = std::make_unique<ChildScan>(std::move(spec), &context(), sink);
+  } else if (plan_.is_ranked()) {
     scan_ = std::make_unique<RankedScan>(std::move(spec), &context(), sink);
   } else {
     scan_ = std::make_unique<MergedScan>(std::move(spec), &context(), sink);

@@ -127,6 +127,7 @@ struct WordLookup {
   std::string value{};    // JSON; empty: none
   Item item{};            // if one was found
   std::string expires{};  // of a word; empty: never
+  std::string rest{};     // what follows the longest stored prefix
 };
 
 // A line of an export. Of an item, `word` is the id and `value` is empty.
@@ -157,6 +158,7 @@ struct SearchRequest {
   std::vector<std::pair<std::string, std::string>> context{};
   bool is_logged = false;  // a person has typed it
   std::string visitor{};
+  std::string delimiter{};  // lists children, unless it is empty
 };
 inline constexpr uint64_t kSearchLimitMax = 1000;
 
@@ -241,15 +243,17 @@ class Client {
   Result<bool> Unblock(std::string_view word);
   // For `exact`, see SearchRequest.
   Result<WordLookup> Get(std::string_view word, bool exact = false);
+  // The longest stored word that begins `word`. `delimiter` may be empty.
+  Result<WordLookup> GetLongest(std::string_view word, std::string_view delimiter);
+  // Adds the number of deleted entries to `*deleted`, also if it fails.
+  Status DeletePrefix(std::string_view prefix, uint64_t* deleted);
   // The word's exact weight; nothing where the word is not there.
   Result<std::optional<uint64_t>> Find(std::string_view word);
-  // Adds to the word's weight and gives the new one; nothing where `existing` is set and the word
-  // is not there. Never repeated once it may have been counted: then problem().code is "unknown".
-  // An item is never created.
-  // A blocked word is not counted: the result is nothing, and `*blocked` is set.
-  Result<std::optional<uint64_t>> Increment(std::string_view word, uint64_t by, bool existing,
-                                            bool* blocked = nullptr, Lifetime lifetime = {},
-                                            WordParts removed = 0);
+  // Adds to the word's weight, and returns the new weight and the value. A blocked word is not
+  // found, nor is an absent one with `existing`. An item is never created.
+  // Never repeated once it may have been counted: then problem().code is "unknown".
+  Result<WordLookup> Increment(std::string_view word, uint64_t by, bool existing,
+                               Lifetime lifetime = {}, WordParts removed = 0);
 
   Result<SearchPage> Search(const SearchRequest& request);
   // The values of a tag that match `text` in the items with the scope's tags, as the node sent
@@ -382,6 +386,8 @@ class Client {
   Result<HttpReply> PostEntry(const WordObject& word, const Attempts& attempts,
                               const std::function<void(HttpCall*)>& prepare = {});
   HttpCall MakeEntryCall(std::string_view method, std::string_view word) const;
+  // For the response to a lookup of a word, or to an increment.
+  Result<WordLookup> LookupOf(const Result<HttpReply>& reply);
   Result<bool> WasCreated(const Result<HttpReply>& reply, bool if_absent);
   // Records a successful response that cannot be understood as the problem.
   Status NotUnderstood(std::string detail);

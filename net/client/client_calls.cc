@@ -252,24 +252,48 @@ Result<WordLookup> Client::Get(std::string_view word, bool exact) {
     return call;
   };
   const auto reply = CallForEntry(make_call, {});
+  if (!reply.ok() || !options_.scope.items) return LookupOf(reply);
+  const Result<ExportedEntry> found = ParseEntryOfNode(reply->body, true);
+  if (!found.ok()) return InvalidResponse(found.status());
+  return WordLookup{true, false, found->weight.value_or(0), found->item->value, *found->item};
+}
+
+Result<WordLookup> Client::LookupOf(const Result<HttpReply>& reply) {
   if (!reply.ok() && IsEntryMissing(problem_)) {
     return WordLookup{.blocked = JsonMember(problem_.body, "blocked") == "true"};
   }
   if (!reply.ok()) return reply.status();
-  if (options_.scope.items) {
-    const Result<ExportedEntry> found = ParseEntryOfNode(reply->body, true);
-    if (!found.ok()) return InvalidResponse(found.status());
-    return WordLookup{true, false, found->weight.value_or(0), found->item->value, *found->item};
-  }
   const std::string_view value = JsonMember(reply->body, "value");
   const auto json = ParseJson(WithNullFor(reply->body, value));
   if (!json.ok()) return InvalidResponse(json.status());
-  return WordLookup{true,
-                    false,
-                    (*json)["weight"].number(),
-                    std::string(value),
-                    {},
-                    std::string((*json)["expires"].string())};
+  const bool blocked = (*json)["blocked"].boolean();
+  return WordLookup{.found = !blocked,
+                    .blocked = blocked,
+                    .weight = (*json)["weight"].number(),
+                    .value = std::string(value),
+                    .expires = std::string((*json)["expires"].string()),
+                    .rest = std::string((*json)["rest"].string())};
+}
+
+Result<WordLookup> Client::GetLongest(std::string_view word, std::string_view delimiter) {
+  HttpCall call = MakeScopedCall("GET", "words", {{"word", word}, {"longest", "true"}});
+  if (!delimiter.empty()) AddParameter(&call, "delimiter", delimiter);
+  Result<WordLookup> found = LookupOf(Call(std::move(call), {}));
+  if (found.ok() && !word.ends_with(found->rest))
+    return NotUnderstood("the rest is not the word's");
+  return found;
+}
+
+// The node stops before each request times out, so a large deletion takes several.
+Status Client::DeletePrefix(std::string_view prefix, uint64_t* deleted) {
+  for (;;) {
+    const auto reply = Call(MakeScopedCall("DELETE", "words", {{"prefix", prefix}}), {});
+    const uint64_t count =
+        ParseDecimal<uint64_t>(JsonMember(reply.ok() ? reply->body : problem_.body, "deleted"))
+            .value_or(0);
+    *deleted += count;
+    if (reply.ok() || count == 0 || !problem_.retryable) return reply.status();
+  }
 }
 
 Result<std::optional<uint64_t>> Client::Find(std::string_view word) {
@@ -278,21 +302,14 @@ Result<std::optional<uint64_t>> Client::Find(std::string_view word) {
   return lookup->found ? std::optional(lookup->weight) : std::nullopt;
 }
 
-Result<std::optional<uint64_t>> Client::Increment(std::string_view word, uint64_t by, bool existing,
-                                                  bool* blocked, Lifetime lifetime,
-                                                  WordParts removed) {
+Result<WordLookup> Client::Increment(std::string_view word, uint64_t by, bool existing,
+                                     Lifetime lifetime, WordParts removed) {
   // POST, because proxies retry PUT, which is idempotent (RFC 9110, 9.2.2).
   const WordObject counted{std::string(word), {}, by, "", {}, lifetime, removed};
   const auto reply = PostEntry(counted, {.once = true}, [&](HttpCall* call) {
     AddParameter(call, "existing", existing ? "true" : "false");
   });
-  if (!reply.ok() && IsEntryMissing(problem_)) return std::optional<uint64_t>();
-  if (!reply.ok()) return reply.status();
-  const auto json = ParseJson(reply->body);
-  if (!json.ok()) return InvalidResponse(json.status());
-  if (!(*json)["blocked"].boolean()) return std::optional((*json)["weight"].number());
-  if (blocked != nullptr) *blocked = true;
-  return std::optional<uint64_t>();
+  return LookupOf(reply);
 }
 
 Result<SearchPage> Client::Search(const SearchRequest& request) {
@@ -300,6 +317,7 @@ Result<SearchPage> Client::Search(const SearchRequest& request) {
   HttpCall call = MakeScopedCall("GET", "search", {{"q", request.prefix}, {"limit", limit}});
   if (!request.after.empty()) call.target += "&after=" + PercentEncode(request.after);
   if (!request.order.empty()) call.target += "&order=" + request.order;
+  if (!request.delimiter.empty()) AddParameter(&call, "delimiter", request.delimiter);
   if (request.fold) call.target += "&fold=true";
   if (!request.typos.empty()) call.target += "&typos=" + request.typos;
   if (request.weights) call.target += "&weights=true";

@@ -142,6 +142,9 @@ struct Route {
   bool for_anybody = false;
   bool needs_no_body = false;  // a POST may then omit Content-Length, as `curl -X POST` does
   std::string_view too_large_remedy = "send less in one request";  // a constant; ends a 413
+  // A constant. If it is set, the route serves only requests with this query parameter. The route
+  // for the others must be added after it.
+  std::string_view only_with = {};
 
   // Whether cpp-httplib serves it (net/http/peer_server.h). Such a route is a POST to a literal
   // path, with a buffered body; its handler neither streams nor defers the response.

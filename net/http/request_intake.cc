@@ -113,7 +113,7 @@ Status FillRequest(const ServerConnection& connection, BodyReader* body, Request
 }
 
 bool RefuseHead(const Router& router, HttpHead& head, const Route** route, Response* refusal) {
-  const RouteMatch match = router.Find(head.method, head.path);
+  const RouteMatch match = router.Find(head.method, head.path, head.query);
   *route = match.route;
   if (head.method == "OPTIONS") {
     refusal->status = 204;  // what proxies and browsers ask before they send requests

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "net/url.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {
@@ -43,12 +44,19 @@ void AppendMethod(std::string_view method, std::string* allow) {
   allow->append(method);
 }
 
+bool HasParameter(std::string_view query, std::string_view name) {
+  const Result<QueryParameters> parameters = ParseQuery(query);
+  return parameters.ok() &&
+         std::ranges::count(*parameters, name, &QueryParameters::value_type::first) > 0;
+}
+
 }  // namespace
 
-const Route* Router::Node::Find(std::string_view method) const {
+const Route* Router::Node::Find(std::string_view method, std::string_view query) const {
   if (method == "HEAD") method = "GET";
   for (const Route& route : routes) {
-    if (route.method == method) return &route;
+    if (route.method == method && (route.only_with.empty() || HasParameter(query, route.only_with)))
+      return &route;
   }
   return nullptr;
 }
@@ -97,13 +105,14 @@ Router::Node* Router::FindOrAddNode(const std::string& pattern) {
   return node;
 }
 
-RouteMatch Router::Find(std::string_view method, std::string_view path) const {
+RouteMatch Router::Find(std::string_view method, std::string_view path,
+                        std::string_view query) const {
   RouteMatch match;
   const auto consider = [&](const Node& node) {
-    match.route = node.Find(method);
+    match.route = node.Find(method, query);
     if (match.route != nullptr) return true;
     for (const Route& route : node.routes) {
-      if (route.for_peers()) continue;
+      if (route.for_peers() || !route.only_with.empty()) continue;
       AppendMethod(route.method, &match.allow);
       if (route.method == "GET") AppendMethod("HEAD", &match.allow);
     }

@@ -27,7 +27,8 @@ class Router {
 
   // The path as sent, without the query: what `*` stands for is not empty and stays encoded.
   // Literal segments win over `*`.
-  RouteMatch Find(std::string_view method, std::string_view path) const;
+  RouteMatch Find(std::string_view method, std::string_view path,
+                  std::string_view query = {}) const;
 
  private:
   // The routes of one pattern, one a method.
@@ -35,7 +36,7 @@ class Router {
     std::string pattern;
     std::vector<Route> routes;
 
-    const Route* Find(std::string_view method) const;
+    const Route* Find(std::string_view method, std::string_view query = {}) const;
   };
 
   Router() = default;

@@ -4,27 +4,40 @@
 #include <cassert>
 
 #include "storage/base/key.h"
+#include "storage/match/letter_kinds.h"
 
 namespace trifecta::storage {
+namespace {
+
+// A character such as ŉ only begins with a separator.
+bool IsSeparator(const Separators* separators, char32_t character) {
+  const auto has = [separators](char32_t letter) { return separators->Has(letter); };
+  return separators != nullptr && has(character) &&
+         (character < 0x80 || std::ranges::all_of(FoldTable::Full().Fold(character), has));
+}
+
+}  // namespace
 
 Pattern::Pattern(std::string_view query, const FoldTable* table, Extent extent, unsigned errors,
                  Marks marks, FirstLetter first)
     : table_(table),
       extent_(extent),
       errors_(errors),
-      lenient_(marks == Marks::kLenient),
+      separators_(marks == Marks::kLenient ? &Separators::Get() : nullptr),
       fallible_at_first_(first == FirstLetter::kExact ? ~1u : ~0u) {
-  assert(errors <= kErrorsMax && (table != nullptr || !lenient_));
+  assert(errors <= kErrorsMax && (table != nullptr || separators_ == nullptr));
   letters_.reserve(query.size() + 2);  // mostly enough
   while (!query.empty()) {
-    if (const auto byte = static_cast<uint8_t>(query.front()); byte < 0x80 && byte != '-') {
+    if (const auto byte = static_cast<uint8_t>(query.front()); byte < 0x80 && byte > '-') {
       letters_.push_back(table == nullptr ? byte : FoldTable::FoldAscii(byte));
       query.remove_prefix(1);
       continue;
     }
     const char32_t character = storage::TakeCharacter(&query);
     for (const char32_t letter : table == nullptr ? Letters(character) : table->Fold(character)) {
-      letters_.push_back(lenient_ && letter == '-' ? U' ' : letter);
+      const bool is_gap = separators_ != nullptr && (letter == ' ' || letter == '-');
+      if (!is_gap || letters_.empty() || letters_.back() != ' ')
+        letters_.push_back(is_gap ? U' ' : letter);
     }
   }
   size_ = letters_.size();
@@ -52,7 +65,8 @@ bool Pattern::Step(uint8_t byte, State* state) const {
   if (state->bytes_left > 1) return true;
   // But for its last byte the character is known, and so are the letters that it may become.
   const Expected expected = ExpectedOf(*state);
-  if (expected.any) return true;
+  if (expected.any || (separators_ != nullptr && separators_->LastBytes(state->character) != 0))
+    return true;
   for (unsigned i = 0; i < expected.count; ++i) {
     const char32_t letter = expected.letters[i];
     if (table_ == nullptr ? state->character == letter >> FoldTable::kBlockBits
@@ -77,17 +91,18 @@ bool Pattern::TakeCharacter(char32_t character, State* state) const {
   return true;
 }
 
+bool Pattern::MayOmit(char32_t separator, size_t position) const {
+  return IsMark(separator) || position == 0 || !IsAsciiDigit(letters_[position - 1]) ||
+         !IsAsciiDigit(letters_[position]);
+}
+
 bool Pattern::TakeLetter(char32_t letter, State* state) const {
-  bool optional = false;
-  if (lenient_) {
-    optional = letter == ' ' ? state->after_gap : IsMark(letter);
-    if (letter == '-') letter = ' ';
-    state->after_gap = letter == ' ';
-  }
-  if (errors_ == 0 && state->reached[0] == 1 && !optional) {
-    if (letter != letters_[state->base]) return false;
-    ++state->base;
-  } else if (!Advance(letter, optional, state)) {
+  const bool is_separator = IsSeparator(separators_, letter);
+  if (errors_ > 0) {
+    if (!Advance(letter, is_separator, state)) return false;
+  } else if (Fits(letter, is_separator, state->base)) {
+    ++state->base;  // omitting a separator that fits would match no further word
+  } else if (!is_separator || !MayOmit(letter, state->base)) {
     return false;
   }
   state->has_begun = state->has_begun || IsAtEnd(*state);
@@ -95,17 +110,16 @@ bool Pattern::TakeLetter(char32_t letter, State* state) const {
   return true;
 }
 
-// Moves every position past a letter of the word. An `optional` letter may also be skipped for
-// free. False: no position is left.
-bool Pattern::Advance(char32_t letter, bool optional, State* state) const {
+// Moves every position past a letter of the word. False: no position is left.
+bool Pattern::Advance(char32_t letter, bool is_separator, State* state) const {
   const unsigned live = state->reached[errors_];
-  unsigned same = 0;
+  unsigned same = 0, skipped = 0;
   for (unsigned k = 0; live << 1 >> k != 0; ++k) {
-    same |= static_cast<unsigned>(letter == letters_[state->base + k]) << k;
+    same |= static_cast<unsigned>(Fits(letter, is_separator, state->base + k)) << k;
+    skipped |= static_cast<unsigned>(is_separator && MayOmit(letter, state->base + k)) << k;
   }
   const unsigned within = (2u << std::min<size_t>(size_ - state->base, 2 * kWindow - 2)) - 1;
   const unsigned fallible = Fallible(*state);
-  const unsigned skipped = optional ? ~0u : 0;
   unsigned reached[kErrorsMax + 1], swapping[kErrorsMax];
   for (unsigned e = 0; e <= errors_; ++e) {
     unsigned next = (state->reached[e] & same) << 1 | (state->reached[e] & skipped);
@@ -136,11 +150,6 @@ Pattern::Expected Pattern::ExpectedOf(const State& state) const {
     expected.letters[expected.count++] =
         letters_[state.base + static_cast<size_t>(std::countr_zero(live))];
   }
-  if (lenient_) {
-    expected.letters[expected.count++] = '-';
-    expected.letters[expected.count++] = '\'';
-    if (state.after_gap) expected.letters[expected.count++] = ' ';
-  }
   return expected;
 }
 
@@ -152,6 +161,12 @@ ByteSet Pattern::NextBytes(const State& state) const {
     const bool may_end = extent_ == Extent::kWhole && state.bytes_left == 0;
     bytes.AddFrom(may_end ? 0 : 1);
     return bytes;
+  }
+  if (separators_ != nullptr && state.bytes_left == 1) {
+    bytes.AddGroup(kLastBytes, separators_->LastBytes(state.character));
+  } else if (separators_ != nullptr) {
+    for (const unsigned ascii : {0U, 1U}) bytes.AddGroup(ascii, separators_->LastBytes(ascii));
+    bytes.AddGroup(kFirstBytes, separators_->FirstBytes());
   }
   for (unsigned i = 0; i < expected.count; ++i) {
     const char32_t letter = expected.letters[i];
@@ -231,14 +246,26 @@ Pattern::Share Pattern::ShareOf(std::string_view beginning) const {
   return state.matches ? Share::kAll : Share::kSome;
 }
 
+size_t Pattern::EndOfMatch(std::string_view word) const {
+  assert(extent_ == Extent::kBeginning);
+  size_t end = 0;
+  for (State state = Start(); !state.matches; ++end) {
+    if (end == word.size() || !Step(static_cast<uint8_t>(word[end]), &state)) return word.npos;
+  }
+  if (separators_ == nullptr || size_ == 0 || letters_[size_ - 1] != ' ') return end;
+  for (std::string_view rest = word.substr(end);
+       !rest.empty() && IsSeparator(separators_, storage::TakeCharacter(&rest));) {
+    end = word.size() - rest.size();
+  }
+  return end;
+}
+
 bool Pattern::Matches(std::string_view word) const {
   State state = Start();
   // Most words start with the query's own ASCII letters, which need no automaton.
   for (; errors_ == 0 && state.base + size_t{1} < std::min(size_, word.size()); ++state.base) {
     const char32_t letter = static_cast<uint8_t>(word[state.base]);
-    if (letter != letters_[state.base] || letter >= 0x80 || letter == '\'') break;
-    if (letter == ' ' && state.after_gap) break;
-    state.after_gap = lenient_ && letter == ' ';
+    if (letter != letters_[state.base] || letter >= 0x80) break;
   }
   for (size_t i = state.base; i <= word.size() && !state.matches; ++i) {
     const char byte = i < word.size() ? word[i] : '\0';

@@ -10,8 +10,8 @@
 // neighbours swapped. By default the first letter must be right. The automaton is nondeterministic:
 // for each number of errors, a bit set holds the query positions that the word has reached (Wu and
 // Manber, "Fast text searching allowing errors", 1992). These positions are close together, so a
-// sliding window of 16 serves a query of any length. Only a run of more than ten marks in both the
-// query and the word can overflow it, and then the lowest positions are dropped.
+// sliding window of 16 serves a query of any length. Only a run of more than ten separators in both
+// the query and the word can overflow it, and then the lowest positions are dropped.
 #pragma once
 
 #include <bit>
@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "storage/match/fold_table.h"
+#include "storage/match/separators.h"
 
 namespace trifecta::storage {
 
@@ -69,11 +70,11 @@ class Pattern {
     kBeginning,  // words that begin with the query
     kWhole,      // words that are the query
   };
-  // How spaces, hyphens and apostrophes are compared.
+  // How spaces and punctuation are compared.
   enum class Marks : uint8_t {
     kExact,  // like any letter
-    // A space equals a hyphen. The query may omit a word's hyphens and apostrophes, and any space
-    // that follows a space or a hyphen. Requires a table.
+    // The query may omit a word's Separators, but not the point of a number such as 1.5. A run of
+    // spaces and hyphens in the query matches any separator. Requires a table.
     kLenient,
   };
   enum class FirstLetter : uint8_t { kExact, kFallible };  // the latter with one error only
@@ -88,7 +89,6 @@ class Pattern {
     bool matches;        // every word with this beginning does
     uint8_t bytes_left;  // of a character of which `character` has the bits so far
     bool has_begun;      // the query's last letter was read, here or before
-    bool after_gap;      // with kLenient: the last letter was a space or a hyphen
     uint32_t character;
     uint16_t base;  // bit k of a set stands for the query's first base + k letters
     uint16_t reached[kErrorsMax + 1];  // with at most that many errors
@@ -119,6 +119,9 @@ class Pattern {
 
   // Whether the word matches.
   bool Matches(std::string_view word) const;
+  // The bytes of a word up to the end of the match, for a pattern of beginnings. If the query ends
+  // with a space, they include the whole run of separators. npos if the word does not match.
+  size_t EndOfMatch(std::string_view word) const;
   // Which of the words that begin so match.
   enum class Share : uint8_t { kNone, kSome, kAll };
   Share ShareOf(std::string_view beginning) const;
@@ -135,7 +138,7 @@ class Pattern {
   struct Expected {
     bool any = false;  // every letter will do
     unsigned count = 0;
-    char32_t letters[kWindow + 3];
+    char32_t letters[kWindow];
   };
 
   // Whether what was read matches the whole query.
@@ -148,13 +151,18 @@ class Pattern {
   bool Leads(uint8_t byte, State* state) const;
   bool TakeCharacter(char32_t character, State* state) const;
   bool TakeLetter(char32_t letter, State* state) const;
-  bool Advance(char32_t letter, bool optional, State* state) const;
+  bool Advance(char32_t letter, bool is_separator, State* state) const;
+  bool Fits(char32_t letter, bool is_separator, size_t position) const {
+    return letter == letters_[position] || (is_separator && letters_[position] == ' ');
+  }
+  // Whether the query may omit a separator before this position.
+  bool MayOmit(char32_t separator, size_t position) const;
   Expected ExpectedOf(const State& state) const;
 
   const FoldTable* table_;
   Extent extent_;
   unsigned errors_;
-  bool lenient_;
+  const Separators* separators_;  // null with Marks::kExact
   unsigned fallible_at_first_;
   size_t size_ = 0;                // letters of the query
   std::vector<char32_t> letters_;  // followed by two zeros

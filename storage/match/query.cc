@@ -1,6 +1,7 @@
 #include "storage/match/query.h"
 
 #include <algorithm>
+#include <cassert>
 
 #include "storage/base/key.h"
 #include "storage/base/word.h"
@@ -50,7 +51,9 @@ uint64_t SkeletonByte(char32_t letter) { return letter < 0x80 ? letter : 0x80 | 
 
 }  // namespace
 
-Query::Query(std::string_view prefix, bool fold, unsigned typos) : lead_(LeadOf(prefix)) {
+Query::Query(std::string_view prefix, bool fold, unsigned typos, std::string_view delimiter)
+    : lead_(LeadOf(prefix)), delimiter_(delimiter) {
+  assert(typos == 0 || delimiter.empty());
   using enum Closeness;
   using enum Pattern::Extent;
   const std::string_view text = prefix.substr(lead_.size());
@@ -80,9 +83,17 @@ Closeness Query::ClosenessOf(std::string_view key) const {
   if (LeadOf(key) != lead_) return Closeness::kNone;
   const std::string_view text = key.substr(lead_.size());
   for (const Level& level : levels_) {
-    if (level.pattern.Matches(text)) return level.closeness;
+    if (level.pattern.Matches(text) && (!level.has_whole_words() || BranchOf(key).empty()))
+      return level.closeness;
   }
   return Closeness::kNone;
+}
+
+std::string_view Query::BranchOf(std::string_view key) const {
+  if (delimiter_.empty() || LeadOf(key) != lead_) return {};
+  const std::string_view text = key.substr(lead_.size());
+  const size_t at = text.find(delimiter_, levels_.back().pattern.EndOfMatch(text));
+  return key.substr(0, at == text.npos ? 0 : lead_.size() + at + delimiter_.size());
 }
 
 bool Query::MayMatchBetween(std::string_view low, std::string_view end) const {
@@ -95,8 +106,9 @@ bool Query::MayMatchBetween(std::string_view low, std::string_view end) const {
 uint64_t SkeletonOf(std::string_view word) {
   uint64_t skeleton = 0;
   unsigned bits = 0;
+  const Separators& separators = Separators::Get();
   const auto add = [&](char32_t letter) {
-    if (IsMark(letter) || bits == 64) return;
+    if (separators.Has(letter) || bits == 64) return;
     skeleton |= SkeletonByte(letter) << bits;
     bits += 8;
   };
@@ -115,7 +127,7 @@ uint64_t SkeletonOfMatches(std::string_view query, unsigned typos) {
   if (typos == 0 || query.empty()) return SkeletonOf(WithoutOpenSyllable(query));
   // Any letter but the first may be a typo.
   const Letters first = FoldTable::Full().Fold(TakeCharacter(&query));
-  return first.empty() || IsMark(*first.begin()) ? 0 : SkeletonByte(*first.begin());
+  return first.empty() || Separators::Get().Has(*first.begin()) ? 0 : SkeletonByte(*first.begin());
 }
 
 unsigned TyposWorthTrying(std::string_view query) {

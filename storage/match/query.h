@@ -41,8 +41,8 @@ class Query {
   };
 
   // `typos`: how many errors are allowed, Pattern::kErrorsMax at most. `prefix`, a lead followed by
-  // the typed text, is copied.
-  Query(std::string_view prefix, bool fold, unsigned typos);
+  // the typed text, is copied. A `delimiter` allows no typos.
+  Query(std::string_view prefix, bool fold, unsigned typos, std::string_view delimiter = {});
 
   // The closest first.
   const std::vector<Level>& levels() const { return levels_; }
@@ -54,19 +54,27 @@ class Query {
   SortKey KeyOf(std::string_view key, uint64_t weight) const {
     return {static_cast<unsigned>(ClosenessOf(key)), weight, 0, key};
   }
+  // The key up to and including the first delimiter that follows the match; empty if there is
+  // none. All keys that begin with a branch have that branch, and the same closeness.
+  std::string_view BranchOf(std::string_view key) const;
+  // What a listing shows for a key: its branch, or else all of it.
+  std::string_view ChildOf(std::string_view key) const {
+    const std::string_view branch = BranchOf(key);
+    return branch.empty() ? key : branch;
+  }
   // Whether a key from `low` on and below `end` (empty: no bound) may match. It may err toward
   // true.
   bool MayMatchBetween(std::string_view low, std::string_view end) const;
 
  private:
-  std::string lead_;
+  std::string lead_, delimiter_;
   std::vector<Level> levels_;
   bool has_folded_ = false;
 };
 
 // The functions below take text without a lead.
 
-// The skeleton of a word: its first eight folded letters other than marks, each reduced to a
+// The skeleton of a word: its first eight folded letters other than separators, each reduced to a
 // nonzero byte, the first one lowest.
 uint64_t SkeletonOf(std::string_view word);
 // A prefix of the skeleton of every word that matches the query, with or without folding.

@@ -52,6 +52,10 @@ class MemtableRanking {
   std::string_view LeastOfNext() const {
     return next_ == 0 ? std::string_view() : inner().keys[next_ - 1]->word();
   }
+  // The first record beyond the child; null: nothing is known.
+  const MemtableRecord* BeyondNext() const {
+    return next_ + 1U < inner().children_count ? inner().keys[next_] : nullptr;
+  }
   // The next record of a leaf.
   const MemtableRecord& NextRecord() const {
     return *leaf().records[Slot(next_)].load(std::memory_order_acquire);

@@ -10,9 +10,7 @@ Ranker::Ranker(const SearchPlan* plan)
     : plan_(*plan), matcher_(MatcherOf(*plan)), deadline_(plan->deadline) {}
 
 Ranker::Matcher Ranker::MatcherOf(const SearchPlan& plan) {
-  if (const auto* const words = std::get_if<PrefixQuery>(&plan.query)) {
-    return Query(plan.prefix, words->fold, words->typos.allowed);
-  }
+  if (std::holds_alternative<PrefixQuery>(plan.query)) return plan.WordQuery();
   const auto& terms = std::get<TermQuery>(plan.query);
   return ItemMatcher(terms.parsed.get(), terms.typos.allowed);
 }

@@ -82,6 +82,10 @@ bool SearchPlan::has_scattered_matches() const {
   return words != nullptr && (words->fold || words->typos.allowed > 0) && !TextOf(prefix).empty();
 }
 
+Query SearchPlan::WordQuery() const {
+  return {prefix, Folds(*this), is_ranked() ? TypoLimitOf(*this).allowed : 0, delimiter};
+}
+
 SearchPlan SearchPlan::After(Cursor cursor, size_t results) const {
   SearchPlan next = *this;
   next.after = std::move(cursor);
@@ -165,7 +169,8 @@ std::optional<SearchPlan> SearchPlan::Widened() const {
 
 SearchPlan SearchPlan::ForMerge(const WordRange& range) const {
   SearchPlan plan = *this;
-  if (auto* const bytes = std::get_if<ByteRange>(&plan.query))
+  if (auto* const bytes = std::get_if<ByteRange>(&plan.query);
+      bytes != nullptr && delimiter.empty())
     *bytes = {bytes->descending, true, range};
   return plan;
 }
@@ -179,6 +184,7 @@ void SearchPlan::Encode(std::string* to) const {
        std::ranges::any_of(relevance->options().synonyms,
                            [](const auto& synonym) { return synonym.cost > 0; }));
   const bool has_kinds = terms != nullptr && !terms->parsed->clauses().only_require_tags();
+  const bool is_listing = terms != nullptr ? terms->parsed->is_listing() : !delimiter.empty();
   PutBytes(to, prefix);
   PutBytes(to, after.key);
   PutVarint(to, limit);
@@ -186,8 +192,8 @@ void SearchPlan::Encode(std::string* to) const {
                    (order() == Order::kDescending ? kDescending : 0) | (is_ranked() ? kRanked : 0) |
                    (values ? kWithValues : 0) | (terms != nullptr ? kItems : 0) |
                    (relevance != nullptr ? kRelevance : 0) | (has_language ? kLanguage : 0) |
-                   (has_kinds ? kClauses : 0) |
-                   (terms != nullptr && terms->parsed->is_listing() ? kListing : 0)));
+                   (has_kinds ? kClauses : 0) | (is_listing ? kListing : 0)));
+  if (!delimiter.empty()) PutBytes(to, delimiter);
   if (!is_ranked()) return;
   PutVarint(to, after.score);
   PutFixed(to, static_cast<uint8_t>(Folds(*this)));

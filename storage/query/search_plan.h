@@ -14,6 +14,7 @@
 #include "storage/base/page.h"
 #include "storage/base/word_range.h"
 #include "storage/match/deadline.h"
+#include "storage/match/query.h"
 #include "storage/match/sort_key.h"
 #include "storage/query/item_query.h"
 #include "storage/query/match_counts.h"
@@ -70,6 +71,8 @@ struct CountedSet {
 
 struct PinRequest;
 
+inline constexpr size_t kDelimiterBytesMax = 16;
+
 struct SearchPlan {
   // In the encoding. DO NOT CHANGE.
   enum Flags : uint8_t {
@@ -78,7 +81,7 @@ struct SearchPlan {
     kWithValues = 4,
     kItems = 8,
     kRelevance = 16,
-    kListing = 32,
+    kListing = 32,   // of items, or else of the children of words
     kLanguage = 64,  // and the costs of synonyms
     kClauses = 128,  // of other kinds than Clause::kAnyTag
   };
@@ -104,6 +107,9 @@ struct SearchPlan {
   std::optional<CountedSet> set{};
   // The page, and that of a sort, is cut after so many bytes. Each node applies its own.
   size_t bytes_max = SIZE_MAX;
+  // Unless it is empty, a search of words lists children (Query::ChildOf), and `after` names one.
+  // A store returns the heaviest word of each. Such a plan has no typos, values or count.
+  std::string delimiter{};
 
   // Whether entries may follow the page. Its size alone does not tell.
   bool HasMoreAfter(const Page& page) const { return page.is_cut() || page.size() >= limit; }
@@ -112,6 +118,13 @@ struct SearchPlan {
   // Whether a match may lack the bytes of the prefix. Ranker::MayMatchBetween says where they lie.
   bool has_scattered_matches() const;
 
+  // For a search of words.
+  Query WordQuery() const;
+  // The plan whose page, given to HeaviestOf, tells the heaviest word that begins with `branch`.
+  SearchPlan ForBranch(std::string_view branch) const {
+    return {
+        .prefix = std::string(branch), .query = PrefixQuery(), .limit = 2, .deadline = deadline};
+  }
   // The plan for so many further results.
   SearchPlan After(Cursor cursor, size_t results) const;
   // Whether the first page calls for costlier matches than a plan with relevance allows. It does
@@ -132,14 +145,19 @@ struct SearchPlan {
   SearchPlan ForScope() const;
   // A plan that matches whatever this one does, and that many searches have in common.
   std::optional<SearchPlan> Widened() const;
-  // What a replica runs for a merge by version: in byte order, it covers the tombstones too, and
-  // only `range`.
+  // What a replica runs for a merge by version: a plain scan in byte order covers the tombstones
+  // too, and only `range`.
   SearchPlan ForMerge(const WordRange& range) const;
 
   // Appends the bytes by which peers and caches know the plan (docs/internals/wire-protocol.md).
   // They omit the deadline, the count, the pins, the set, the bytes and what ForMerge sets.
   void Encode(std::string* to) const;
 };
+
+// The page is not empty. Its first word may be the branch itself, whatever that weighs.
+inline Entry HeaviestOf(const Page& page) {
+  return page.entry(page.size() > 1 && page.state(1).weight > page.state(0).weight ? 1 : 0);
+}
 
 // The first entry of a graded page, from `begin` on, that is no match or has a class above `cost`.
 size_t EndOfCounted(const SearchPlan& plan, const Page& page, size_t begin, unsigned cost);

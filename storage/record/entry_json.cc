@@ -236,9 +236,13 @@ std::string ItemJson(const ItemObject& object) {
   return std::move(json) + '}';
 }
 
-void AppendWordMembers(std::string* to, const Value& stored) {
+void AppendValueMember(std::string* to, const Value& stored) {
   if (const std::string_view json = JsonValueOf(stored); !json.empty())
     StrAppend(to, R"(,"value":)", json);
+}
+
+void AppendWordMembers(std::string* to, const Value& stored) {
+  AppendValueMember(to, stored);
   if (const uint64_t expiry = ExpiryOf(stored.bytes()); expiry != 0)
     StrAppend(to, R"(,"expires":")", FormatUtcTime(expiry), '"');
 }

@@ -104,6 +104,8 @@ ItemObject ItemOfWord(WordObject word);
 
 // Appends the value and the expiry of a stored word, each after a comma, if it has them.
 void AppendWordMembers(std::string* to, const Value& stored);
+// Only the value, also of an item.
+void AppendValueMember(std::string* to, const Value& stored);
 
 // Appends the members of a stored item, without braces. Empty ones are omitted.
 void AppendItemMembers(std::string* to, const ItemView& item, std::optional<uint64_t> weight);

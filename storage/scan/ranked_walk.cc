@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <iterator>
 #include <utility>
 
 #include "storage/base/hash.h"
@@ -30,6 +31,7 @@ void RankedWalk::Start(const View* view, std::span<const std::string_view> begin
   files_.clear();
   has_deltas_ = false;
   text_.Clear();
+  skipped_.clear();
   last_ = {UINT64_MAX, {}};
   in_order_ = true;
   opened_ = 0;
@@ -190,6 +192,7 @@ bool RankedWalk::Next(Deadline* deadline) {
       return Fail(Deadline::Exceeded());
     }
     const uint32_t i = item.source;
+    if (!skipped_.empty() && IsSkipped(sources_[i])) continue;
     switch (sources_[i].kind) {
       case Kind::kTablet:
         if (!OpenTablet(i)) return false;
@@ -277,6 +280,7 @@ bool RankedWalk::OpenSubtrie(uint32_t i) {
     bytes.copy(end, bytes.size());
     source.least = text_.Keep(end + bytes.size());
     source.label = 0;
+    if (!skipped_.empty() && IsSkipped(source)) return true;
   } else if (wants_typed_) {
     Lookup typed;
     if (Status status = ranking.FindOwn(base, typed_, &typed); !status.ok()) {
@@ -440,6 +444,7 @@ void RankedWalk::TakeFromNode(uint32_t i) {
   Source child(Kind::kMemtable);
   child.newest = sources_[i].newest;
   child.least = std::max(sources_[i].least, node.LeastOfNext());
+  child.record = node.BeyondNext() != nullptr ? node.BeyondNext() : sources_[i].record;
   child.value = static_cast<uint32_t>(nodes_.size());
   nodes_.push_back(node.NextChild());
   PushNode(Add(child));
@@ -456,10 +461,26 @@ void RankedWalk::PushRecord(const MemtableRecord& record, bool newest) {
 
 // Answers -------------------------------------------------------------------------------------
 
+std::string_view RankedWalk::SkippedPrefixOf(std::string_view text) const {
+  const auto above = skipped_.upper_bound(text);
+  return above != skipped_.begin() && text.starts_with(*std::prev(above)) ? *std::prev(above) : "";
+}
+
+bool RankedWalk::IsSkipped(const Source& source) const {
+  // The `least` of these may be where a tablet begins, which its other words need not begin with.
+  if (source.kind == Kind::kTablet || source.kind == Kind::kBucket) return false;
+  const std::string_view prefix =
+      SkippedPrefixOf(source.kind == Kind::kList ? lists_[source.value].path : source.least);
+  return !prefix.empty() &&
+         (source.kind != Kind::kMemtable ||
+          (source.record != nullptr && source.record->word().starts_with(prefix)));
+}
+
 // Makes the source's word the current one. False: it is not the newest of the word, or was given.
 bool RankedWalk::Give(uint64_t weight, uint32_t i) {
   const std::string_view word = sources_[i].least;
   if (word == typed_ || (skips_leads_ && HasLead(word))) return false;
+  if (!skipped_.empty() && !SkippedPrefixOf(word).empty()) return false;
   if (has_deltas_ && sources_[i].record == nullptr) {
     const Result<bool> is_newest = view_->tablets.For(word).IsNewestIn(FileOf(sources_[i]), word);
     if (!is_newest.ok()) return Fail(is_newest.status());

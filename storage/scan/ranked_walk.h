@@ -22,6 +22,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <set>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -83,6 +84,10 @@ class RankedWalk {
   // Returns the whole state of the current word. That takes a lookup if it came from a stored list.
   Result<WordState> State() const;
 
+  // Leaves out all further words that begin with `prefix`, at a cost that does not depend on their
+  // number. No such prefix may begin another one. Returns false if they were left out already.
+  bool Skip(std::string_view prefix) { return skipped_.insert(text_.Copy(prefix)).second; }
+
   // Returns whether each word so far has ranked after the one before it.
   bool in_order() const { return in_order_; }
 
@@ -106,9 +111,9 @@ class RankedWalk {
     uint32_t file;        // in files_
     // A trie value, or a node's base; or a number in lists_, buckets_ or nodes_.
     uint32_t value = 0;
-    uint32_t given = 0;      // in places_: words up to that place are left out
-    std::string_view least;  // no word comes before these bytes and the label
-    const MemtableRecord* record = nullptr;
+    uint32_t given = 0;                      // in places_: words up to that place are left out
+    std::string_view least;                  // no word comes before these bytes and the label
+    const MemtableRecord* record = nullptr;  // of a node of a memtable: one beyond its words
   };
   // A node's stored list, and the node itself, where the walk goes on after the list.
   struct List {
@@ -162,6 +167,10 @@ class RankedWalk {
   void TakeFromNode(uint32_t i);
   void PushRecord(const MemtableRecord& record, bool newest);
 
+  // Returns the skipped prefix of `text`, or an empty view.
+  std::string_view SkippedPrefixOf(std::string_view text) const;
+  // Returns true only if all words of the source are skipped.
+  bool IsSkipped(const Source& source) const;
   bool Give(uint64_t weight, uint32_t i);
   void GoOnWith(uint32_t i) {
     goes_on_ = true;
@@ -194,6 +203,7 @@ class RankedWalk {
   size_t buckets_used_ = 0;
   uint64_t children_ = 0, children_max_ = 0;  // that were pushed so far
   TextArena text_;
+  std::set<std::string_view> skipped_;
 
   Status status_;
   std::string_view word_;

@@ -62,10 +62,11 @@ bool HasBeginning(const std::vector<std::string>& beginnings, std::string_view t
   return above != beginnings.begin() && text.starts_with(*std::prev(above));
 }
 
-RankedWalk& WalkOfThread() {
+// A listing of children runs plain searches within its own walk.
+RankedWalk& WalkOfThread(bool lists_children) {
   // What a search allocates serves the next one: for ten words that would be half of the time.
-  static thread_local RankedWalk walk;
-  return walk;
+  static thread_local RankedWalk walk, of_children;
+  return lists_children ? of_children : walk;
 }
 
 FirstPage& FirstPageOfThread() {
@@ -84,19 +85,20 @@ RankedSearch::RankedSearch(const View& view, ResultCache* cache, const SearchPla
       lead_(LeadOf(plan.prefix)),
       counts_hold_(counts_hold),
       weights_alone_(!plan.values),
-      walk_(WalkOfThread()),
-      deadline_(plan.deadline) {}
+      walk_(WalkOfThread(!plan.delimiter.empty())),
+      deadline_(plan.deadline) {
+  if (!plan.delimiter.empty()) children_.emplace(plan.WordQuery());
+}
 
-bool RankedSearch::IsByBytes(const View& view, const SearchPlan& plan) {
-  if (plan.has_scattered_matches() || plan.after.score != 0) return false;
-  if (view.tablets.weight_max() != 0) return false;
-  if (view.frozen != nullptr && view.frozen->weight_max() != 0) return false;
-  return std::all_of(view.active.parts().begin(), view.active.parts().end(),
-                     [](const auto& part) { return part.memtable->weight_max() == 0; });
+bool RankedSearch::HasWeights(const View& view) {
+  if (view.tablets.weight_max() != 0) return true;
+  if (view.frozen != nullptr && view.frozen->weight_max() != 0) return true;
+  return std::ranges::any_of(view.active.parts(),
+                             [](const auto& part) { return part.memtable->weight_max() != 0; });
 }
 
 Status RankedSearch::Fill(size_t limit, Page* page) {
-  if (plan_.after.empty() && limit > 0) {
+  if (plan_.after.empty() && limit > 0 && !children_) {
     if (!plan_.values) return FillFirstPage(limit, page);
     const Result<bool> filled = FillFirstPageWithStates(limit, page);
     if (!filled.ok() || *filled) return filled.status();
@@ -207,7 +209,10 @@ Status RankedSearch::FillFromWalk(std::span<const std::string_view> beginnings,
   while (page->size() < limit) {
     if (walk_.Next(&deadline_)) {
       if (!deadline_.Spend(walk_.word().size())) return Deadline::Exceeded();
-      if (is_answer(walk_.word())) TRIFECTA_RETURN_IF_ERROR(Add(page));
+      if (!is_answer(walk_.word())) continue;
+      const Result<bool> is_new = children_ ? IsNewChild(walk_.word()) : true;
+      if (!is_new.ok()) return is_new.status();
+      if (*is_new) TRIFECTA_RETURN_IF_ERROR(Add(page));
       continue;
     }
     if (!walk_.paused() || !walk_.status().ok()) return walk_.status();
@@ -261,13 +266,15 @@ Status RankedSearch::FillWithFew(std::span<const std::string_view> beginnings,
   }
   std::sort(all.begin(), all.end(), IsBetter);
   for (size_t i = 0; i < all.size() && page->size() < limit; ++i) {
-    page->Add({all[i].word, all[i].state});
+    const Result<bool> is_new = children_ ? IsNewChild(all[i].word) : true;
+    if (!is_new.ok()) return is_new.status();
+    if (*is_new) page->Add({all[i].word, all[i].state});
   }
   return Status::Ok();
 }
 
 Status RankedSearch::FillByQuery(size_t limit, Page* page) {
-  const Query query(plan_.prefix, words_.fold, words_.typos.allowed);
+  const Query query = plan_.WordQuery();
   const Closeness from =
       plan_.after.empty() ? Closeness::kTyped : query.ClosenessOf(plan_.after.key);
   const RankedWalk::Place after{plan_.after.score, plan_.after.key};
@@ -314,7 +321,7 @@ bool RankedSearch::FillSimply(std::span<const std::string_view> beginnings, size
                               Page* page) const {
   constexpr size_t kBeginningsMax = 4, kCloserMax = 16;
   const size_t closer = page->size();
-  if (!weights_alone_ || beginnings.size() > kBeginningsMax || closer > kCloserMax) {
+  if (!weights_alone_ || children_ || beginnings.size() > kBeginningsMax || closer > kCloserMax) {
     return false;
   }
   const auto is_closer = [&](std::string_view word) {
@@ -469,6 +476,20 @@ Status RankedSearch::Find(std::string_view word, Lookup* found) const {
     return Status::Ok();
   }
   return view_.tablets.Find(word, found);
+}
+
+// Whether neither this page nor an earlier one has the word's child. Words come best first.
+Result<bool> RankedSearch::IsNewChild(std::string_view word) {
+  const std::string_view branch = children_->BranchOf(word);
+  if (branch.empty()) return true;
+  if (!walk_.Skip(branch)) return false;
+  if (plan_.after.empty()) return true;
+  const SearchPlan below = plan_.ForBranch(branch);
+  Page best;
+  TRIFECTA_RETURN_IF_ERROR(
+      RankedSearch(view_, cache_, below, counts_hold_).Fill(below.limit, &best));
+  return !best.empty() && ComesFirst(children_->KeyOf(plan_.after.key, plan_.after.score),
+                                     children_->KeyOf(branch, HeaviestOf(best).weight));
 }
 
 // Adds the walk's word.

@@ -8,6 +8,8 @@
 // A search stays in the key space of its prefix (storage/base/key.h); the empty prefix means the
 // default collection.
 //
+// With a delimiter, the walk skips the rest of a branch once it has given its heaviest word.
+//
 // A walk that meets mostly deleted words asks how many live ones there are. Where these are few
 // they are read in the order of bytes, and sorted (FillWithFew).
 #pragma once
@@ -39,7 +41,10 @@ class RankedSearch {
 
   // Whether best first is the order of bytes, since nothing has a weight: then the search for that
   // order finds the same, in half the time.
-  static bool IsByBytes(const View& view, const SearchPlan& plan);
+  static bool IsByBytes(const View& view, const SearchPlan& plan) {
+    return !plan.has_scattered_matches() && plan.after.score == 0 && !HasWeights(view);
+  }
+  static bool HasWeights(const View& view);
 
   // Appends the next `limit` live words to the page. kTimeout at the deadline of the plan.
   Status Fill(size_t limit, Page* page);
@@ -68,6 +73,7 @@ class RankedSearch {
   Status FindMatchesWithin(const Pattern& pattern, std::string_view within,
                            PatternMatches* matches);
   Status Find(std::string_view word, Lookup* found) const;
+  Result<bool> IsNewChild(std::string_view word);
   Status Add(Page* page) const;
   void PutInOrder(size_t first, Page* page) const;
 
@@ -77,7 +83,8 @@ class RankedSearch {
   const PrefixQuery& words_;     // of the plan
   const std::string_view lead_;  // of the prefix
   const bool counts_hold_;
-  bool weights_alone_;  // the page being filled needs no complete states
+  bool weights_alone_;             // the page being filled needs no complete states
+  std::optional<Query> children_;  // of a plan with a delimiter
   RankedWalk& walk_;
   Deadline deadline_;
   // For the cache: the beginnings of all matches with as many typos as the plan allows.

@@ -44,6 +44,8 @@ class Searcher {
   static constexpr size_t kFacetedPageBytesMax = 16 << 10;
 
   // Sets the counts of the plan's page. `items` are those of the page, or null if it has words.
+  Status ListChildren(const View& view, bool counts_hold, const SearchPlan& plan, size_t limit,
+                      Page* page);
   Status Count(const View& view, bool counts_hold, ItemLayers* items, const SearchPlan& plan,
                Page* page);
 

@@ -60,6 +60,20 @@ class UrlShortener(unittest.TestCase):
         self.assertEqual(request(8083, "HEAD", "/fair")[:2], (302, target))
         self.assertEqual(json.loads(request(NODE, "GET", WORDS + "/fair")[2])["weight"], 1)
 
+    def test_a_link_covers_its_subpaths_and_counts_them(self):
+        self.assertEqual(request(8081, "POST", "/wiki/", "https://example.org?a=1")[0], 201)
+        for rest, target in [("a%20b/c", "/a%20b/c"), ("@evil.example", "/%40evil.example"),
+                             ("/evil.example", "/evil.example")]:
+            self.assertEqual(request(8082, "GET", "/wiki/" + rest)[:2],
+                             (302, f"https://example.org{target}?a=1"))
+        self.assertEqual(request(8083, "GET", "/wikis")[0], 404)
+        self.assertEqual(json.loads(request(NODE, "GET", WORDS + "?word=wiki/")[2])["weight"], 3)
+
+    def test_a_path_is_stored_decoded(self):
+        self.assertEqual(request(8081, "POST", "/caf%C3%A9", "https://example.org/menu")[0], 201)
+        self.assertEqual(request(8082, "GET", "/%63af%c3%a9")[0], 302)
+        self.assertEqual(json.loads(request(NODE, "GET", WORDS + "/caf%C3%A9")[2])["word"], "café")
+
     def test_an_invalid_target_does_not_claim_the_path(self):
         for target, status in [
             ("javascript:alert(1)", 400),

@@ -87,8 +87,8 @@ TEST_CASE("a folded search finds each way to write a word, where a sort of all w
   Twister random(seed);
   // Among few words no other one leads a search to the place of a word that it overlooks.
   const size_t words = GENERATE(8, 60, 1'500);
-  constexpr const char* kParts[] = {"s",  "S", "ß",  "e", "E", "é", "\u0301", "か",
-                                    "カ", "m", "한", "Ñ", " ", "-", "'",      "’"};
+  constexpr const char* kParts[] = {"s",  "S", "ß", "e", "E", "é", "\u0301", "か", "カ", "m",
+                                    "한", "Ñ", " ", "-", "'", "’", ".",      "¿",  "、", "…"};
   const auto make = [&](size_t parts_max) {
     std::string text;
     for (size_t parts = 1 + Below(&random, parts_max); parts > 0; --parts) {
@@ -129,8 +129,9 @@ TEST_CASE("a folded search finds each way to write a word, where a sort of all w
 TEST_CASE("keystrokes between writes find what a sort of all words gives") {
   const auto seed = GENERATE(range(uint64_t{0}, test::Seeds(5)));
   Twister random(seed);
-  constexpr const char* kParts[] = {"s", "s", "s", "e", "e", "e", "S",      "ß",      "é",  "m",
-                                    " ", "-", "'", "’", "–", "ŉ", "\u00a0", "\u0301", "か", "-s"};
+  constexpr const char* kParts[] = {"s",      "s",      "s",  "e",  "e", "e", "S", "ß",
+                                    "é",      "m",      " ",  "-",  "'", "’", "–", "ŉ",
+                                    "\u00a0", "\u0301", "か", "-s", ".", "¿", "1", "1"};
   const auto part = [&] { return kParts[Below(&random, std::size(kParts))]; };
   test::TempDir dir;
   const auto store = test::MustOpen(test::SmallStore(PosixFileSystem(), dir.path()));

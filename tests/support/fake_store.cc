@@ -11,6 +11,7 @@
 #include "storage/base/word.h"
 #include "storage/collect/item_count.h"
 #include "storage/query/ranker.h"
+#include "tests/support/children.h"
 
 namespace trifecta::test {
 
@@ -133,6 +134,10 @@ Status FakeStore::Search(const SearchPlan& plan, Page* page) const {
   page->Clear();
   TRIFECTA_RETURN_IF_ERROR(read_failure_);
   if (std::chrono::steady_clock::now() >= plan.deadline.at) return {StatusCode::kTimeout, "late"};
+  if (!plan.delimiter.empty()) {
+    ListChildren(words_, plan, page);
+    return Status::Ok();
+  }
   if (plan.is_ranked()) {
     storage::Ranker ranker(&plan);
     const storage::Cursor after = ranker.Start();

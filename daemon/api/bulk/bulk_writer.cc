@@ -92,6 +92,13 @@ void BulkWriter::Add(uint64_t line, std::string_view id, const ItemObject& recor
   CompileWrite(id, record, write, scope_, protocol_, clock_, &next_);
 }
 
+Status BulkWriter::AddDeletion(std::string_view id, size_t words_max) {
+  static const ItemObject kNothing;
+  if (IsFull(words_max) || !Takes(id)) TRIFECTA_RETURN_IF_ERROR(Submit(0));
+  Add(0, id, kNothing, {MutationKind::kDelete});
+  return Status::Ok();
+}
+
 Status BulkWriter::Resolve(const CallOptions& options) {
   if (is_resolved_) return Status::Ok();
   Result<Scope> scope = coordinator_->collections().ResolveAndWait(collection_, access_, options);

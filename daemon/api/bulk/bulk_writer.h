@@ -73,6 +73,8 @@ class BulkWriter {
   bool Takes(std::string_view id) const;
   // Appends the write of a line to the next batch.
   void Add(uint64_t line, std::string_view id, const ItemObject& record, const CheckedWrite& write);
+  // Appends the deletion of an entry, after a Submit if the batch is full.
+  Status AddDeletion(std::string_view id, size_t words_max);
   // Waits for the previous batch and returns its failure, if any. Otherwise starts to store the
   // next, which may be empty, and which settles every line up to `last_line`.
   Status Submit(uint64_t last_line);

@@ -76,18 +76,10 @@ Status UnlistedItems::Delete(const CollectionRef& collection, const Scope& scope
   if (writer.scope().lead != scope.lead)
     return {StatusCode::kUnavailable,
             "the collection was replaced during the sync, so nothing was deleted"};
-  ItemObject entry;
-  uint64_t count = 0;
-  Status status = Visit(scope, [&](std::string_view id, bool is_unlisted) -> Status {
-    if (!is_unlisted) return Status::Ok();
-    if (writer.IsFull(context_.batch_words) || !writer.Takes(id))
-      TRIFECTA_RETURN_IF_ERROR(writer.Submit(count));
-    entry.item.id = id;
-    const Result<CheckedWrite> write = CheckWrite(entry, call, CollectionType::kItems);
-    if (write.ok()) writer.Add(++count, id, entry, *write);
-    return write.status();
+  Status status = Visit(scope, [&](std::string_view id, bool is_unlisted) {
+    return is_unlisted ? writer.AddDeletion(id, context_.batch_words) : Status::Ok();
   });
-  if (status.ok()) status = writer.Submit(count);
+  if (status.ok()) status = writer.Submit(0);
   const Status stored = writer.Wait();
   writer.AddTotalsTo(context_.metrics);
   deleted_ = writer.totals().existed;

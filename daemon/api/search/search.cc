@@ -42,6 +42,8 @@ class OwnSearch final : public SearchCall {
 
   Result<storage::SearchPlan> Compile(const Scope& scope) override {
     TRIFECTA_RETURN_IF_ERROR(Collections::CheckIsNoReplica(scope));
+    if (!request_.delimiter.empty())
+      TRIFECTA_RETURN_IF_ERROR(context().coordinator->CheckCarries(net::kNewInThisRelease));
     SearchFormat& format = request_.format;
     const size_t reach = Visibility(*scope.schema, request_.viewer).Reach(SIZE_MAX);
     if (format.limit > reach && format.paged)

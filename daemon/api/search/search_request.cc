@@ -70,6 +70,14 @@ constexpr SearchParameter kSearchParameters[] = {
     {{"order", R"({"type":"string","enum":["weight","asc","desc"],"default":"weight"})",
       "Rank by weight, or sort in ascending or descending byte order."},
      ParseSearchOrder},
+    {{"delimiter", kString,
+      "Cut each word after the first delimiter that follows the prefix, and list equal cuts once. "
+      "With longest: the stored word must end at or with it."},
+     [](auto& from, auto, auto* to) {
+       const Result<std::string_view> delimiter = DelimiterParameter(from);
+       if (delimiter.ok()) to->delimiter = *delimiter;
+       return delimiter.status();
+     }},
     {{"weights", kFlag, "Include the weights in the response."},
      [](auto& from, auto name, auto* to) {
        return ParseSearchFlag(from, name, &to->format.weights);
@@ -138,6 +146,10 @@ Status CompileForWords(const SearchRequest& request, const Scope& scope,
   if (request.count != nullptr && !request.is_ranked())
     return InvalidArgument("total: it needs ranked order; omit order, or use the route count");
   TRIFECTA_RETURN_IF_ERROR(request.as_prefix);
+  if (!request.delimiter.empty() &&
+      (request.format.values || request.count != nullptr || request.has_typos()))
+    return InvalidArgument("delimiter: it does not work with typos, values or total; omit them");
+  plan->delimiter = request.delimiter;
   plan->prefix += request.text;
   plan->values = request.format.values;
   if (request.is_ranked()) {
@@ -230,6 +242,8 @@ storage::TermQuery FirstAttemptOf(const SearchRequest& request,
 
 Status CheckForItems(const SearchRequest& request, const Scope& scope) {
   if (!request.is_ranked()) return InvalidArgument("items are always ranked; omit order");
+  if (!request.delimiter.empty())
+    return InvalidArgument("delimiter: it applies to words, and this collection has items");
   TRIFECTA_RETURN_IF_ERROR(request.VisitNumbers([&scope](std::string_view parameter,
                                                          std::string_view name, bool) {
     const auto check = parameter == net::kRangeName ? CheckNumberHasRanges : CheckNumberIsListed;

@@ -33,7 +33,7 @@ struct SearchFormat {
 
 // A request, checked as far as that is possible without the type of its collection.
 struct SearchRequest {
-  std::string text, after;
+  std::string text, after, delimiter;
   Status as_prefix;  // an error if `text` was sent with white space that only items allow
   std::optional<storage::Order> order;
   bool fold = false;
@@ -69,7 +69,8 @@ struct SearchRequest {
   bool is_ranked() const {
     return order.value_or(storage::Order::kRanked) == storage::Order::kRanked;
   }
-  bool is_literal() const { return !fold && !(typos && (typos->allowed > 0 || typos->automatic)); }
+  bool has_typos() const { return typos && (typos->allowed > 0 || typos->automatic); }
+  bool is_literal() const { return !fold && !has_typos(); }
 };
 
 struct SearchParameter : Parameter {

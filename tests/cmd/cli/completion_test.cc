@@ -79,6 +79,9 @@ TEST_CASE("bash completes words and nodes, as the cluster that the line names ha
   CHECK(behind_node({"get", "b", "tria"}) == "trial\ntriathlon\n");
   CHECK(behind_node({"get", "tri\\ "}) == "tri\\ ng\n");
   CHECK(behind_node({"cluster", "drain", ""}) == address + "\n");
+  RunTool({"add", "--node", address, "/usr/bin/a", "/usr/bin/b", "/usr/share/doc/c", "/usr/x"});
+  CHECK(behind_node({"get", "/u"}) == "/usr/\n");
+  CHECK(behind_node({"del", "--prefix", "/usr/"}) == "/usr/bin/\n/usr/share/\n/usr/x\n");
   // The best of many are offered, and both ends: what they begin with is what all begin with.
   const std::string best = behind_node({"del", "a1"});
   CHECK(std::count(best.begin(), best.end(), '\n') == 51);

@@ -478,7 +478,7 @@ TEST_CASE("an increment is not resent after a proxy's own 200 page or 499") {
 TEST_CASE("an increment passes over another web server without being sent to it") {
   CannedServer other([](const CannedRequest&) { return ProxyError(200); });
   CannedServer next([](const CannedRequest&) { return AnswerOf("c1", R"({"weight":2})"); });
-  CHECK(*Client(Options({other.port(), next.port()})).Increment("a", 1, false) == 2);
+  CHECK(Client(Options({other.port(), next.port()})).Increment("a", 1, false)->weight == 2);
   CHECK(other.requests().size() == 1);  // /live
 }
 
@@ -490,7 +490,7 @@ TEST_CASE("an increment that a node itself turns away is retried") {
   CannedServer server([&](const CannedRequest&) {
     return calls++ == 0 ? refusal : AnswerOf("c1", R"({"weight":1})");
   });
-  CHECK(*Client(Options({server.port()})).Increment("a", 1, false) == 1);
+  CHECK(Client(Options({server.port()})).Increment("a", 1, false)->weight == 1);
 }
 
 TEST_CASE("a proxy whose node is down is passed over, for increments too") {
@@ -499,7 +499,7 @@ TEST_CASE("a proxy whose node is down is passed over, for increments too") {
   CannedServer next(
       [](const CannedRequest&) { return AnswerOf("c1", R"({"count":7,"weight":1})"); });
   const ClientOptions options = Options({proxy.port(), next.port()});
-  CHECK(*Client(options).Increment("a", 1, false) == 1);
+  CHECK(Client(options).Increment("a", 1, false)->weight == 1);
   CHECK(proxy.requests().size() == 1);
   CHECK(proxy.requests().at(0).target == "/live");
   CHECK(*Client(options).Count("") == 7);

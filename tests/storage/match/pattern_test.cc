@@ -138,9 +138,11 @@ TEST_CASE("a range of words may match where one of its words does, and hardly an
 TEST_CASE("a range may match where one of its words does with marks omitted") {
   std::mt19937_64 random(3);
   const auto make = [&] {
-    constexpr const char* kParts[] = {"a", "b", "B", "à", " ", "-", "'", "’", "–", "\u3000"};
+    constexpr const char* kParts[] = {"a", "b", "B",      "à", " ", "-", "'",
+                                      "’", "–", "\u3000", ".", "¿", "、"};
     std::string text;
-    for (size_t parts = 1 + random() % 4; parts > 0; --parts) text += kParts[random() % 10];
+    for (size_t parts = 1 + random() % 4; parts > 0; --parts)
+      text += kParts[random() % std::size(kParts)];
     return text;
   };
   size_t matches = 0;

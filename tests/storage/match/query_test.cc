@@ -61,19 +61,43 @@ TEST_CASE("with fold marks cost no typo and do not affect the rank") {
   CHECK(Sorted(Query("mens", false, 0), words) == Found{"mens shed"});
 }
 
-// Every way to type an ASCII word, with hyphens as spaces.
+TEST_CASE("with fold a query may omit punctuation and spaces, or type a space for them") {
+  const auto [typed, word] =
+      GENERATE(table<std::string, std::string>({{"st ", "St. Louis"},
+                                                {"paris t", "Paris, TX"},
+                                                {"long s", "long_sleeves"},
+                                                {"icec", "ice cream"},
+                                                {"que", "¿Qué es?"},
+                                                {"j r r tolk", "J. R. R. Tolkien"},
+                                                {"pilot  s", "pilot sport"},
+                                                {"東京 大", "東京、大阪"},
+                                                {"555123", "555-1234"}}));
+  INFO(typed);
+  CHECK(Query(typed, true, 0).ClosenessOf(word) <= Closeness::kFolded);
+  CHECK(Query(typed, false, 0).ClosenessOf(word) == Closeness::kNone);
+}
+
+TEST_CASE("with fold typed punctuation, + and #, and the point of a number still count") {
+  const Words words = {{"c", 1},  {"c++", 2}, {"c#", 3},       {"cat", 4},   {"1.5", 5},
+                       {"15", 6}, {"1,5", 7}, {"car park", 8}, {"carpet", 9}};
+  CHECK(Sorted(Query("c++", true, 0), words) == Found{"c++"});
+  CHECK(Sorted(Query("c#", true, 0), words) == Found{"c#"});
+  CHECK(Query("c", true, 0).ClosenessOf("c++") == Closeness::kFolded);
+  CHECK(Sorted(Query("1.5", true, 0), words) == Found{"1.5"});
+  CHECK(Sorted(Query("15", true, 0), words) == Found{"15"});
+  CHECK(Sorted(Query("car ", true, 0), words) == Found{"car park"});
+}
+
+// Every way to type an ASCII word without digits, with hyphens as spaces.
 std::vector<std::string> WaysToType(std::string_view word) {
   std::vector<std::string> ways = {""};
-  char last = 0;
   for (const char letter : word) {
     const size_t count = ways.size();
-    const bool optional =
-        letter == '-' || letter == '\'' || (letter == ' ' && (last == ' ' || last == '-'));
     for (size_t i = 0; i < count; ++i) {
-      if (optional) ways.push_back(ways[i]);
+      if (letter < 'a') ways.push_back(ways[i]);
+      if (letter == '\'' || letter == '.') ways.push_back(ways[i] + ' ');
       ways[i] += letter == '-' ? ' ' : letter;
     }
-    last = letter;
   }
   return ways;
 }
@@ -82,6 +106,8 @@ Closeness ClosenessByEnumeration(std::string query, std::string_view word) {
   using enum Closeness;
   if (query == word) return kTyped;
   std::ranges::replace(query, '-', ' ');
+  const auto are_spaces = [](char a, char b) { return a == ' ' && b == ' '; };
+  query.erase(std::unique(query.begin(), query.end(), are_spaces), query.end());
   constexpr Closeness kOfWhole[] = {kEqual, kOneErrorOff, kTwoErrorsOff};
   constexpr Closeness kOfPrefix[] = {kFolded, kOneError, kTwoErrors};
   Closeness best = kNone;
@@ -98,7 +124,7 @@ TEST_CASE("a folded query matches as the closest of all ways to type the word do
   std::mt19937_64 random(5);
   const auto make = [&](size_t length_max) {
     std::string text(1 + random() % length_max, ' ');
-    for (char& letter : text) letter = "aabbc -'"[random() % 8];
+    for (char& letter : text) letter = "aabbcc -'."[random() % 10];
     return text;
   };
   for (int round = 0; round < 20'000; ++round) {
@@ -114,8 +140,9 @@ TEST_CASE("a folded query matches as the closest of all ways to type the word do
 }
 
 TEST_CASE("a long run of marks matches itself and a longer run") {
-  const std::string query = "a" + std::string(500, '-') + "b";
+  const std::string query = "a" + std::string(500, '-') + "b", dotted = "a" + std::string(500, '.');
   CHECK(Query(query, true, 0).ClosenessOf(query + "c") == Closeness::kFolded);
+  CHECK(Query(dotted, true, 2).ClosenessOf(dotted + "..") == Closeness::kEqual);
   CHECK(Query(query, true, 2).ClosenessOf("a" + std::string(900, '-') + "b") == Closeness::kEqual);
   CHECK(Query(query, true, 1).ClosenessOf("a" + std::string(900, '-') + "c") ==
         Closeness::kOneErrorOff);

@@ -1,0 +1,83 @@
+// Deletes all words with a prefix, or all items with such an id, in the batches of a bulk request.
+#include <chrono>
+#include <string>
+#include <string_view>
+
+#include "daemon/api/audit_log.h"
+#include "daemon/api/bulk/bulk_writer.h"
+#include "daemon/api/collection_request.h"
+#include "daemon/api/entry_pages.h"
+#include "daemon/api/parameters.h"
+#include "daemon/api/routes.h"
+#include "daemon/collections/block_list.h"
+#include "storage/base/key.h"
+#include "storage/base/text.h"
+
+namespace trifecta::daemon {
+namespace {
+
+// Deletes the live entries, and then what the blocks remember. Near the deadline it stops between
+// two batches, so that its count is exact.
+Status DeleteBelow(const ApiContext& context, const std::string& prefix, const CallOptions& options,
+                   BulkWriter* writer) {
+  using std::chrono::steady_clock;
+  const auto stop_at = options.deadline - (options.deadline - steady_clock::now()) / 4;
+  const Scope scope = writer->scope();
+  const auto add = [&](const Result<storage::Page>& page) {
+    for (size_t i = 0; page.ok() && i < page->size(); ++i)
+      TRIFECTA_RETURN_IF_ERROR(writer->AddDeletion(TextOf(page->word(i)), context.batch_words));
+    return page.status();
+  };
+  for (EntryPager pager(context.coordinator, scope, {prefix, {}}); !pager.has_ended();) {
+    if (steady_clock::now() >= stop_at)
+      return {StatusCode::kTimeout, "the deletion timed out; repeat it to delete the rest"};
+    TRIFECTA_RETURN_IF_ERROR(add(pager.Next(false, options.ForPart(context.request_timeout))));
+  }
+  for (std::string after;;) {
+    const Result<storage::Page> blocks =
+        BlockList(context.coordinator, scope.lead, options.ForPart(context.request_timeout))
+            .List(prefix, after, kEntriesPerPage);
+    TRIFECTA_RETURN_IF_ERROR(add(blocks));
+    if (blocks->size() < kEntriesPerPage) return writer->Submit(0);
+    after = TextOf(blocks->word(blocks->size() - 1));
+  }
+}
+
+}  // namespace
+
+void DeletePrefix(const ApiContext& context, const net::Request& request, net::Response& response) {
+  const Result<CollectionRef> collection = CollectionOf(request);
+  const Result<CallOptions> options = CallOptionsOf(request);
+  const Result<std::string_view> prefix = PrefixParameter(request, "prefix");
+  if (Refuses(&response, collection.status(), options.status(), prefix.status(),
+              CheckTakesWords(context)))
+    return;
+  if (prefix->empty() || request.Query("word") || request.Query("id")) {
+    response = net::ResponseFor(InvalidArgument(
+        prefix->empty() ? "prefix: it is empty, which would delete everything; drop or replace the "
+                          "collection instead"
+                        : "give a prefix or one entry, not both"));
+    return;
+  }
+  BulkWriter writer(context, *collection, {WriteCall::kDelete}, *options);
+  if (Refuses(&response, writer.Begin())) return;
+  if (request.path.ends_with("/items") && !writer.scope().record.has_items()) {
+    response = net::ResponseFor(
+        {StatusCode::kWrongCollectionType, "this collection holds words; use the route words"});
+    return;
+  }
+  const Status submitted = DeleteBelow(context, std::string(*prefix), *options, &writer);
+  const Status stored = writer.Wait(), status = submitted.ok() ? stored : submitted;
+  writer.AddTotalsTo(context.metrics);
+  const uint64_t count = writer.totals().deleted;
+  if (count > 0) {
+    AuditLog(context, request)
+        .Write(collection->name, StrCat("had a deletion by prefix: ", count, " deleted",
+                                        status.ok() ? "" : " (incomplete)"));
+  }
+  const std::string deleted = StrCat(R"("deleted":)", count);
+  if (status.ok()) response.body = StrCat('{', deleted, '}');
+  if (!status.ok()) response = WriteProblem(status, false, deleted);
+}
+
+}  // namespace trifecta::daemon
