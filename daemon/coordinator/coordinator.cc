@@ -1,6 +1,7 @@
 #include "daemon/coordinator/coordinator.h"
 
 #include <algorithm>
+#include <cassert>
 #include <exception>
 #include <future>
 #include <unordered_set>
@@ -393,23 +394,32 @@ Result<Lookup> Coordinator::Find(std::string_view word, const CallOptions& optio
 
 Result<Lookup> Coordinator::FindFirstLive(std::span<const std::string_view> words,
                                           const CallOptions& options, size_t* index) {
+  assert(words.front().starts_with(words.back()));
   std::vector<Lookup> states;  // of the words from `first` on
   std::vector<uint32_t> unsettled;
   const bool is_cut_off =
       HasLastResort(catch_up_, options) && catch_up_.StandingOf(words.front()).is_cut_off;
-  // A node that is alone reads no further than it must.
-  constexpr size_t kLocalWords = 4;
-  const size_t count = parts_.gate->view()->IsSole() ? kLocalWords : words.size();
+  const bool is_alone = parts_.gate->view()->IsSole();
   for (size_t i = 0, first = 0; i < words.size(); ++i) {
-    if (!is_cut_off && i == first + states.size()) {
+    if (is_alone) {
+      // No prefix is stored that is longer than what the word shares with its predecessor.
+      const Result<SearchResult> before =
+          SearchAndWait({.prefix = std::string(words.back()),
+                         .query = storage::ByteRange{.descending = true},
+                         .after = {Behind(words[i])},
+                         .limit = 1},
+                        options);
+      if (!before.ok()) return before.status();
+      if (before->page.empty()) break;
+      while (!before->page.word(0).starts_with(words[i])) ++i;
+    } else if (!is_cut_off && i == first + states.size()) {
       unsettled.clear();
-      auto read = ReadFirstStates(words.subspan(i, std::min(count, words.size() - i)),
-                                  kPageBytesMax, options, &unsettled);
+      auto read = ReadFirstStates(words.subspan(i), kPageBytesMax, options, &unsettled);
       if (!read.ok()) return read.status();
       states = std::move(*read);
       first = i;
     }
-    const bool is_final = !is_cut_off && std::ranges::count(unsettled, i - first) == 0 &&
+    const bool is_final = !states.empty() && std::ranges::count(unsettled, i - first) == 0 &&
                           ExpiryOf(states[i - first].value.bytes()) == 0;
     Result<Lookup> found = is_final ? std::move(states[i - first]) : Find(words[i], options);
     *index = i;

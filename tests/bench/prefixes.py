@@ -3,9 +3,10 @@
 
 Usage: prefixes.py BIN_DIRECTORY [--words N...] [--beside BIN_DIRECTORY]
 
-The paths get random weights. A time is the node's CPU time per request, as the median of five
+The paths get random weights. A time is the node's CPU time per request, as the median of 15
 rounds in which the rows take turns. A deletion also counts the CLI, and lasts until the node is
-idle after a restart. With --beside, plain and folded searches of phrases are compared too.
+idle after a restart, less the cost of a restart alone.
+With --beside, plain and folded searches of phrases are compared too.
 """
 import argparse
 import contextlib
@@ -20,7 +21,7 @@ from urllib.parse import urlencode
 from guarded_node import SECRET, Node, anonymous_mib
 from results_page import Server, data_set
 
-ROUNDS, REQUESTS, DELETED = 5, 8_000, 1_000_000
+ROUNDS, REQUESTS, DELETED = 15, 4_000, 1_000_000
 CONNECTIONS = 32
 Row = tuple[Node, list[str]]  # the targets of all rounds
 
@@ -102,7 +103,8 @@ def measure_paths(programs: Path, count: int) -> None:
                 subprocess.run(command.format(shlex.join(node.command)), shell=True, check=True)
                 print(f"  {command.format('trifecta'):44} {anonymous_mib(node)} MiB", end="")
 
-            seconds.append(node.seconds_until_stored(delete))
+            restart = node.seconds_until_stored(lambda: None)
+            seconds.append(node.seconds_until_stored(delete) - restart)
             print(f"{seconds[-1]:7.2f} s {seconds[-1] / seconds[0]:5.2f}", flush=True)
 
 
