@@ -58,12 +58,14 @@ std::optional<Error> DeleteSelected(Context& context, const std::string& prefix,
 int DeleteByFilter(Context& context, const std::string& prefix) {
   if (const Status valid = SelectByTags(context); !valid.ok()) return context.FailUsage(valid);
   net::Client& client = context.client();
+  bool has_any = true;
   if (!context.arguments().Has("yes")) {
     const Result<uint64_t> count = client.Count(prefix);
     const Result<bool> items = !count.ok()                   ? count.status()
                                : client.scope().tags.empty() ? context.HoldsItems()
                                                              : true;
     if (!items.ok()) return context.FailCall();
+    has_any = *count > 0;
     const std::string& name = context.settings().collection;
     std::string action =
         StrCat("delete ", Thousands(*count), *items ? " item" : " word", *count == 1 ? "" : "s");
@@ -71,17 +73,20 @@ int DeleteByFilter(Context& context, const std::string& prefix) {
     if (!client.scope().tags.empty())
       StrAppend(&action, " tagged ", Escaped(StrJoin(client.scope().tags, ", ")));
     const auto declined =
-        context.Confirm(name.empty() ? action : StrCat(action, " from '", name, "'"));
+        has_any ? context.Confirm(name.empty() ? action : StrCat(action, " from '", name, "'"))
+                : std::nullopt;
     if (declined) return *declined;
   }
   client.LearnNodes();
   Output& out = context.out();
   uint64_t deleted = 0;
-  if (const auto error = DeleteSelected(context, prefix, &deleted)) return out.Fail(*error);
+  if (const auto error = has_any ? DeleteSelected(context, prefix, &deleted) : std::nullopt)
+    return out.Fail(*error);
   if (out.json()) {
-    out.Data(StrCat(R"({"deleted":)", deleted, "}\n"));
+    out.Data(
+        StrCat(R"({"deleted":)", deleted, client.unsure() ? R"(,"exhaustive":false)" : "", "}\n"));
   } else {
-    out.Note(StrCat(Thousands(deleted), " deleted"));
+    out.Note(StrCat(client.unsure() ? "at least " : "", Thousands(deleted), " deleted"));
   }
   return deleted > 0 || client.unsure() ? kExitDone : kExitNo;
 }
@@ -90,23 +95,22 @@ int DeleteByFilter(Context& context, const std::string& prefix) {
 
 int RunDel(Context& context) {
   const Arguments& arguments = context.arguments();
-  if (arguments.Has("prefix")) {
-    const Result<bool> reads_input = ReadsWordsFromInput(arguments);
-    if (arguments.positional.size() != 1 || arguments.positional[0].empty() || *reads_input)
-      return context.FailUsage(InvalidArgument("--prefix needs one prefix that is not empty"));
-    const std::string& prefix = arguments.positional[0];
-    if (const Status valid = ValidatePrefix(prefix); !valid.ok()) {
-      return context.out().Fail(
-          {kExitRefused, "invalid_word", StrCat(Quoted(prefix), ": ", valid.message()), ""});
-    }
-    return DeleteByFilter(context, prefix);
+  const bool by_filter = arguments.Has("prefix") || arguments.Has("tag");
+  if (by_filter != arguments.positional.empty()) {
+    return context.FailUsage(
+        InvalidArgument(!by_filter             ? "'del' needs WORD... | -, or --tag or --prefix"
+                        : arguments.Has("tag") ? "--tag cannot be given together with ids"
+                                               : "--prefix cannot be given together with words"));
   }
-  const bool by_tag = arguments.Has("tag");
-  if (by_tag != arguments.positional.empty()) {
-    return context.FailUsage(InvalidArgument(by_tag ? "--tag cannot be given together with ids"
-                                                    : "'del' needs WORD... | -, or --tag"));
+  if (!by_filter) return ChangeWords(context, WordChange::kDelete);
+  const std::string prefix = arguments.Value("prefix");
+  if (arguments.Has("prefix") && (prefix.empty() || arguments.Values("prefix").size() > 1))
+    return context.FailUsage(InvalidArgument("--prefix must be given once, and must not be empty"));
+  if (const Status valid = ValidatePrefix(prefix); !valid.ok()) {
+    return context.out().Fail(
+        {kExitRefused, "invalid_word", StrCat(Quoted(prefix), ": ", valid.message()), ""});
   }
-  return by_tag ? DeleteByFilter(context, "") : ChangeWords(context, WordChange::kDelete);
+  return DeleteByFilter(context, prefix);
 }
 
 }  // namespace trifecta::cmd

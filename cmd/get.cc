@@ -102,7 +102,9 @@ int RunGet(Context& context) {
     } else if (entry->blocked) {
       out.Note(StrCat(Quoted(word), " is blocked"));
     } else if (longest) {
-      out.Note(StrCat("no stored word begins ", Quoted(word)));
+      out.Note(StrCat("no stored word ",
+                      context.arguments().Has("delimiter") ? "that ends at a delimiter " : "",
+                      "begins ", Quoted(word)));
     } else if (items) {
       NoteOnUnknownId(&context, word);
     } else {

@@ -17,6 +17,7 @@ bool TakesFile(const OptionSpec& option) { return option.value == "FILE"; }
 // What the cluster is asked for to complete the option's value, or "".
 std::string_view AsksFor(const OptionSpec& option) {
   if (option.key() == "collection") return "collections";
+  if (option.key() == "prefix") return "words";
   return option.key() == "node" ? "nodes" : "";
 }
 

@@ -97,7 +97,7 @@ constexpr OptionSpec kTagFilterOption = {
     "only items with this NAME=VALUE; repeated: OR within a name, AND between names", ""};
 
 constexpr OptionSpec kDelOptions[] = {
-    {"--prefix", "", "delete every word, or item by id, that begins with WORD", ""},
+    {"--prefix", "PREFIX", "delete every word, or item by id, that begins with this text", ""},
     kTagFilterOption,
     {"--yes", "", "with --prefix or --tag: do not ask for confirmation", ""},
 };

@@ -356,7 +356,7 @@ std::vector<ObjectSchema> Schemas() {
                  // True for a lookup of a blocked word; a counter for a bulk request.
                  {"blocked", kFlagOrCount, false},
                  {"change_under_way", "boolean", false}, {"reasons", "string[]", false},
-                 {"drained", "boolean", false}}},
+                 {"drained", "boolean", false}, {"exhaustive", "boolean", false}}},
   };
   // clang-format on
 }

@@ -399,20 +399,18 @@ Result<Lookup> Coordinator::FindFirstLive(std::span<const std::string_view> word
   std::vector<uint32_t> unsettled;
   const bool is_cut_off =
       HasLastResort(catch_up_, options) && catch_up_.StandingOf(words.front()).is_cut_off;
-  const bool is_alone = parts_.gate->view()->IsSole();
+  SearchResult before;
   for (size_t i = 0, first = 0; i < words.size(); ++i) {
-    if (is_alone) {
+    if (const auto alone = parts_.EnterIfAlone(); alone && states.empty()) {
       // No prefix is stored that is longer than what the word shares with its predecessor.
-      const Result<SearchResult> before =
-          SearchAndWait({.prefix = std::string(words.back()),
-                         .query = storage::ByteRange{.descending = true},
-                         .after = {Behind(words[i])},
-                         .limit = 1},
-                        options);
-      if (!before.ok()) return before.status();
-      if (before->page.empty()) break;
-      while (!before->page.word(0).starts_with(words[i])) ++i;
-    } else if (!is_cut_off && i == first + states.size()) {
+      const storage::SearchPlan plan{.prefix = std::string(words.back()),
+                                     .query = storage::ByteRange{.descending = true},
+                                     .after = {Behind(words[i])},
+                                     .limit = 1};
+      TRIFECTA_RETURN_IF_ERROR(parts_.local->Search(plan, false, options, &before));
+      if (before.page.empty()) break;
+      while (!before.page.word(0).starts_with(words[i])) ++i;
+    } else if (!is_cut_off && i >= first + states.size()) {
       unsettled.clear();
       auto read = ReadFirstStates(words.subspan(i), kPageBytesMax, options, &unsettled);
       if (!read.ok()) return read.status();

@@ -86,8 +86,8 @@ class Coordinator final : public KeySpace {
   // Deletes an entry that is due. With Consistency::kOne, full disks or suspended expiry, it only
   // hides it.
   Result<Lookup> Find(std::string_view word, const CallOptions& options);
-  // Find for the first of the words that is live, mostly in one read. Sets `*index` if there is
-  // one.
+  // Find for the first of the words that is live, mostly in one read. Each word must begin with the
+  // next. Sets `*index` if one is live.
   Result<Lookup> FindFirstLive(std::span<const std::string_view> words, const CallOptions& options,
                                size_t* index);
   // The exact number of live words that begin with `prefix`.

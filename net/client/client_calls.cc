@@ -15,8 +15,8 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::steady_clock;
 
-// Exports in a row that may be cut before their first word.
-constexpr int kFruitlessExportsMax = 3;
+// Exports or deletions in a row that may fail before their first word.
+constexpr int kFruitlessCallsMax = 3;
 
 std::string_view NameOf(BulkOp op) {
   if (op == BulkOp::kAdd) return "add";
@@ -284,15 +284,21 @@ Result<WordLookup> Client::GetLongest(std::string_view word, std::string_view de
   return found;
 }
 
-// The node stops before each request times out, so a large deletion takes several.
+// The node stops before each request times out, so a large deletion takes several. Call must not
+// repeat them, because each failure has a count.
 Status Client::DeletePrefix(std::string_view prefix, uint64_t* deleted) {
-  for (;;) {
-    const auto reply = Call(MakeScopedCall("DELETE", "words", {{"prefix", prefix}}), {});
-    const uint64_t count =
-        ParseDecimal<uint64_t>(JsonMember(reply.ok() ? reply->body : problem_.body, "deleted"))
-            .value_or(0);
-    *deleted += count;
-    if (reply.ok() || count == 0 || !problem_.retryable) return reply.status();
+  bool is_exact = true;
+  for (int fruitless = 0;;) {
+    const auto reply =
+        Call(MakeScopedCall("DELETE", "words", {{"prefix", prefix}}), {.once = true});
+    const std::string_view body = reply.ok() ? reply->body : problem_.body;
+    const auto count = ParseDecimal<uint64_t>(JsonMember(body, "deleted"));
+    *deleted += count.value_or(0);
+    is_exact &= count ? JsonMember(body, "exhaustive") != "false" : !unsure_;
+    unsure_ = !is_exact;
+    fruitless = count.value_or(0) > 0 ? 0 : fruitless + 1;
+    if (reply.ok() || problem_.code != "unknown" || fruitless == kFruitlessCallsMax)
+      return reply.status();
   }
 }
 
@@ -479,7 +485,7 @@ Status Client::ExportAll(std::string_view prefix, bool weights, const ExportSink
     if (status.ok() || !taken.ok() || problem_.code != "cut") return status;
     if (generation.empty() && words > 0) generation = exported_generation_;
     fruitless = words > 0 ? 0 : fruitless + 1;
-    if (fruitless == kFruitlessExportsMax) return status;
+    if (fruitless == kFruitlessCallsMax) return status;
     if (options_.trace) {
       options_.trace(StrCat("the stream was interrupted after ", words,
                             " words; resuming after the last one"));

@@ -113,8 +113,9 @@ def compare_searches(programs: Path, other: Path) -> None:
     typed = [line.partition("\t")[0][:rng.randint(1, 14)]
              for line in rng.choices(lines, k=ROUNDS * REQUESTS)]
     print(f"{len(lines):,} phrases")
-    with contextlib.ExitStack() as stack:
-        before, now = (stack.enter_context(loaded(one, lines)) for one in (other, programs))
+    with loaded(other, lines) as source, contextlib.ExitStack() as stack:
+        before, now = (stack.enter_context(Node(one, data=Path(source.directory.name, "data")))
+                       for one in (other, programs))
         for name, targets in [("plain", searches(typed)), ("folded", searches(typed, fold="true"))]:
             report({f"{name}, the other build": (before, targets), name: (now, targets)})
 

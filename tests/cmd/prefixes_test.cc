@@ -13,7 +13,9 @@ namespace {
 
 TEST_CASE_METHOD(LiveNode, "del --prefix asks first, and needs one prefix") {
   Ok({"add", "old/a", "old/b", "older"});
-  for (const char* prefix : {"", "-"}) CHECK(Run({"del", "--yes", "--prefix", prefix}).status == 2);
+  CHECK(Run({"del", "--yes", "--prefix", ""}).status == 2);
+  CHECK(Run({"del", "--yes", "--prefix=old/", "--prefix=older"}).status == 2);
+  CHECK(Run({"del", "--prefix=new/"}).status == 1);
   CHECK(Run({"del", "--yes", "--prefix", "old/", "older"}).status == 2);
   CHECK(Run({"del", "--prefix", "old/"}).status == 2);
   const ToolResult declined = OnTerminal({"del", "--prefix", "old/"}, "n\n");

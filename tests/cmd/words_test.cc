@@ -35,6 +35,21 @@ TEST_CASE("a weight for words that are there already is told") {
   CHECK(RunAt(server, {"add", "w"}).error == "0 added, 1 already present\n");
 }
 
+TEST_CASE("del --prefix goes on after a timeout, and adds up the counts") {
+  const bool is_exact = GENERATE(true, false);
+  bool has_timed_out = false;
+  CannedServer server([&](const CannedRequest&) {
+    if (std::exchange(has_timed_out, true)) return Answer(200, R"({"deleted":2})");
+    return Answer(504, std::string(R"({"type":"urn:trifecta:problem:timeout","code":"timeout",)"
+                                   R"("retryable":true,"outcome":"unknown","deleted":5)") +
+                           (is_exact ? "}" : R"(,"exhaustive":false})"));
+  });
+  const ToolResult result = RunAt(server, {"del", "--prefix", "a", "--yes", "--json"});
+  CHECK(result.status == 0);
+  CHECK(result.output ==
+        (is_exact ? "{\"deleted\":7}\n" : "{\"deleted\":7,\"exhaustive\":false}\n"));
+}
+
 TEST_CASE("many words are one bulk request") {
   CannedServer server(
       Always(200, R"({"lines":5,"added":4,"existing":1,"rejected":0,"errors":[]})"));

@@ -1,5 +1,7 @@
 // Deletes all words with a prefix, or all items with such an id, in the batches of a bulk request.
+#include <algorithm>
 #include <chrono>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -21,7 +23,9 @@ namespace {
 Status DeleteBelow(const ApiContext& context, const std::string& prefix, const CallOptions& options,
                    BulkWriter* writer) {
   using std::chrono::steady_clock;
-  const auto stop_at = options.deadline - (options.deadline - steady_clock::now()) / 4;
+  const auto stop_at =
+      options.deadline - std::min<steady_clock::duration>(
+                             (options.deadline - steady_clock::now()) / 2, std::chrono::seconds(2));
   const Scope scope = writer->scope();
   const auto add = [&](const Result<storage::Page>& page) {
     for (size_t i = 0; page.ok() && i < page->size(); ++i)
@@ -52,7 +56,10 @@ void DeletePrefix(const ApiContext& context, const net::Request& request, net::R
   if (Refuses(&response, collection.status(), options.status(), prefix.status(),
               CheckTakesWords(context)))
     return;
-  if (prefix->empty() || request.Query("word") || request.Query("id")) {
+  std::string room;
+  const std::optional<std::string_view> body = SmallBodyOf(request, &room, &response);
+  if (!body) return;
+  if (prefix->empty() || request.Query("word") || request.Query("id") || !body->empty()) {
     response = net::ResponseFor(InvalidArgument(
         prefix->empty() ? "prefix: it is empty, which would delete everything; drop or replace the "
                           "collection instead"
@@ -75,9 +82,16 @@ void DeletePrefix(const ApiContext& context, const net::Request& request, net::R
         .Write(collection->name, StrCat("had a deletion by prefix: ", count, " deleted",
                                         status.ok() ? "" : " (incomplete)"));
   }
-  const std::string deleted = StrCat(R"("deleted":)", count);
-  if (status.ok()) response.body = StrCat('{', deleted, '}');
-  if (!status.ok()) response = WriteProblem(status, false, deleted);
+  // A part of a failed batch may be stored.
+  const std::string deleted =
+      StrCat(R"("deleted":)", count, stored.ok() ? "" : R"(,"exhaustive":false)");
+  if (status.ok()) {
+    response.body = StrCat('{', deleted, '}');
+  } else if (count == 0 && stored.ok()) {
+    response = net::ResponseFor(status, deleted);
+  } else {
+    response = WriteProblem(status, false, deleted);
+  }
 }
 
 }  // namespace trifecta::daemon

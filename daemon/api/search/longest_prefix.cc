@@ -58,8 +58,10 @@ void GetLongestPrefix(const ApiContext& context, const net::Request& request,
       });
   if (Refuses(&response, found.status())) return;
   if (!found->live()) {
-    response =
-        net::ProblemResponse(404, "word_not_found", StrCat("no stored word begins ", Shown(*word)));
+    response = net::ProblemResponse(
+        404, "word_not_found",
+        StrCat("no stored word ", delimiter->empty() ? "" : "that ends at a delimiter ", "begins ",
+               Shown(*word)));
     return;
   }
   std::string& json = response.body = R"({"word":)";

@@ -92,6 +92,7 @@ TEST_CASE_METHOD(PathApi, "Deleting a prefix counts its words, and erases what b
   Add(R"("word":"go/dog","blocked":true)");
   for (const char* query : {"prefix=", "prefix=go&word=go", "prefix=%01"})
     CHECK(Call("DELETE", StrCat("/api/v1/words?", query)).status >= 400);
+  CHECK(Call("DELETE", "/api/v1/words?prefix=go", R"({"word":"go"})").status == 400);
   CHECK(Call("DELETE", "/api/v1/words?prefix=go/d").body == R"({"deleted":2})");
   CHECK(Call("DELETE", "/api/v1/words?prefix=go/d").body == R"({"deleted":0})");
   CHECK(Json(Call("GET", "/api/v1/words?word=go/dog"))["blocked"].boolean());
