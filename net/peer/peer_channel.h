@@ -76,11 +76,11 @@ class PeerHost {
   virtual void QueueConnect(ConnectionPtr connection) = 0;
   // Has the loop call OnEvent of its channel.
   virtual void QueueEvent(ConnectionPtr connection) = 0;
+  // Keeps it until no event of this turn can name it any more.
+  virtual void Retire(ConnectionPtr connection) = 0;
 
   // The loop's thread.
   virtual Status Watch(PeerConnection* connection) = 0;
-  // Keeps it until no event of this turn can name it any more.
-  virtual void Retire(ConnectionPtr connection) = 0;
   virtual std::optional<Result<std::vector<SocketAddress>>> Resolve(const Endpoint& endpoint) = 0;
   virtual void ForgetName(const Endpoint& endpoint) = 0;
   // Nobody can be reached at the address: what was refused there, under any id, is of the past.

@@ -63,7 +63,11 @@ class PeerTransport::Loop final : public PeerHost {
   void QueueConnect(ConnectionPtr connection) override;
   void QueueEvent(ConnectionPtr connection) override;
   Status Watch(PeerConnection* connection) override;
-  void Retire(ConnectionPtr connection) override { retired_.push_back(std::move(connection)); }
+  // Any thread may find that a connection has an outdated key.
+  void Retire(ConnectionPtr connection) override {
+    MutexLock lock(&tasks_mutex_);
+    retired_.push_back(std::move(connection));
+  }
   std::optional<Result<std::vector<SocketAddress>>> Resolve(const Endpoint& endpoint) override {
     return resolver_.Find(endpoint);
   }
@@ -72,6 +76,12 @@ class PeerTransport::Loop final : public PeerHost {
 
  private:
   using PeerPtr = std::shared_ptr<Peer>;
+
+  void FreeRetired() {
+    std::vector<ConnectionPtr> freed;  // after the lock is released
+    MutexLock lock(&tasks_mutex_);
+    freed.swap(retired_);
+  }
 
   // What other threads have queued for the loop.
   struct Tasks {
@@ -112,6 +122,7 @@ class PeerTransport::Loop final : public PeerHost {
 
   Mutex tasks_mutex_;
   Tasks tasks_ TRIFECTA_GUARDED_BY(tasks_mutex_);
+  std::vector<ConnectionPtr> retired_ TRIFECTA_GUARDED_BY(tasks_mutex_);
 
   std::atomic<bool> woken_{false};
   // When the loop checks all deadlines next, and the earliest deadline before that which has been
@@ -124,7 +135,6 @@ class PeerTransport::Loop final : public PeerHost {
   // The loop's own.
   PeerResolver resolver_;
   std::vector<char> scratch_;
-  std::vector<ConnectionPtr> retired_;
 };
 
 Status PeerTransport::Loop::Open() {
@@ -315,7 +325,7 @@ void PeerTransport::Loop::Run() {
     if (now.time_since_epoch().count() >= check_at_.load()) CheckDeadlines(now);
     const Clock::rep soonest = soonest_.exchange(kNever);
     if (soonest < check_at_.load()) check_at_.store(soonest);
-    retired_.clear();
+    FreeRetired();
   }
   CloseAll();
 }
@@ -401,7 +411,7 @@ void PeerTransport::Loop::CloseAll() {
     MutexLock lock(&tasks_mutex_);
     tasks_ = {};
   }
-  retired_.clear();
+  FreeRetired();
 }
 
 // --- the face
