@@ -51,7 +51,7 @@ TEST_CASE("invalid collections, values and combinations of options send nothing"
                                             {"add", "a", "--value", "1", "--no-value"},
                                             {"block", "-", "a"},
                                             {"add", "a", "--id", "1"},
-                                            {"search", "a", "b"},
+                                            {"get", "-", "a"},
                                             {"search", "a", "--tag", "t"},
                                             {"-C", "a", "add", "New", "York", "--id", "1"},
                                             {"-C", "a", "add", "a", "--id", ""},

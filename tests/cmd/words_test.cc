@@ -38,7 +38,8 @@ TEST_CASE("a weight for words that are there already is told") {
 TEST_CASE("del --prefix goes on after a timeout, and adds up the counts") {
   const bool is_exact = GENERATE(true, false);
   bool has_timed_out = false;
-  CannedServer server([&](const CannedRequest&) {
+  CannedServer server([&](const CannedRequest& request) {
+    if (request.method != "DELETE") return Answer(200, "{}");
     if (std::exchange(has_timed_out, true)) return Answer(200, R"({"deleted":2})");
     return Answer(504, std::string(R"({"type":"urn:trifecta:problem:timeout","code":"timeout",)"
                                    R"("retryable":true,"outcome":"unknown","deleted":5)") +

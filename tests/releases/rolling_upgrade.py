@@ -303,7 +303,10 @@ class FoldedSearches:
         for query in self.QUERIES:
             found = self._all_pages(node, *query, 10)
             expected = [word for word in self._old[query] if word in self.words]
-            require(found == expected, f"{query} on {node.name} returned {found}, not {expected}")
+            # An upgraded node also takes a typed space for an apostrophe.
+            further = [word for word in self.words if query[0] == "zur s" and "'" in word]
+            either = expected, sorted(expected + further, key=lambda word: -self.words[word])
+            require(found in either, f"{query} on {node.name} returned {found}, not {expected}")
 
     def _all_pages(self, node: Node, text: str, typos: str, limit: int) -> list[str]:
         parameters = {"q": text, "fold": "true", "typos": typos, "limit": str(limit)}

@@ -398,7 +398,8 @@ TEST_CASE("a search asks few of 100 nodes, since neighbouring words lie together
       INFO("set " << static_cast<int>(set) << ", zones " << zones);
       CHECK(cluster.Fullest() <= 1.2);
       CHECK(cluster.NodesAsked(1, false) < 9);
-      CHECK(cluster.NodesAsked(3, true) < 11);
+      // Any punctuation may precede each folded letter, and it lies between digits and letters.
+      CHECK(cluster.NodesAsked(3, true) < 15);
     }
   }
 }

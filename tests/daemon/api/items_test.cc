@@ -262,7 +262,7 @@ TEST_CASE("An increment counts for a stored item, and creates one only with a te
   api.Add({kMunich});
   CHECK(ProblemOf(api.Post(R"({"id":"1","increment":1})")) == "404 item_not_found");
   CHECK(api.Post(R"({"id":2867714,"increment":9})").body ==
-        R"({"id":"2867714","created":false,"weight":1260400})");
+        R"({"id":"2867714","created":false,"weight":1260400,"value":{"url":"/c/2867714"}})");
   api.Add({R"({"id":"2867714","text":"Leeds","increment":1})"});
   CHECK(api.Weight("2867714") == 1260401);
   CHECK(api.Find("münchen", "&tag=country=DE") == "2867714");
