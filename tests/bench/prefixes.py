@@ -114,6 +114,8 @@ def compare_searches(programs: Path, other: Path) -> None:
              for line in rng.choices(lines, k=ROUNDS * REQUESTS)]
     print(f"{len(lines):,} phrases")
     with loaded(other, lines) as source, contextlib.ExitStack() as stack:
+        source.process.terminate()
+        source.process.wait()
         before, now = (stack.enter_context(Node(one, data=Path(source.directory.name, "data")))
                        for one in (other, programs))
         for name, targets in [("plain", searches(typed)), ("folded", searches(typed, fold="true"))]:
