@@ -43,9 +43,9 @@ class Searcher {
  private:
   static constexpr size_t kFacetedPageBytesMax = 16 << 10;
 
-  // Sets the counts of the plan's page. `items` are those of the page, or null if it has words.
   Status ListChildren(const View& view, bool counts_hold, const SearchPlan& plan, size_t limit,
                       Page* page);
+  // Sets the counts of the plan's page. `items` are those of the page, or null if it has words.
   Status Count(const View& view, bool counts_hold, ItemLayers* items, const SearchPlan& plan,
                Page* page);
 
