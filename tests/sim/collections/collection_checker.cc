@@ -598,8 +598,10 @@ class CollectionJudge {
 
   std::string WritesOf(const CollectionRequest& read, std::string_view word) {
     std::string text = StrCat("writes of '", word, "':\n");
-    for (const CollectionRequest* write : RegisterOf(read, word).writes()) {
-      if (write->begin < read.end) text += "  " + Describe(*write);
+    for (const CollectionRequest& write : history_.requests) {  // also those without an effect
+      if (WritesWords(write.verb) && write.name == read.name && write.begin < read.end &&
+          std::ranges::count(write.words, word) > 0)
+        text += "  " + Describe(write);
     }
     return text;
   }
@@ -612,8 +614,8 @@ class CollectionJudge {
   const bool strict_;
   std::map<std::string_view, const CollectionRequest*> writers_;  // by value
   std::map<std::string_view, Requests> changes_;                  // drops and publishes, by name
-  std::map<std::pair<std::string_view, Generation>, Words> words_;
-  std::map<uint64_t, Millis> times_;  // of events
+  std::map<std::pair<std::string, Generation>, Words> words_;     // a backdated read is a temporary
+  std::map<uint64_t, Millis> times_;                              // of events
   std::vector<Violation> violations_;
 };
 
