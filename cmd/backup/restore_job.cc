@@ -9,9 +9,9 @@
 #include <utility>
 
 #include "cmd/backup/backup_reader.h"
-#include "cmd/backup/stored_words.h"
 #include "cmd/cli/client_pool.h"
 #include "cmd/load/batch_sender.h"
+#include "cmd/load/comparison.h"
 #include "cmd/load/index_wait.h"
 #include "cmd/load/load_failure.h"
 #include "cmd/load/load_summary.h"
@@ -79,7 +79,21 @@ class RestoreJob {
 
     progress_ = std::make_unique<Progress>(&out_, options_.progress, [this] { return State(); });
     StartSender();
-    while (more && Take(item)) more = backup.Next(&item);
+    const auto take = [&](const net::ExportedEntry* stored, bool is_blocked) {
+      if (!Take(item, stored != nullptr || is_blocked)) return Status(StatusCode::kCancelled, "");
+      more = backup.Next(&item);
+      return Status::Ok();
+    };
+    const auto key = [&] { return more && item.kind == BackupItem::Kind::kWord ? item.word : ""; };
+    while (more && (begun_ || item.kind == BackupItem::Kind::kCollection || BeginCollection({}))) {
+      const Status taken = merger_ && !key().empty()
+                               ? Comparison{key, take}.Run(&*merger_, &problem_)
+                               : take(nullptr, false);
+      if (taken.ok()) continue;
+      if (!problem_ && taken.code() != StatusCode::kCancelled)
+        refusal_ = ExplainIncomplete(context_, {}, taken, "Run the same command again.");
+      break;
+    }
     if (!more && backup.status().ok()) EndCollection();
     sender_->Drain();
     reading_ = backup.status();
@@ -271,11 +285,12 @@ class RestoreJob {
             .seconds = Elapsed()};
   }
 
-  bool Take(const BackupItem& item) {
+  // --merge leaves an entry that `is_stored` as the cluster has it. A blocked one counts, because a
+  // write would change what its block remembers.
+  bool Take(const BackupItem& item, bool is_stored) {
     if (item.kind == BackupItem::Kind::kCollection) {
       return EndCollection() && BeginCollection(item.collection);
     }
-    if (!begun_ && !BeginCollection({})) return false;
     if (!IsSelected(collection_)) return true;
     if (!CreateWithSettings()) return false;
     const bool blocked = item.kind == BackupItem::Kind::kBlock;
@@ -291,24 +306,18 @@ class RestoreJob {
       return false;
     batch_->blocks = blocked;
     batch_->ndjson = sends_json_;
-    const Result<bool> stored = IsStored(item.word, blocked);
-    if (!stored.ok()) return FailCall();
-    if (*stored) {
+    if (merger_ && blocked) {
+      const auto entry = client_.Get(item.word, true);
+      if (!entry.ok()) return FailCall();
+      is_stored = entry->found || entry->blocked;
+    }
+    if (is_stored) {
       ++batch_->kept;
     } else {
       batch_->Add(line, item.line.number);
     }
     batch_->end_line = item.line.number + 1;
     return true;
-  }
-
-  // Whether --merge leaves this entry as the cluster has it.
-  Result<bool> IsStored(std::string_view word, bool blocked) {
-    if (stored_words_ == nullptr) return false;
-    if (!blocked) return stored_words_->Has(word);
-    const auto entry = client_.Get(word, true);
-    if (!entry.ok()) return entry.status();
-    return entry->found || entry->blocked;
   }
 
   // Visitors must not see the details that the backup's release has kept from them.
@@ -336,6 +345,7 @@ class RestoreJob {
     scope_.is_whole = knows_whole_;
     begun_at_ = SystemClock()->WallMilliseconds();
     written_ = false;
+    merger_.reset();
     if (!IsSelected(collection)) return true;
     if (!checked_ && !CheckTarget(collection)) return false;
     if (!collection.name.empty()) ++collections_;
@@ -357,7 +367,7 @@ class RestoreJob {
         !std::exchange(has_awaited_leases_, true))
       AwaitLeases(&client_, collection.name);
     merges_items_ = merge_ && exists && collection.has_items();
-    stored_words_ = merge_ && exists ? std::make_unique<StoredWords>(&client_) : nullptr;
+    if (merge_ && exists) merger_.emplace(OptionsForComparison(client_.options(), false));
     return true;
   }
 
@@ -539,9 +549,9 @@ class RestoreJob {
   uint64_t begun_at_ = 0;  // milliseconds since 1970
   BackupCollection collection_;
   net::Scope scope_;
-  bool knows_whole_ = false;                   // the cluster; see Scope::is_whole
-  bool written_ = false;                       // a batch of it was submitted
-  std::unique_ptr<StoredWords> stored_words_;  // null: nothing to merge with
+  bool knows_whole_ = false;           // the cluster; see Scope::is_whole
+  bool written_ = false;               // a batch of it was submitted
+  std::optional<net::Client> merger_;  // reads what it is merged with, if anything
   std::unique_ptr<Batch> batch_;
 
   Status reading_;

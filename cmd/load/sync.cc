@@ -17,14 +17,6 @@ namespace {
 constexpr uint64_t kOriginsPerInput = uint64_t{1} << 40;
 constexpr uint64_t kRowsPerInterruptCheck = 4096;
 
-// Below a quorum, the export could be stale, and writes could undo concurrent increments.
-net::ClientOptions SyncClientOptions(net::ClientOptions options, bool records) {
-  options.scope.records = records;
-  if (options.consistency != "all") options.consistency = "quorum";
-  options.scope.unparsed_exports = true;
-  return options;
-}
-
 }  // namespace
 
 Sync::Sync(Context* context, const LoadOptions& options, const net::CollectionInfo& collection,
@@ -33,39 +25,12 @@ Sync::Sync(Context* context, const LoadOptions& options, const net::CollectionIn
       options_(options),
       of_items_(collection.has_items()),
       reject_(std::move(reject)),
-      client_(SyncClientOptions(context->client().options(), of_items_)),
+      client_(OptionsForComparison(context->client().options(), of_items_)),
       plan_({options.sync.keep_weights, options.sync.tag, options.sync.expect, rewrites_all,
              options.replace},
             net::HalfLifeSeconds(collection.settings), TemporaryDirectory(context->process())),
       originals_(TemporaryDirectory(context->process())),
-      phase_start_(std::chrono::steady_clock::now()),
-      export_(std::async(std::launch::async, [this] { return Export(); })) {}
-
-// Even with a tag, all items are read: the input must not take the ids of the others.
-Status Sync::Export() {
-  for (const bool blocks : {false, true}) {
-    Status kept;
-    const auto keep = [&](const net::ExportedEntry& entry) {
-      ++done_;
-      stored_ += blocks ? 0 : 1;
-      return kept = abandoned_ ? Status(StatusCode::kCancelled, "")
-                               : plan_.AddStored(entry.word, entry.line, blocks);
-    };
-    const Status read = client_.ExportAll("", true, keep, blocks);
-    TRIFECTA_RETURN_IF_ERROR(kept);
-    if (!read.ok()) {
-      const net::Problem& problem = client_.problem();
-      if (problem.code == "collection_not_found" && done_ == 0) break;
-      problem_ = problem;
-      return read;
-    }
-    // The plan is void if the collection is replaced, and nodes then refuse this generation.
-    net::Scope scope = client_.scope();
-    scope.generation = client_.exported_generation();
-    client_.Use(std::move(scope));
-  }
-  return Status::Ok();
-}
+      phase_start_(std::chrono::steady_clock::now()) {}
 
 Status Sync::Add(size_t input, const Line& line, SyncRow row) {
   row.origin = input * kOriginsPerInput + line.number;
@@ -78,16 +43,13 @@ std::optional<Error> Sync::Plan(uint64_t rows, uint64_t rejected) {
   rejected_ = rejected;
   if (auto refusal = CheckExpectedRows(options_.sync.expect, rows, "Nothing was changed."))
     return refusal;
-  phase_ = "reading the collection";
-  Status status = export_.get();
-  BeginPhase("comparing", std::max<uint64_t>(rows, done_));
+  BeginPhase("comparing", rows);
   const auto step = [this] {
     const bool ends = done_++ % kRowsPerInterruptCheck == 0 && context_.interrupted();
     return ends ? Status(StatusCode::kCancelled, "") : Status::Ok();
   };
-  if (status.ok()) {
-    status = plan_.Compare(step, [this](const SyncRow& row) { return RejectForeign(row); });
-  }
+  const Status status = plan_.Compare(&client_, &problem_, step,
+                                      [this](const SyncRow& row) { return RejectForeign(row); });
   if (!status.ok()) return ExplainIncomplete(context_, problem_, status, "Nothing was changed.");
   // This also holds if rejected lines prevent the deletions: a wrong file must not be added.
   if (auto objection = Objection(); objection && !options_.dry_run) return objection;
@@ -198,7 +160,7 @@ void Sync::Describe(ProgressState* state) const {
   if (phase_ == nullptr) return;
   state->name = phase_;
   state->words = done_;
-  state->words_in_all = total_;
+  state->words_in_all = std::max(total_.load(), state->words);
   state->size = 0;
   state->seconds =
       std::chrono::duration<double>(std::chrono::steady_clock::now() - phase_start_.load()).count();

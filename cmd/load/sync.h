@@ -1,12 +1,11 @@
-// `load --sync`, and `--replace` without a generation: exports the collection while the input is
-// read, checks the guards against the complete SyncPlan, and only then writes it.
+// `load --sync`, and `--replace` without a generation: checks the guards against the complete
+// SyncPlan, and only then writes it.
 #pragma once
 
 #include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <functional>
-#include <future>
 #include <optional>
 #include <string>
 
@@ -25,10 +24,9 @@ class Sync {
   // Receives rows that are rejected after they were read, one call at a time.
   using Reject = std::function<void(size_t input, const RejectedLine& line)>;
 
-  // Starts the export. The first two outlive this.
+  // The first two outlive this.
   Sync(Context* context, const LoadOptions& options, const net::CollectionInfo& collection,
        bool rewrites_all, Reject reject);
-  ~Sync() { abandoned_ = true; }
 
   // `row` has a key, a weight and JSON.
   Status Add(size_t input, const Line& line, SyncRow row);
@@ -44,13 +42,12 @@ class Sync {
   std::optional<Error> Apply(const SendOptions& send);
 
   // The entries of the whole collection before the sync.
-  uint64_t stored() const { return stored_; }
+  uint64_t stored() const { return plan_.stored; }
   const Synced& result() const { return result_; }
   // Once the input is read, replaces the state with that of the current phase.
   void Describe(ProgressState* state) const;
 
  private:
-  Status Export();
   void BeginPhase(const char* name, uint64_t entries);
   Status RejectForeign(const SyncRow& row);
   void TakeRejected(RejectedLine line);
@@ -61,20 +58,17 @@ class Sync {
   const LoadOptions& options_;
   const bool of_items_;
   const Reject reject_;
-  net::Client client_;  // the export's, until that ends
+  net::Client client_;
   SyncPlan plan_;
   Spool originals_;                      // of all rows, with --rejects
   std::optional<net::Problem> problem_;  // if a request failed
   std::optional<size_t> empty_input_;
   uint64_t rejected_ = 0;
-  uint64_t stored_ = 0;  // entries of the whole collection, once the export has ended
   Synced result_;
 
   std::atomic<const char*> phase_ = nullptr;
   std::atomic<std::chrono::steady_clock::time_point> phase_start_;
   std::atomic<uint64_t> done_ = 0, total_ = 0;
-  std::atomic<bool> abandoned_ = false;
-  std::future<Status> export_;  // last: its thread ends before what it uses
 };
 
 }  // namespace trifecta::cmd

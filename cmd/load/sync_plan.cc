@@ -136,9 +136,7 @@ SyncPlan::SyncPlan(SyncOptions options, uint32_t half_life, const std::string& d
       options_(std::move(options)),
       directory_(directory),
       tag_json_(JsonWriter().String(options_.tag).Take()),
-      fading_(IgnoredFading(half_life)),
-      stored_{Spool(directory)},
-      blocks_{Spool(directory)} {}
+      fading_(IgnoredFading(half_life)) {}
 
 Status SyncPlan::AddInput(SyncRow row) {
   if (!input_) {
@@ -150,48 +148,33 @@ Status SyncPlan::AddInput(SyncRow row) {
   return input_->Add(line_);
 }
 
-Status SyncPlan::AddStored(std::string_view key, std::string_view json, bool is_block) {
-  Export& list = is_block ? blocks_ : stored_;
-  // In another order, entries would be missed in the input, and deleted.
-  if (key <= list.last_key || key.find('\t') != std::string_view::npos) {
-    return {StatusCode::kInternal, "the cluster returned entries out of order"};
-  }
-  list.last_key = key;
-  EncodeWeighted({.key = key, .weight = 0, .json = json}, &stored_line_);
-  return list.rows.Append(stored_line_);
-}
-
-Status SyncPlan::Compare(const std::function<Status()>& step,
+// Even with a tag, all items are read: the input must not take the ids of the others.
+Status SyncPlan::Compare(net::Client* client, std::optional<net::Problem>* problem,
+                         const std::function<Status()>& step,
                          const std::function<Status(const SyncRow&)>& reject) {
-  if (input_) TRIFECTA_RETURN_IF_ERROR(AdvanceInput());
-  TRIFECTA_RETURN_IF_ERROR(stored_.Advance());
-  TRIFECTA_RETURN_IF_ERROR(blocks_.Advance());
-  const SyncRow& stored = stored_.row;
-  while (true) {
-    const Result<SyncRow> row = NextDistinctInput();
-    if (!row.ok()) return row.status();
-    while (!stored.key.empty() && (row->key.empty() || stored.key < row->key)) {
-      TRIFECTA_RETURN_IF_ERROR(step());
-      if (IsInScope(stored)) TRIFECTA_RETURN_IF_ERROR(Put({stored.key}, &deletions));
-      TRIFECTA_RETURN_IF_ERROR(stored_.Advance());
-    }
-    if (row->key.empty()) return Status::Ok();
+  SyncRow row;
+  std::string line;
+  const auto row_of = [&](const net::ExportedEntry& entry) {
+    ++stored;
+    EncodeWeighted({.key = entry.word, .weight = 0, .json = entry.line}, &line);
+    return SyncRow::Decode(line);
+  };
+  const auto take_listed = [&](const net::ExportedEntry* entry, bool is_blocked) {
     TRIFECTA_RETURN_IF_ERROR(step());
-    if (stored.key != row->key) {
-      TRIFECTA_RETURN_IF_ERROR(PlanNew(*row));
-      continue;
-    }
+    const SyncRow old = entry != nullptr ? row_of(*entry) : SyncRow();
     // Every row has the tag, so an equal entry needs no parsing.
-    const bool is_ours = stored.json == row->json || IsInScope(stored);
-    TRIFECTA_RETURN_IF_ERROR(is_ours ? PlanExisting(*row) : reject(*row));
-    TRIFECTA_RETURN_IF_ERROR(stored_.Advance());
-  }
-}
-
-Status SyncPlan::Export::Advance() {
-  const Result<std::string_view> line = rows.Next();
-  if (line.ok()) row = SyncRow::Decode(*line);
-  return line.status();
+    TRIFECTA_RETURN_IF_ERROR(entry == nullptr                         ? PlanNew(row, is_blocked)
+                             : old.json == row.json || IsInScope(old) ? PlanExisting(row, old)
+                                                                      : reject(row));
+    return NextDistinctInput(&row);
+  };
+  const auto take_unlisted = [&](const net::ExportedEntry& entry) {
+    TRIFECTA_RETURN_IF_ERROR(step());
+    return IsInScope(row_of(entry)) ? Put({entry.word}, &deletions) : Status::Ok();
+  };
+  if (input_) TRIFECTA_RETURN_IF_ERROR(AdvanceInput());
+  TRIFECTA_RETURN_IF_ERROR(NextDistinctInput(&row));
+  return Comparison{[&row] { return row.key; }, take_listed, take_unlisted}.Run(client, problem);
 }
 
 Status SyncPlan::AdvanceInput() {
@@ -201,41 +184,36 @@ Status SyncPlan::AdvanceInput() {
 }
 
 // As in a load, the last row of a key counts, and keeps the parts that it does not name.
-Result<SyncRow> SyncPlan::NextDistinctInput() {
-  SyncRow row;
+Status SyncPlan::NextDistinctInput(SyncRow* row) {
+  *row = {};
   while (!input_line_.empty()) {
-    const uint64_t earlier = row.weight;
-    std::string parts(row.json.starts_with(R"({"word":)") ? row.json : "");
-    row = SyncRow::Decode(distinct_line_.assign(input_line_));
-    if (row.weight == kNoWeight) row.weight = earlier;
-    if (!parts.empty()) row.json = distinct_json_ = WithLaterParts(std::move(parts), row.json);
+    const uint64_t earlier = row->weight;
+    std::string parts(row->json.starts_with(R"({"word":)") ? row->json : "");
+    *row = SyncRow::Decode(distinct_line_.assign(input_line_));
+    if (row->weight == kNoWeight) row->weight = earlier;
+    if (!parts.empty()) row->json = distinct_json_ = WithLaterParts(std::move(parts), row->json);
     TRIFECTA_RETURN_IF_ERROR(AdvanceInput());
-    if (input_line_.substr(0, input_line_.find('\t')) != row.key) break;
+    if (input_line_.substr(0, input_line_.find('\t')) != row->key) break;
     ++repeated;
   }
-  return row;
+  return Status::Ok();
 }
 
-Status SyncPlan::PlanNew(const SyncRow& row) {
-  while (!blocks_.row.key.empty() && blocks_.row.key < row.key) {
-    TRIFECTA_RETURN_IF_ERROR(blocks_.Advance());
-  }
-  const bool is_blocked = blocks_.row.key == row.key;
+Status SyncPlan::PlanNew(const SyncRow& row, bool is_blocked) {
   if (is_blocked ? options_.writes_blocked : !HasExpired(row)) return Put(row, &additions);
   ++(is_blocked ? blocked : unchanged);
   return Status::Ok();
 }
 
 // An exported weight is never written back: only a write without one keeps concurrent increments.
-Status SyncPlan::PlanExisting(SyncRow row) {
-  const SyncRow& stored = stored_.row;
+Status SyncPlan::PlanExisting(SyncRow row, const SyncRow& old) {
   const auto faded = static_cast<uint64_t>(std::round(static_cast<double>(row.weight) * fading_));
-  const bool has_weight = stored.weight <= row.weight && row.weight - stored.weight <= faded;
+  const bool has_weight = old.weight <= row.weight && row.weight - old.weight <= faded;
   if (has_weight || options_.keep_weights ||
       (row.weight != kNoWeight && !options_.rewrites_all && HasBaseWeight(row.json, row.weight) &&
-       HasBaseWeight(stored.json, row.weight)))
+       HasBaseWeight(old.json, row.weight)))
     row.weight = kNoWeight;
-  if (row.weight != kNoWeight || options_.rewrites_all || !HaveSameContent(row.json, stored.json))
+  if (row.weight != kNoWeight || options_.rewrites_all || !HaveSameContent(row.json, old.json))
     return Put(row, &changes);
   ++unchanged;
   return Status::Ok();
@@ -246,10 +224,10 @@ Status SyncPlan::Put(const SyncRow& row, Spool* spool) {
   return spool->Append(line_);
 }
 
-bool SyncPlan::IsInScope(const SyncRow& stored) const {
+bool SyncPlan::IsInScope(const SyncRow& old) const {
   if (options_.tag.empty()) return true;
-  if (stored.json.find(tag_json_) == std::string_view::npos) return false;
-  const Result<ItemObject> object = ParseItemObject(stored.json);
+  if (old.json.find(tag_json_) == std::string_view::npos) return false;
+  const Result<ItemObject> object = ParseItemObject(old.json);
   return object.ok() && std::ranges::count(object->item.tags, options_.tag) > 0;
 }
 

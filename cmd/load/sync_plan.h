@@ -1,5 +1,4 @@
-// What `load --sync` has to write: a merge of the sorted input with the exported entries and
-// blocks.
+// What `load --sync` has to write, by a Comparison of its sorted input.
 //
 // Both sides have the JSON of storage/record/entry_json.h, so entries are compared as bytes,
 // without parsing.
@@ -11,6 +10,7 @@
 #include <string>
 #include <string_view>
 
+#include "cmd/load/comparison.h"
 #include "cmd/load/load_job.h"
 #include "cmd/load/sorted_words.h"
 #include "cmd/load/spool.h"
@@ -32,7 +32,7 @@ struct SyncRow {
   static SyncRow Decode(std::string_view line);
 };
 
-// AddStored may run beside AddInput; all else needs one thread at a time.
+// One thread at a time.
 class SyncPlan {
  public:
   // `half_life` is in seconds, and 0 if weights do not fade.
@@ -40,37 +40,29 @@ class SyncPlan {
 
   // Here, `row.json` includes the weight, if there is one.
   Status AddInput(SyncRow row);
-  // A line of an export with weights, of entries or of blocks.
-  Status AddStored(std::string_view key, std::string_view json, bool is_block);
 
   // Fills the members below. `step` is called for each key, and `reject` for each row whose id is
   // stored without the tag. A failure of either ends the comparison.
-  Status Compare(const std::function<Status()>& step,
+  Status Compare(net::Client* client, std::optional<net::Problem>* problem,
+                 const std::function<Status()>& step,
                  const std::function<Status(const SyncRow&)>& reject);
 
   // The stored entries that the sync is responsible for.
   uint64_t in_scope() const { return changes.count() + unchanged + deletions.count(); }
 
   Spool additions, changes, deletions;  // of SyncRow
+  uint64_t stored = 0;                  // entries of the whole collection
   uint64_t unchanged = 0;
   uint64_t blocked = 0;
   uint64_t repeated = 0;  // rows that a later one replaces
 
  private:
-  struct Export {
-    Spool rows;
-    std::string last_key{};
-    SyncRow row{};  // the current one, while comparing
-
-    Status Advance();
-  };
-
   Status AdvanceInput();
-  Result<SyncRow> NextDistinctInput();
-  Status PlanNew(const SyncRow& row);
-  Status PlanExisting(SyncRow row);
+  Status NextDistinctInput(SyncRow* row);
+  Status PlanNew(const SyncRow& row, bool is_blocked);
+  Status PlanExisting(SyncRow row, const SyncRow& old);
   Status Put(const SyncRow& row, Spool* spool);
-  bool IsInScope(const SyncRow& stored) const;
+  bool IsInScope(const SyncRow& old) const;
 
   const SyncOptions options_;
   const std::string directory_, tag_json_;
@@ -78,8 +70,6 @@ class SyncPlan {
   std::unique_ptr<SortedWords> input_;  // null: there are no rows
   std::string_view input_line_;         // the next one
   std::string distinct_line_, distinct_json_, line_;
-  Export stored_, blocks_;
-  std::string stored_line_;
 };
 
 }  // namespace trifecta::cmd

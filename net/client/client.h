@@ -281,7 +281,7 @@ class Client {
   // be. Ok means that these were all, and of one generation; if that is replaced midway, the code
   // is "stale_generation".
   Status ExportAll(std::string_view prefix, bool weights, const ExportSink& sink,
-                   bool blocked = false, std::string_view after = {});
+                   bool blocked = false);
   // The generation that the last export read or is reading; empty for the default collection.
   const std::string& exported_generation() const { return exported_generation_; }
 

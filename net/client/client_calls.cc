@@ -468,8 +468,8 @@ Status Client::Export(std::string_view prefix, std::string_view after, bool weig
 }
 
 Status Client::ExportAll(std::string_view prefix, bool weights, const ExportSink& sink,
-                         bool blocked, std::string_view after) {
-  std::string last(after), generation = options_.scope.generation;
+                         bool blocked) {
+  std::string last, generation = options_.scope.generation;
   Status taken;  // by the sink
   for (int fruitless = 0;;) {
     uint64_t words = 0;
