@@ -282,6 +282,10 @@ int RunLoadJob(Context& context, const LoadOptions& options) {
   all.fields.search_gives_aliases = all.target.search_gives_aliases;
   all.fields.gives_leaves = all.target.gives_leaves;
   if (options.op == net::BulkOp::kUpdate) ChooseKindOfUpdate(context.settings().collection, &all);
+  if (all.fields.patches && !all.fields.merges && all.target.collection && !options.terse) {
+    all.target.values = SampleValues(context.client());
+    all.target.history.shown = all.target.values.Members();
+  }
   const bool adds = options.op == net::BulkOp::kAdd;
   all.fields.keeps_records = all.target.keeps_records && (adds || options.fields.patches);
   if (adds && !options.stop) all.fields.leniency = Leniency::kOptional;

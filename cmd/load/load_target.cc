@@ -6,9 +6,7 @@
 #include "storage/json/json_source.h"
 
 namespace trifecta::cmd {
-namespace {
 
-// Without a response, values are patched as the input has them.
 ValueShape SampleValues(net::Client& client) {
   constexpr uint64_t kSampledValues = 200;
   net::SearchRequest request;
@@ -21,8 +19,6 @@ ValueShape SampleValues(net::Client& client) {
     shape.Observe(JsonMember(item.json, "value"));
   return shape;
 }
-
-}  // namespace
 
 LoadTarget FindLoadTarget(net::Client& client, const std::string& name,
                           const LoadOptions& options) {
@@ -53,8 +49,6 @@ LoadTarget FindLoadTarget(net::Client& client, const std::string& name,
       const auto weight = client.Find(id);
       return !weight.ok() || weight->has_value();
     };
-    if (options.fields.patches) target.values = SampleValues(client);
-    history.shown = target.values.Members();
     if (adds && (options.fields.items || options.syncs || options.fields.has_column_flags())) {
       const Result<net::CollectionInfo> counted = client.ShowCollection(name);
       // A count needs every partition, and the load may not.

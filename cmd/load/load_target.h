@@ -31,4 +31,8 @@ struct LoadTarget {
 // Changes nothing.
 LoadTarget FindLoadTarget(net::Client& client, const std::string& name, const LoadOptions& options);
 
+// Without a response, values are patched as the input has them. This is a search, so the nodes then
+// index each batch at once, as for a collection with visitors.
+ValueShape SampleValues(net::Client& client);
+
 }  // namespace trifecta::cmd

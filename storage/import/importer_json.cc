@@ -80,7 +80,7 @@ Status Importer::ConvertDeclared() {
 }
 
 Status Importer::ConvertWord(const RecordRules& fields) {
-  if (!fields.empty() || fields.weight_scale != 1) {
+  if (!fields.empty() || fields.weight_scale) {
     TRIFECTA_RETURN_IF_ERROR(Assign(EntryOfJson(text_, fields), &entry_));
     return TakeWord(fields);
   }
@@ -300,11 +300,11 @@ Status Importer::TakeUpdate() {
     if (record.ok())
       SetOrigin({.flags = is_table_ ? uint8_t{Origin::kRow} : uint8_t{0}}, *record, &item);
   }
+  if (given.merges) return ValidateItemId(key_ = item.id);
   auto unread = std::move(entry_.unread_numbers);
   const std::string json = ItemJson(entry_);
-  TRIFECTA_RETURN_IF_ERROR(ConvertPatch(
-      !sources_ || given.merges ? json
-                                : WithSources(json, JsonWriter().Strings(*sources_).Take())));
+  TRIFECTA_RETURN_IF_ERROR(
+      ConvertPatch(sources_ ? WithSources(json, JsonWriter().Strings(*sources_).Take()) : json));
   entry_.unread_numbers = std::move(unread);
   return Status::Ok();
 }
