@@ -31,7 +31,7 @@ FileFormat FormatOf(const Arguments& arguments) {
 Status ReadStyles(const Arguments& arguments, RecordRules* fields) {
   const Result<uint64_t> scale = arguments.Number("weight-scale", 1, 1, kWeightScaleMax);
   if (!scale.ok()) return scale.status();
-  fields->weight_scale = static_cast<double>(*scale);
+  if (arguments.Has("weight-scale")) fields->weight_scale = static_cast<double>(*scale);
   for (const std::string& one : arguments.Values("style")) {
     const size_t at = one.rfind('=');
     if (at == 0 || at == std::string::npos ||

@@ -27,7 +27,7 @@ Result<WordObject> WordOfJson(std::string_view value, const std::string& field, 
 }
 
 Result<ItemObject> EntryOfJson(std::string_view value, const RecordRules& fields) {
-  if (fields.weight_scale != 1 && fields.weight.empty()) {
+  if (fields.weight_scale && fields.weight.empty()) {
     RecordRules named = fields;
     named.weight = "weight";
     return EntryOfJson(value, named);

@@ -238,7 +238,8 @@ class ListDetector {
   // Fails if most weights are invalid.
   Status SampleWeights() {
     shape_.weights =
-        WeightColumn(WeightColumn::Point::kUnknown, false, options_.given.weight_scale);
+        WeightColumn(WeightColumn::Point::kUnknown, options_.given.weight_scale.has_value(),
+                     options_.given.WeightScale());
     std::vector<std::string> first;
     for (const std::string_view line : lines_) {
       const std::string_view number = SplitWordLine(line, shape_).second;

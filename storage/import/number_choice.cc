@@ -101,11 +101,12 @@ void ChooseLastingStyles(const RecordSample& sample, bool stores, FieldChoice* c
     choice->doubt = {StrCat("the collection reads '", path,
                             "' in another style; first give its fields ", style.SettingFor(path))};
   };
-  if (const double given = std::exchange(fields.weight_scale, 1); fields.has_weight()) {
+  if (const std::optional<double> given = std::exchange(fields.weight_scale, {});
+      fields.has_weight()) {
     NumberStyle style = fields.styles[fields.weight];
-    if (given != 1 || (stores && style.scale == 1))
-      style.scale = given != 1 ? given : ScaleOfWeights(sample.Find(fields.weight));
-    if (given == 1 && style != fields.styles[fields.weight])
+    if (given || (stores && style.scale == 1))
+      style.scale = given ? *given : ScaleOfWeights(sample.Find(fields.weight));
+    if (!given && style != fields.styles[fields.weight])
       choice->notes.push_back({StrCat("the weights in '", fields.weight, "' are multiplied by ",
                                       static_cast<uint64_t>(style.scale))});
     set(fields.weight, style);

@@ -55,7 +55,7 @@ class Planner {
     plan_.weights = WeightColumn(plan_.is_workbook              ? Point::kLikelyDecimal
                                  : plan_.shape.separator == ';' ? Point::kLikelyGroups
                                                                 : Point::kUnknown,
-                                 fields_.items, fields_.WeightScale());
+                                 fields_.items || fields_.weight_scale, fields_.WeightScale());
     std::vector<std::string> first;
     for (CsvReader reader(SourceOf(sample), plan_.shape.separator); reader.Next();) {
       const CsvRow& row = reader.row();

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -38,7 +39,7 @@ struct RecordRules : Fields {
   Renames renames{};
   // Columns, each with one of the words for a style in storage/import/number_choice.h.
   std::vector<std::pair<std::string, std::string>> stated_styles{};
-  double weight_scale = 1;  // of words; that of items is in the style of their weight
+  std::optional<double> weight_scale{};  // of words; that of items is in the style of their weight
   // Further names that no whole tag may have, besides those of tags().
   std::vector<std::string> reserved{};
 
@@ -65,7 +66,7 @@ struct RecordRules : Fields {
   bool Declares(std::string_view path) const {
     return std::ranges::count(members[kNumbersMember], path) > 0 || HasLeafNumber(path);
   }
-  double WeightScale() const { return weight_scale != 1 ? weight_scale : styles[weight].scale; }
+  double WeightScale() const { return weight_scale.value_or(styles[weight].scale); }
   bool makes_items() const { return items || has_item_parts(); }
 };
 

@@ -145,6 +145,15 @@ TEST_CASE("reports keep their popularity, and ranks and codes never become weigh
         "desk\t1250\nlamp\t500\n");
 }
 
+TEST_CASE("--weight-scale 1 rounds the weights of words, and leaves those of items unscaled") {
+  CertainLoader loader;
+  CHECK(loader.Plain("lamp\t0.4\ndesk\t1.75\n", {"--weight-scale=1"}) == "desk\t2\nlamp\t0\n");
+  const std::string table = Priced({"0.4", "1.75"}, "score");
+  const auto items =
+      loader.Load("", table, {"--items", "--weight-field=score", "--weight-scale=1"});
+  CHECK(Each(items.dump, "weight") == "0 2");
+}
+
 TEST_CASE("a list with tabs is read with the care that a table gets") {
   CertainLoader loader;
   const std::string both = "desk\t5\nlamp\t9\n";
