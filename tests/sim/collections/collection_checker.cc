@@ -516,6 +516,13 @@ class CollectionJudge {
           std::ranges::count(listed, entry.first, &storage::SortKey::key) != 0) {
         continue;
       }
+      // A merge may miss a word whose greater weight only some replicas have (rare-failures.md).
+      const auto may_raise = [&search](const CollectionRequest* write) {
+        return write->begin < search.end && EndOf(*write) > search.begin &&
+               (write->verb == Verb::kIncrement ||
+                (write->verb == Verb::kPut && write->weight != kNoWeight));
+      };
+      if (is_ranked && std::ranges::any_of(entry.second.writes(), may_raise)) continue;
       if (!MayBeHidden(entry.second, search)) ReportWord(search, entry.first, false);
     }
   }
