@@ -8,14 +8,17 @@ import json
 from collections.abc import Callable
 from functools import partial
 from random import Random
+from urllib.parse import quote
 
 from caller import Caller, Json, Refused
 from deployment import Deployment, Failure
 from item_operations import batch
 from operation import compact
 
-KEYS = ["ant", "bee", "cat", "dog", "elk"]
+KEYS = ["a", "a/b", "a/b/c", "ab", "d/e"]
+PREFIXES = ["a", "a/", "a/b/", "d", "z"]
 Entries = dict[str, Json]
+in_path = partial(quote, safe="")
 
 
 class Parts:
@@ -106,10 +109,17 @@ class Parts:
 
     def by_delete(self) -> None:
         key = self.random.choice(KEYS)
-        self.one_of(partial(self.send, "DELETE", f"{self.route_of_one}/{key}"),
+        self.one_of(partial(self.send, "DELETE", f"{self.route_of_one}/{in_path(key)}"),
                     partial(self.send, "POST", "/bulk?op=delete", [{self.key: key}]),
                     partial(self.command, "del", key), partial(self.command, "del", "-", text=key))
         self.entries.pop(key, None)
+
+    def by_delete_prefix(self) -> None:
+        prefix = self.random.choice(PREFIXES)
+        self.one_of(partial(self.send, "DELETE", f"{self.route_of_one}?prefix={prefix}"),
+                    partial(self.command, "del", "--prefix", prefix, "--yes"))
+        self.entries = {key: entry for key, entry in self.entries.items()
+                        if not key.startswith(prefix)}
 
     def set_block(self, key: str, blocked: bool) -> None:
         line, name = {self.key: key, "blocked": blocked}, "block" if blocked else "unblock"
@@ -151,6 +161,26 @@ class WordParts(Parts):
 
     def exported(self, line: Json) -> Json:
         return {name: line[name] for name in ("weight", "value", "expires") if name in line}
+
+    def compare(self) -> None:
+        """Children and longest prefixes also follow the live words."""
+        super().compare()
+        live = sorted(filter(self.is_live, self.entries))
+        prefix = self.random.choice(["", *PREFIXES])
+        children: dict[str, int] = {}
+        for word in live:
+            if word.startswith(prefix):
+                child = word[:word.find("/", len(prefix)) + 1] or word
+                children[child] = max(children.get(child, 0), self.entries[word]["weight"])
+        page = self.send("GET", f"/search?q={prefix}&delimiter=/&weights=true")
+        ranked = sorted(children.items(), key=lambda one: (one[0] != prefix, -one[1], one[0]))
+        if list(zip(page["results"], page["weights"])) != ranked:
+            raise Failure(f"children: {page}, and not {ranked}")
+        path = self.random.choice(KEYS) + "/x"
+        longest = max(filter(path.startswith, live), default=None)
+        if (found := self.send("GET", f"/words?word={path}&longest=true")).get("word") != longest:
+            raise Failure(f"longest prefix: {found}, and not {longest}")
+        self.comparisons += 2
 
     def draw(self, least: int = 0) -> Json:
         """The parts that a write names. None removes one."""
@@ -197,7 +227,7 @@ class WordParts(Parts):
     def by_add(self) -> None:
         word, parts = self.random.choice(KEYS), self.draw()
         self.one_of(partial(self.send, "POST", "/words", {"word": word, **parts}),
-                    partial(self.send, "PUT", f"/words/{word}", parts))
+                    partial(self.send, "PUT", f"/words/{in_path(word)}", parts))
         self.write(word, parts)
 
     def by_add_command(self) -> None:
@@ -221,7 +251,7 @@ class WordParts(Parts):
 
     def by_patch(self) -> None:
         word, parts = self.random.choice(KEYS), self.draw(1)
-        self.one_of(partial(self.send, "PATCH", f"/words/{word}", parts),
+        self.one_of(partial(self.send, "PATCH", f"/words/{in_path(word)}", parts),
                     partial(self.command, "update", word, *self.flags_of(parts)))
         self.write_lines([{"word": word, **parts}], self.is_live)
 
@@ -315,13 +345,13 @@ class ItemParts(Parts):
 
     def by_put(self) -> None:
         record = self.draw_records()[0]
-        self.send("PUT", f"/items/{record['objectID']}?records=true", record)
+        self.send("PUT", f"/items/{in_path(record['objectID'])}?records=true", record)
         self.write([record])
 
     def by_patch(self) -> None:
         key, tag, expires = self.random.choice(KEYS), f"flag={self.number()}", self.time()
         patch = {"add_tags": [tag], "expires": expires}
-        self.one_of(partial(self.send, "PATCH", f"/items/{key}", patch),
+        self.one_of(partial(self.send, "PATCH", f"/items/{in_path(key)}", patch),
                     partial(self.command, "update", key, "--add-tag", tag, "--expires", expires))
         if self.is_live(key):
             entry = self.entries[key]
