@@ -115,16 +115,16 @@ int RunCollectionSet(Context& context) {
   net::SettingValues values;
   std::vector<std::string> expected;
   for (const net::Setting& setting : net::kSettings) {
-    if (!setting.can_change() && (key == setting.name || key == LabelOf(setting))) {
-      return context.FailUsage(InvalidArgument(
-          StrCat(setting.name, " is fixed when a collection is created; create another one with ",
-                 setting.flag(), ", and load a dump into it")));
-    }
-    if (!setting.can_change()) continue;
     if (key == setting.name || key == LabelOf(setting)) {
+      if (!setting.can_change()) {
+        return context.FailUsage(InvalidArgument(
+            StrCat(setting.name, " is fixed when a collection is created; create another one with ",
+                   setting.flag(), ", and load a dump into it")));
+      }
       if (!setting.IsWellFormed(value)) return refuse(setting.Expected());
       values.emplace(setting.name, value);
     }
+    if (!setting.can_change()) continue;
     expected.push_back(StrCat(setting.name, ' ',
                               setting.choices.empty() ? setting.placeholder() : setting.choices));
   }

@@ -99,10 +99,8 @@ std::vector<std::string> MatchingWords(Context* context, const std::string& begi
   auto best = context->client().Search(request);
   if (!best.ok()) return {};
   if (best->items) return texts ? MatchingTexts(*best, begin) : MatchingIds(context, begin);
-  const auto is_deeper = [&](const std::string& word) {
-    return word.find('/', begin.size()) != word.npos;
-  };
-  if (std::ranges::any_of(best->words, is_deeper)) {  // paths are completed one level at a time
+  const auto is_path = [](const std::string& word) { return word.find('/') != word.npos; };
+  if (std::ranges::any_of(best->words, is_path)) {  // paths are completed one level at a time
     request.delimiter = "/";
     request.limit = net::kSearchLimitMax;
     best = context->client().Search(request);

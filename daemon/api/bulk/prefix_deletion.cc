@@ -33,9 +33,10 @@ Status DeleteBelow(const ApiContext& context, const std::string& prefix, const C
     return page.status();
   };
   for (EntryPager pager(context.coordinator, scope, {prefix, {}}); !pager.has_ended();) {
-    if (steady_clock::now() >= stop_at)
-      return {StatusCode::kTimeout, "the deletion timed out; repeat it to delete the rest"};
     TRIFECTA_RETURN_IF_ERROR(add(pager.Next(false, options.ForPart(context.request_timeout))));
+    if (pager.has_ended() || steady_clock::now() < stop_at) continue;
+    TRIFECTA_RETURN_IF_ERROR(writer->Submit(0));  // so that each repeat makes progress
+    return {StatusCode::kTimeout, "the deletion timed out; repeat it to delete the rest"};
   }
   for (std::string after;;) {
     const Result<storage::Page> blocks =
