@@ -87,12 +87,13 @@ std::vector<storage::Clause> ReadClauses(FieldReader* from, bool with_kinds) {
   for (Clause& clause : clauses) {
     if (with_kinds)
       clause.kind =
-          static_cast<Clause::Kind>(from->Number(Clause::kAnyId, "unknown kind of clause"));
+          static_cast<Clause::Kind>(from->Number(Clause::kBeginning, "unknown kind of clause"));
     clause.strings.resize(from->Count(strings_left, 1, "too many tags"));
     strings_left -= clause.strings.size();
     for (std::string& string : clause.strings)
-      string = clause.has_ids() ? from->Text(kWordBytesMax)
-                                : from->Bytes(kTagBytesMax, "a tag is too long");
+      string = clause.has_ids() || clause.has_phrase()
+                   ? from->Text(kWordBytesMax)
+                   : from->Bytes(kTagBytesMax, "a tag is too long");
     if (clause.kind == Clause::kMask) {
       // Each would be parsed before the query refuses a second one.
       if (std::ranges::count(clauses, Clause::kMask, &Clause::kind) > 1)

@@ -57,7 +57,8 @@ Status ItemResults::Offer(const Candidate& row) {
   if (query_.parsed->clauses().Excludes(row.bound.key)) return Status::Ok();
   deadline_.Spend(top_.size() / 4 + query_.parsed->clauses().list().size());
   if (IsSuperseded(row)) return Status::Ok();
-  if (query_.parsed->clauses().mask() != nullptr) return Verify({&row, 1});
+  const Clauses& clauses = query_.parsed->clauses();
+  if (clauses.mask() != nullptr || clauses.phrase() != nullptr) return Verify({&row, 1});
   Hit hit = HitOf(row);
   hit.grading = row.bound.ToGrading();
   top_.Offer(row.bound, HashBytes(row.bound.key), hit);

@@ -37,7 +37,7 @@ class ItemResults {
 
   // Whether the row is not the current state of its item.
   bool IsSuperseded(const Candidate& row);
-  // Offers a row whose bound is its key, unless the query has a mask.
+  // Offers a row whose bound is its key, unless the query has a mask or a phrase.
   Status Offer(const Candidate& row);
   // Reads and matches the items of rows that are not superseded. Lookups that run together wait for
   // memory together, so it is best called with about batch_size() of them.

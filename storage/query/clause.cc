@@ -10,7 +10,9 @@
 #include "storage/base/origin.h"
 #include "storage/base/tags.h"
 #include "storage/base/text.h"
+#include "storage/base/word.h"
 #include "storage/match/fold_table.h"
+#include "storage/match/phrase.h"
 
 namespace trifecta::storage {
 namespace {
@@ -115,6 +117,13 @@ Result<Clauses> Clauses::Of(std::vector<Clause> list) {
 
 Status Clauses::Add(Clause* own) {
   const Clause& clause = *own;
+  if (clause.has_phrase()) {
+    if (std::exchange(phrase_, own) != nullptr || clause.strings.size() != 1)
+      return InvalidArgument("a query takes one phrase");
+    TRIFECTA_RETURN_IF_ERROR(ValidatePrefix(clause.strings[0]));
+    folded_phrase_ = Phrase(clause.strings[0]).folded();
+    return Status::Ok();
+  }
   for (const std::string& string : clause.strings) {
     TRIFECTA_RETURN_IF_ERROR(clause.has_ids() ? ValidateItemId(string) : ValidateTag(string));
     if (clause.kind == Clause::kNoTagInAnyCase) {
@@ -168,16 +177,25 @@ bool Clauses::HasCaselessTag(const ItemView& item) const {
   });
 }
 
+bool Clauses::HasPhrase(std::string_view text) const {
+  static thread_local Phrase own;
+  own.Assign(text);
+  return phrase_->kind == Clause::kBeginning ? own.folded().starts_with(folded_phrase_)
+                                             : own.Find(folded_phrase_) != nullptr;
+}
+
 size_t Clauses::StepsToJudge(const ItemView& item) const {
   if (list_.empty()) return 0;
   const size_t lookups = list_.size() * std::bit_width(strings_ / list_.size());
   const size_t bytes =
       number_names_ == 0 ? 0 : item.numbers().size() + item.internal_numbers().size();
-  return lookups * (1 + item.tags().size() / 3) + number_names_ * (1 + bytes / 8);
+  return lookups * (1 + item.tags().size() / 3) + number_names_ * (1 + bytes / 8) +
+         (phrase_ == nullptr ? 0 : item.text().size());
 }
 
 std::optional<Lift> Clauses::Judge(const ItemView& item) const {
   if (!caseless_.empty() && HasCaselessTag(item)) return std::nullopt;
+  if (phrase_ != nullptr && !HasPhrase(item.text())) return std::nullopt;
   for (const Clause& clause : list_) {
     if (clause.has_ranges() && HasValueOf(clause, item) == (clause.kind == Clause::kNoValue))
       return std::nullopt;

@@ -57,7 +57,10 @@ struct Clause {
     // For these two, an item has only the values that are stored: see NamedNumber::Unknown.
     kAnyValue,  // it has one in a range, or else one of the tags
     kNoValue,
-    kAnyId  // no index serves it: see storage/collect/selected_items.h
+    kAnyId,  // no index serves it: see storage/collect/selected_items.h
+    // The item's text has the one string as a phrase (storage/match/phrase.h), or begins with it.
+    kPhrase,
+    kBeginning
   };
 
   static Clause AnyTag(std::vector<std::string> tags) { return {kAnyTag, std::move(tags)}; }
@@ -81,6 +84,7 @@ struct Clause {
   // Such a clause needs relevance.
   bool lifts() const { return kind == kBoost || kind == kNear; }
   bool has_ids() const { return kind == kNoId || kind == kAnyId; }
+  bool has_phrase() const { return kind == kPhrase || kind == kBeginning; }
   bool has_marks() const { return kind == kAnyMark || kind == kNoMark; }
   // Whether an item must have one of its tags or marks, and whether it must have none.
   bool requires_any() const { return kind == kAnyTag || kind == kAnyMark; }
@@ -142,8 +146,9 @@ class Clauses {
   const std::vector<std::string>* selected_ids() const {
     return selecting_ < list_.size() ? &list_[selecting_].strings : nullptr;
   }
-  // May be null.
+  // These two may be null.
   const ItemMask* mask() const { return mask_; }
+  const Clause* phrase() const { return phrase_; }
 
   // Nothing if the item is rejected.
   std::optional<Lift> Judge(const ItemView& item) const;
@@ -174,6 +179,7 @@ class Clauses {
  private:
   Status Add(Clause* clause);
   bool HasCaselessTag(const ItemView& item) const;
+  bool HasPhrase(std::string_view text) const;
 
   std::vector<Clause> list_;
   std::vector<Boost> boosts_;
@@ -181,7 +187,9 @@ class Clauses {
   // Of all kNoTagInAnyCase, sorted: the names, and the letters of the rest.
   std::vector<std::pair<std::string, std::u32string>> caseless_;
   const ItemMask* mask_ = nullptr;  // of one of `list_`
-  size_t selecting_ = SIZE_MAX;     // the place of selected_ids()
+  const Clause* phrase_ = nullptr;  // one of `list_`
+  std::string folded_phrase_;
+  size_t selecting_ = SIZE_MAX;  // the place of selected_ids()
   Position center_;
   bool is_near_ = false;
   std::optional<uint64_t> radius_;

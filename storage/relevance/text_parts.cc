@@ -4,13 +4,13 @@
 #include <cassert>
 
 #include "storage/match/letter_kinds.h"
+#include "storage/match/phrase.h"
 #include "storage/relevance/han_variants.h"
 
 namespace trifecta::storage {
 namespace {
 
-// These fold to letters or digits, which must not run together with their neighbors.
-bool IsTrademark(std::string_view character) { return character == "™" || character == "℠"; }
+// These fold to digits, which must not run together with their neighbors.
 bool IsFraction(std::string_view character) {
   return (character >= "¼" && character <= "¾") || (character >= "⅐" && character <= "⅞");
 }

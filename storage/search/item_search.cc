@@ -1,11 +1,13 @@
 #include "storage/search/item_search.h"
 
 #include <algorithm>
+#include <optional>
 
 #include "storage/base/key.h"
 #include "storage/collect/item_listing.h"
 #include "storage/collect/selected_items.h"
 #include "storage/scan/best_first.h"
+#include "storage/scan/phrase_screen.h"
 
 namespace trifecta::storage {
 
@@ -122,6 +124,10 @@ Status ItemSearch::Scan(const IndexSource& source, IndexScan* scan, unsigned err
           ? 0
           : part.RowsThrough({0, after.score, after.length, TextOf(after.key)});
 
+  std::optional<PhraseScreen> screen;
+  if (const Clause* const phrase = results_.matcher().query().clauses().phrase())
+    screen.emplace(*phrase, &part);
+
   // Once a match cannot enter, no later one with as many errors can.
   unsigned errors_end = kQueryErrorsMax + 1;
   while (errors_min < errors_end && may_enter_from(scan->next_rank())) {
@@ -129,6 +135,7 @@ Status ItemSearch::Scan(const IndexSource& source, IndexScan* scan, unsigned err
       const bool is_past = errors < errors_min || (rank < first_after && errors == after.tier);
       if (is_past || errors >= errors_end || source.IsDead(rank)) continue;
       if (!deadline_.Spend(kRowSteps)) return Deadline::Exceeded();
+      if (screen && !screen->Passes(rank)) continue;
       if (const SortKey key = key_of(source.Row(rank), errors); results_.WouldEnter(key)) {
         TRIFECTA_RETURN_IF_ERROR(results_.Offer({key, &source, rank}));
       } else if (source.is_sorted()) {

@@ -15,6 +15,7 @@
 #include "storage/base/text.h"
 #include "storage/base/word.h"
 #include "storage/check/check.h"
+#include "storage/match/terms.h"
 #include "tests/support/catch.h"
 #include "tests/support/search_options.h"
 #include "tests/support/small_store.h"
@@ -263,6 +264,34 @@ class ItemModel {
   void CheckRandomQuery() {
     for (const bool relevance : {false, true}) CheckQuery(RandomQueryText(), relevance);
     CheckRandomListing();
+  }
+
+  // Reads the first page for a random piece of an item's text, as a phrase and as a beginning.
+  // Returns the number of results.
+  size_t CheckRandomPhrase() {
+    const auto near = model_.lower_bound(StrCat(ItemLead(), test::Below(&random_, ids_)));
+    std::string whole = RandomItemText(&random_, 3);
+    if (near != model_.end() && IsItemBody(near->second.value.bytes()))
+      whole = ItemView(TextOf(near->first), near->second.value.bytes()).text();
+    const std::string text(
+        ShardRoot(whole.substr(whole.rfind(' ', test::Below(&random_, whole.size())) + 1),
+                  1 + test::Below(&random_, 12)));
+    if (TermsOfQuery(text).empty()) return 0;
+    size_t results = 0;
+    for (const Clause::Kind kind : {Clause::kPhrase, Clause::kBeginning}) {
+      INFO("phrase '" << text << "' of the kind " << int{kind});
+      const std::string lead = ItemLead();
+      SearchOptions options = ItemOptions(lead, text);
+      options.items = *ItemQuery::Parse(text, {Clause{kind, {text}}});
+      options.limit = 64;
+      const std::vector<Scanned> expected = Scan(options);
+      Page page;
+      REQUIRE(store_->Search(options, &page).ok());
+      REQUIRE(page.size() == std::min(options.limit, expected.size()));
+      for (size_t i = 0; i < page.size(); ++i) REQUIRE(page.word(i) == std::get<3>(expected[i]));
+      results += page.size();
+    }
+    return results;
   }
 
  private:

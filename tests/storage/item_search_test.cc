@@ -52,6 +52,20 @@ TEST_CASE("item searches find what a full scan finds, through memtables, merges 
   CHECK(model.Faults().empty());
 }
 
+TEST_CASE("searches for phrases find what a full scan finds, in every layer") {
+  const auto seed = GENERATE(range(uint64_t{0}, test::Seeds(4)));
+  INFO("seed " << seed);
+  ItemModel model(seed, 2'000, seed % 2 == 0 ? 8 << 20 : 10'000);
+  size_t results = 0;
+  for (int step = 0; step < 4; ++step) {
+    model.Write(step == 0 ? 4'000 : 200);
+    if (step % 2 == 0) REQUIRE(model.store().Checkpoint().ok());
+    model.Click(100);
+    for (int query = 0; query < 40; ++query) results += model.CheckRandomPhrase();
+  }
+  CHECK(results > 1'000);
+}
+
 TEST_CASE("item searches find the newest versions of items that were written again unchanged") {
   const auto seed = GENERATE(range(uint64_t{0}, test::Seeds(4)));
   INFO("seed " << seed);
