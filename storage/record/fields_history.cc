@@ -151,16 +151,6 @@ std::string UnitedWithheld(std::string_view a, std::string_view b) {
   return all.Text();
 }
 
-std::string WithoutUnseenReads(std::string_view withheld, std::string_view fields) {
-  const std::vector<std::string> hidden = NamesInSetting(ObjectIn(fields)["hidden"]);
-  FormerReads all{RoleReadsIn(ObjectIn(withheld))};
-  // A tag is unseen only under the name of its path, so "by=cost" stays.
-  for (const char* const role : {"details", "search", "weight", "order", "tags"})
-    std::erase_if(all.reads[role], [&hidden](const auto& read) { return AnyCovers(hidden, read); });
-  std::erase_if(all.reads, [](const auto& one) { return one.second.empty(); });
-  return all.Text();
-}
-
 std::string FormerReads::Text() const {
   JsonWriter json;
   WriteRoleReads(reads, &json);

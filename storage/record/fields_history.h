@@ -27,10 +27,6 @@ Status CheckWithheldSetting(std::string_view json);
 // That setting with the paths of both. Each may be "".
 std::string UnitedWithheld(std::string_view a, std::string_view b);
 
-// The roles of `withheld` without the hidden paths of `fields` that they use unseen. A write that
-// gives such a path such a role asks for searching, filtering or ordering by it.
-std::string WithoutUnseenReads(std::string_view withheld, std::string_view fields);
-
 // The hidden paths that items of earlier fields may hold.
 struct FormerReads {
   RoleReads reads;
