@@ -1,4 +1,4 @@
-// `trifecta synonyms` and `trifecta pins`.
+// `trifecta synonyms`, `trifecta pins` and `trifecta blocked-terms`.
 #include "cmd/cli/command.h"
 #include "cmd/load/loss_guard.h"
 #include "cmd/rules_file.h"
@@ -7,6 +7,12 @@
 
 namespace trifecta::cmd {
 namespace {
+
+// What the groups of each list are called: one, and several.
+constexpr net::PerRuleList<std::array<std::string_view, 2>> kGroupNouns = {
+    {{"group of synonyms", "groups of synonyms"},
+     {"pin", "pins"},
+     {"blocked term", "blocked terms"}}};
 
 int PrintRules(Output& out, const net::RuleList& list, const net::RuleGroups& groups) {
   if (out.json()) return out.Json(list.Json(groups) + "\n") ? kExitDone : kExitPipeClosed;
@@ -68,22 +74,20 @@ int LoadRules(Context& context, const net::RuleList& list, const std::string& na
     const Result<net::RuleGroups> stored = context.client().Rules(name, list);
     if (!stored.ok()) return context.FailCall();
     net::Loss loss = net::Loss::OfReplacement(name, "", stored->size(), groups->size());
-    loss.what = list == net::kPinList ? "pins" : "groups of synonyms";
+    loss.what = kGroupNouns[list.index][1];
     if (const auto refusal = CheckMaxLoss(context, loss, "Nothing was changed."))
       return out.Fail(*refusal);
   }
   if (!context.client().ReplaceRules(name, list, *groups).ok())
     return FailAtRuleLine(context, list, (*input)->name(), lines.numbers);
-  const bool has_pins = list == net::kPinList;
-  if (has_pins) DoubtIdlePins(context.client(), *groups, &lines);
+  if (list == net::kPinList) DoubtIdlePins(context.client(), *groups, &lines);
   for (const std::string& doubt : lines.doubts)
     out.Warn(Escaped(StrCat((*input)->name(), ": ", doubt)));
   if (out.json()) return PrintRules(out, list, *groups);
-  out.Note(StrCat("collection '", name, "' has ", Thousands(groups->size()),
-                  has_pins ? " pin" : " group", groups->size() == 1 ? "" : "s",
-                  has_pins ? "" : " of synonyms"));
+  out.Note(StrCat("collection '", name, "' has ", Thousands(groups->size()), ' ',
+                  kGroupNouns[list.index][groups->size() == 1 ? 0 : 1]));
   const auto found = context.client().FindCollection(name);
-  if (!groups->empty() && found.ok() &&
+  if (list != net::kBlockedTermList && !groups->empty() && found.ok() &&
       !found->value_or(net::CollectionInfo()).settings.contains("ranking")) {
     out.Note(StrCat("note: they apply only under relevance; run 'trifecta collection set ", name,
                     " ranking relevance'"));
@@ -95,7 +99,7 @@ int RunRules(Context& context, const net::RuleList& list) {
   const std::string& name = context.settings().collection;
   if (name.empty()) {
     return context.FailUsage(
-        InvalidArgument(StrCat(list.name, " belong to a collection of items; add -C NAME")));
+        InvalidArgument(StrCat(list.route, " belong to a collection of items; add -C NAME")));
   }
   const auto& given = context.arguments().positional;
   if (!given.empty()) return LoadRules(context, list, name, given[0]);
@@ -107,5 +111,6 @@ int RunRules(Context& context, const net::RuleList& list) {
 
 int RunSynonyms(Context& context) { return RunRules(context, net::kSynonymList); }
 int RunPins(Context& context) { return RunRules(context, net::kPinList); }
+int RunBlockedTerms(Context& context) { return RunRules(context, net::kBlockedTermList); }
 
 }  // namespace trifecta::cmd

@@ -131,6 +131,10 @@ std::string_view ArrowIn(std::string_view member) {
   return {};
 }
 
+bool EndsWithWildcard(std::string_view member) {
+  return member.ends_with('*') && !member.ends_with("**");
+}
+
 // The mark by which an unquoted member seems to be several; empty if there is none.
 std::string_view DividingMark(std::string_view member, bool is_first, std::string_view separators) {
   for (const std::string_view mark : {",", "，", "、", " = "}) {
@@ -226,7 +230,9 @@ Status ValidatePinRow(const std::vector<std::string>& group) {
 class RuleTable {
  public:
   RuleTable(const net::RuleList& list, std::string separators)
-      : has_pins_(list == net::kPinList), separators_(std::move(separators)) {}
+      : has_pins_(list == net::kPinList),
+        has_terms_(list == net::kBlockedTermList),
+        separators_(std::move(separators)) {}
 
   Status Add(std::string_view line, std::string* doubt) {
     Result<RuleRow> row = RuleRowOf(line, separators_[0]);
@@ -234,6 +240,8 @@ class RuleTable {
     if (row->members.empty()) {
       if (has_pins_ && !CheckRuleComment(*row, separators_[0]).ok())
         *doubt = "skipped as a comment; if '#' begins the query, quote it";
+      if (has_terms_ && row->comment.find_first_not_of("# \t") == 1)
+        *doubt = "skipped as a comment; if '#' begins the term, quote it";
       return Status::Ok();
     }
     if (!IsValidUtf8(row->text)) return InvalidArgument("not valid UTF-8; save the file as UTF-8");
@@ -242,6 +250,7 @@ class RuleTable {
       *doubt = comment.message();
     }
     if (has_pins_) return AddPin(*row, doubt);
+    if (has_terms_) return AddTerm(*row);
     TRIFECTA_RETURN_IF_ERROR(CheckSynonymNotation(*row, separators_, doubt));
     return ValidateSynonyms(groups_.emplace_back(std::move(row->members)));
   }
@@ -249,6 +258,16 @@ class RuleTable {
   net::RuleGroups& groups() { return groups_; }
 
  private:
+  // Several terms, or a pattern, would block nothing if they were taken for one phrase.
+  Status AddTerm(const RuleRow& row) {
+    const std::string& term = row.members[0];
+    if (row.members.size() > 1 || (!row.Quotes(term) && !DividingMark(term, false, ";|").empty()))
+      return InvalidArgument("expected one term on each line, and no other column; or quote it");
+    if (!row.Quotes(term) && EndsWithWildcard(term))
+      return InvalidArgument("'*' is no wildcard here; list each word, or quote the term");
+    return ValidateWord(groups_.emplace_back(row.members)[0]);
+  }
+
   // The rows of one query make one pin.
   Status AddPin(const RuleRow& row, std::string* doubt) {
     const std::string& query = row.members[0];
@@ -275,7 +294,7 @@ class RuleTable {
     return Status::Ok();
   }
 
-  const bool has_pins_;
+  const bool has_pins_, has_terms_;
   const std::string separators_;
   net::RuleGroups groups_;
   bool is_first_ = true;
@@ -315,10 +334,14 @@ Result<net::RuleGroups> ParseRuleJson(const net::RuleList& list, std::string_vie
     return InvalidArgument(
         StrCat("looks like JSON, but is not of the form {\"", list.name, "\":", list.example, '}'));
   for (size_t i = 0; i < groups->size(); ++i) {
-    const bool is_pin = list == net::kPinList;
     const std::vector<std::string>& group = (*groups)[i];
-    const Status valid = is_pin ? ValidatePinRow(group) : ValidateSynonyms(WithoutId(group));
-    if (!valid.ok()) return valid.WithContext(StrCat(is_pin ? "pin " : "group ", i + 1));
+    const Status valid = list == net::kPinList       ? ValidatePinRow(group)
+                         : list == net::kSynonymList ? ValidateSynonyms(WithoutId(group))
+                                                     : ValidateWord(group[0]);
+    if (!valid.ok()) {
+      return valid.WithContext(
+          StrCat(list == net::kSynonymList ? "group" : list.group_noun, ' ', i + 1));
+    }
   }
   return groups;
 }
@@ -348,7 +371,7 @@ std::string RuleLine(const std::vector<std::string>& group) {
   for (const std::string& member : WithoutId(group)) {
     const bool is_plain = DividingMark(member, line.empty(), ",;|\"#>[{").empty() &&
                           ArrowIn(member).empty() && Trim(member) == member &&
-                          !member.starts_with(kByteOrderMark);
+                          !member.starts_with(kByteOrderMark) && !EndsWithWildcard(member);
     StrAppend(&line, line.empty() ? "" : ", ", is_plain ? member : QuotedMember(member));
   }
   return line;

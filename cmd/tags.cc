@@ -13,8 +13,9 @@ int RunTags(Context& context) {
   if (!limit.ok()) return context.FailUsage(limit.status());
   if (const Status valid = SelectByTags(context); !valid.ok()) return context.FailUsage(valid);
   const auto& given = context.arguments().positional;
-  const auto body =
-      context.client().CompleteTag(given[0], given.size() > 1 ? given[1] : "", *limit);
+  const auto body = context.client().Complete(
+      "tags",
+      {{"name", given[0]}, {"q", given.size() > 1 ? given[1] : ""}, {"limit", StrCat(*limit)}});
   if (!body.ok()) return context.FailCall();
 
   Output& out = context.out();

@@ -96,4 +96,6 @@ inline constexpr size_t kPeerAnswerItemBytesMax = kPeerItemBytesMax;
 // with.
 inline constexpr std::chrono::milliseconds kPeerPatienceMax{std::chrono::hours(24)};
 
+inline constexpr size_t kSuggestionsMax = 100;  // in one response
+
 }  // namespace trifecta::net

@@ -113,6 +113,8 @@ int RunCollectionSet(Context& context);
 int RunCollectionFields(Context& context);
 int RunSynonyms(Context& context);
 int RunPins(Context& context);
+int RunBlockedTerms(Context& context);
+int RunSuggest(Context& context);
 int RunMisses(Context& context);
 int RunTags(Context& context);
 int RunCollectionShow(Context& context);

@@ -71,9 +71,8 @@ std::string AnswerHint(const net::Problem& problem) {
     return "'trifecta collection list' lists the collections.";
   }
   if (problem.code == "wrong_collection_type") {
-    return "Ids, aliases and tags need a collection of items, and --longest one of words; "
-           "'trifecta "
-           "collection create NAME --type items' creates the former.";
+    return "'trifecta collection create NAME --type items' creates a collection of items, and "
+           "'--type words' one of words.";
   }
   if (problem.code == "too_much_loss") return "If the input is right, add --yes.";
   if (problem.code == "stale_generation") {

@@ -109,6 +109,11 @@ constexpr OptionSpec kTagsOptions[] = {
     kTagFilterOption,
 };
 
+constexpr OptionSpec kSuggestOptions[] = {
+    {"-n,--limit", "N", "print at most N suggestions (default: 10)", ""},
+    kTagFilterOption,
+};
+
 constexpr OptionSpec kMissesOptions[] = {
     {"-n,--limit", "N", "print at most N queries (default: 20)", ""},
 };
@@ -401,6 +406,11 @@ constexpr CommandSpec kCommands[] = {
      "trifecta -C cities search york new --tag country=US\n"
      "trifecta -C cities search spring --near 42.36,-71.06 --facet country",
      1, kManyArguments, ArgumentKind::kWord, kSearchOptions, RunSearch},
+    {"suggest", "TEXT...", "complete a phrase, even one that is not stored",
+     "It needs -C and a collection of items, such as past queries. The end of TEXT is completed "
+     "from the ends of their texts. The exit status is 1 if there is no suggestion.",
+     "trifecta -C queries suggest cheap flights to bos", 1, kManyArguments, ArgumentKind::kNone,
+     kSuggestOptions, RunSuggest},
     {"count", "[PREFIX]", "count the words that start with a prefix",
      "For items, PREFIX applies to their ids.", "trifecta count tri", 0, 1, ArgumentKind::kWord,
      kCountOptions, RunCount},
@@ -450,6 +460,12 @@ constexpr CommandSpec kCommands[] = {
      "echo 'iphone case, 42, 7' | trifecta -C shop pins -\n"
      "trifecta -C shop pins",
      0, 1, ArgumentKind::kFile, kRulesOptions, RunPins},
+    {"blocked-terms", "[FILE|-]", "print or replace the terms that suggestions must not contain",
+     "It needs -C and a collection of items. FILE has a term or a phrase per line. An empty file "
+     "removes all terms, and needs --yes.",
+     "trifecta -C queries blocked-terms offensive.txt\n"
+     "trifecta -C queries blocked-terms",
+     0, 1, ArgumentKind::kFile, kRulesOptions, RunBlockedTerms},
     {"misses", "", "list the commonest queries without a full match",
      "It needs -C and a collection with the setting query_log. Each line has a query, the number "
      "of its visitors and its latest result (none, partial or corrected), separated by tabs.",
@@ -704,9 +720,10 @@ std::span<const CommandSpec> Commands() { return kCommands; }
 
 bool TakesCollection(const CommandSpec& command) {
   constexpr std::string_view kNames[] = {
-      "add",      "increment", "del",    "get",    "block",   "unblock",       "search",
-      "count",    "load",      "dump",   "backup", "restore", "key",           "check",
-      "synonyms", "pins",      "misses", "update", "tags",    "cluster owners"};
+      "add",    "increment",      "del",      "get",          "block",  "unblock",
+      "search", "count",          "load",     "dump",         "backup", "restore",
+      "key",    "check",          "synonyms", "pins",         "misses", "update",
+      "tags",   "cluster owners", "suggest",  "blocked-terms"};
   return std::ranges::find(kNames, command.name) != std::end(kNames);
 }
 

@@ -25,7 +25,7 @@ struct HelpGroup {
 constexpr HelpGroup kCommandGroups[] = {
     {"Usual commands", "add,del,search,load,cluster-status"},
     {"Words and items", "get,update,increment,count,tags,dump,block,unblock"},
-    {"Search boxes", "key,synonyms,pins,misses"},
+    {"Search boxes", "key,suggest,blocked-terms,synonyms,pins,misses"},
     {"Collections", "collection,backup,restore"},
     {"Nodes", "cluster,status,health,ping,check"},
     {"This program", "help,version,completion"},

@@ -241,7 +241,7 @@ std::string_view MethodsForKeys(const net::HttpHead& head) {
   const bool is_longest = (collection.empty() ? path == "/api/v1/words" : rest == "/words") &&
                           head.query.find("longest=true") != std::string_view::npos;
   if (rest == "/search" || path == "/api/v1/search" || is_longest ||
-      (!collection.empty() && rest == "/tags"))
+      (!collection.empty() && (rest == "/tags" || rest == "/suggest")))
     return "GET, HEAD";
   return path.starts_with(kAlgoliaPath) || (!collection.empty() && rest == "/click") ? "POST" : "";
 }

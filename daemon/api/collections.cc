@@ -154,7 +154,7 @@ template <const net::RuleList& list>
 void ReplaceRules(const ApiContext& context, const Request& request,
                   const CollectionRef& collection, const CallOptions& options, Response& response) {
   const std::optional<JsonValue> body =
-      ReadObject(request, list == net::kPinList ? Names{list.name} : Names{list.name, "ids"},
+      ReadObject(request, list == net::kSynonymList ? Names{list.name, "ids"} : Names{list.name},
                  &response, net::kRulesJsonBytesMax);
   if (!body) return;
   const Result<net::RuleGroups> groups = list.Parse(*body);
@@ -341,7 +341,11 @@ std::vector<ApiRoute> CollectionRoutes() {
       "PUT", "/api/v1/collections/*/synonyms", ForCollection<ReplaceRules<net::kSynonymList>>, {}};
   ApiRoute pins{
       "PUT", "/api/v1/collections/*/pins", ForCollection<ReplaceRules<net::kPinList>>, {}};
-  synonyms.body_bytes_max = pins.body_bytes_max = net::kRulesJsonBytesMax;
+  ApiRoute terms{"PUT",
+                 "/api/v1/collections/*/blocked-terms",
+                 ForCollection<ReplaceRules<net::kBlockedTermList>>,
+                 {}};
+  synonyms.body_bytes_max = pins.body_bytes_max = terms.body_bytes_max = net::kRulesJsonBytesMax;
   ApiRoute list{
       "GET", "/api/v1/collections", ListCollections, {"q", "limit", "after", "consistency"}};
   list.resource = Resource::kCollections;
@@ -354,6 +358,8 @@ std::vector<ApiRoute> CollectionRoutes() {
        {"GET", synonyms.pattern, ForCollection<ShowRules<net::kSynonymList>>, {"consistency"}},
        pins,
        {"GET", pins.pattern, ForCollection<ShowRules<net::kPinList>>, {"consistency"}},
+       terms,
+       {"GET", terms.pattern, ForCollection<ShowRules<net::kBlockedTermList>>, {"consistency"}},
        generations,
        {"DELETE", "/api/v1/collections/*/generations/*", ForCollection<AbandonGeneration>, {}},
        publish});

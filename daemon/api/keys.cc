@@ -33,11 +33,6 @@ Status ReadKeyTags(const JsonValue& list, std::vector<std::string>* tags) {
 // A member that is not understood is an error, null too: ignoring it would widen the key.
 Result<std::string> SignRequestedKey(const ApiContext& context, const net::SearchKeys& keys,
                                      const JsonValue& body, const Scope& collection) {
-  if (collection.record.is_log()) {
-    return InvalidArgument(
-        "this collection is a query log, with what all visitors have typed; copy reviewed queries "
-        "to another collection, and sign a key for that");
-  }
   net::SearchScope scope{{collection.name}, {}, MakeUuid()};
   std::optional<uint64_t> expires;
   for (const auto& [name, value] : body.object()) {

@@ -84,6 +84,8 @@ std::vector<ApiRoute> StatusPageRoutes();     // daemon/console/status_page.cc
 std::vector<ApiRoute> OpenApiRoutes();        // openapi.cc
 std::vector<ApiRoute> PeerRoutes();           // peer.cc: other nodes
 
+// One of the SearchRoutes.
+void Suggest(const ApiContext& context, const net::Request& request, net::Response& response);
 // The routes of single entries pass these requests on.
 void GetLongestPrefix(const ApiContext& context, const net::Request& request,
                       net::Response& response);

@@ -63,7 +63,7 @@ constexpr Option OptionOf(const net::Setting& setting) {
 constexpr Option OptionOf(const net::RuleList& list) {
   return static_cast<Option>(kOptionSettings.size() + list.index);
 }
-inline constexpr uint8_t kRuleChunksMax = 32;
+inline constexpr uint8_t kRuleChunksMax = 64;
 
 // The version of a collection's fields says which rules its items have followed: 0 those of
 // releases before 0.6.0, and 1 those of 0.6.0 or 0.7.0, which derived again only with `rederive`.

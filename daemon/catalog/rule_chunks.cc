@@ -4,6 +4,7 @@
 
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
+#include "storage/query/blocked_terms.h"
 #include "storage/query/pins.h"
 #include "storage/query/synonyms.h"
 
@@ -11,12 +12,16 @@ namespace trifecta::replication {
 
 // At worst, each byte is a member and has a separator.
 static_assert(2 * storage::kRuleBytesMax <= kRuleChunksMax * kValueBytesMax);
+static_assert(storage::kBlockedTermBytesMax + storage::kBlockedTermsMax <=
+              kRuleChunksMax * kValueBytesMax);
 
 Result<RulesPtr> CompileRules(const net::RuleList& list, net::RuleGroups groups) {
   const auto as_rules = [](const auto& compiled) {
     return compiled.ok() ? Result<RulesPtr>(RulesPtr(*compiled)) : compiled.status();
   };
   if (list == net::kPinList) return as_rules(storage::Pins::Compile(std::move(groups)));
+  if (list == net::kBlockedTermList)
+    return as_rules(storage::BlockedTerms::Compile(std::move(groups)));
   return as_rules(storage::Synonyms::Compile(std::move(groups)));
 }
 

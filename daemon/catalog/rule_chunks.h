@@ -1,4 +1,4 @@
-// Synonyms and pins as entries. They exceed one value, so each revision is cut into immutable
+// Lists of rules as entries. They exceed one value, so each revision is cut into immutable
 // chunks under keys of its own, and the list's option switches to a revision in one step.
 #pragma once
 
@@ -16,7 +16,7 @@ namespace trifecta::replication {
 
 using RulesPtr = std::shared_ptr<const storage::Rules>;  // null: none
 
-// As storage::Synonyms or storage::Pins.
+// As storage::Synonyms, storage::Pins or storage::BlockedTerms.
 Result<RulesPtr> CompileRules(const net::RuleList& list, net::RuleGroups groups);
 
 // What the keys of all revisions begin with, and those of one. Keys sort like their revisions.

@@ -10,6 +10,8 @@
 
 namespace trifecta::replication {
 
+constexpr uint64_t kMinWeightOfLogs = 5;
+
 Schema::Schema(CatalogRecord record)
     : record_(std::move(record)),
       mapping(record_.mapping()),
@@ -27,6 +29,8 @@ Schema::Schema(CatalogRecord record)
       is_wide(record_.Get(net::SettingNamed("tolerance")) == "wide"),
       language(record_.Get(net::SettingNamed("language"))),
       key_reach(ParseDecimal<size_t>(record_.Get(net::kKeyReachSetting))),
+      min_weight(ParseDecimal<uint64_t>(record_.Get(net::SettingNamed("min_weight")))
+                     .value_or(is_log() ? kMinWeightOfLogs : 0)),
       names_no_text_(JsonMember(mapping.fields, "text").empty()),
       had_weights_(std::ranges::any_of(history.changes(),
                                        [](const auto& one) {

@@ -79,6 +79,7 @@ class Schema {
   const bool is_wide;                     // the tolerance
   const std::string_view language;        // empty: none
   const std::optional<size_t> key_reach;  // if it is set
+  const uint64_t min_weight;              // of a suggestion
   // The generation in which a search has found no stale item.
   mutable std::atomic<uint64_t> derived_generation = UINT64_MAX;
 

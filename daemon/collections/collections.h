@@ -21,6 +21,7 @@
 #include "daemon/collections/key_space.h"
 #include "daemon/collections/rule_store.h"
 #include "net/protocol_version.h"
+#include "storage/query/blocked_terms.h"
 #include "storage/query/pins.h"
 #include "storage/query/synonyms.h"
 
@@ -75,6 +76,9 @@ struct Scope {
   const storage::Pins* pins() const {
     return static_cast<const storage::Pins*>(rules[net::kPinList.index].get());
   }
+  const storage::BlockedTerms* blocked_terms() const {
+    return static_cast<const storage::BlockedTerms*>(rules[net::kBlockedTermList.index].get());
+  }
 
   // Also replaces the schema, which it parses.
   void SetRecord(const CatalogRecord& other) {
@@ -116,7 +120,8 @@ class Collections {
         coordinator_(coordinator),
         catalog_(runtime),
         rules_{RuleStore(net::kSynonymList, runtime, coordinator, &catalog_),
-               RuleStore(net::kPinList, runtime, coordinator, &catalog_)} {}
+               RuleStore(net::kPinList, runtime, coordinator, &catalog_),
+               RuleStore(net::kBlockedTermList, runtime, coordinator, &catalog_)} {}
 
   // Never waits for another node. Calls `done` once, on any thread, possibly before returning.
   void Resolve(const CollectionRef& collection, Access access, const CallOptions& options,

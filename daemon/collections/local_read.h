@@ -17,7 +17,9 @@ struct Freshness {
   static Freshness Of(const replication::CatchUp& catch_up, const CallOptions& options) {
     const bool is_weak = options.consistency == Consistency::kOne;
     if (is_weak && !catch_up.is_mirror()) return {};
-    const replication::Moment exact = catch_up.Since(0);
+    const replication::Moment exact =
+        options.learned_at < replication::BootTimeOf(options.fresh_since) ? options.fresh_since
+                                                                          : catch_up.Since(0);
     if ((!is_weak && !options.is_bounded) || options.learned_at >= replication::BootTimeOf(exact))
       return {exact};
     // An earlier round may have brought only a part of the generation.

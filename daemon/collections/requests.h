@@ -51,6 +51,8 @@ struct CallOptions {
   bool is_bounded = false;             // it may be as stale as max_staleness allows
   replication::Millis learned_at = 0;  // but must be fresher than this; see Scope::ForRead
   bool is_search = false;              // set by Collections::Search
+  // That of an earlier search of the same request, whose catch-up round then serves this one too.
+  uint64_t fresh_since = 0;
   // Is told of changes to the catalog; may be null. Like `client`, it is not touched afterwards.
   const ChangeObserver* observer = nullptr;
 
@@ -122,6 +124,7 @@ struct SearchResult {
   // prefixes. They have no lead.
   std::vector<std::string> missing;
   std::optional<storage::Pinning> pinning{};  // if the plan has pins
+  uint64_t fresh_since = 0;                   // the Moment as of which the page had to be fresh
 
   // How many pinned items lead the page.
   size_t pinned() const { return pinning ? pinning->places.size() : 0; }

@@ -136,6 +136,7 @@ SearchRouter::PendingPtr SearchRouter::NewSearch(storage::SearchPlan plan,
   const auto search = std::make_shared<Pending>();
   search->plan = std::move(plan);
   search->freshness = Freshness::Of(catch_up_, options);
+  search->result.fresh_since = search->freshness.since;
   const replication::Millis now = catch_up_.Now(), deadline = options.DeadlineMillis();
   if (deadline < now + replication::kHedgeDefault)
     search->hurried_at = replication::EndOfPatience(now, deadline);

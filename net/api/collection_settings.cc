@@ -108,6 +108,11 @@ Status CheckKeyReach(std::string_view text) {
   return InvalidArgument(StrCat("expected 1 to ", kKeyReachMax));
 }
 
+Status CheckMinWeight(std::string_view text) {
+  return ParseDecimal<uint32_t>(text) ? Status::Ok()
+                                      : InvalidArgument(StrCat("expected 0 to ", UINT32_MAX));
+}
+
 Status CheckMaxLoss(std::string_view text) {
   const double share = NumberOfText(text).value_or(-1);
   return share >= 0 && share <= 1 ? Status::Ok() : InvalidArgument("expected a share from 0 to 1");

@@ -74,6 +74,7 @@ struct Setting {
 inline constexpr size_t kKeyReachMax = 1'000;
 Status CheckKeyReach(std::string_view text);
 Status CheckMaxLoss(std::string_view text);
+Status CheckMinWeight(std::string_view text);
 
 // DO NOT CHANGE letters or the order of choices, which are stored. Backups store the order of rows,
 // so a new one goes last.
@@ -118,6 +119,9 @@ inline constexpr Setting kSettings[] = {
     {"stale_items", 'v', Setting::kString, "derive|check|keep", Setting::kItems,
      "--stale-items HOW", "with --fields: what becomes of items that earlier fields have derived",
      "keep"},
+    {"min_weight", 'i', Setting::kInteger, "", Setting::kItems, "--min-weight N",
+     "with --type items: the least weight of a suggestion (default: 0, or 5 in a query log)", "3",
+     CheckMinWeight},
 };
 
 // An unknown name does not compile.

@@ -32,11 +32,13 @@ std::string RuleList::Json(const RuleGroups& groups) const {
       AppendJsonString(&json.append(R"({"query":)"), group.front());
       AppendJsonStrings(&json.append(R"(,"ids":)"), std::span(group).subspan(1));
       json += '}';
+    } else if (*this == kBlockedTermList) {
+      AppendJsonString(&json, group.front());
     } else {
       AppendJsonStrings(&json, WithoutId(group));
     }
   }
-  if (*this == kPinList || std::ranges::none_of(groups, HasId)) return json + "]}";
+  if (*this != kSynonymList || std::ranges::none_of(groups, HasId)) return json + "]}";
   std::vector<std::string_view> ids(groups.size());
   std::ranges::transform(groups, ids.begin(), IdOfGroup);
   AppendJsonStrings(&json.append(R"(],"ids":)"), ids);
@@ -44,18 +46,19 @@ std::string RuleList::Json(const RuleGroups& groups) const {
 }
 
 Result<RuleGroups> RuleList::Parse(const JsonValue& object) const {
-  const bool has_pins = *this == kPinList;
-  const Status invalid(
-      StatusCode::kInvalidCollection,
-      StrCat(name, " must be an array of ",
-             has_pins ? "objects with only a query and ids, all strings" : "arrays of strings",
-             ", such as ", example));
+  const bool has_pins = *this == kPinList, has_terms = *this == kBlockedTermList;
+  const Status invalid(StatusCode::kInvalidCollection,
+                       StrCat(name, " must be an array of ",
+                              has_pins    ? "objects with only a query and ids, all strings"
+                              : has_terms ? "strings"
+                                          : "arrays of strings",
+                              ", such as ", example));
   if (!std::holds_alternative<JsonValue::Array>(object[name].value_)) return invalid;
   RuleGroups groups;
   for (const JsonValue& rule : object[name].array()) {
     std::vector<std::string>* const group = &groups.emplace_back();
     if (!has_pins) {
-      if (!AppendRuleMembers(rule, group)) return invalid;
+      if (!(has_terms ? AppendRuleMember : AppendRuleMembers)(rule, group)) return invalid;
     } else if (rule.object().size() != 2 || !AppendRuleMember(rule["query"], group) ||
                !AppendRuleMembers(rule["ids"], group)) {
       return invalid.WithContext(StrCat(group_noun, ' ', groups.size()));
@@ -63,7 +66,8 @@ Result<RuleGroups> RuleList::Parse(const JsonValue& object) const {
   }
   if (object["ids"].is_null()) return groups;
   std::vector<std::string> ids;
-  if (has_pins || !AppendRuleMembers(object["ids"], &ids) || ids.size() != groups.size())
+  if (*this != kSynonymList || !AppendRuleMembers(object["ids"], &ids) ||
+      ids.size() != groups.size())
     return Status(invalid.code(), "ids must have a string for each group of synonyms");
   for (size_t i = 0; i < ids.size(); ++i) {
     if (!ids[i].empty()) groups[i].push_back(kGroupIdMark + ids[i]);

@@ -1,6 +1,6 @@
-// The lists of rules that a collection of items has: its synonyms and its pins. The API, the
-// catalog, the CLI and backups treat both alike, as groups of strings. The group of a pin is its
-// query and then its ids.
+// The lists of rules that a collection of items has: its synonyms, its pins and its blocked terms.
+// The API, the catalog, the CLI and backups treat all alike, as groups of strings. The group of a
+// pin is its query and then its ids, and a blocked term is a group by itself.
 #pragma once
 
 #include <array>
@@ -19,8 +19,9 @@ inline constexpr size_t kRulesJsonBytesMax = size_t{1} << 20;
 using RuleGroups = std::vector<std::vector<std::string>>;
 
 struct RuleList {
-  size_t index;           // in kRuleLists
-  std::string_view name;  // of its route, its command and its JSON member
+  size_t index;            // in kRuleLists
+  std::string_view name;   // of its JSON member
+  std::string_view route;  // and its command
   std::string_view singular;
   std::string_view group_noun;  // by which errors count
   char letter;                  // ends the key of its catalog entry
@@ -37,16 +38,12 @@ struct RuleList {
 
 // DO NOT CHANGE names, letters, marks or the order, which are stored.
 inline constexpr RuleList kSynonymList{
-    0, "synonyms", "synonym", "synonym group", 's', '/', R"([["sofa","couch"]])"};
-inline constexpr RuleList kPinList{1,
-                                   "pins",
-                                   "pin",
-                                   "pin",
-                                   'n',
-                                   ':',
-
-                                   R"([{"query":"iphone case","ids":["42"]}])"};
-inline constexpr std::array kRuleLists = {kSynonymList, kPinList};
+    0, "synonyms", "synonyms", "synonym", "synonym group", 's', '/', R"([["sofa","couch"]])"};
+inline constexpr RuleList kPinList{
+    1, "pins", "pins", "pin", "pin", 'n', ':', R"([{"query":"iphone case","ids":["42"]}])"};
+inline constexpr RuleList kBlockedTermList{
+    2, "blocked_terms", "blocked-terms", "blocked_term", "term", 'b', '!', R"(["casino"])"};
+inline constexpr std::array kRuleLists = {kSynonymList, kPinList, kBlockedTermList};
 
 template <typename T>
 using PerRuleList = std::array<T, kRuleLists.size()>;

@@ -256,9 +256,10 @@ class Client {
                                Lifetime lifetime = {}, WordParts removed = 0);
 
   Result<SearchPage> Search(const SearchRequest& request);
-  // The values of a tag that match `text` in the items with the scope's tags, as the node sent
-  // them.
-  Result<std::string> CompleteTag(std::string_view name, std::string_view text, uint64_t limit);
+  // The JSON of the route `tags` or `suggest`, for the items with the scope's tags.
+  Result<std::string> Complete(
+      std::string_view route,
+      std::initializer_list<std::pair<std::string_view, std::string_view>> parameters);
   Result<uint64_t> Count(std::string_view prefix);
 
   // One bulk request of a word a line, or of NDJSON. `stop`: nothing after the first bad line is

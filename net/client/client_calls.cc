@@ -384,10 +384,10 @@ Result<SearchPage> Client::Search(const SearchRequest& request) {
   return page;
 }
 
-Result<std::string> Client::CompleteTag(std::string_view name, std::string_view text,
-                                        uint64_t limit) {
-  HttpCall call =
-      MakeScopedCall("GET", "tags", {{"name", name}, {"q", text}, {"limit", StrCat(limit)}});
+Result<std::string> Client::Complete(
+    std::string_view route,
+    std::initializer_list<std::pair<std::string_view, std::string_view>> parameters) {
+  HttpCall call = MakeScopedCall("GET", route, parameters);
   for (const std::string& tag : options_.scope.tags) AddParameter(&call, "tag", tag);
   const auto reply = Call(std::move(call), {});
   if (!reply.ok()) return reply.status();

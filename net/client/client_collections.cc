@@ -97,8 +97,13 @@ Result<CollectionInfo> Client::ChangeCollection(std::string_view name, const Set
 }
 
 Result<RuleGroups> Client::Rules(std::string_view name, const RuleList& list) {
+  if (list.index >= kFloorVocabulary.rule_lists) {
+    const Result<uint64_t> protocol = Protocol();
+    if (!protocol.ok()) return protocol.status();
+    if (*protocol <= kProtocolFloor) return RuleGroups();  // the node may lack the route
+  }
   const Result<JsonValue> json =
-      CallForJson(MakeCall("GET", StrCat(CollectionPath(name), '/', list.name), {}), {});
+      CallForJson(MakeCall("GET", StrCat(CollectionPath(name), '/', list.route), {}), {});
   if (!json.ok()) return json.status();
   Result<RuleGroups> groups = list.Parse(*json);
   if (groups.ok()) return groups;
@@ -108,7 +113,7 @@ Result<RuleGroups> Client::Rules(std::string_view name, const RuleList& list) {
 
 Status Client::ReplaceRules(std::string_view name, const RuleList& list, const RuleGroups& groups) {
   const std::string body = list.Json(groups);
-  HttpCall call = AsChange(MakeCall("PUT", StrCat(CollectionPath(name), '/', list.name), {}));
+  HttpCall call = AsChange(MakeCall("PUT", StrCat(CollectionPath(name), '/', list.route), {}));
   return Call(WithJson(std::move(call), body), {}).status();
 }
 

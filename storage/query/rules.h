@@ -1,5 +1,5 @@
-// What the synonyms and the pins of a collection have in common: both are compiled from groups of
-// strings.
+// What the synonyms, the pins and the blocked terms of a collection have in common: all are
+// compiled from groups of strings.
 #pragma once
 
 #include <cstddef>
@@ -8,7 +8,7 @@
 
 namespace trifecta::storage {
 
-inline constexpr size_t kRuleBytesMax = 64 << 10;  // of all strings of a list
+inline constexpr size_t kRuleBytesMax = 64 << 10;  // of all strings of the synonyms, or the pins
 
 class Rules {
  public:

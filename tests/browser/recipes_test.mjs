@@ -24,11 +24,13 @@ async function typeOnSite(text) {
   await browser.type('input', text);
 }
 
-const isCounted = sku => until('the click on ' + sku, async () => {
-  const response = await fetch('http://127.0.0.1:8000/api/v1/collections/products/items/' + sku,
+async function asBackend(path) {
+  const response = await fetch('http://127.0.0.1:8000/api/v1/collections/' + path,
     { headers: { Authorization: 'Bearer ' + readFileSync('data/token', 'utf8').trim() } });
-  return (await response.json()).weight === 1;
-});
+  return response.json();
+}
+
+const isCounted = sku => until('the click on ' + sku, async () => (await asBackend('products/items/' + sku)).weight === 1);
 
 async function looksRight(name) {
   await browser.becomes('document.images.length > 0 && [...document.images].every(image => image.naturalWidth > 0)', true);
@@ -117,14 +119,15 @@ const recipes = {
   },
 
   async 'docs/recipes/trending-queries.md'() {
-    for (const query of ['aurora', 'free money']) {
-      await typeOnSite(query + ENTER);
-      await arrivesAt('/results?q=' + query.replace(' ', '+'));
-    }
-    await typeOnSite('');
-    await lists('cheap flights');  // nothing is suggested before the timer has copied it
+    await typeOnSite('very cheap ');
+    await lists('very cheap flights');  // which is in no log, and no blocked term
     await browser.click('[role=option]');
-    await arrivesAt('/results?q=cheap+flights');
+    await arrivesAt('/results?q=very+cheap+flights');
+    await typeOnSite('aurora' + ENTER);
+    await arrivesAt('/results?q=aurora');
+    await until('the new trend', async () => (await asBackend('searches/suggest?q=au')).results.includes('aurora'));
+    await typeOnSite('polar au');
+    await lists('polar aurora');
   },
 };
 

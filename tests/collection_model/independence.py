@@ -44,6 +44,8 @@ def routes() -> Iterator[Route]:
     for text in ["", "lamp", "acme oslo", "lamp north", misspelled(words[1]), *words]:
         yield native(f"search?{urlencode({'q': text})}&explain=true&weights=true{counts}")
     yield native("search?q=&limit=2")
+    for text in ("", "big l", "lanp", "north"):
+        yield native(f"suggest?{urlencode({'q': text})}")
     yield native("search?q=lanp&ranking=weight&values=true&distinct=true")
     yield native("search?q=northwind&ranking=weight&total=true")
     yield native("search?q=lamp&sort=-price&stats=price&limit=3")

@@ -63,6 +63,7 @@ ROUTES = [
     native("search?q=lamp&near=48,11&explain=true", 403),
     native(f"search?q=lamp&distinct_tag={OTHER_TAG}", 403),
     *(native(f"tags?name={name}", 403) for name in ("brand", OTHER_TAG, "supplier")),
+    *(native(f"suggest?q={text}") for text in ("", "big+l", "lanp")),
     native("items/r0?records=true", 403),
     algolia("query", {"query": "lamp", **EVERYTHING}),
     algolia("query", {"query": "", "aroundLatLng": "48,11", **EVERYTHING}, 403),

@@ -19,9 +19,9 @@ std::string ParsedSetting(const Setting& setting, const std::string& json) {
 
 TEST_CASE("every setting has a name and a letter of its own, and a valid example") {
   // Responses and backups have these members; the letters are of rules, logs and publish intents.
-  std::set<std::string_view> names = {"name",     "count", "created",       "collection",
-                                      "synonyms", "pins",  "raw_weights_at"};
-  std::set<char> letters = {'s', 'n', 'g', 'p'};
+  std::set<std::string_view> names = {"name",     "count", "created",        "collection",
+                                      "synonyms", "pins",  "raw_weights_at", "blocked_terms"};
+  std::set<char> letters = {'s', 'n', 'b', 'g', 'p'};
   for (const Setting& setting : kSettings) {
     INFO(setting.name);
     CHECK(names.insert(setting.name).second);

@@ -1,12 +1,12 @@
 #!/usr/bin/env python3
 """Checks docs/recipes/trending-queries.md. manual_test.sh runs this after the page's examples."""
 
-import subprocess
+import json
 import time
 import unittest
 import urllib.parse
 
-from recipe import COLLECTIONS, Page, as_backend, fetch, ids
+from recipe import COLLECTIONS, Page, as_backend, fetch
 
 [BOX] = Page().boxes
 
@@ -15,16 +15,19 @@ def submit(typed):
     return fetch("http://127.0.0.1:8080/results?" + urllib.parse.urlencode({"q": typed}))
 
 
+def suggested(typed):
+    query = urllib.parse.urlencode({"q": typed, "key": BOX["key"]})
+    return json.loads(fetch(f"{BOX['url']}/suggest?{query}")[1])["results"]
+
+
 class TrendingQueries(unittest.TestCase):
     def test_a_query_is_suggested_from_its_second_visitor_on_unless_it_is_blocked(self):
-        self.assertEqual(ids(BOX, "aur"), [])
+        self.assertEqual(suggested("aur"), [])
         self.assertEqual(submit(" AURORA"), (200, "Solar eclipse and aurora"))
         deadline = time.monotonic() + 60
-        while "aurora" not in ids(BOX, "aur"):
+        while "aurora" not in suggested("aur"):
             self.assertLess(time.monotonic(), deadline)
-            subprocess.run(["python3", "publish.py"], check=True)
-        self.assertCountEqual(ids(BOX, ""), ["aurora", "cheap flights"])
-        self.assertIn("expires", as_backend("queries/items/aurora")[1])
+        self.assertCountEqual(suggested(""), ["aurora", "cheap flights", "solar eclipse"])
 
     def test_the_key_of_the_page_cannot_read_the_log(self):
         self.assertEqual(fetch(f"{COLLECTIONS}searches/search?key={BOX['key']}")[0], 403)

@@ -159,9 +159,13 @@ std::vector<ApiRoute> SearchRoutes() {
   const ApiRoute tags =
       InCollection({"GET", {}, SearchTags, {"name", "q", "tag", "limit", "consistency", "key"}},
                    "/api/v1/collections/*/tags");
+  ApiRoute suggest = InCollection(
+      {"GET", {}, Suggest, {"q", "limit", "tag", "and_tag", "not_tag", "consistency", "key"}},
+      "/api/v1/collections/*/suggest");
+  suggest.ignores = IsParameterOfPage;
   ApiRoute versioned = for_pages;
   versioned.pattern = "/api/v1/search";
-  return {for_pages, versioned, count, NamedRoute(), by_form, named_count, tags};
+  return {for_pages, versioned, count, NamedRoute(), by_form, named_count, tags, suggest};
 }
 
 }  // namespace trifecta::daemon

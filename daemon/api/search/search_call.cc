@@ -65,6 +65,7 @@ void SearchCall::Finish(const Status& status, SearchResult&& result) {
     return Run();
   }
   if (!status.ok()) return Respond(status);
+  options_.fresh_since = result.fresh_since;
   const std::optional<std::vector<size_t>> order = OrderOf(result);
   if (!order) return Run();
   if (distinct && std::holds_alternative<storage::TermQuery>(result.plan.query)) {

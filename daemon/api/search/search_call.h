@@ -74,7 +74,7 @@ class SearchCall : public std::enable_shared_from_this<SearchCall> {
 
   const ApiContext& context_;
   CollectionRef collection_;
-  const CallOptions options_;
+  CallOptions options_;
   QueryNote note_;
   // That the last plan was compiled for.
   replication::SchemaPtr schema_;

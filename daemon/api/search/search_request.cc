@@ -273,6 +273,7 @@ Status CompileForItems(const SearchRequest& request, const Scope& scope,
       cost || (request.count != nullptr && (!request.is_drop_down || !clauses.empty()));
   const bool needs_scope = is_counted && !cost && !clauses.empty() && !request.text.empty();
   clauses.insert(clauses.begin(), allowed->scope.begin(), allowed->scope.end());
+  if (request.phrase) clauses.push_back(*request.phrase);
   auto query = ParseItemQuery(request, scope, std::move(clauses), relevance);
   if (!query.ok()) return query.status();
   storage::TermQuery terms = FirstAttemptOf(request, std::move(*query));

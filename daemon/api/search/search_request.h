@@ -52,6 +52,9 @@ struct SearchRequest {
   bool has_owners_sort = false;
   // Unless filters narrow it, although it has a count: see storage::SearchPlan::set.
   bool is_drop_down = false;
+  // Its results go into a Composition, and not to the caller. Only such a search has a phrase.
+  bool is_suggestion = false;
+  std::optional<storage::Clause> phrase{};
   std::shared_ptr<storage::CountRequest> count{};  // may be null
   std::shared_ptr<storage::WorkBudget> budget{};   // may be null
   SearchFormat format;

@@ -10,6 +10,7 @@
 
 #include "daemon/api/authorization.h"
 #include "daemon/api/search/search_request.h"
+#include "net/api/result_kind.h"
 #include "storage/base/key.h"
 #include "storage/base/text.h"
 #include "storage/match/deadline.h"
@@ -76,8 +77,12 @@ Status Visibility::CheckNumbers(const SearchRequest& request) const {
 Result<Visibility::Clauses> Visibility::ClausesOf(const SearchRequest& request,
                                                   Generation generation) const {
   using storage::Clause;
-  if (viewer_.has_key_ && schema_.is_log())
-    return Denied("this collection is a query log, with what all visitors have typed");
+  const bool reads_log = viewer_.has_key_ && schema_.is_log();
+  if (reads_log && !request.is_suggestion) {
+    return Denied(
+        "this collection is a query log, with what all visitors have typed; a key can use only its "
+        "route suggest");
+  }
   const bool uses_locations = std::ranges::any_of(request.clauses, &Clause::has_center);
   if (uses_locations && veil_.refuses_locations())
     return Denied("this collection hides its locations from search keys");
@@ -91,6 +96,10 @@ Result<Visibility::Clauses> Visibility::ClausesOf(const SearchRequest& request,
   Clauses all{request.signed_clauses, {}};
   std::vector<Clause>& clauses = all.scope;
   storage::AppendTagClauses(viewer_.tags_, &clauses);
+  if (reads_log) {
+    clauses.push_back(Clause::AnyTag(
+        {std::string(net::kResultTags[static_cast<size_t>(net::ResultKind::kFull)])}));
+  }
   for (const Clause& clause : request.clauses)
     (!clause.lifts() && (viewer_.has_key_ || IsMereRange(clause)) ? all.narrowing : clauses)
         .push_back(clause);

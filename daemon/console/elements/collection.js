@@ -12,7 +12,7 @@ export const SEARCH_ATTRIBUTES = ['url', 'key', 'search-key', 'tags', 'range', '
 const collator = new Intl.Collator('en', { sensitivity: 'base' });
 
 /**
- * Presents the response of a words collection as items.
+ * Presents words or suggestions as items.
  * @param {object} response
  * @param {string[]} response.results
  * @param {number[]} [response.weights]
@@ -75,7 +75,12 @@ export class Collection {
 
   /** @param {string} query */
   urlFor(query) {
-    const host = this.#host, url = this.#endpoint('search'), parameters = url.searchParams, limit = host.getAttribute('limit');
+    const host = this.#host, suggests = host.hasAttribute('suggest'), limit = host.getAttribute('limit');
+    const url = this.#endpoint(suggests ? 'suggest' : 'search'), parameters = url.searchParams;
+    if (limit) parameters.set('limit', limit);
+    for (const tag of listIn(host, 'tags')) parameters.append('tag', tag);
+    parameters.set('q', query);
+    if (suggests) return url;
     for (const [name, value] of Object.entries({ fold: 'true', typos: 'auto', weights: 'true', values: 'true' })) {
       if (!parameters.has(name)) parameters.set(name, value);
     }
@@ -84,15 +89,12 @@ export class Collection {
     const distinctTag = host.getAttribute('distinct-tag');
     if (distinctTag) parameters.set('distinct_tag', distinctTag);
     else if (host.hasAttribute('distinct')) parameters.set('distinct', 'true');
-    if (limit) parameters.set('limit', limit);
-    for (const tag of listIn(host, 'tags')) parameters.append('tag', tag);
     for (const range of listIn(host, 'range')) parameters.append('range', range);
     for (const boost of listIn(host, 'boost')) parameters.append('boost', boost);
     const near = host.getAttribute('near'), within = host.getAttribute('within');
     const place = near === 'auto' ? this.#place : near;
     if (place) parameters.set('near', place);
     if (within && parameters.has('near')) parameters.set('within', within);
-    parameters.set('q', query);
     return url;
   }
 
@@ -135,7 +137,7 @@ export class Collection {
    * @param {Item} item
    */
   async reportClick({ id }) {
-    if (!this.#host.hasAttribute('clicks')) return;
+    if (!this.#host.hasAttribute('clicks') || this.#host.hasAttribute('suggest')) return;
     try {
       const url = this.#endpoint('click'), key = url.searchParams.get('key');
       url.search = String(new URLSearchParams(key ? { key } : {}));

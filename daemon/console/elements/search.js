@@ -43,7 +43,7 @@ function labelText(node) {
 /** @implements {TrifectaSearchElement} */
 export class TrifectaSearch extends HTMLElement {
   static formAssociated = true;
-  static observedAttributes = [...SEARCH_ATTRIBUTES, 'id', 'required', 'required-text', 'value'];
+  static observedAttributes = [...SEARCH_ATTRIBUTES, 'id', 'required', 'required-text', 'suggest', 'value'];
 
   /** @type {TrifectaSearchElement['headers']} */
   headers = {};
@@ -166,7 +166,7 @@ export class TrifectaSearch extends HTMLElement {
       // Text that is still being composed, such as Pinyin, is not expected to match.
       if (this.#composing && !items.length) return;
       this.#itemsQuery = query;
-      this.#show(items, message ?? (items.length ? '' : wording(this, 'no-results', 'No results')));
+      this.#show(items, message ?? (items.length || this.hasAttribute('suggest') ? '' : wording(this, 'no-results', 'No results')));
       emit(this, 'results', { query, items });
     } catch (thrown) {
       if (this.#request !== request) return;
@@ -443,7 +443,7 @@ export class TrifectaSearch extends HTMLElement {
     const link = linkTo(this.getAttribute('href') ?? '', item);
     if (link && inNewTab) window.open(link, '_blank', 'noopener');
     else if (link) location.assign(link);
-    else if (this.hasAttribute('submit')) this.#input.form?.requestSubmit();
+    else if (this.hasAttribute('submit') || this.hasAttribute('suggest')) this.#input.form?.requestSubmit();
   }
 
   /** @param {Item | null} item Null clears the input. */

@@ -106,7 +106,7 @@ type CommonProps =
 export type TrifectaSearchProps = Partial<
   CommonProps & Record<'name' | 'value' | 'trigger', string> & Texts<'required'> &
   Record<'min-length', number | `${number}`> &
-  Record<'submit' | 'required' | 'disabled' | 'expanded', boolean> &
+  Record<'submit' | 'suggest' | 'required' | 'disabled' | 'expanded', boolean> &
   Pick<TrifectaSearchElement, 'item' | 'source'>
 >;
 

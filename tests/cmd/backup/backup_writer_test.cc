@@ -274,6 +274,17 @@ TEST_CASE("a backup with the block of an absent word is the golden file") {
   CHECK(ReadPlainBackup(text_in(10)).lines == "absent\t0\nspam\t0\n");
 }
 
+TEST_CASE("a backup with blocked terms and a minimum weight is the golden file") {
+  const BackupCollection queries{
+      "queries",
+      {{"type", "items"}, {"min_weight", "3"}},
+      {net::RuleGroups(), net::RuleGroups(), net::RuleGroups{{"casino"}, {"free money"}}}};
+  BackupHead head = kSomeHead;
+  head.format = 11;
+  const std::string text = HeadLine(head) + CollectionLine(queries) + RuleMemberLines(queries);
+  CheckGoldenBackup("backup-11-terms", text + EndLine({0, "", 0, 1}, Crc32c(text)));
+}
+
 TEST_CASE("a backup refuses an item that is invalid or not as it is written") {
   const auto read = [](const std::string& field) {
     return ReadPlainBackup(

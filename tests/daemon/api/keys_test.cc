@@ -57,9 +57,14 @@ TEST_CASE("A request for a key that could be wider than it was meant, or useless
   }
   for (const char* body : {"{", "[]"}) CHECK(ProblemOf(api.Create(body)) == "400 bad_request");
   CHECK(api.Create(R"({"tags":["a"]})", "queries", "full").status == 422);
+}
+
+TEST_CASE("A key that a node signs for a query log gets only suggestions") {
+  KeysApi api;
   api.Admin("PATCH", "shop", R"({"query_log":"team-log"})");
-  CHECK_THAT(api.Create("{}", "team-log").body,
-             Catch::Contains(R"("status":422)") && Catch::Contains("query log"));
+  const std::string key(Json(api.Create("{}", "team-log"))["key"].string());
+  CHECK(api.Search(key, "team-log").status == 403);
+  CHECK(api.Call("GET", "/api/v1/collections/team-log/suggest?q=&key=" + key).status == 200);
 }
 
 TEST_CASE("A node without a search secret says how to set one") {

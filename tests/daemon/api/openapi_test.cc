@@ -111,6 +111,7 @@ TEST_CASE("A parameter or body is marked as required if the route fails without 
     INFO(path);
     const bool needs_body = path.find("/items") != std::string::npos ||
                             path.ends_with("/synonyms") || path.ends_with("/pins") ||
+                            path.ends_with("/blocked-terms") ||
                             (path.starts_with("/1/") && !operations["put"].is_null());
     CHECK(operations["put"]["requestBody"]["required"].boolean() == needs_body);
     if (operations["post"].is_null() || path.ends_with("/generations")) continue;

@@ -94,6 +94,15 @@ TEST_CASE_METHOD(BeforeSwitch, "a setting that the previous release lacks awaits
   CHECK(Ask("PATCH", "team-a", R"({"max_loss":0.5})").status == 200);
 }
 
+TEST_CASE_METHOD(BeforeSwitch, "suggestions, their minimum and blocked terms await the switch") {
+  AddOldNode(known);
+  CheckAwaitsSwitch("GET", "team-a/suggest?q=la", "");
+  CheckAwaitsSwitch("PATCH", "team-a", R"({"min_weight":2})");
+  CheckAwaitsSwitch("PUT", "team-a/blocked-terms", R"({"blocked_terms":["a"]})");
+  UseProtocol(net::kProtocolVersion);
+  CHECK(Ask("GET", "team-a/suggest?q=la").status == 200);
+}
+
 TEST_CASE_METHOD(BeforeSwitch, "a member that the previous release lacks awaits the switch") {
   known.item_members = kNumbersMember.number - 1;
   AddOldNode(known);
