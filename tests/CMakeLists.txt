@@ -76,7 +76,7 @@ if(TRIFECTA_TESTS)
   trifecta_add_tests(replication "daemon/topology;daemon/replication;daemon/repair;daemon/update"
                      trifecta_daemon ${test_timeout_seconds})
   trifecta_add_tests(sim "sim;sim/collections" trifecta_daemon ${test_timeout_seconds})
-  set(daemon_folders daemon daemon/config daemon/coordinator daemon/admin daemon/cluster
+  set(daemon_folders daemon daemon/api/search daemon/config daemon/coordinator daemon/admin daemon/cluster
       daemon/api daemon/bulk daemon/collections daemon/algolia daemon/upgrade)
   trifecta_add_tests(daemon "${daemon_folders}" "trifecta_daemon;trifecta_client"
                      ${test_timeout_seconds})
