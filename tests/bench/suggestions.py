@@ -90,8 +90,8 @@ def measure_quality(node: Node, counts: Counter[str], later: list[str], sample: 
 
     def served(route: str) -> Callable[[str], list[str]]:
         server = Server(node.port, node.process.pid)
-        return lambda typed: json.loads(
-            server.send([("GET", target(route, typed), None)]))["results"]
+        return lambda typed: list(json.loads(
+            server.send([("GET", target(route, typed), None)]))["results"])
 
     print(f"  {'':44}    MRR    Typo  Middle")
     baseline = print_quality("the most popular completions", most_popular, columns)
