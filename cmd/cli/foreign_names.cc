@@ -44,7 +44,6 @@ constexpr std::pair<std::string_view, std::string_view> kForeignNames[] = {
     {"select", "'search'"},
     {"find", "'search'"},
     {"query", "'search'"},
-    {"suggest", "'search'"},
     {"complete", "'search'"},
     {"autocomplete", "'search'"},
     {"import", "'load'"},

@@ -108,7 +108,7 @@ TEST_CASE("A key for several collections searches those and no other") {
   for (const daemon::ApiRoute& route : daemon::PublicRoutes()) {
     std::string path(route.pattern);
     if (!path.starts_with(daemon::kCollectionsPath) || path.ends_with("/search") ||
-        path.ends_with("/click") || path.ends_with("/tags"))
+        path.ends_with("/click") || path.ends_with("/tags") || path.ends_with("/suggest"))
       continue;
     path.replace(path.find('*'), 1, "shop");
     CHECK(ProblemOf(api.Call(route.method, path, "", AsBearer(api.key))) ==
