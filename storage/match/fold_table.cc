@@ -4,6 +4,7 @@
 
 #include "storage/base/byte_masks.h"
 #include "storage/base/coding.h"
+#include "storage/match/letter_kinds.h"
 
 namespace trifecta::storage {
 namespace {
@@ -18,23 +19,6 @@ constexpr unsigned kVowels = 21, kLastConsonants = 28;
 
 char32_t FirstConsonant(char32_t syllable) {
   return 0x1100 + (syllable - kFirstSyllable) / (kVowels * kLastConsonants);
-}
-
-void AppendUtf8(char32_t c, std::string* to) {
-  const auto put = [to](char32_t byte) { to->push_back(static_cast<char>(byte)); };
-  if (c < 0x80) return put(c);
-  if (c < 0x800) {
-    put(0xc0 | c >> 6);
-  } else {
-    if (c < 0x10000) {
-      put(0xe0 | c >> 12);
-    } else {
-      put(0xf0 | c >> 18);
-      put(0x80 | (c >> 12 & 0x3f));
-    }
-    put(0x80 | (c >> 6 & 0x3f));
-  }
-  put(0x80 | (c & 0x3f));
 }
 
 }  // namespace
@@ -106,7 +90,7 @@ void FoldTable::Put(char32_t character, std::span<const char32_t> letters) {
     block.first_letters[place] = static_cast<uint8_t>(letters[0]);
   }
   std::string utf8;
-  AppendUtf8(character, &utf8);
+  AppendLetter(character, &utf8);
   if (const auto byte = static_cast<uint8_t>(utf8[0]); byte >= 0xc0) {
     const uint64_t bit = uint64_t{1} << (byte - 0xc0);
     if (letters.empty()) {
@@ -176,7 +160,7 @@ std::string Fold(std::string_view word) {
   const FoldTable& table = FoldTable::Full();
   std::string folded;
   while (!word.empty()) {
-    for (const char32_t letter : table.Fold(TakeCharacter(&word))) AppendUtf8(letter, &folded);
+    for (const char32_t letter : table.Fold(TakeCharacter(&word))) AppendLetter(letter, &folded);
   }
   return folded;
 }
