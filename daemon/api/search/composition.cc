@@ -62,10 +62,12 @@ void Composition::Take(std::span<const Found> items) {
   std::unordered_map<std::string, size_t> places;
   bool has_blocked = false;
   const auto is_blocked = [&](std::string_view one) {
-    return blocked_ != nullptr && blocked_->AreIn(one) && (has_blocked = true);
+    const bool has_term = blocked_ != nullptr && blocked_->AreIn(one);
+    has_blocked |= has_term;
+    return has_term;
   };
   // A search for mere punctuation finds every item.
-  if (has_words && storage::TermsOfQuery(query_).empty()) items = {};
+  if (kind == Suggestion::kSimilar && storage::TermsOfQuery(query_).empty()) items = {};
   storage::Phrase text;
   for (const Found& item : items) {
     if (is_blocked(item.text)) continue;

@@ -60,8 +60,8 @@ class Composition {
   const storage::BlockedTerms* const blocked_;
   std::optional<Suggestion::Kind> kind_ = Suggestion::kWhole;  // of the next search
   size_t tail_words_;                                          // of the next one for endings
-  size_t wider_limit_ =
-      0;  // with which a search is repeated, if blocked texts have filled its page
+  // With which a search is repeated, if blocked texts have filled its page.
+  size_t wider_limit_ = 0;
   std::vector<Suggestion> completions_, similar_;
 };
 
