@@ -9,6 +9,7 @@
 #include "storage/base/word.h"
 #include "storage/match/fold_table.h"
 #include "storage/match/letter_kinds.h"
+#include "storage/match/phrase.h"
 
 namespace trifecta::storage {
 namespace {
@@ -20,9 +21,12 @@ std::string KeyOfTerm(std::string_view text, bool with_punctuation) {
     if (!key.empty() && key.back() != ' ') key += ' ';
   };
   while (!text.empty()) {
-    for (const char32_t letter : FoldTable::Full().Fold(TakeCharacter(&text))) {
+    const std::string_view rest = text;
+    const Letters letters = FoldTable::Full().Fold(TakeCharacter(&text));
+    const bool is_trademark = IsTrademark(rest.substr(0, rest.size() - text.size()));
+    for (const char32_t letter : letters) {
       using enum LetterKind;
-      const LetterKind kind = KindOfLetter(letter);
+      const LetterKind kind = is_trademark ? kPunctuation : KindOfLetter(letter);
       if (kind != kLetter) end_word();
       if (kind == kLetter || kind == kUnspaced || (with_punctuation && kind != kSpace))
         AppendLetter(letter, &key);

@@ -34,7 +34,8 @@ TEST_CASE("a phrase is found only from the beginning of a word") {
 }
 
 TEST_CASE("a blocked term matches whole words in any case, accents and punctuation") {
-  for (const char* text : {"casino", "online CASÍNO bonus", "www.casino.example", "casino's"})
+  for (const char* text :
+       {"casino", "online CASÍNO bonus", "www.casino.example", "casino's", "casino™"})
     CHECK(IsBlockedBy("Casino", text));
   for (const char* text : {"casinos", "occasino", "cas ino", ""})
     CHECK_FALSE(IsBlockedBy("Casino", text));
