@@ -432,7 +432,7 @@ Result<Lookup> Coordinator::FindStored(std::string_view word, const CallOptions&
   const auto lookup = std::make_shared<replication::LookupOperation>(word, options.consistency,
                                                                      options.DeadlineMillis());
   TRIFECTA_RETURN_IF_ERROR(Read(lookup, options));
-  *is_full = lookup->met_full_disk();
+  *is_full = lookup->lacks_room();
   if (lookup->settled()) return lookup->lookup();
   Result<Lookup> settled = updater_.Settle(word, options.DeadlineMillis());
   // Reads continue while too many disks are full for any write.

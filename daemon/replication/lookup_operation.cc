@@ -13,7 +13,7 @@ LookupOperation::LookupOperation(std::string_view word, Consistency consistency,
 void LookupOperation::Begin(Millis now, Actions* actions) {
   holders_.clear();
   behind_ = 0;
-  widen_at_ = kNever;
+  widen_at_ = give_up_at_ = kNever;
   StatesOperation::Begin(now, actions);
 }
 
@@ -26,15 +26,14 @@ void LookupOperation::TakeReply(uint32_t id, const Result<std::string_view>& rep
 }
 
 void LookupOperation::Tick(Millis now, Actions* actions) {
-  if (now >= widen_at_) {
-    widen_at_ = kNever;
-    WriteToAll(actions);
-    if (!IsPossible()) return FailRepair();
-  }
-  if (holders_.empty()) StatesOperation::Tick(now, actions);
+  if (now >= widen_at_) WriteToAll(actions);
+  if (holders_.empty()) return StatesOperation::Tick(now, actions);
+  if (!IsPossible() || now >= give_up_at_) GiveUpRepair();
 }
 
-Millis LookupOperation::due() const { return holders_.empty() ? cover().next_due() : widen_at_; }
+Millis LookupOperation::due() const {
+  return holders_.empty() ? cover().next_due() : std::min(widen_at_, give_up_at_);
+}
 
 void LookupOperation::OnMerged(Millis now, Actions* actions) {
   const net::OwnerSets owners = net::OwnersFor(view().partition(cover().partitions().front()));
@@ -83,16 +82,18 @@ void LookupOperation::WriteTo(Holder* holder, Actions* actions) {
 }
 
 void LookupOperation::WriteToAll(Actions* actions) {
+  widen_at_ = kNever;
   for (Holder& holder : holders_) WriteTo(&holder, actions);
 }
 
 // R of the owners that are read hold it; while the partition moves, W of those that will be read
 // afterwards as well.
-bool LookupOperation::IsRepaired() const {
+bool LookupOperation::IsRepaired(bool counts_full) const {
   size_t read = 0, also = 0, also_copies = 0;
   for (const Holder& holder : holders_) {
-    if (holder.read && holder.holds) ++read;
-    if (holder.also && holder.holds) ++also;
+    const bool counts = holder.holds || (counts_full && holder.is_full);
+    if (holder.read && counts) ++read;
+    if (holder.also && counts) ++also;
     if (holder.also) ++also_copies;
   }
   if (read < cover().needed(0)) return false;
@@ -110,16 +111,17 @@ void LookupOperation::TakeRepairReply(Holder* holder, const Result<std::string_v
   if (head.refusal == Refusal::kStale && context().AwaitView(holder->node, head.epoch, actions)) {
     return;
   }
-  // Reads go on when a disk is full: what was acknowledged is on enough others.
-  holder->holds = head.refusal == Refusal::kNone || head.refusal == Refusal::kDiskFull;
-  met_full_disk_ |= head.refusal == Refusal::kDiskFull;
+  holder->holds = head.refusal == Refusal::kNone;
+  holder->is_full = head.refusal == Refusal::kDiskFull;
   if (!holder->holds) WriteToAll(actions);
+  if (give_up_at_ == kNever && IsRepaired(true))
+    give_up_at_ = EndOfPatience(now, context().options().deadline);
   if (head.refusal == Refusal::kBehind && ++behind_ <= kBehindRetriesMax) {
     holder->asked = false;
     widen_at_ = now + kBehindPause;
   }
-  if (IsRepaired()) return Answer(Status::Ok());
-  if (!IsPossible()) FailRepair();
+  if (IsRepaired(false)) return Answer(Status::Ok());
+  if (!IsPossible()) GiveUpRepair();
 }
 
 bool LookupOperation::IsPossible() const {
@@ -127,7 +129,10 @@ bool LookupOperation::IsPossible() const {
                                             [](const Holder& one) { return one.call != 0; });
 }
 
-void LookupOperation::FailRepair() {
+// Reads go on when disks are full: what was acknowledged is on enough replicas already.
+void LookupOperation::GiveUpRepair() {
+  lacks_room_ = IsRepaired(true);
+  if (lacks_room_) return Answer(Status::Ok());
   Answer({StatusCode::kUnavailable,
           "read repair failed: the replicas of the word differ, and too few can store its latest "
           "state"});

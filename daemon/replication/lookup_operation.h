@@ -23,8 +23,9 @@ class LookupOperation : public StatesOperation {
   // False if that is the result of an update which a quorum may not have accepted. Another update
   // could then still take its place, so the caller must use Updater::Settle.
   bool settled() const { return settled_; }
-  // Whether a replica had no room for its repair.
-  bool met_full_disk() const { return met_full_disk_; }
+  // Whether it may be on too few replicas, because one had no room and no other took its place. A
+  // later lookup can then miss it, unless its write was acknowledged.
+  bool lacks_room() const { return lacks_room_; }
 
  private:
   // A node that should hold the newest entry before the answer.
@@ -32,7 +33,7 @@ class LookupOperation : public StatesOperation {
     NodeNumber node = net::kNoNodeNumber;
     bool read = false;  // counts among the owners that are read
     bool also = false;  // counts among those that are written beside them
-    bool holds = false;
+    bool holds = false, is_full = false;
     bool asked = false;
     uint32_t call = 0;  // not zero: its write is under way
   };
@@ -46,7 +47,7 @@ class LookupOperation : public StatesOperation {
   void OnMerged(Millis now, Actions* actions) override;
 
   void BeginRepair(Millis now, Actions* actions);
-  bool IsRepaired() const;
+  bool IsRepaired(bool counts_full) const;
   // Writes to `holder`, once.
   void WriteTo(Holder* holder, Actions* actions);
   void WriteToAll(Actions* actions);
@@ -54,11 +55,12 @@ class LookupOperation : public StatesOperation {
                        Actions* actions);
   // Whether something is still to come of the repair.
   bool IsPossible() const;
-  void FailRepair();
+  void GiveUpRepair();
 
-  bool settled_ = true, met_full_disk_ = false;
+  bool settled_ = true, lacks_room_ = false;
   std::vector<Holder> holders_;  // empty: no repair is under way
   Millis widen_at_ = kNever;     // when all that were not written to are, too
+  Millis give_up_at_ = kNever;   // of the wait for one that can stand in for a full one
   unsigned behind_ = 0;          // times that one of them was behind
 };
 

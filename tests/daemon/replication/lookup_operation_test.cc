@@ -148,6 +148,32 @@ TEST_CASE("A lookup goes on while a replica that it would repair has no room") {
   CHECK(lookup.lookup().live());
 }
 
+TEST_CASE("A lookup repairs another replica in place of one that has no room") {
+  MiniCluster cluster;
+  cluster.Put(2, "trial", kNewer);
+  cluster.node(3).round_trip = 9;
+  static_cast<FakeStore&>(*cluster.node(1).store).FailWrites({StatusCode::kDiskFull, "no room"});
+  LookupOperation lookup = LookupOf("trial", cluster);
+  cluster.Run(&lookup);
+  CHECK(lookup.lookup().live());
+  CHECK_FALSE(lookup.lacks_room());
+  CHECK(cluster.node(3).store->Get("trial")->version == kNewer);
+}
+
+TEST_CASE("A lookup goes on while the other replicas are full or silent") {
+  MiniCluster cluster;
+  cluster.Put(2, "trial", kNewer);
+  cluster.node(3).round_trip = 9;
+  for (const NodeNumber node : {1, 3})
+    static_cast<FakeStore&>(*cluster.node(node).store).FailWrites({StatusCode::kDiskFull, "full"});
+  cluster.node(3).fate = GENERATE(Fate::kDeliver, Fate::kFail, Fate::kLoseRequest);
+  LookupOperation lookup = LookupOf("trial", cluster);
+  cluster.Run(&lookup);
+  CHECK(lookup.status().ok());
+  CHECK(lookup.lookup().live());
+  CHECK(lookup.lacks_room());
+}
+
 TEST_CASE("An owner that fails is replaced at once, one that is slow after the hedge's time") {
   MiniCluster cluster;
   for (const NodeNumber node : {1, 2, 3}) cluster.Put(node, "trial", kOlder);
