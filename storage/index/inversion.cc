@@ -11,6 +11,9 @@
 namespace trifecta::storage {
 namespace {
 
+// Rows are visited by rank, which scatters their items in memory, so those are fetched early.
+constexpr size_t kRowsAhead = 4;
+
 // Numbers distinct tokens in the order of their first occurrence: a hash table with linear probing.
 class TokenNumbers {
  public:
@@ -19,6 +22,13 @@ class TokenNumbers {
     return {bytes_.data() + ends_[i], ends_[i + 1] - ends_[i]};
   }
 
+  // All that a lookup needs of a short token is here, so that it reads one place in memory.
+  struct Slot {
+    uint64_t head = 0;  // see HeadOf
+    uint32_t hash = 0, number = kFree;
+    uint32_t entries_through[2] = {};  // of its two lists: the index of the last entry, plus 1
+  };
+
   // Also begins to fetch the token's slot, which is seldom in the CPU's cache.
   uint32_t HashOf(std::string_view token) const {
     const auto hash = static_cast<uint32_t>(HashBytes(token));
@@ -26,25 +36,34 @@ class TokenNumbers {
     return hash;
   }
 
-  uint32_t NumberOf(std::string_view token, uint32_t hash) {
+  // Valid until the next call.
+  Slot& SlotOf(std::string_view token, uint32_t hash) {
     if (size_t{2} * size() >= slots_.size()) Grow();
+    const uint64_t head = HeadOf(token);
     size_t at = hash & (slots_.size() - 1);
     for (; slots_[at].number != kFree; at = (at + 1) & (slots_.size() - 1)) {
-      if (slots_[at].hash == hash && (*this)[slots_[at].number] == token) return slots_[at].number;
+      Slot& slot = slots_[at];
+      if (slot.hash == hash && slot.head == head &&
+          (token.size() <= kHeadBytes || (*this)[slot.number] == token))
+        return slot;
     }
-    slots_[at] = {hash, size()};
+    slots_[at] = {head, hash, size()};
     ends_.push_back(static_cast<uint32_t>(bytes_.append(token).size()));
-    return slots_[at].number;
+    return slots_[at];
   }
 
  private:
   static constexpr uint32_t kFree = UINT32_MAX;
-  struct Slot {
-    uint32_t hash = 0, number = kFree;
-  };
+  static constexpr size_t kHeadBytes = 7;
+
+  // The first bytes, below the size.
+  static uint64_t HeadOf(std::string_view token) {
+    return LoadAtMost8(token.data(), std::min(token.size(), kHeadBytes)) |
+           std::min(token.size(), kHeadBytes + 1) << 8 * kHeadBytes;
+  }
 
   void Grow() {
-    std::vector<Slot> slots(4 * slots_.size());
+    std::vector<Slot> slots(2 * slots_.size());
     for (const Slot& slot : slots_) {
       if (slot.number == kFree) continue;
       size_t at = slot.hash & (slots.size() - 1);
@@ -109,20 +128,21 @@ Inversion::Inversion(std::span<const IndexedItem>* items) : lead(LeadOf(items->f
 
   TokenNumbers known;
   std::vector<ListEntry> unsorted;
-  std::vector<uint32_t> entries_through;  // by list: the index of its last entry, plus 1
+  constexpr size_t kUsualTokens = 24;
+  unsorted.reserve(kUsualTokens * rows.size());
   positions.reserve(rows.size());
   uint32_t rank = 0;
   size_t earlier_entries = 0;  // of earlier rows
   const auto add = [&](std::string_view text, uint32_t hash, bool is_word, uint32_t value) {
-    const uint32_t token = known.NumberOf(text, hash), list = 2 * token + (is_word ? 1 : 0);
-    if (list >= entries_through.size()) entries_through.resize(2 * list + 2);
-    if (entries_through[list] > earlier_entries) {
-      unsorted[entries_through[list] - 1].value |= value;
+    TokenNumbers::Slot& slot = known.SlotOf(text, hash);
+    uint32_t& through = slot.entries_through[is_word ? 1 : 0];
+    if (through > earlier_entries) {
+      unsorted[through - 1].value |= value;
     } else {
-      unsorted.push_back({list, value});
-      entries_through[list] = static_cast<uint32_t>(unsorted.size());
+      unsorted.push_back({2 * slot.number + (is_word ? 1 : 0), value});
+      through = static_cast<uint32_t>(unsorted.size());
     }
-    return token;
+    return slot.number;
   };
   // The tokens with a list wait for the end of their row, so that their slots arrive together.
   std::string waiting_bytes;
@@ -136,10 +156,12 @@ Inversion::Inversion(std::span<const IndexedItem>* items) : lead(LeadOf(items->f
         return add(text, known.HashOf(text), true, rank << kWordFlagBits | flags);
       });
   for (; rank < rows.size(); ++rank) {
-    constexpr uint32_t kAhead = 4;
-    if (rank + 2 * kAhead < rows.size()) {
-      __builtin_prefetch(rows[rank + 2 * kAhead].item);
-      __builtin_prefetch(rows[rank + kAhead].item->body.data());
+    if (rank + 2 * kRowsAhead < rows.size()) {
+      __builtin_prefetch(rows[rank + 2 * kRowsAhead].item);
+      const IndexedItem& soon = *rows[rank + kRowsAhead].item;
+      for (const char* bytes :
+           {soon.key.data(), soon.body.data(), &soon.body[soon.body.size() / 2], &soon.body.back()})
+        __builtin_prefetch(bytes);
     }
     const IndexedItem& item = *rows[rank].item;
     earlier_entries = unsorted.size();
@@ -175,6 +197,10 @@ Result<SegmentPtr> BuildSegment(std::span<const IndexedItem> items, IndexDirecto
           records.Bytes(row.record_bytes), [&](uint32_t own) { return part.numbers[own]; }, true,
           &words);
       const size_t rank = &row - part.rows.data();
+      if (rank + 2 * kRowsAhead < part.rows.size()) {
+        __builtin_prefetch((&row)[2 * kRowsAhead].item);
+        __builtin_prefetch(&(&row)[kRowsAhead].item->key.back());
+      }
       writer.AddRow({0, row.weight, row.length, row.item->key.substr(part.lead.size())},
                     {words, part.positions[rank], item_numbers.LengthPrefixed()});
       if (places != nullptr) places->push_back(static_cast<uint32_t>(row.item->place));
