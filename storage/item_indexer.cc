@@ -41,7 +41,8 @@ bool HasLongBacklog(const Layers& layers, std::string_view lead) {
   const auto count = [&](const Memtable* memtable) {
     const RecentItems* const items = memtable == nullptr ? nullptr : memtable->items();
     if (items == nullptr || items->unindexed() <= kRecordsMax / (view.active.size() + 1)) return;
-    items->VisitUnindexed(items->snapshot(), lead, [&](const ItemSlot& slot) {
+    const auto all = [](const auto& /*marks*/) { return true; };
+    items->VisitUnindexed(items->snapshot(), lead, all, [&](const ItemSlot& slot) {
       records += slot.record->word().starts_with(lead) ? 1 : 0;
       return records <= kRecordsMax;
     });

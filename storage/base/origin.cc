@@ -179,6 +179,7 @@ std::string RevisionMark(uint64_t revision) { return 'r' + ToHex(revision, 16); 
 std::vector<std::string> MarksOf(const ItemView& item) {
   const Origin origin = Origin::Of(item);
   std::vector<std::string> marks;
+  marks.reserve(2);
   if (origin.revision != 0) marks.push_back(RevisionMark(origin.revision));
   if (origin.Has(Origin::kValueIsRecord) || !item.field(kRecordField).empty())
     marks.emplace_back(kRecordMark);

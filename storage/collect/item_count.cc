@@ -93,7 +93,7 @@ Status ItemCount::Scan() {
     if (tally_.is_complete() && request_.Covers(record->word()))
       Match(record->word(), record->weight(), record->value(), record);
   };
-  return tally_.is_complete() ? layers_.VisitTails(query_.parsed->text(), &deadline_, judge)
+  return tally_.is_complete() ? layers_.VisitTails(*query_.parsed, &deadline_, judge)
                               : Status::Ok();
 }
 

@@ -11,6 +11,7 @@
 #include "storage/base/check.h"
 #include "storage/base/item.h"
 #include "storage/base/key.h"
+#include "storage/base/origin.h"
 #include "storage/index/inversion.h"
 #include "storage/index/segment_merge.h"
 #include "storage/memtable/memtable.h"
@@ -34,7 +35,8 @@ std::shared_ptr<const RecentItems::Run> MakeRun(const Records& records) {
   items.reserve(records.size());
   for (const MemtableRecord* record : records)
     items.push_back({record->word(), record->value(), record->weight(), items.size()});
-  std::ranges::sort(items, {}, &IndexedItem::key);
+  if (!std::ranges::is_sorted(items, {}, &IndexedItem::key))
+    std::ranges::sort(items, {}, &IndexedItem::key);
   assert(std::ranges::adjacent_find(items, {}, &IndexedItem::key) == items.end());
   auto run = std::make_shared<RecentItems::Run>();
   std::vector<uint32_t> places;
@@ -164,7 +166,13 @@ void Defer(const RecentItems::Deferral& deferral, Slots* slots, RecentItems::Def
       deferred->written_at = std::min({deferred->written_at, deferral.written_at, deferral.now});
     }
     deferred->records += own.size();
-    deferred->batches.push_back({lead, std::make_shared<const Slots>(std::move(own))});
+    std::vector<std::vector<std::string>> marks;
+    for (const ItemSlot* slot : own) {
+      std::vector<std::string> its = MarksOf(ItemView({}, slot->record->value()));
+      if (std::ranges::count(marks, its) == 0) marks.push_back(std::move(its));
+    }
+    deferred->batches.push_back(
+        {lead, std::make_shared<const Slots>(std::move(own)), std::move(marks)});
   }
 }
 

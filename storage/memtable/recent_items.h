@@ -20,6 +20,7 @@
 #include <memory>
 #include <optional>
 #include <span>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -55,6 +56,9 @@ class RecentItems : public std::enable_shared_from_this<RecentItems> {
     struct Batch {
       std::string_view lead;
       std::shared_ptr<const Slots> slots;
+      // The distinct results of MarksOf. The node looks for stale items during loads too, and
+      // these spare it both a scan and an index.
+      std::vector<std::vector<std::string>> marks;
     };
     std::vector<Batch> batches;
     uint64_t records = 0;
@@ -132,10 +136,12 @@ class RecentItems : public std::enable_shared_from_this<RecentItems> {
   uint64_t bytes() const { return bytes_.load(std::memory_order_relaxed); }
 
   // Calls `visit(slot)` for the slots that `snapshot` has deferred or left in the tail, until it
-  // returns false. The calls include all slots of the collection, and perhaps others.
-  void VisitUnindexed(const Snapshot& snapshot, std::string_view lead, const auto& visit) const {
+  // returns false. The calls include all slots of the collection whose marks `admits` accepts, and
+  // perhaps others.
+  void VisitUnindexed(const Snapshot& snapshot, std::string_view lead, const auto& admits,
+                      const auto& visit) const {
     for (const Deferred::Batch& batch : snapshot.deferred.batches) {
-      if (batch.lead != lead) continue;
+      if (batch.lead != lead || std::ranges::none_of(batch.marks, admits)) continue;
       is_wanted_.store(true, std::memory_order_relaxed);
       if (!std::ranges::all_of(*batch.slots, [&](const ItemSlot* slot) { return visit(*slot); }))
         return;

@@ -220,6 +220,12 @@ std::optional<uint64_t> Clauses::MetersTo(const ItemView& item) const {
   return MetersBetween(center_, Position::Of(item.location()));
 }
 
+bool Clauses::AdmitsMarks(const std::vector<std::string>& marks) const {
+  return std::ranges::all_of(list_, [&marks](const Clause& clause) {
+    return !clause.has_marks() || HasAnyOf(clause.strings, marks) == clause.requires_any();
+  });
+}
+
 bool Clauses::Excludes(std::string_view id) const {
   return std::ranges::any_of(list_, [id](const Clause& clause) {
     return clause.kind == Clause::kNoId && std::ranges::binary_search(clause.strings, id);

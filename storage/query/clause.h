@@ -160,6 +160,7 @@ class Clauses {
   // The parts of Judge, for those who read an index instead of the item.
 
   bool Excludes(std::string_view id) const;
+  bool AdmitsMarks(const std::vector<std::string>& marks) const;
   // The greatest factor first.
   std::span<const Boost> boosts() const { return boosts_; }
   // Lift::boost, given a bit for each of boosts() whose tag the item has. The greatest factor of

@@ -19,6 +19,7 @@
 #include <vector>
 
 #include "storage/match/deadline.h"
+#include "storage/query/item_query.h"
 #include "storage/view/superseded_rows.h"
 #include "storage/view/view.h"
 
@@ -108,12 +109,13 @@ class ItemLayers {
   // Settles all sources if no memtable has an entry of the collection.
   void SettleIfUnwritten();
 
-  // Calls `judge(record)` for each current item of the collection that the indexes lack. `typed` is
-  // the text of the query. Fails if `deadline` has passed.
-  Status VisitTails(std::string_view typed, Deadline* deadline, const auto& judge) const {
+  // Calls `judge(record)` for each current item of the collection that the indexes lack, unless it
+  // is known not to match `query`. Fails if `deadline` has passed.
+  Status VisitTails(const ItemQuery& query, Deadline* deadline, const auto& judge) const {
     constexpr size_t kOrdinaryQueryBytesMax = 100;
     // A load makes the tails long, whatever the query, and must not get ordinary ones refused.
-    deadline->set_free(typed.size() <= kOrdinaryQueryBytesMax);
+    deadline->set_free(query.is_listing() || query.text().size() <= kOrdinaryQueryBytesMax);
+    const auto admits = [&query](const auto& marks) { return query.clauses().AdmitsMarks(marks); };
     for (const Recent& recent : memtables_) {
       const auto visit = [&](const ItemSlot& slot) {
         if (slot.IsCurrent(recent.now) && slot.record->word().starts_with(lead_) &&
@@ -121,7 +123,7 @@ class ItemLayers {
           judge(slot.record);
         return deadline->Spend(1);
       };
-      recent.memtable->items()->VisitUnindexed(*recent.snapshot, lead_, visit);
+      recent.memtable->items()->VisitUnindexed(*recent.snapshot, lead_, admits, visit);
       for (const WeightOverlay* overlay : recent.unreadable) {
         for (const WeightOverlay::Row& row : overlay->rows()) visit(*row.record->slot());
       }

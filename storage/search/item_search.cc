@@ -63,7 +63,8 @@ Status ItemSearch::List(Page* page) {
   while (!listing.done()) {
     for (const IndexSource& source : layers_.indexes())
       TRIFECTA_RETURN_IF_ERROR(listing.Collect(source));
-    TRIFECTA_RETURN_IF_ERROR(layers_.VisitTails({}, &deadline_, collect));
+    TRIFECTA_RETURN_IF_ERROR(
+        layers_.VisitTails(*std::get<TermQuery>(plan_.query).parsed, &deadline_, collect));
     TRIFECTA_RETURN_IF_ERROR(listing.TakeCollected());
   }
   return layers_.Check();
@@ -77,7 +78,7 @@ Status ItemSearch::SearchByRelevance(const TermQuery& query) {
     std::erase_if(rows, [this](const Candidate& row) { return results_.IsSuperseded(row); });
     TRIFECTA_RETURN_IF_ERROR(results_.Verify(rows));
   }
-  return layers_.VisitTails(query.parsed->text(), &deadline_,
+  return layers_.VisitTails(*query.parsed, &deadline_,
                             [this](const MemtableRecord* record) { results_.Judge(record); });
 }
 
@@ -92,11 +93,9 @@ Status ItemSearch::SearchByWeight(const TermQuery& query) {
           TRIFECTA_RETURN_IF_ERROR(Scan(source, &scan, errors_min));
       }
     }
-    return layers_.VisitTails(matcher.query().text(), &deadline_,
-                              [&](const MemtableRecord* record) {
-                                if (results_.WouldEnter({errors_min, record->weight()}))
-                                  results_.Judge(record);
-                              });
+    return layers_.VisitTails(matcher.query(), &deadline_, [&](const MemtableRecord* record) {
+      if (results_.WouldEnter({errors_min, record->weight()})) results_.Judge(record);
+    });
   };
   if (plan_.after.tier == 0) TRIFECTA_RETURN_IF_ERROR(search({query.parsed.get(), 0}, 0));
   if (results_.last().tier == 0 || std::min(query.typos.allowed, query.parsed->typos_max()) == 0)

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "storage/base/origin.h"
 #include "storage/index/inversion.h"
 #include "storage/memtable/deferred_load.h"
 #include "storage/search/item_search.h"
@@ -50,14 +51,14 @@ struct OverlaidSegment {
     return memtable.items()->snapshot();
   }
 
-  std::string Best(std::string_view typed, bool by_relevance) {
+  std::string Best(std::string_view typed, bool by_relevance, std::vector<Clause> clauses = {}) {
     View view;
     view.active = MemtableSet(&memtable);
     view.index = index;
     view.frozen = &below;
     view.frozen_indexed = true;
     const auto query = *ItemQuery::Parse(
-        typed, {}, by_relevance ? std::optional(RelevanceOptions()) : std::nullopt);
+        typed, std::move(clauses), by_relevance ? std::optional(RelevanceOptions()) : std::nullopt);
     const SearchPlan plan{.prefix = ItemLead(), .query = TermQuery{query}, .deadline = deadline};
     const Epoch::Guard guard(&epoch);
     Page page;
@@ -127,6 +128,20 @@ TEST_CASE_METHOD(OverlaidSegment,
     CHECK(memtable.items()->is_crowded() == is_deferred);
     CHECK(IndexTail(std::nullopt).deferred.records == 0);
   }
+}
+
+TEST_CASE_METHOD(OverlaidSegment, "A search for a mark wants only a deferred load that has it") {
+  for (const auto& [key, state] : NumberedItems(2'000, 2)) memtable.Apply({key, state}, Lookup());
+  Item failed{"failed", "lamp"};
+  SetOrigin({.revision = 7, .failed = {"weight"}}, R"({"id":"failed"})", &failed);
+  memtable.Apply({ItemLead() + failed.id, ItemState(2, 0, failed)}, Lookup());
+  REQUIRE(IndexTail(RecentItems::Deferral()).deferred.records == 2'001);
+  CHECK(Best("", false, {Clause::HasMark(kCutMark)}).empty());
+  CHECK(Best("", false, {Clause::HasMark(kFailedMark), Clause::LacksMark(kRecordMark)}).empty());
+  CHECK_FALSE(memtable.items()->is_wanted());
+  CHECK(Best("", false, {Clause::HasMark(kFailedMark)}) == "failed");
+  CHECK(Best("", false, {Clause::LacksMark(RevisionMark(7))}) == "1999");
+  CHECK(memtable.items()->is_wanted());
 }
 
 TEST_CASE_METHOD(OverlaidSegment, "The load of a collection that has visitors is not deferred") {
