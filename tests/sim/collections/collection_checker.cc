@@ -378,8 +378,10 @@ class CollectionJudge {
     }
     if (is_sure && !LeftLive(request)) return std::nullopt;
     if (const auto lineage = is_sure ? LineageOf(request, of_key) : std::nullopt) {
+      // Without its repair, a lookup must still be current, but binds no later request.
       return KeyEvent{increments ? KeyEvent::kIncrement : KeyEvent::kRead, request.begin,
-                      request.end, lineage, request.entries.state(0).weight};
+                      request.lacked_room ? KeyEvent::kUnknown : request.end, lineage,
+                      request.entries.state(0).weight};
     }
     return increments ? std::optional(KeyEvent{KeyEvent::kIncrement, request.begin}) : std::nullopt;
   }

@@ -85,6 +85,7 @@ struct CollectionRequest {
   std::optional<Generation> generation{};  // that it used, or that a drop or publish began
   bool not_found = false;                  // the collection does not exist in that generation
   bool outlived_lease = false;             // a write whose generation may have been purged
+  bool lacked_room = false;                // a lookup whose repair full disks have refused
   Millis staleness = 0;                    // that a search or lookup was allowed
   bool inserted = false;
   storage::Page entries{};  // what a lookup or search found, or an increment left

@@ -415,6 +415,7 @@ Status SimCollections::Read(CollectionRequest* request, const std::string& lead,
       std::make_shared<replication::LookupOperation>(key, Consistency::kQuorum, request->deadline);
   TRIFECTA_RETURN_IF_ERROR(Await(lookup));
   if (!lookup->settled()) return Update(MutationKind::kSettle, request, lead);
+  request->lacked_room = lookup->lacks_room();
   if (lookup->lookup().known) request->entries.Add({key, lookup->lookup()});
   return Status::Ok();
 }
