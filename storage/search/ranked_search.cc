@@ -210,7 +210,7 @@ Status RankedSearch::FillFromWalk(std::span<const std::string_view> beginnings,
     if (walk_.Next(&deadline_)) {
       if (!deadline_.Spend(walk_.word().size())) return Deadline::Exceeded();
       if (!is_answer(walk_.word())) continue;
-      const Result<bool> is_new = children_ ? IsNewChild(walk_.word()) : true;
+      const Result<bool> is_new = IsNewChild(walk_.word());
       if (!is_new.ok()) return is_new.status();
       if (*is_new) TRIFECTA_RETURN_IF_ERROR(Add(page));
       continue;
@@ -266,7 +266,7 @@ Status RankedSearch::FillWithFew(std::span<const std::string_view> beginnings,
   }
   std::sort(all.begin(), all.end(), IsBetter);
   for (size_t i = 0; i < all.size() && page->size() < limit; ++i) {
-    const Result<bool> is_new = children_ ? IsNewChild(all[i].word) : true;
+    const Result<bool> is_new = IsNewChild(all[i].word);
     if (!is_new.ok()) return is_new.status();
     if (*is_new) page->Add({all[i].word, all[i].state});
   }
@@ -480,7 +480,7 @@ Status RankedSearch::Find(std::string_view word, Lookup* found) const {
 
 // Whether neither this page nor an earlier one has the word's child. Words come best first.
 Result<bool> RankedSearch::IsNewChild(std::string_view word) {
-  const std::string_view branch = children_->BranchOf(word);
+  const std::string_view branch = children_ ? children_->BranchOf(word) : "";
   if (branch.empty()) return true;
   if (!walk_.Skip(branch)) return false;
   if (plan_.after.empty()) return true;

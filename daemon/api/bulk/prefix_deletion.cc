@@ -18,8 +18,8 @@
 namespace trifecta::daemon {
 namespace {
 
-// Deletes the live entries, and then what the blocks remember. Near the deadline it stops between
-// two batches, so that its count is exact.
+// Gives the writer the deletions of the live entries, and then of what the blocks remember. It
+// stops early enough for the last batch to be stored, so that the count is exact.
 Status DeleteBelow(const ApiContext& context, const std::string& prefix, const CallOptions& options,
                    BulkWriter* writer) {
   using std::chrono::steady_clock;
@@ -34,16 +34,15 @@ Status DeleteBelow(const ApiContext& context, const std::string& prefix, const C
   };
   for (EntryPager pager(context.coordinator, scope, {prefix, {}}); !pager.has_ended();) {
     TRIFECTA_RETURN_IF_ERROR(add(pager.Next(false, options.ForPart(context.request_timeout))));
-    if (pager.has_ended() || steady_clock::now() < stop_at) continue;
-    TRIFECTA_RETURN_IF_ERROR(writer->Submit(0));  // so that each repeat makes progress
-    return {StatusCode::kTimeout, "the deletion timed out; repeat it to delete the rest"};
+    if (!pager.has_ended() && steady_clock::now() >= stop_at)
+      return {StatusCode::kTimeout, "the deletion timed out; repeat it to delete the rest"};
   }
   for (std::string after;;) {
     const Result<storage::Page> blocks =
         BlockList(context.coordinator, scope.lead, options.ForPart(context.request_timeout))
             .List(prefix, after, kEntriesPerPage);
     TRIFECTA_RETURN_IF_ERROR(add(blocks));
-    if (blocks->size() < kEntriesPerPage) return writer->Submit(0);
+    if (blocks->size() < kEntriesPerPage) return Status::Ok();
     after = TextOf(blocks->word(blocks->size() - 1));
   }
 }
@@ -74,8 +73,9 @@ void DeletePrefix(const ApiContext& context, const net::Request& request, net::R
         {StatusCode::kWrongCollectionType, "this collection holds words; use the route words"});
     return;
   }
-  const Status submitted = DeleteBelow(context, std::string(*prefix), *options, &writer);
-  const Status stored = writer.Wait(), status = submitted.ok() ? stored : submitted;
+  const Status listed = DeleteBelow(context, std::string(*prefix), *options, &writer);
+  (void)writer.Submit(0);  // also after a timeout, so that each repeat makes progress
+  const Status stored = writer.Wait(), status = listed.ok() ? stored : listed;
   writer.AddTotalsTo(context.metrics);
   const uint64_t count = writer.totals().deleted;
   if (count > 0) {
