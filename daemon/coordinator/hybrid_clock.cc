@@ -31,6 +31,8 @@ constexpr uint64_t kCounterSpread = uint64_t{1} << (kCounterBits - 1);
 constexpr uint64_t kLeap = uint64_t{1'000} << kCounterBits;
 constexpr uint64_t kLeapSpread = uint64_t{10'000} << kCounterBits;
 constexpr int kLeapsMax = 3;
+// Any other jump of this size leaves out part of a millisecond, too little to lead others on.
+constexpr uint64_t kJump = uint64_t{4} << kCounterBits;
 constexpr uint64_t kRaiseBelow = uint64_t{1000} << kCounterBits;
 constexpr uint64_t kReadingMax = UINT64_MAX - kAhead;
 constexpr uint64_t kObservedMax = (uint64_t{1} << 63) - 1;
@@ -165,7 +167,8 @@ bool HybridClock::Observe(uint64_t time) {
   MutexLock lock(&mutex_);
   if (time <= last_) return true;
   const bool leaps = leaps_left_ > 0 && time - last_ > kLeap;
-  last_ = time + std::exchange(observed_spread_, 0);
+  const uint64_t jump_spread = time - last_ > kJump ? leap_spread_ % kCounterSpread : 0;
+  last_ = time + std::exchange(observed_spread_, 0) + jump_spread;
   if (!leaps) return true;
   --leaps_left_;
   last_ += leap_spread_;

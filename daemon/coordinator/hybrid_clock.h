@@ -66,7 +66,7 @@ class HybridClock {
   //
   // The lost readings may also lie further ahead, behind an earlier SkipAhead that the file has not
   // seen, and what other nodes stamped since leads there. So the next times observed that are more
-  // than a second ahead move the clock by some seconds more.
+  // than a second ahead move the clock by some seconds more, and nearer ones by a random counter.
   Status SkipAhead(uint64_t random);
 
   // The highest reading given or observed.

@@ -228,6 +228,15 @@ TEST_CASE(
   }
 }
 
+TEST_CASE("A clock that has skipped to just below its lost readings does not give them again") {
+  Setup setup;
+  Opened clock = setup.Open();
+  REQUIRE(clock->SkipAhead(123'456'789).ok());
+  const uint64_t lost = clock->Latest() + (uint64_t{700} << 16);
+  REQUIRE(clock->Observe(lost));
+  CHECK(Read(clock.get()) > lost + 100);
+}
+
 TEST_CASE("A busy clock syncs its ceiling about once a second") {
   Setup setup;
   const Opened clock = setup.Open();
