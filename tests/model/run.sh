@@ -23,8 +23,8 @@ verify() {
 }
 
 verifiers=()
-for model in updates forwarding; do
-  verify "$model/CORRECT" 'errors: 0' &
+for model in {updates,forwarding,read_leases}/CORRECT read_leases/MOVE; do
+  verify "$model" 'errors: 0' &
   verifiers+=($!)
 done
 for flaw in updates/NO_{FENCE,READ_FENCE,HANDOVER} forwarding/NO_{ARRIVAL_CHECK,BALLOT_CHECK,WAIT}; do
@@ -32,6 +32,10 @@ for flaw in updates/NO_{FENCE,READ_FENCE,HANDOVER} forwarding/NO_{ARRIVAL_CHECK,
   verifiers+=($!)
 done
 failed=0
+mapfile -t lease_flaws < <(sed -n 's/^ \*   -D\([A-Z_]*\) .*/\1/p' "$models/read_leases.pml")
+for flaw in "${lease_flaws[@]}"; do
+  (verify "read_leases/$flaw" 'assertion violated') || failed=1
+done
 for verifier in "${verifiers[@]}"; do
   wait "$verifier" || failed=1
 done
