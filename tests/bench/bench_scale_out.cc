@@ -22,6 +22,7 @@ constexpr char kUsage[] = R"(usage: bench_scale_out [FLAGS]
   --parts NAMES   some of these (all):
                     search     three replicas with three and six search nodes, and without
                     bound      max_staleness on three replicas, beside one node; one client
+                    leases     exact searches beside local ones; writes beside another build
                     clicks     three replicas with and without clicks, beside another build
                     replicas   six replicas, beside three and beside another build
                     overload   twice the load that saturates a cluster
@@ -93,6 +94,35 @@ class ScaleOut {
     CompareBuilds(3, kDefault, 1.1);
     CompareBuilds(3, kClicks, 1.1);
     clusters_.erase({.baseline = true});
+  }
+
+  void Leases() {
+    constexpr std::chrono::milliseconds kZoneRoundTrip{2};
+    for (const size_t connections : {1, 16}) {
+      for (const double clicks : {0, 100}) {
+        Workload exact = kExact, local = kLocal;
+        exact.increments_per_second = local.increments_per_second = clicks;
+        std::vector<Contender> contenders = {Busy({}, exact, connections),
+                                             Busy({}, local, connections)};
+        const bool compares_clicks = clicks > 0 && !baseline_.empty();
+        if (compares_clicks) contenders.push_back(Busy({.baseline = true}, exact, connections));
+        const std::vector<Rounds> results = Measure(std::move(contenders));
+        const std::string title =
+            StrCat(3 * connections, " connections", clicks > 0 ? ", 100 clicks/s" : "");
+        ratios_.Add("All CPU, exact / purely local: " + title, 3,
+                    Ratios(results[0], results[1], &RoundResult::cpu_us), {.max = 1.15});
+        if (!compares_clicks) continue;
+        ratios_.Add("Median click, this build / baseline: " + title, 3,
+                    Ratios(results[0], results[2], &RoundResult::increment_p50_ms), {.max = 1.3});
+      }
+    }
+    const ClusterShape zones{.proxied = true};
+    for (size_t node = 0; node < zones.nodes(); ++node)
+      Cluster(zones).nodes().SetRoundTrip(node, kZoneRoundTrip);
+    std::vector<double> trips =
+        Values(Measure({OneClient(zones, kExact, 0)})[0], &RoundResult::p50_ms);
+    for (double& one : trips) one /= static_cast<double>(kZoneRoundTrip.count());
+    round_trips_.Add("Exact search, with replicas 2 ms apart", 3, trips, {.max = 0.5});
   }
 
   void Replicas() {
@@ -246,8 +276,8 @@ class ScaleOut {
 };
 
 void Run(const Flags& flags) {
-  const std::set<std::string> parts =
-      flags.Choices("parts", {"search", "bound", "clicks", "replicas", "overload", "far"}, "all");
+  const std::set<std::string> parts = flags.Choices(
+      "parts", {"search", "bound", "leases", "clicks", "replicas", "overload", "far"}, "all");
   const size_t count = flags.Number("count", flags.Has("quick") ? 3'000 : 150'000);
   if (count < 1'000) Die("invalid --count: at least 1,000 items are needed");
   ScaleOut bench(flags, count);
@@ -256,6 +286,7 @@ void Run(const Flags& flags) {
   if (parts.contains("replicas")) bench.Replicas();
   if (parts.contains("overload")) bench.Overload();
   if (parts.contains("clicks")) bench.Clicks();  // after the others, because it changes the items
+  if (parts.contains("leases")) bench.Leases();
   if (parts.contains("far")) bench.Far();
   bench.Print();
 }

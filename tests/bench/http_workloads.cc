@@ -84,7 +84,10 @@ RoundResult MeasureRound(const LoadedCluster& cluster, const LoadPlan& plan,
     if (check) check(result);
   });
   round.SetCosts(before, after, requests);
-  if (increments.valid()) round.increment_rate = increments.get().rate;
+  if (!increments.valid()) return round;
+  const RoundResult paced = increments.get();
+  round.increment_rate = paced.rate;
+  round.increment_p50_ms = paced.p50_ms;
   return round;
 }
 

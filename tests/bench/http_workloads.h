@@ -70,7 +70,8 @@ struct RoundResult {
   double increment_rate = -1;    // of the concurrent increments
   double recovery_seconds = -1;  // of a node that was killed
   double busiest_cpu_us = -1;    // of the busiest node, per request to any node
-  double log_syncs = -1;         // per request and node
+  double increment_p50_ms = -1;
+  double log_syncs = -1;  // per request and node
 
   // Sets the figures that follow from the nodes' metrics around so many requests.
   void SetCosts(const ClusterMetrics& before, const ClusterMetrics& after, double requests);
