@@ -25,6 +25,8 @@ inline constexpr ProtocolVersion kProtocolVersion = 8;
 inline constexpr ProtocolVersion kProtocolFloor = 7;
 // The last one whose nodes send their token in clear if they have no certificates.
 inline constexpr ProtocolVersion kClearTextProtocol = 7;
+// The first one with read leases.
+inline constexpr ProtocolVersion kReadLeaseProtocol = 8;
 
 // How many rows of each table a release knows, or a request needs. The tables only grow, so a row
 // beyond those of the previous release waits for kProtocolVersion without a check of its own.

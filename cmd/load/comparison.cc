@@ -49,6 +49,7 @@ net::ClientOptions OptionsForComparison(net::ClientOptions options, bool records
   options.scope.records = records;
   if (options.consistency != "all") options.consistency = "quorum";
   options.scope.unparsed_exports = true;
+  options.scope.repairs = "all";
   return options;
 }
 

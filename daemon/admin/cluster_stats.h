@@ -39,11 +39,12 @@ struct ClusterStats {
   replication::MirrorStats mirrors;
 
   net::Epoch ring_epoch = 0;
-  bool disk_full = false;   // there is no room for the next ring document
-  size_t operations = 0;    // of clients and of this node, under way
-  uint64_t hints = 0;       // kept for nodes that are away
-  size_t streams_left = 0;  // partitions still to be fetched
-  size_t lost_ranges = 0;   // of words, being fetched again after damage
+  bool disk_full = false;    // there is no room for the next ring document
+  size_t operations = 0;     // of clients and of this node, under way
+  uint64_t lease_waits = 0;  // see OperationRunner
+  uint64_t hints = 0;        // kept for nodes that are away
+  size_t streams_left = 0;   // partitions still to be fetched
+  size_t lost_ranges = 0;    // of words, being fetched again after damage
 
   // What anti-entropy did since the start.
   uint64_t exchanges = 0;

@@ -63,7 +63,7 @@ Status DeleteMatches(const IndexCall& call, const Scope& scope, const EntryFilte
   TRIFECTA_RETURN_IF_ERROR(writer->Begin());
   for (EntryPager pager(call.context.coordinator, scope, filter); !pager.has_ended();) {
     TRIFECTA_RETURN_IF_ERROR(call.CheckGoesOn());
-    const Result<storage::Page> page = pager.Next(true, call.Part());
+    const Result<storage::Page> page = pager.Next(true, call.Part().ForDeletion());
     if (!page.ok()) return page.status();
     for (size_t i = 0; i < page->size(); ++i)
       writer->Add(0, TextOf(page->word(i)), {}, {MutationKind::kDelete});

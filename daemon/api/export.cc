@@ -173,7 +173,7 @@ class Export {
 
 void RunExport(const ApiContext& context, const Request& request, Response& response) {
   const Result<EntryFilter> filter = EntryFilter::Of(request);
-  const Result<CallOptions> options = CallOptionsOf(request);
+  Result<CallOptions> options = CallOptionsOf(request);
   const Result<std::string_view> after = PrefixParameter(request, "after");
   const Result<size_t> weights = ChoiceParameter(request, "weights", {"false", "true"});
   const Result<size_t> raw = ChoiceParameter(request, "raw_weights", {"false", "true"});
@@ -187,6 +187,9 @@ void RunExport(const ApiContext& context, const Request& request, Response& resp
   Result<Scope> scope = context.coordinator->collections().ResolveAndWait(
       *collection, Access::kInspect, options->ForPart(kPageTime));
   if (Refuses(&response, scope.status())) return;
+  // A header, because nodes refuse the parameters that they do not know.
+  if (const std::string_view repairs = request.Header("trifecta-repair"); !repairs.empty())
+    options->repairs = repairs == "deletions" ? Repairs::kDeletions : Repairs::kAll;
   const std::optional<ExportFormat> format =
       scope->settings.type == CollectionType::kItems
           ? ExportFormat::kNdjson

@@ -343,6 +343,10 @@ void AppendCluster(const ClusterStats& stats, std::vector<MetricFamily>* to) {
   AppendGauge(to, "trifecta_ring_epoch", "Epoch of the current ring.", Number(stats.ring_epoch));
   AppendGauge(to, "trifecta_operations", "Cluster operations in progress on this node.",
               Number(stats.operations));
+  AppendCounter(
+      to, "trifecta_read_lease_waits_total",
+      "Writes that have waited for the end of a read lease, because its holder missed them.",
+      Number(stats.lease_waits));
   AppendGauge(to, "trifecta_hints", "Hints: writes held for unavailable nodes.",
               Number(stats.hints));
   AppendGauge(to, "trifecta_streams_left", "Partitions that this node has yet to fetch.",

@@ -153,6 +153,8 @@ Status Cluster::Begin() {
 }
 
 void Cluster::SayGoodbye() {
+  // Afterwards no write is sent to this node, so each would wait for the end of its read leases.
+  if (ready()) std::this_thread::sleep_for(milliseconds(member_->coordinator()->StopLeasing()));
   // The others have to know all that this node has stored, should its folder be put back from an
   // older copy; the last round of gossip may not have told them.
   protocol_->Post([this](Topology* topology, Millis now) {
@@ -164,8 +166,8 @@ void Cluster::SayGoodbye() {
 void Cluster::Leave() {
   if (peers_ == nullptr) return;
   if (ready()) member_->coordinator()->updater().Resign();
-  const auto end = std::chrono::steady_clock::now() + kGoodbyeTime;
   SayGoodbye();
+  const auto end = std::chrono::steady_clock::now() + kGoodbyeTime;
   bool said = false;
   while (!said && std::chrono::steady_clock::now() < end) {
     if (!protocol_->PostAndWait(

@@ -79,7 +79,8 @@ RingMember::RingMember(const ClusterParts& cluster, const NodeParts& node,
                 .lost = &lost_,
                 .is_busy = WaitsForProcessors,
                 .promises = sole_.promises(),
-                .resume_expiry = [time = cluster.time] { time->EndHold(); }}),
+                .resume_expiry = [time = cluster.time] { time->EndHold(); },
+                .grants = &grants_}),
       coordinator_({cluster.store, &sole_, node.gate, node.runner, &stamper_, &lost_, &digests_,
                     std::max(cluster.config->budget.search_threads, cluster.config->workers),
                     cluster.time,
@@ -313,6 +314,7 @@ ClusterStats RingMember::LocalStats() const {
   CountPartitions(*view, &stats);
   stats.ring_epoch = view->ring->epoch;
   stats.operations = node_.runner->running();
+  stats.lease_waits = node_.runner->lease_waits();
   stats.disk_full = node_.protocol->disk_full();
   stats.hints = node_.hints->hints();
   stats.streams_left = maintenance_.streamer().left();

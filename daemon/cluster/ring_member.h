@@ -91,6 +91,7 @@ class RingMember : public ClusterSource {
   replication::DeadRanges dead_;
   mutable RequestRate rate_;  // of what Answer has had
   LocalCoordinator sole_;
+  replication::ReadGrants grants_{SystemClock()};
   replication::Replica replica_;
   Coordinator coordinator_;
   Maintenance maintenance_;

@@ -17,15 +17,17 @@ struct Freshness {
   static Freshness Of(const replication::CatchUp& catch_up, const CallOptions& options) {
     const bool is_weak = options.consistency == Consistency::kOne;
     if (is_weak && !catch_up.is_mirror()) return {};
+    const bool takes_lease = options.may_use_mirror && !is_weak &&
+                             (!options.is_bounded || catch_up.max_staleness() == 0);
     const replication::Moment exact =
         options.learned_at < replication::BootTimeOf(options.fresh_since) ? options.fresh_since
                                                                           : catch_up.Since(0);
     if ((!is_weak && !options.is_bounded) || options.learned_at >= replication::BootTimeOf(exact))
-      return {exact};
+      return {exact, false, takes_lease};
     // An earlier round may have brought only a part of the generation.
     const replication::Moment whole = replication::MomentAt(options.learned_at + 1);
     if (is_weak) return {whole, true};
-    return {std::max(whole, catch_up.Since(catch_up.max_staleness()))};
+    return {std::max(whole, catch_up.Since(catch_up.max_staleness())), false, takes_lease};
   }
   // Any mirror that was once complete.
   static Freshness LastResort() { return {1}; }
@@ -37,6 +39,7 @@ struct Freshness {
 
   replication::Moment since = 0;
   bool must_keep_up = false;
+  bool takes_lease = false;  // only the exact searches of clients do
 };
 
 // Whether the request falls back on Freshness::LastResort if the replicas are unavailable.

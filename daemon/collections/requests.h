@@ -32,6 +32,10 @@ using replication::Mutations;
 
 class ChangeObserver;
 
+// Which entries a listing stores on a write quorum before it is relied on. A failed attempt may
+// have left them on one replica, and its repeat would skip them.
+enum class Repairs : uint8_t { kNone, kDeletions, kAll };
+
 // How a request is carried out. The API makes them in one place (CallOptionsOf in
 // daemon/api/parameters.h), so that a new field reaches every call.
 struct CallOptions {
@@ -46,7 +50,8 @@ struct CallOptions {
   bool returns_bodies = false;                      // the results of updates have their values
   bool partial = false;             // a search skips what cannot be read instead of failing
   bool stops_at_rejection = false;  // a batch and its results end with a rejected mutation
-  // Only a client's own search or lookup sets these two, so that no write is derived from a mirror.
+  // Only a client's own search or lookup sets these two, so that no write is derived from a mirror,
+  // or relies on a read lease.
   bool may_use_mirror = false;
   bool is_bounded = false;             // it may be as stale as max_staleness allows
   replication::Millis learned_at = 0;  // but must be fresher than this; see Scope::ForRead
@@ -55,6 +60,7 @@ struct CallOptions {
   uint64_t fresh_since = 0;
   // Is told of changes to the catalog; may be null. Like `client`, it is not touched afterwards.
   const ChangeObserver* observer = nullptr;
+  Repairs repairs = Repairs::kNone;  // for Coordinator::SearchAndWait
 
   // For a part of the request, such as a batch of a load, which may take `time` and no longer than
   // the whole. Without the trace: that belongs to one thread, and a part may run in another.
@@ -63,6 +69,13 @@ struct CallOptions {
     part.deadline = std::min(deadline, std::chrono::steady_clock::now() + time);
     part.trace = nullptr;
     return part;
+  }
+
+  // For the listing of what a request deletes.
+  CallOptions ForDeletion() const {
+    CallOptions listing = *this;
+    listing.repairs = Repairs::kDeletions;
+    return listing;
   }
 
   // Whether the request may still begin at `now`.
@@ -125,6 +138,7 @@ struct SearchResult {
   std::vector<std::string> missing;
   std::optional<storage::Pinning> pinning{};  // if the plan has pins
   uint64_t fresh_since = 0;                   // the Moment as of which the page had to be fresh
+  storage::Page divergent{};  // with CallOptions::repairs: what a replica lacks of the range read
 
   // How many pinned items lead the page.
   size_t pinned() const { return pinning ? pinning->places.size() : 0; }

@@ -251,11 +251,19 @@ Status Coordinator::Spread(std::span<const std::string_view> keys, const CallOpt
         entries.emplace_back(keys[i], (*states)[i]);
     }
     keys = keys.subspan(states->size());
-    if (entries.empty()) continue;
+    TRIFECTA_RETURN_IF_ERROR(Copy(entries, options));
+  }
+  return Status::Ok();
+}
+
+Status Coordinator::Copy(std::span<const Entry> entries, const CallOptions& options) {
+  while (!entries.empty()) {
+    const std::span<const Entry> some = entries.first(std::min(entries.size(), kPageEntriesMax));
     TRIFECTA_RETURN_IF_ERROR(
         Read(std::make_shared<replication::WriteOperation>(
-                 entries, Consistency::kAll, options.DeadlineMillis(), parts_.stamper),
+                 some, options.consistency, options.DeadlineMillis(), parts_.stamper),
              options));
+    entries = entries.subspan(some.size());
   }
   return Status::Ok();
 }
@@ -315,7 +323,12 @@ Result<SearchResult> Coordinator::SearchAndWait(storage::SearchPlan plan,
   Search(std::move(plan), options, [result](const Status& status, SearchResult&& found) {
     result->set_value(status.ok() ? Result<SearchResult>(std::move(found)) : status);
   });
-  return future.get();
+  Result<SearchResult> found = future.get();
+  std::vector<Entry> divergent;
+  for (size_t i = 0; found.ok() && i < found->divergent.size(); ++i)
+    divergent.push_back(found->divergent.entry(i));
+  TRIFECTA_RETURN_IF_ERROR(Copy(divergent, options));
+  return found;
 }
 
 Status Coordinator::Run(const std::shared_ptr<replication::Operation>& operation,

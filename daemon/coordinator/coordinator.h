@@ -34,6 +34,8 @@ class Coordinator final : public KeySpace {
   void OnView(const replication::ViewPtr& view);
   // Ends the rounds, and their writes to the store. Stop the runner first.
   void Stop();
+  // See CatchUp::StopLeasing.
+  replication::Millis StopLeasing() { return catch_up_.StopLeasing(); }
 
   // Finds live words. Reads the local store on the calling thread, but never waits for another
   // node. Calls `done` once, on any thread, possibly before returning.
@@ -124,6 +126,8 @@ class Coordinator final : public KeySpace {
   Result<Lookup> FindStored(std::string_view word, const CallOptions& options, bool* is_full);
   // Copies the states of the keys to all of their replicas.
   Status Spread(std::span<const std::string_view> keys, const CallOptions& options);
+  // Stores entries of distinct keys with the versions that they have.
+  Status Copy(std::span<const Entry> entries, const CallOptions& options);
   // Returns once the operation is answered. Fails if it had no time left or the node is stopping.
   Status Run(const std::shared_ptr<replication::Operation>& operation, const CallOptions& options);
   // Run, followed by the operation's own status.

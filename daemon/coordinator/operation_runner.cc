@@ -222,6 +222,7 @@ class OperationRunner::Running : public std::enable_shared_from_this<Running> {
       later_view_ = nullptr;
       NoteView(parts_.view());  // it may be in force already
     }
+    if (actions.has_awaited_lease) ++runner_.lease_waits_;
     if (!actions.hints.empty()) hints_.push_back(std::move(actions.hints));
     ScheduleLocalWork();
     std::function<void()> when_answered;

@@ -17,6 +17,7 @@
 // Any thread may call any method.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -92,6 +93,8 @@ class OperationRunner {
 
   // Operations that have not ended.
   size_t running() const;
+  // Writes that have waited for the end of a read lease.
+  uint64_t lease_waits() const { return lease_waits_; }
 
   // From now on nothing goes on but what threads in Run wait for.
   void Stop();
@@ -109,6 +112,7 @@ class OperationRunner {
   void Schedule(TaskPool* pool, RunningPtr running, void (Running::*work)());
 
   const RunnerParts parts_;
+  std::atomic<uint64_t> lease_waits_ = 0;
   mutable Mutex mutex_;  // never held while an operation is called
   Condition changed_;
   std::unordered_set<RunningPtr> all_ TRIFECTA_GUARDED_BY(mutex_);

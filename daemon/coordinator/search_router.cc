@@ -60,6 +60,16 @@ void CutToChildren(const storage::SearchPlan& plan, storage::Page* page) {
     page->Add({query.ChildOf(words.word(i)), words.state(i)});
 }
 
+void AddDivergent(std::span<const replication::StaleOwner> stale, Repairs repairs,
+                  storage::Page* page) {
+  for (const replication::StaleOwner& one : stale) {
+    const bool is_wanted =
+        repairs == Repairs::kAll || (repairs != Repairs::kNone && one.state.tombstone);
+    if (is_wanted && (page->empty() || page->word(page->size() - 1) != one.word))
+      page->Add({one.word, one.state});
+  }
+}
+
 // The class of the counted matches; 0 if there are none. The page is graded.
 unsigned CountedClassOf(const SearchResult& result) {
   const storage::Page& page = result.page;
@@ -176,7 +186,7 @@ bool SearchRouter::Route(const PendingPtr& search) {
   if (alone && status.ok()) ReadPinned(search.get());
   if (!status.ok()) Fail(search, status);
   if (alone || !status.ok()) return status.ok();
-  if (options.consistency == Consistency::kAll) {
+  if (options.consistency == Consistency::kAll || options.repairs != Repairs::kNone) {
     Merge(search);
     return false;
   }
@@ -184,9 +194,8 @@ bool SearchRouter::Route(const PendingPtr& search) {
   search->partitions = partition_cache_.Of(search->view->ring, plan);
   search->has_more_partitions = !plan.is_ranked() && plan.delimiter.empty() &&
                                 KeepLeadingReplicas(*search->view, plan, &search->partitions);
-  const auto standing = search->may_be_local
-                            ? catch_up_.StandingOf(search->view, search->partitions)
-                            : replication::CatchUp::Standing();
+  const auto standing = search->may_be_local ? StandingOf(*search, search->partitions)
+                                             : replication::CatchUp::Standing();
   if (standing.is_cut_off && HasLastResort(catch_up_, options))
     search->freshness = Freshness::LastResort();
   if (search->freshness.IsMetBy(standing)) {
@@ -202,6 +211,11 @@ bool SearchRouter::Route(const PendingPtr& search) {
 }
 
 // This node alone --------------------------------------------------------------------------------
+
+replication::CatchUp::Standing SearchRouter::StandingOf(const Pending& search,
+                                                        std::span<const uint32_t> partitions) {
+  return catch_up_.StandingOf(search.view, partitions, search.freshness.takes_lease);
+}
 
 bool SearchRouter::SearchLocally(Pending* search, const replication::CatchUp::Standing& standing) {
   const storage::SearchPlan& plan = search->result.plan;
@@ -265,13 +279,15 @@ std::shared_ptr<replication::SetSearch> SearchRouter::NewSetSearch(
       {}, PatienceOf(search), search.options.DeadlineMillis(), &searchers_};
   if (search.options.consistency != Consistency::kOne)
     options.staleness = catch_up_.StalenessOf(search.freshness.since);
+  options.takes_lease =
+      search.freshness.takes_lease && search.view->ring->protocol >= net::kReadLeaseProtocol;
   return std::make_shared<replication::SetSearch>(search.view, std::move(plan), std::move(shares),
                                                   options);
 }
 
 bool SearchRouter::SearchOwnShare(Pending* search) {
   if (search->sets->own_share().empty()) return true;
-  const auto standing = catch_up_.StandingOf(search->view, search->sets->own_share());
+  const auto standing = StandingOf(*search, search->sets->own_share());
   const StoreTimer timer(search->options);
   return search->freshness.IsMetBy(standing) &&
          search->sets->SearchLocally(catch_up_.store()).ok() && catch_up_.StillHolds(standing);
@@ -321,9 +337,11 @@ void SearchRouter::Merge(const PendingPtr& search) {
   search->route = SearchRoute::kMerge;
   const auto merge = std::make_shared<replication::SearchOperation>(
       search->result.plan, options.partial, options.consistency, options.DeadlineMillis());
+  if (options.repairs != Repairs::kNone) merge->LeaveRepairs();
   // The runner keeps the operation alive until it has called this.
   const auto merged = [this, search, merge = merge.get()] {
     if (const Status status = OutcomeOf(*merge); !status.ok()) return Fail(search, status);
+    AddDivergent(merge->stale(), search->options.repairs, &search->result.divergent);
     search->result.page = merge->page();
     search->result.missing = merge->missing();
     search->Relax() ? Resume(search, &SearchRouter::Merge) : OnSettled(search);
@@ -356,7 +374,7 @@ void SearchRouter::Count(const PendingPtr& search) {
   // Stale counts would be no lower bounds.
   if (shares.empty()) return search->lagging.empty() ? ConcludeCount(search) : AwaitCounter(search);
   if (shares.front().searcher == search->view->self &&
-      !search->freshness.IsMetBy(catch_up_.StandingOf(search->view, shares.front().partitions))) {
+      !search->freshness.IsMetBy(StandingOf(*search, shares.front().partitions))) {
     search->lagging.push_back(search->view->self);
     search->is_lagging_full |= catch_up_.store().IsDiskFull();
     return Count(search);

@@ -63,6 +63,8 @@ class SearchRouter {
   void Attempt(const PendingPtr& search);
   // True if the attempt has its page. Otherwise the search has ended, or continues elsewhere.
   bool Route(const PendingPtr& search);
+  replication::CatchUp::Standing StandingOf(const Pending& search,
+                                            std::span<const uint32_t> partitions);
   bool SearchLocally(Pending* search, const replication::CatchUp::Standing& standing);
   void AwaitRound(const PendingPtr& search);
 

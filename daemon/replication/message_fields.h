@@ -118,6 +118,9 @@ class FieldReader {
   Ballot TrailingBallot();
   // The steps of work with which a message may end, or 0.
   uint64_t TrailingSteps();
+  net::NodeNumber Node() {
+    return static_cast<net::NodeNumber>(Number(UINT16_MAX, "a node is out of range"));
+  }
   Digest ReadDigest();
   storage::SortKey Rank();
   storage::Cursor Bound();

@@ -49,8 +49,9 @@ enum class RequestKind : uint8_t {
   kUpdate = 17,       // for a leader, not a replica: apply updates
   kRound = 18,        // what has changed (round_messages.h)
   kFreshSearch = 19,  // a kSearch for which the receiver catches up first
+  kRevoke = 20,       // grant a node no more read leases for a while
 };
-inline constexpr RequestKind kLastRequestKind = RequestKind::kFreshSearch;
+inline constexpr RequestKind kLastRequestKind = RequestKind::kRevoke;
 
 struct PartitionFence {
   uint32_t partition = 0;
@@ -82,9 +83,18 @@ struct EntryOutcome {
   // The request spares blocks, and the word was blocked. The entry may not have been stored then.
   bool met_block = false;
 };
-// One for each entry of a WriteRequest, in order.
+// A node that may search without a round, by a read lease of the replica that names it.
+struct LeaseHolder {
+  static constexpr net::NodeNumber kAny = net::kNoNodeNumber;
+
+  net::NodeNumber node = kAny;
+  net::Millis left = 0;
+
+  bool operator==(const LeaseHolder&) const = default;
+};
 struct WriteReply {
-  std::vector<EntryOutcome> outcomes;
+  std::vector<EntryOutcome> outcomes;  // one for each entry, in order
+  std::vector<LeaseHolder> holders{};
 };
 
 struct StatesRequest {
@@ -97,6 +107,7 @@ inline constexpr size_t kStatesValueBytesMax = size_t{2} << 20;
 // One for each word, in order, up to that limit.
 struct StatesReply {
   std::vector<Lookup> states;
+  std::vector<LeaseHolder> holders{};  // only under a ballot
 };
 
 // The entries that begin with the prefix, from the first to the last of the partitions that are

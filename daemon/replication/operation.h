@@ -55,6 +55,7 @@ struct Actions {
   // one with at least the epoch wanted is in force.
   NodeNumber pull_from = net::kNoNodeNumber;
   net::Epoch pull_epoch = 0;
+  bool has_awaited_lease = false;  // a write has, until its end; for the metrics
 };
 
 class Operation {

@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "daemon/replication/message_fields.h"
 #include "daemon/replication/peer_budget.h"
 #include "daemon/replication/range_messages.h"
 #include "daemon/replication/range_reader.h"
@@ -115,6 +116,9 @@ class Batch {
   ReplyHead HeadWithPromise() const {
     return {Refusal::kNone, ring_->epoch, {}, HasBallots() ? parts_.promises->highest() : 0};
   }
+  bool HasLeases() const {
+    return parts_.grants != nullptr && ring_->protocol >= net::kReadLeaseProtocol;
+  }
   // The replica set of admitted fences, if the ballot covers them.
   Result<QuorumSet> SetUnder(const Ballot& ballot, std::span<const PartitionFence> fences) const;
   void Refuse(size_t index, ReplyHead refused);
@@ -139,6 +143,7 @@ class Batch {
   void Scan(size_t index, const ScanRequest& request);
   void Search(size_t index, const SearchRequest& request);
   void Round(size_t index, const RoundRequest& request);
+  void Revoke(size_t index, const RevokeRequest& request);
   void Digests(size_t index, const DigestRequest& request);
   void Ranges(size_t index, const RangesRequest& request);
   void Shards(size_t index);
@@ -216,6 +221,8 @@ void Batch::Take(size_t index, std::string_view request, Deadline::TimePoint dea
       return Decoded(index, request, &Batch::Search);
     case RequestKind::kRound:
       return Decoded(index, request, &Batch::Round);
+    case RequestKind::kRevoke:
+      return Decoded(index, request, &Batch::Revoke);
     case RequestKind::kDigest:
       return Decoded(index, request, &Batch::Digests);
     case RequestKind::kRanges:
@@ -389,6 +396,7 @@ void Batch::AnswerWrite(const Pending& write, const Status& status) {
     }
     reply.outcomes.push_back(outcome);
   }
+  if (HasLeases()) reply.holders = parts_.grants->Holders();
   replies_[write.index] = Encode(HeadWithPromise(), reply);
 }
 
@@ -439,6 +447,11 @@ void Batch::States(size_t index, const StatesRequest& request) {
     if (!KnowsAll(index, before, {text, text + '\0'})) return;
     reply.states.push_back(*found);
     value_bytes += found->value.size();
+  }
+  // An update that changes nothing is acknowledged by this read alone.
+  if (request.ballot.number != 0 && HasLeases()) {
+    parts_.store->BetweenWrites([] {});  // what was read is then in the journal too
+    reply.holders = parts_.grants->Holders();
   }
   replies_[index] = Encode(head(), reply);
 }
@@ -515,10 +528,19 @@ void Batch::Round(size_t index, const RoundRequest& request) {
     if (!Admits(index, {&fence, 1})) return;
   }
   if (!KnowsAll(index, lost(), {})) return;
-  const Result<RoundReply> reply =
+  // The lease comes first, so that each write is among the changes or names its holder.
+  const bool grants =
+      HasLeases() && ring_->Find(request.holder) != nullptr && parts_.grants->Grant(request.holder);
+  Result<RoundReply> reply =
       ServeRound(*ring_, *parts_.store, *parts_.digests, request, *partitions);
   if (!reply.ok()) return Refuse(index, Refused(reply.status()));
+  reply->grants_lease = grants;
   if (KnowsAll(index, nullptr, {})) replies_[index] = Encode(head(), *reply);
+}
+
+void Batch::Revoke(size_t index, const RevokeRequest& request) {
+  if (HasLeases() && ring_->Find(request.holder) != nullptr) parts_.grants->Refuse(request.holder);
+  replies_[index] = BeginReply(head());
 }
 
 void Batch::Ranges(size_t index, const RangesRequest& request) {

@@ -15,6 +15,7 @@
 #include "daemon/replication/lost_words.h"
 #include "daemon/replication/messages.h"
 #include "daemon/replication/promises.h"
+#include "daemon/replication/read_leases.h"
 #include "daemon/replication/recent_writes.h"
 #include "net/ring/ring_messages.h"
 #include "storage/base/memory_pool.h"
@@ -41,6 +42,7 @@ class Replica {
     std::function<bool()> is_busy = {};
     Promises* promises = nullptr;  // null: it knows no ballots
     std::function<void()> resume_expiry = {};
+    ReadGrants* grants = nullptr;  // null: it grants no read leases
   };
   explicit Replica(Parts parts) : parts_(std::move(parts)) {}
 

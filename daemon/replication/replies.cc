@@ -7,6 +7,7 @@
 
 #include "daemon/replication/message_fields.h"
 #include "daemon/replication/messages.h"
+#include "daemon/topology/cluster_view.h"
 #include "storage/base/key.h"
 #include "storage/base/limits.h"
 #include "storage/base/word_head.h"
@@ -81,6 +82,23 @@ EntryOutcome ReadOutcome(FieldReader* from, OutcomeContext* context) {
   if ((flags & kHadBefore) != 0) outcome.before = context->before;
   if ((flags & kBeforeStamped) != 0) outcome.before_stamp = {from->Varint()};
   return outcome;
+}
+
+// They end a reply, if there are any.
+void PutHolders(std::string* to, const std::vector<LeaseHolder>& holders) {
+  for (const LeaseHolder& holder : holders) {
+    PutVarint(to, holder.node);
+    PutVarint(to, holder.left);
+  }
+}
+
+std::vector<LeaseHolder> ReadHolders(FieldReader* from) {
+  std::vector<LeaseHolder> holders;
+  while (from->ok() && from->left() > 0 && holders.size() <= net::kLiveMembersMax) {
+    holders.push_back({from->Node(), from->Number(kReadGrantTime, "a lease is too long")});
+    if (holders.back().left == 0) from->Fail("a lease has ended");
+  }
+  return holders;
 }
 
 // These are added to the form of counts.
@@ -230,9 +248,12 @@ Result<Refusal> RefusalOf(std::string_view reply) {
 std::string Encode(const ReplyHead& head, const WriteReply& reply) {
   std::string bytes = BeginReply(head);
   PutVarint(&bytes, reply.outcomes.size());
-  FieldWriter writer(&bytes, reply.outcomes.size() * kOutcomeBytesMax);
-  OutcomeContext context;
-  for (const EntryOutcome& outcome : reply.outcomes) PutOutcome(&writer, outcome, &context);
+  {
+    FieldWriter writer(&bytes, reply.outcomes.size() * kOutcomeBytesMax);
+    OutcomeContext context;
+    for (const EntryOutcome& outcome : reply.outcomes) PutOutcome(&writer, outcome, &context);
+  }
+  PutHolders(&bytes, reply.holders);
   return bytes;
 }
 
@@ -240,6 +261,7 @@ std::string Encode(const ReplyHead& head, const StatesReply& reply) {
   std::string bytes = BeginReply(head);
   PutVarint(&bytes, reply.states.size());
   for (const Lookup& state : reply.states) PutLookup(&bytes, state);
+  PutHolders(&bytes, reply.holders);
   return bytes;
 }
 
@@ -323,6 +345,7 @@ Status Decode(std::string_view bytes, ReplyHead* head, WriteReply* reply) {
     reply->outcomes.resize(from->Count(kWriteEntriesMax, 1, "too many outcomes"));
     OutcomeContext context;
     for (EntryOutcome& outcome : reply->outcomes) outcome = ReadOutcome(from, &context);
+    reply->holders = ReadHolders(from);
   });
 }
 
@@ -330,6 +353,7 @@ Status Decode(std::string_view bytes, ReplyHead* head, StatesReply* reply) {
   return DecodeReply(bytes, head, [reply](FieldReader* from) {
     reply->states.resize(from->Count(kWriteEntriesMax, 1, "too many states"));
     for (Lookup& state : reply->states) state = from->ReadLookup();
+    reply->holders = ReadHolders(from);
   });
 }
 

@@ -4,6 +4,17 @@
 #include "net/ring/stable_hash.h"
 
 namespace trifecta::replication {
+namespace {
+
+constexpr net::Millis kTakesLease = 2 * kAnyStaleness;  // added to the staleness
+
+net::NodeNumber ReadHolder(FieldReader* from) {
+  const net::NodeNumber holder = from->Node();
+  if (holder == net::kNoNodeNumber) from->Fail("the holder of a lease is missing");
+  return holder;
+}
+
+}  // namespace
 
 uint64_t RoundFence(const net::Ring& ring, std::span<const uint32_t> partitions) {
   uint64_t fence = net::StableMix(ring.horizon);
@@ -24,6 +35,7 @@ std::string Encode(const RoundRequest& request) {
     PutVarint(&bytes, run.count > 1 ? run.position : run.sums.size());
     for (const uint64_t sum : run.sums) PutFixed(&bytes, sum);
   }
+  if (request.holder != net::kNoNodeNumber) PutVarint(&bytes, request.holder);
   return bytes;
 }
 
@@ -42,19 +54,35 @@ Status Decode(std::string_view bytes, RoundRequest* request) {
     run.sums.resize(run.count > 1 ? 1 : from.Count(kRunSumsMax, sizeof(uint64_t), "too many sums"));
     for (uint64_t& sum : run.sums) sum = from.Fixed64();
   }
+  if (from.left() > 0) request->holder = ReadHolder(&from);
+  return from.End();
+}
+
+std::string Encode(const RevokeRequest& request) {
+  std::string bytes = BeginRequest(RequestKind::kRevoke);
+  PutVarint(&bytes, request.holder);
+  return bytes;
+}
+
+Status Decode(std::string_view bytes, RevokeRequest* request) {
+  FieldReader from = ReadRequest(RequestKind::kRevoke, bytes);
+  request->holder = ReadHolder(&from);
   return from.End();
 }
 
 std::string Encode(const FreshSearchRequest& request) {
   std::string bytes = BeginRequest(RequestKind::kFreshSearch);
-  PutVarint(&bytes, request.staleness);
+  PutVarint(&bytes, request.staleness + (request.takes_lease ? kTakesLease : 0));
   bytes.append(request.search);
   return bytes;
 }
 
 Status Decode(std::string_view bytes, FreshSearchRequest* request) {
   FieldReader from = ReadRequest(RequestKind::kFreshSearch, bytes);
-  request->staleness = from.Number(kAnyStaleness, "the staleness is out of range");
+  const uint64_t head = from.Varint();
+  request->takes_lease = (head & kTakesLease) != 0;
+  request->staleness = head & ~kTakesLease;
+  if (request->staleness > kAnyStaleness) from.Fail("the staleness is out of range");
   request->search = from.Raw(from.left());
   TRIFECTA_RETURN_IF_ERROR(from.End());
   FieldReader search = ReadRequest(RequestKind::kSearch, request->search);
@@ -73,6 +101,7 @@ std::string Encode(const ReplyHead& head, const RoundReply& reply) {
     PutDigest(&bytes, changes.digest);
     PutPage(&bytes, changes.entries);
   }
+  if (reply.grants_lease) PutFixed(&bytes, uint8_t{1});
   return bytes;
 }
 
@@ -94,6 +123,8 @@ Status Decode(std::string_view bytes, ReplyHead* head, RoundReply* reply) {
     if (!from.ok()) break;
     ReadPage(&from, &changes.entries, reply->changes.size());
   }
+  reply->grants_lease = from.left() > 0;
+  if (reply->grants_lease && !from.Bool()) from.Fail("trailing bytes");
   return from.End();
 }
 

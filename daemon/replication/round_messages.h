@@ -27,7 +27,8 @@ struct RoundRequest {
   net::Epoch epoch = 0;
   uint64_t fence = 0;  // see RoundFence
   bool pages = false;  // the sender wants the first part of changes that exceed a reply
-  std::vector<PartitionRun> runs{};  // ascending and disjoint
+  std::vector<PartitionRun> runs{};             // ascending and disjoint
+  net::NodeNumber holder = net::kNoNodeNumber;  // the sender, if it asks for a read lease
 };
 
 // One number for the horizon and the fences of the partitions. DO NOT CHANGE: it is on the wire.
@@ -53,22 +54,31 @@ struct RoundReply {
   // By ascending index. A partition is left out if it has the contents that the request names
   // first.
   std::vector<PartitionChanges> changes{};
+  bool grants_lease = false;
+};
+
+// Its reply is only a head.
+struct RevokeRequest {
+  net::NodeNumber holder = net::kNoNodeNumber;
 };
 
 // Any round that the searcher has ever completed is recent enough.
 inline constexpr net::Millis kAnyStaleness = net::Millis{1} << 42;
 
 struct FreshSearchRequest {
-  net::Millis staleness = 0;             // before its arrival
-  std::string_view search{};             // a SearchRequest
+  net::Millis staleness = 0;  // before its arrival
+  std::string_view search{};  // a SearchRequest
+  bool takes_lease = false;
   std::vector<PartitionFence> fences{};  // Decode copies them from `search`
 };
 
 std::string Encode(const RoundRequest& request);
 std::string Encode(const FreshSearchRequest& request);
+std::string Encode(const RevokeRequest& request);
 std::string Encode(const ReplyHead& head, const RoundReply& reply);
 Status Decode(std::string_view bytes, RoundRequest* request);
 Status Decode(std::string_view bytes, FreshSearchRequest* request);
+Status Decode(std::string_view bytes, RevokeRequest* request);
 Status Decode(std::string_view bytes, ReplyHead* head, RoundReply* reply);
 
 }  // namespace trifecta::replication

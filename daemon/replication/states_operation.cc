@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "daemon/replication/read_leases.h"
+
 namespace trifecta::replication {
 
 bool IsComplete(const StatesReply& reply, size_t asked) {
@@ -81,6 +83,20 @@ void StatesOperation::Tick(Millis now, Actions* actions) {
   if (cover_.OnTick(now)) Go(now, actions);
 }
 
+// Whether a replica that has not responded holds a read lease.
+bool StatesOperation::MissesHolder() const {
+  NamedLeases leases;
+  for (const StatesReply& reply : replies_) leases.Note(reply.holders, 0);
+  const auto is_missed = [&](NodeNumber node) {
+    const auto source = std::ranges::find(cover_.sources(), node, &Source::node);
+    return leases.EndOf(node) != 0 &&
+           (source == cover_.sources().end() || source->state != SourceState::kAnswered);
+  };
+  return !leases.empty() && std::ranges::any_of(cover_.partitions(), [&](uint32_t partition) {
+    return std::ranges::any_of(view().partition(partition).owners, is_missed);
+  });
+}
+
 void StatesOperation::Merge() {
   states_.assign(words_.size(), {});
   divergent_.clear();
@@ -90,6 +106,7 @@ void StatesOperation::Merge() {
   const bool moves = std::ranges::any_of(cover_.partitions(), [this](uint32_t partition) {
     return !net::OwnersFor(view().partition(partition)).also_write.empty();
   });
+  const bool misses_holder = MissesHolder();
   for (size_t source = 0; source < replies_.size(); ++source) {
     if (cover_.source(source).state != SourceState::kAnswered) continue;
     const std::vector<Lookup>& held = replies_[source].states;
@@ -99,7 +116,7 @@ void StatesOperation::Merge() {
       Lookup& state = states_[words[i]];
       if (told[words[i]] && held[i] != state) differs[words[i]] = true;
       told[words[i]] = true;
-      if (!IsFinalAt(held[i], moves)) doubtful[words[i]] = true;
+      if (!IsFinalAt(held[i], moves) || (misses_holder && held[i].known)) doubtful[words[i]] = true;
       if (held[i].known) state = state.known ? Lookup(Merged(state, held[i])) : held[i];
     }
   }

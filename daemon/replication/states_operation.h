@@ -23,7 +23,8 @@ class StatesOperation : public ReadOperation {
   const std::vector<Lookup>& states() const { return states_; }
   // The places of those states that a replica which answered lacks in part or altogether.
   const std::vector<uint32_t>& divergent() const { return divergent_; }
-  // Those, and the results of updates that may not be final (see LookupOperation::settled).
+  // Those, and the results of updates that may not be final (see LookupOperation::settled). Under
+  // a ballot, also those that the holder of a read lease may lack.
   const std::vector<uint32_t>& unsettled() const { return unsettled_; }
   // Whether a replica could not read a word because of corruption.
   bool met_damage() const { return met_damage_; }
@@ -45,6 +46,7 @@ class StatesOperation : public ReadOperation {
 
  private:
   void Go(Millis now, Actions* actions);
+  bool MissesHolder() const;
   void Merge();
 
   const Ballot ballot_;

@@ -52,6 +52,7 @@ class WriteGroups {
   WordBatch& batch() { return batch_; }
   // The states were given: they are stored as they are, without a version of this write's.
   bool is_given() const { return !states_.empty(); }
+  Consistency consistency() const { return consistency_; }
   size_t size() const { return groups_.size(); }
   WriteGroup& operator[](size_t index) { return groups_[index]; }
   const WriteGroup& operator[](size_t index) const { return groups_[index]; }

@@ -5,6 +5,7 @@
 #include <numeric>
 #include <utility>
 
+#include "daemon/replication/round_messages.h"
 #include "daemon/topology/cluster_time.h"
 #include "net/ring/preference.h"
 #include "storage/base/check.h"
@@ -142,6 +143,7 @@ void WriteOperation::OnReply(uint32_t id, const Result<std::string_view>& reply,
   }
   switch (head.refusal) {
     case Refusal::kNone:
+      if (groups_.consistency() != Consistency::kOne) leases_.Note(reply_.holders, now);
       TakeOutcomes(call, head.promised);
       break;
     case Refusal::kStale:
@@ -286,7 +288,8 @@ void WriteOperation::OnTick(Millis now, Actions* actions) {
 
 Millis WriteOperation::next_due() const {
   if (done_) return report_at_;
-  Millis due = answered_ ? std::min(patience_end_, report_at_) : std::min(deadline_, replies_end_);
+  const Millis wait_end = leases_end_ != kNever ? leases_end_ : replies_end_;
+  Millis due = answered_ ? std::min(patience_end_, report_at_) : std::min(deadline_, wait_end);
   for (const Retry& retry : retries_) due = std::min(due, retry.due);
   return due;
 }
@@ -299,6 +302,7 @@ void WriteOperation::Judge(Millis now, Actions* actions) {
     if (!done_ && under_way_ == 0 && retries_.empty()) End(actions);
     return;
   }
+  leases_end_ = kNever;
   const auto unreachable = [](const WriteGroup& group) { return !group.quorum.reachable(); };
   const auto lacks = [](const WriteGroup& group) { return !group.quorum.reached(); };
   if (const WriteGroup* lacking = FindInRound(unreachable)) {
@@ -312,6 +316,14 @@ void WriteOperation::Judge(Millis now, Actions* actions) {
     return Judge(now, actions);
   }
   if (FindInRound(lacks) != nullptr) return;
+  if (AwaitsHolder(now, actions)) {
+    if (now < deadline_) return;
+    Answer({StatusCode::kTimeout,
+            "timed out before the read lease of a silent replica ended; the write may still take "
+            "effect"},
+           now);
+    return Judge(now, actions);
+  }
 
   // Each group has its quorum. Where a group was sent twice, the replies to the first sending tell
   // what was there before, and where an owner cannot tell that, the others do: they get a moment.
@@ -341,6 +353,36 @@ void WriteOperation::Judge(Millis now, Actions* actions) {
   replies_end_ = kNever;
   BeginRound(std::move(overtaken), now, actions);
   Judge(now, actions);
+}
+
+bool WriteOperation::AwaitsHolder(Millis now, Actions* actions) {
+  for (size_t i = first_of_round_; i < groups_.size() && !leases_.empty(); ++i) {
+    if (groups_[i].replaced) continue;
+    for (const WriteQuorum::Owner& owner : groups_[i].quorum.owners()) {
+      const Millis end = owner.state == State::kStored ? 0 : leases_.EndOf(owner.node);
+      if (now < end) {
+        leases_end_ = std::min(leases_end_, end);
+      } else if (end != 0) {
+        Revoke(owner.node, groups_[i], now, actions);
+      }
+    }
+  }
+  return leases_end_ != kNever;
+}
+
+// The holder's own pulls may still succeed, and every write would then wait for a lease.
+void WriteOperation::Revoke(NodeNumber holder, const WriteGroup& group, Millis now,
+                            Actions* actions) {
+  actions->has_awaited_lease |= revoked_.empty();
+  for (const WriteQuorum::Owner& grantor : group.quorum.owners()) {
+    const std::pair pair(holder, grantor.node);
+    if (grantor.state != State::kStored || std::ranges::count(revoked_, pair) > 0) continue;
+    revoked_.push_back(pair);
+    // OnReply ignores such an id.
+    actions->calls.push_back({static_cast<uint32_t>(UINT32_MAX - revoked_.size()), grantor.node,
+                              ItemClass::kRound, Encode(RevokeRequest{holder}),
+                              now + kLastOwnersPatience});
+  }
 }
 
 bool WriteOperation::MayWaitForReplies(Millis now) {

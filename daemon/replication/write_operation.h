@@ -8,8 +8,9 @@
 //   4. OnReply notes who has stored a group, and what was there before (WriteFindings). An owner
 //      that is behind with the ring is asked again; if this node is behind, OnView sends the groups
 //      that lack their quorum to the owners that the later ring names.
-//   5. Judge ends the round once W owners have each group on disk. Words of which an owner holds a
-//      newer entry go through 2 to 4 once more, as the second round, with a version above it.
+//   5. Judge ends the round once W owners have each group on disk, and so has each owner whose read
+//      lease is running. Words of which an owner holds a newer entry go through 2 to 4 once more,
+//      as the second round, with a version above it.
 //   6. Answer gives the client its result; End, once the last owner has answered or its patience is
 //      over, leaves hints for the owners that lack a word.
 //
@@ -32,10 +33,12 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "daemon/replication/messages.h"
 #include "daemon/replication/operation.h"
+#include "daemon/replication/read_leases.h"
 #include "daemon/replication/stamper.h"
 #include "daemon/replication/write_findings.h"
 #include "daemon/replication/write_groups.h"
@@ -85,8 +88,8 @@ class WriteOperation : public Operation {
   //   it; or no clock gives a version.
   // - kDiskFull, kDataDamaged: an owner gave this as the reason, and none has stored anything or
   //   will.
-  // - kTimeout: only this node's own part was not done by the deadline. Other owners that are
-  //   silent until then are kUnavailable.
+  // - kTimeout: only this node's own part was not done by the deadline, or a read lease had not
+  //   ended. Other owners that are silent until then are kUnavailable.
   // - What the stamper says.
   const Status& status() const { return status_; }
   // Whether it is certain that no replica has stored any of it, or will.
@@ -136,6 +139,10 @@ class WriteOperation : public Operation {
   WriteGroup* Current(uint32_t index);
 
   void Judge(Millis now, Actions* actions);
+  // Whether an owner that lacks a word of this round may still search without it.
+  bool AwaitsHolder(Millis now, Actions* actions);
+  // Has the group's other owners refuse the holder further leases, once.
+  void Revoke(NodeNumber holder, const WriteGroup& group, Millis now, Actions* actions);
   // Whether kRepliesPatience lasts, which begins with the first call in a round and by a ring.
   bool MayWaitForReplies(Millis now);
   // Whether an owner may have stored words of this write already.
@@ -168,6 +175,9 @@ class WriteOperation : public Operation {
   net::Epoch wanted_epoch_ = 0;  // not 0: of a ring document that was asked for
   unsigned rings_ = 0;
   WriteReply reply_;  // reused
+  NamedLeases leases_;
+  Millis leases_end_ = kNever;                              // while they are waited for
+  std::vector<std::pair<NodeNumber, NodeNumber>> revoked_;  // holders and grantors
 
   bool disk_full_ = false, damaged_ = false;  // owners said so
   std::string last_failure_;                  // a sentence; empty: none

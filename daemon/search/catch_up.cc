@@ -17,6 +17,9 @@ namespace {
 // For a page of a journal, and for storing one.
 constexpr Millis kPagePatience = 10'000;
 
+// A round trip to a peer in the same region is shorter.
+constexpr Millis kNearTime = 16;
+
 Millis RoundPeriodOf(const CatchUp::Parts& parts) {
   if (parts.max_staleness == 0) return parts.mirrored.empty() ? 0 : kRoundPeriod;
   return std::clamp<Millis>(parts.max_staleness / 4, 1, kRoundPeriod);
@@ -63,8 +66,7 @@ Millis CatchUp::Peer::send_at(Moment oldest) const {
 }
 
 unsigned CatchUp::Peer::distance() const {
-  constexpr Millis kNear = 16;
-  return static_cast<unsigned>(std::bit_width(round_trips.shortest() / kNear));
+  return static_cast<unsigned>(std::bit_width(round_trips.shortest() / kNearTime));
 }
 
 CatchUp::CatchUp(Parts parts)
@@ -159,10 +161,29 @@ void CatchUp::Reset(std::span<const WordRange> unusable) {
   background_at_ = 0;
 }
 
-CatchUp::Standing CatchUp::StandingOf(const ViewPtr& view, std::span<const uint32_t> partitions) {
-  const MutexLock lock(&mutex_);
+CatchUp::Standing CatchUp::StandingOf(const ViewPtr& view, std::span<const uint32_t> partitions,
+                                      bool takes_lease) {
+  MutexLock lock(&mutex_);
   Refresh(view);
-  return view->ring->epoch == view_->ring->epoch ? Assess(partitions) : Standing();
+  if (view->ring->epoch != view_->ring->epoch) return {};
+  if (!takes_lease || !is_leasing_) return Assess(partitions);
+  const Standing standing = Assess(partitions, Since(kReadLeaseTime));
+  const Millis now = parts_.clock->BootMilliseconds();
+  if (now < renew_at_ || !standing.is_held) return standing;
+  // One round for all partitions costs little more than one for these.
+  renew_at_ = now + kReadLeaseTime / 2;
+  background_since_ = Since(0);
+  background_ = view_->ring->order;
+  lock.Unlock();
+  net::SendBurst::Defer([this] { Update([] {}); });
+  return standing;
+}
+
+Millis CatchUp::StopLeasing() {
+  const MutexLock lock(&mutex_);
+  is_leasing_ = false;
+  renew_at_ = 0;
+  return grants_end_ - std::min(grants_end_, parts_.clock->BootMilliseconds());
 }
 
 CatchUp::Standing CatchUp::StandingOf(std::string_view key) {
@@ -172,13 +193,14 @@ CatchUp::Standing CatchUp::StandingOf(std::string_view key) {
   return Assess(std::array{view_->PartitionOfWord(key)});
 }
 
-CatchUp::Standing CatchUp::Assess(std::span<const uint32_t> partitions) {
+CatchUp::Standing CatchUp::Assess(std::span<const uint32_t> partitions, Moment leased_since) {
   Standing standing{true, false, kNever, drops_ + lost_changes_};
   for (const uint32_t partition : partitions) {
     const Holding& holding = holdings_[partition];
     if (holding.life == 0) return {};
     standing.is_behind |= holding.is_behind;
-    if (holding.needed > 0) standing.fresh = std::min(standing.fresh, holding.fresh);
+    if (holding.needed > 0 && holding.leased < leased_since)
+      standing.fresh = std::min(standing.fresh, holding.fresh);
   }
   if (standing.fresh == kNever) standing.fresh = Since(0);
   // Replicas that still respond can search in place of a mirror that is behind.
@@ -208,7 +230,7 @@ void CatchUp::Plan() {
   PlanWaiters();
   Moment oldest = kNever;
   for (const Waiter& waiter : waiters_) oldest = std::min(oldest, waiter.since);
-  if (period_ != 0) PlanBackground();
+  PlanBackground();
   if (std::exchange(may_page_, false)) PlanPages();
   for (auto& [node, peer] : peers_) {
     if (!peer.wanted.empty() && now_ >= peer.send_at(oldest))
@@ -245,9 +267,10 @@ void CatchUp::PlanWaiters() {
 }
 
 void CatchUp::PlanBackground() {
-  if (now_ >= background_at_) {
+  if (period_ != 0 && now_ >= background_at_) {
     background_at_ = now_ + period_;
-    background_since_ = Since(period_ / 2);  // spares those that searches keep fresh
+    // It spares those that searches keep fresh.
+    background_since_ = std::max(background_since_, Since(period_ / 2));
     background_ = view_->ring->order;
     may_page_ = is_mirror();
   }
@@ -261,7 +284,7 @@ void CatchUp::PlanBackground() {
     if (can_reach || holding.stores == 0) ChoosePeers(partition, background_since_);
     return false;
   });
-  if (was_complete_) return;
+  if (was_complete_ || !is_mirror()) return;
   was_complete_ = true;
   for (uint32_t i = 0; i < holdings_.size(); ++i)
     was_complete_ &= !holdings_[i].is_held || holdings_[i].fresh != 0;
@@ -393,13 +416,28 @@ void CatchUp::Send(NodeNumber to, std::vector<uint32_t> partitions, bool is_page
     if (!waiters_.empty() && waiters_.back().trace != nullptr)
       flight->trace.id = waiters_.back().trace->id;
   }
+  RoundRequest request = holdings_.Ask(flight.get());
+  if (AsksForLease(peer, flight->partitions)) {
+    request.holder = view_->self;
+    grants_end_ = BootTimeOf(flight->sent) + kNearTime + kReadGrantTime;
+  }
   const auto call = std::make_shared<SingleCall>(
-      to, is_page ? ItemClass::kBackground : ItemClass::kRound, Encode(holdings_.Ask(flight.get())),
+      to, is_page ? ItemClass::kBackground : ItemClass::kRound, Encode(request),
       now_ + (is_page ? kPagePatience : kOwnerPatience));
   tasks_.emplace_back([this, flight, call] {
     parts_.start(
         call, [this, flight, call] { OnReply(flight, *call); }, &flight->trace);
   });
+}
+
+// Writes wait for a holder, so one that is far away or cannot take them promptly does not ask.
+bool CatchUp::AsksForLease(const Peer& peer, std::span<const uint32_t> partitions) {
+  const auto gains = [this](uint32_t partition) {
+    mutex_.AssertHeld();
+    return holdings_[partition].may_lease && !holdings_[partition].is_behind;
+  };
+  return BootTimeOf(last_sent_) < renew_at_ && !peer.round_trips.empty() && peer.distance() == 0 &&
+         std::ranges::any_of(partitions, gains) && !parts_.store->IsDiskFull();
 }
 
 void CatchUp::OnReply(const FlightPtr& flight, const SingleCall& call) {

@@ -2,7 +2,8 @@
 //
 // A round asks a read quorum of some partitions what has changed, with one pull per peer. Once the
 // replies are stored, the node has every write that was acknowledged before the pulls were sent.
-// One round serves all who are waiting for it. See docs/internals/replication.md, "Rounds".
+// One round serves all who are waiting for it. While clients search, rounds also bring read leases,
+// under which no search needs one. See docs/internals/replication.md, "Rounds".
 #pragma once
 
 #include <atomic>
@@ -77,8 +78,10 @@ class CatchUp {
     // A mirror that was complete, and that no round has renewed for kCutOffTime.
     bool is_cut_off = false;
   };
-  // Nothing is held by a view that has been superseded.
-  Standing StandingOf(const ViewPtr& view, std::span<const uint32_t> partitions);
+  // Nothing is held by a view that has been superseded. For a search that `takes_lease`, partitions
+  // under a read lease are fresh as of now, and the call asks for such leases or renews them.
+  Standing StandingOf(const ViewPtr& view, std::span<const uint32_t> partitions,
+                      bool takes_lease = false);
   Standing StandingOf(std::string_view key);
   // Call it after reading the store. False if entries may have been removed meanwhile.
   bool StillHolds(const Standing& standing) const { return standing.losses == losses(); }
@@ -94,6 +97,9 @@ class CatchUp {
   };
   // The round begins when the caller's SendBurst ends.
   void Await(const ViewPtr& view, Waiter waiter);
+
+  // Asks for no more read leases. Returns how long writes may still wait for this node.
+  Millis StopLeasing();
 
   // The rest is for mirrors (daemon/repair/mirror_keeper.h).
 
@@ -150,7 +156,9 @@ class CatchUp {
   void Reset(std::span<const WordRange> unusable) TRIFECTA_REQUIRES(mutex_);
   // Null unless it is current.
   Holding* HoldingOf(const Repair& repair) TRIFECTA_REQUIRES(mutex_);
-  Standing Assess(std::span<const uint32_t> partitions) TRIFECTA_REQUIRES(mutex_);
+  // A read lease counts if it began after `leased_since`.
+  Standing Assess(std::span<const uint32_t> partitions, Moment leased_since = kNever)
+      TRIFECTA_REQUIRES(mutex_);
 
   void Plan() TRIFECTA_REQUIRES(mutex_);
   void PlanWaiters() TRIFECTA_REQUIRES(mutex_);
@@ -164,6 +172,8 @@ class CatchUp {
   bool CanReach(uint32_t partition, Moment since) TRIFECTA_REQUIRES(mutex_);
   void ChoosePeers(uint32_t partition, Moment since) TRIFECTA_REQUIRES(mutex_);
   void Send(NodeNumber to, std::vector<uint32_t> partitions, bool is_page)
+      TRIFECTA_REQUIRES(mutex_);
+  bool AsksForLease(const Peer& peer, std::span<const uint32_t> partitions)
       TRIFECTA_REQUIRES(mutex_);
   void WakeAt(Millis time) TRIFECTA_REQUIRES(mutex_);
 
@@ -197,6 +207,10 @@ class CatchUp {
   std::vector<uint32_t> background_ TRIFECTA_GUARDED_BY(mutex_);
   Moment background_since_ TRIFECTA_GUARDED_BY(mutex_) = 0;
   Millis background_at_ TRIFECTA_GUARDED_BY(mutex_) = 0;
+  // On the boot clock. Pulls ask for leases until the first time, after which a search renews them.
+  Millis renew_at_ TRIFECTA_GUARDED_BY(mutex_) = 0;
+  Millis grants_end_ TRIFECTA_GUARDED_BY(mutex_) = 0;  // if the peers have responded promptly
+  bool is_leasing_ TRIFECTA_GUARDED_BY(mutex_) = !is_mirror();
   bool may_page_ TRIFECTA_GUARDED_BY(mutex_) = false;
   bool was_complete_ TRIFECTA_GUARDED_BY(mutex_) = false;
   Millis tick_at_ TRIFECTA_GUARDED_BY(mutex_) = kNever;

@@ -21,6 +21,7 @@ struct WrappedSearches {
   };
 
   std::vector<PartitionFence> fences;
+  bool takes_lease;
   std::vector<Wrapped> searches{};
 };
 
@@ -30,8 +31,9 @@ std::vector<WrappedSearches> FindWrapped(const CatchUp& catch_up,
   for (std::string_view& request : requests) {
     FreshSearchRequest fresh;
     if (!IsFreshSearch(request) || !Decode(request, &fresh).ok()) continue;
-    if (groups.empty() || groups.back().fences != fresh.fences)
-      groups.push_back({std::move(fresh.fences)});
+    if (groups.empty() || groups.back().fences != fresh.fences ||
+        groups.back().takes_lease != fresh.takes_lease)
+      groups.push_back({std::move(fresh.fences), fresh.takes_lease});
     groups.back().searches.push_back({&request, fresh.search, catch_up.Since(fresh.staleness)});
   }
   return groups;
@@ -62,15 +64,21 @@ void UnwrapSearches(CatchUp* catch_up, const ViewPtr& view, std::span<std::strin
     if (partitions.size() < group.fences.size()) continue;
     const Moment since =
         std::ranges::max(group.searches, {}, &WrappedSearches::Wrapped::since).since;
-    auto unwrap = [=, searches = std::move(group.searches)](const Result<bool>&) {
-      const Moment fresh = catch_up->StandingOf(view, partitions).fresh;
-      for (const WrappedSearches::Wrapped& one : searches) {
+    // Returns whether all are fresh enough.
+    auto unwrap = [=, group = std::move(group)] {
+      const Moment fresh = catch_up->StandingOf(view, partitions, group.takes_lease).fresh;
+      for (const WrappedSearches::Wrapped& one : group.searches) {
         if (fresh >= one.since) *one.request = one.search;
       }
-      leave();
+      return fresh >= since;
     };
+    if (unwrap()) continue;
     ++*left;
-    catch_up->Await(view, {std::move(partitions), since, until, std::move(unwrap)});
+    catch_up->Await(view, {std::move(partitions), since, until,
+                           [unwrap = std::move(unwrap), leave](const Result<bool>&) {
+                             unwrap();
+                             leave();
+                           }});
   }
   leave();
 }

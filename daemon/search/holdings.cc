@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <string_view>
+#include <utility>
 
 #include "daemon/replication/round_server.h"
 #include "storage/base/key.h"
@@ -45,6 +46,16 @@ std::vector<WordRange> MirroredRanges(std::span<const std::string> patterns) {
   return ranges;
 }
 
+Moment Holding::ByQuorum(Moment Link::*moment) const {
+  Moment latest = 0;
+  for (const Link& oldest : links) {
+    const auto has_reached = [&](const Link& one) { return one.*moment >= oldest.*moment; };
+    if (std::cmp_greater_equal(std::ranges::count_if(links, has_reached), needed))
+      latest = std::max(latest, oldest.*moment);
+  }
+  return latest;
+}
+
 Link* Holding::LinkTo(NodeNumber node) {
   const auto found = std::ranges::find(links, node, &Link::node);
   return found == links.end() ? nullptr : &*found;
@@ -66,6 +77,9 @@ bool Holdings::Reset(const ClusterView& view, std::span<const WordRange> unusabl
       holding.life = ++lives_;
       holding.needed = view.ReadsNeeded(readers.size(), Consistency::kQuorum) - (has_vote ? 1 : 0);
       holding.links = LinksTo(readers, view.self);
+      holding.may_lease = has_vote && holding.needed > 0 &&
+                          ring.partitions[partition].step == net::MoveStep::kNone &&
+                          ring.protocol >= net::kReadLeaseProtocol;
       if (ring_ != nullptr) Inherit(ring, range, &holding);
     } else if (ring_ != nullptr) {
       for (const uint32_t old : ring_->Within(range)) has_lost |= holdings_[old].life != 0;
@@ -92,7 +106,7 @@ void Holdings::Inherit(const net::Ring& ring, const WordRange& range, Holding* h
   holding->is_in_repair = old.is_in_repair;
   for (Link& link : holding->links) {
     if (const Link* const before = old.LinkTo(link.node)) link = *before;
-    link.asked = link.seen = 0;  // a quorum counts under one ring
+    link.asked = link.seen = link.granted = 0;  // a quorum counts under one ring
   }
 }
 
@@ -241,14 +255,13 @@ void Holdings::Advance(const Pull& pull, const PartitionChanges& changes, bool i
   if (is_equal || holding.audit_at == kNever)
     holding.audit_at = is_equal ? kNever : now + kAuditDelay;
   link.seen = std::max(link.seen, pull.sent);
-  for (const Link& oldest : holding.links) {
-    if (oldest.seen <= holding.fresh) continue;
-    const auto count = std::ranges::count_if(
-        holding.links, [&](const Link& one) { return one.seen >= oldest.seen; });
-    if (static_cast<size_t>(count) < holding.needed) continue;
-    holding.fresh = oldest.seen;
+  if (const Moment fresh = holding.ByQuorum(&Link::seen); fresh > holding.fresh) {
+    holding.fresh = fresh;
     holding.is_behind = false;
   }
+  if (!pull.reply.grants_lease || !holding.may_lease) return;
+  link.granted = std::max(link.granted, pull.sent);
+  holding.leased = holding.ByQuorum(&Link::granted);
 }
 
 }  // namespace trifecta::replication

@@ -38,6 +38,7 @@ struct Link {
   // When the latest requests were sent: of those in progress, of those that have moved the cursor,
   // and of those after which this node had all that the replica held.
   Moment asked = 0, moved = 0, seen = 0;
+  Moment granted = 0;   // like `seen`, of those that have brought a read lease
   Millis retry_at = 0;  // no round can succeed before this time
   bool is_paging = false;
   std::optional<Digest> target{};  // the replica's digest, if its journal does not lead there
@@ -52,6 +53,8 @@ struct Holding {
   size_t needed = 1;   // of the links, for a read quorum
   // This node has every write that was acknowledged before this moment.
   Moment fresh = 0;
+  Moment leased = 0;        // when its read lease began
+  bool may_lease = false;   // it has a vote, and does not move
   std::vector<Link> links;  // in an order that spreads the nodes over them
   bool is_behind = false;   // it lacks more than a round brings
   size_t stores = 0;        // of fetched entries, in progress
@@ -60,6 +63,8 @@ struct Holding {
   Millis audit_at = kNever;
 
   bool IsFresh(Moment since) const { return life != 0 && (needed == 0 || fresh >= since); }
+  // The latest moment that enough links have reached.
+  Moment ByQuorum(Moment Link::*moment) const;
   // Null if there is none.
   Link* LinkTo(NodeNumber node);
 };

@@ -21,6 +21,7 @@ class RoundTrips {
     usual_ = sorted[kKept * 3 / 4];
   }
 
+  bool empty() const { return count_ == 0; }
   // Tells the peer's distance, since load adds little to it.
   Millis shortest() const { return shortest_; }
   // A reply is late after this time. It grows with load, so that load causes no hedges.

@@ -45,7 +45,7 @@ void SearchOperation::BeginScan(Millis now, Actions* actions) {
     while (count < left_.size() && owners(left_[count]) == first) ++count;
   }
   ++scans_;
-  ScanSpec spec{plan_, {}, partial_, kSearchRepairsMax};
+  ScanSpec spec{plan_, {}, partial_, leaves_repairs_ ? SIZE_MAX : kSearchRepairsMax};
   spec.partitions.assign(left_.begin(), left_.begin() + static_cast<ptrdiff_t>(count));
   left_.erase(left_.begin(), left_.begin() + static_cast<ptrdiff_t>(count));
   std::sort(spec.partitions.begin(), spec.partitions.end());
@@ -105,6 +105,7 @@ void SearchOperation::OnDeadline(Millis now, Actions* actions) {
 void SearchOperation::AnswerAndRepair(Millis now, Actions* actions) {
   std::sort(missing_.begin(), missing_.end());
   Answer(Status::Ok());
+  if (leaves_repairs_) return;
   struct Writes {
     std::set<uint32_t> partitions;
     WriteRequest request;

@@ -36,6 +36,9 @@ class SearchOperation : public ReadOperation, private QuorumScanSink {
   SearchOperation(const storage::SearchPlan& plan, bool partial, Consistency consistency,
                   Millis deadline, Millis hedge = kHedgeDefault);
 
+  // Makes it list all entries in which the replicas differ, and leave their repair to the caller.
+  void LeaveRepairs() { leaves_repairs_ = true; }
+
   bool done() const override { return answered() && repairs_.empty(); }
 
   // Once answered with an ok status.
@@ -43,6 +46,8 @@ class SearchOperation : public ReadOperation, private QuorumScanSink {
   // Where the partitions begin that the page lacks, ascending, as words of the collection that
   // is searched. Empty: the page is complete.
   const std::vector<std::string>& missing() const { return missing_; }
+  // After LeaveRepairs. Those of one word are adjacent.
+  const std::vector<StaleOwner>& stale() const { return stale_; }
 
  private:
   void Begin(Millis now, Actions* actions) override;
@@ -65,6 +70,7 @@ class SearchOperation : public ReadOperation, private QuorumScanSink {
 
   const storage::SearchPlan plan_;
   const bool partial_;
+  bool leaves_repairs_ = false;
   storage::Page page_;
   size_t bytes_ = 0;            // of the page
   std::vector<uint32_t> left_;  // partitions to be scanned still, in the order of the search

@@ -63,8 +63,8 @@ void SetSearch::Ask(std::vector<SearchShare> shares, Millis now, Actions* action
     std::string request = Encode(RequestFor(share.partitions));
     if (options_.staleness) {
       const bool has_caught_up = std::ranges::count(caught_up_, share) > 0;
-      request =
-          Encode(FreshSearchRequest{has_caught_up ? kAnyStaleness : *options_.staleness, request});
+      request = Encode(FreshSearchRequest{has_caught_up ? kAnyStaleness : *options_.staleness,
+                                          request, options_.takes_lease});
     }
     const Millis left = options_.until - std::min(options_.until, now);
     asked_.push_back(

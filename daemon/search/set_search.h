@@ -26,6 +26,7 @@ class SetSearch : public Operation {
     Millis until = 0;                 // silent searchers are given up then
     Millis deadline = 0;
     SearcherRecord* record = nullptr;  // outlives the search
+    bool takes_lease = false;
   };
   // `shares` is a cover by `view`. Without another node, the search must not be started.
   SetSearch(ViewPtr view, storage::SearchPlan plan, std::vector<SearchShare> shares,

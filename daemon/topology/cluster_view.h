@@ -25,6 +25,10 @@ using net::NodeNumber;
 // How many of a word's replicas must have answered before the client is.
 enum class Consistency { kOne, kQuorum, kAll };
 
+// A read lease (daemon/replication/read_leases.h) lasts this long for its holder, from when it has
+// asked. All others count the second time, so their clocks may run 6% faster.
+inline constexpr Millis kReadLeaseTime = 250, kReadGrantTime = 267;
+
 // Why a node is not ready while ClusterView::IsAboutToReachFloor.
 inline constexpr std::string_view kSwitchingProtocols =
     "the cluster is switching from the protocol of an older release";

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "daemon/topology/cluster_view.h"
 #include "net/ring/preference.h"
 #include "net/ring/ring_proposal.h"
 #include "net/ring/search_nodes.h"
@@ -32,7 +33,7 @@ constexpr Millis kReports = 2;
 
 MemberMoves::MemberMoves(const Parts& parts)
     : parts_(parts),
-      driver_(kPatienceIntervals * parts_.options->interval),
+      driver_(kPatienceIntervals * parts_.options->interval, kReadGrantTime),
       shaper_(parts_.options->shape) {}
 
 void MemberMoves::OnRing(net::RingPtr ring) {

@@ -1,6 +1,7 @@
 #include "daemon/topology/ring_change_driver.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "net/ring/ring_change.h"
 #include "storage/base/text.h"
@@ -58,6 +59,7 @@ std::string_view StepName(MoveStep step) {
 void RingChangeDriver::OnRing(net::RingPtr ring) {
   const net::Epoch before = ring_ ? ring_->epoch : 0;
   ring_ = std::move(ring);
+  planned_.clear();
   const net::Epoch session = ring_->change ? ring_->change->session : 0;
   if (session != session_) {
     session_ = session;
@@ -191,7 +193,10 @@ std::optional<Ring> RingChangeDriver::Advance(net::Millis now) {
     }
     const net::Millis since = waiting_since_.emplace(step, now).first->second;
     const net::Millis wait = !batch.all ? patience_ : batch.smooth ? 0 : patience_ / 4;
-    if (now >= since + wait) {
+    // A holder or one of its grantors has recorded the step, so no lease is renewed any more.
+    if (step == MoveStep::kPlanned && std::exchange(planned_, batch.ready) != batch.ready)
+      leases_end_ = now + lease_time_;
+    if (now >= since + wait && (step != MoveStep::kPlanned || now >= leases_end_)) {
       waiting_since_.erase(step);
       return Taken(AdvanceMoves(*ring_, batch.ready, After(step)));
     }

@@ -35,8 +35,10 @@ namespace trifecta::replication {
 
 class RingChangeDriver {
  public:
-  // `patience`: how long partitions that could go on wait for others of their step.
-  explicit RingChangeDriver(net::Millis patience) : patience_(patience) {}
+  // `patience`: how long partitions that could go on wait for others of their step. `lease_time`:
+  // how long a replica's read leases may last after it has learned of a move.
+  explicit RingChangeDriver(net::Millis patience, net::Millis lease_time = 0)
+      : patience_(patience), lease_time_(lease_time) {}
 
   // The document in force; what is known of other changes is forgotten.
   void OnRing(net::RingPtr ring);
@@ -81,7 +83,7 @@ class RingChangeDriver {
   std::optional<net::Ring> StepTowardsGivingUp() const;
   std::optional<net::Ring> Finish() const;
 
-  const net::Millis patience_;
+  const net::Millis patience_, lease_time_;
   net::RingPtr ring_;
   net::Epoch session_ = 0;  // of the change under way; 0: none
   bool giving_up_ = false;
@@ -93,6 +95,9 @@ class RingChangeDriver {
   std::map<net::NodeNumber, std::set<uint32_t>> streamed_;  // in session_
   // Since when some partitions at a step could go on; by step.
   std::map<net::MoveStep, net::Millis> waiting_since_;
+  // The partitions that were last ready to leave the first step, and when their leases have ended.
+  std::vector<uint32_t> planned_;
+  net::Millis leases_end_ = 0;
 };
 
 }  // namespace trifecta::replication

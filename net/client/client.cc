@@ -161,8 +161,8 @@ HttpCall Client::MakeCall(
 HttpCall Client::MakeScopedCall(
     std::string_view method, std::string_view route,
     std::initializer_list<std::pair<std::string_view, std::string_view>> query) const {
-  const auto& [collection, generation, items, raw_weights, unparsed_exports, tags, records, basis,
-               is_whole, names_hidden] = options_.scope;
+  const auto& [collection, generation, items, raw_weights, unparsed_exports, tags, records, repairs,
+               basis, is_whole, names_hidden] = options_.scope;
   HttpCall call =
       MakeCall(method,
                collection.empty() ? StrCat("/api/v1/", route)
@@ -180,6 +180,7 @@ HttpCall Client::MakeScopedCall(
   if (!generation.empty()) AddParameter(&call, "generation", generation);
   if (!basis.empty() && route == "bulk") AddParameter(&call, "basis", basis);
   if (is_whole && route == "bulk") AddParameter(&call, "whole", "true");
+  if (!repairs.empty() && route == "export") call.headers.emplace_back("Trifecta-Repair", repairs);
   if (!names_hidden && route == "export") call.headers.emplace_back("Prefer", "return=minimal");
   if (raw_weights && (route == "export" || route == "bulk"))
     AddParameter(&call, "raw_weights", "true");

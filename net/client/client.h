@@ -50,6 +50,7 @@ struct Scope {
   bool unparsed_exports = false;    // for speed, an ExportedEntry may have only `word` and `line`
   std::vector<std::string> tags{};  // filters of counts and exports
   bool records = false;             // exports and lookups of items include their records
+  std::string_view repairs{};       // of exports that decide on writes: "deletions" or "all"
   std::string basis{};              // bulk writes require this CollectionInfo::basis
   bool is_whole = false;            // bulk writes take nothing from the entries that they replace
   bool names_hidden = false;        // exported items may have the member "hidden_by"

@@ -78,6 +78,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   DecodeRequest<StatesRequest>(bytes);
   DecodeRequest<DigestRequest>(bytes);
   DecodeRequest<RoundRequest>(bytes);
+  DecodeRequest<RevokeRequest>(bytes);
   DecodeRequest<SearchRequest>(bytes);
   DecodeRequest<FreshSearchRequest>(bytes);
   DecodeRequest<RangesRequest>(bytes);

@@ -28,6 +28,8 @@ struct Flaws {
   bool late_forwards = false;  // a leader applies forwarded updates however late they arrive
   bool ignores_departures = false;  // a node carries on with a write whose client has left
   bool ignores_overtaking = false;  // a leader applies a forwarded update behind its repeat
+  bool hasty_grants = false;        // a grantor takes a read lease for ended at once
+  bool forgets_grants = false;      // a grantor names no holder after a restart
 
   // Of named collections, values, blocks and conditional inserts.
   bool no_lease_wait = false;      // a drop or publish is acknowledged while leases are running

@@ -64,6 +64,17 @@ TEST_CASE("a partition that is streamed from one old owner lacks what that one l
   MustBreak(Rule::kWordLost, scenario, [](Flaws* flaws) { flaws->one_source = true; });
 }
 
+TEST_CASE("a write that does not wait for the holder of a read lease is missed by its searches") {
+  Scenario scenario;
+  scenario.workload.searches = 200;
+  scenario.workload.think_max = 5;
+  scenario.climate.cut = scenario.climate.mend = scenario.climate.kill = 1;
+  scenario.climate.calm_max = 300;
+  scenario.climate.down_max = 20;
+  const auto flaw = GENERATE(&Flaws::hasty_grants, &Flaws::forgets_grants);
+  MustBreak(Rule::kWordLost, scenario, [flaw](Flaws* flaws) { flaws->*flaw = true; });
+}
+
 TEST_CASE("a disk that is put back from an older copy, and counts as whole, loses words") {
   Scenario scenario;
   scenario.cluster.topology = true;

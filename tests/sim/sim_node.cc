@@ -76,6 +76,27 @@ class SimStamper : public replication::Stamper {
   const replication::ClusterTime* const polled_;  // null if nothing polls the clocks
 };
 
+// A boot clock that starts at 0, and runs at any rate.
+class GrantClock : public Clock {
+ public:
+  explicit GrantClock(const SimNetwork* time) : time_(time), began_(time->now()) {}
+
+  void set_percent(uint64_t percent) { percent_ = percent; }
+  void Skip(Millis time) { skipped_ += time; }
+
+  uint64_t WallMilliseconds() override { return 0; }
+  std::chrono::steady_clock::time_point Monotonic() override { return {}; }
+  uint64_t BootMilliseconds() override {
+    return skipped_ + (time_->now() - began_) * percent_ / 100;
+  }
+
+ private:
+  const SimNetwork* const time_;
+  const Millis began_;
+  uint64_t percent_ = 100;
+  Millis skipped_ = 0;
+};
+
 class WatchedStamper : public replication::Stamper {
  public:
   WatchedStamper(std::unique_ptr<replication::Stamper> real, std::function<void(uint64_t)> given)
@@ -145,12 +166,19 @@ Status SimNode::StartProcess() {
   process->promises = std::make_unique<replication::Promises>(
       process->hybrid_clock->Latest(),
       std::bind_front(&daemon::HybridClock::Persist, process->hybrid_clock.get()));
+  auto grant_clock = std::make_unique<GrantClock>(network_);
+  process->grants = std::make_unique<replication::ReadGrants>(grant_clock.get());
+  if (options_.flaws.forgets_grants) grant_clock->Skip(replication::kReadGrantTime);
+  // As far from the holders' clocks as the margin allows.
+  grant_clock->set_percent(options_.flaws.hasty_grants ? 10'000 : 94 + 6 * (options_.index % 3));
+  process->grant_clock = std::move(grant_clock);
   process->replica = std::make_unique<replication::Replica>(
       replication::Replica::Parts{.store = process->store.get(),
                                   .digests = process->digests.get(),
                                   .status = {},
                                   .lost = &process->lost,
-                                  .promises = process->promises.get()});
+                                  .promises = process->promises.get(),
+                                  .grants = process->grants.get()});
   const auto view = [process] { return process->view; };
   process->runner = MakeRunner(view, true);
   process->read_runner = MakeRunner(view, !options_.flaws.no_repair);

@@ -152,6 +152,8 @@ class SimNode {
     std::unique_ptr<daemon::HybridClock> hybrid_clock;
     std::unique_ptr<replication::Stamper> stamper;
     std::unique_ptr<replication::Promises> promises;
+    std::unique_ptr<Clock> grant_clock;
+    std::unique_ptr<replication::ReadGrants> grants;
     std::unique_ptr<replication::Replica> replica;
     std::unique_ptr<replication::HintStore> hints;
     replication::LostWords lost;

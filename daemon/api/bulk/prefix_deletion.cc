@@ -33,7 +33,8 @@ Status DeleteBelow(const ApiContext& context, const std::string& prefix, const C
     return page.status();
   };
   for (EntryPager pager(context.coordinator, scope, {prefix, {}}); !pager.has_ended();) {
-    TRIFECTA_RETURN_IF_ERROR(add(pager.Next(false, options.ForPart(context.request_timeout))));
+    TRIFECTA_RETURN_IF_ERROR(
+        add(pager.Next(false, options.ForPart(context.request_timeout).ForDeletion())));
     if (!pager.has_ended() && steady_clock::now() >= stop_at)
       return {StatusCode::kTimeout, "the deletion timed out; repeat it to delete the rest"};
   }

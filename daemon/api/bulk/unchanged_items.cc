@@ -23,14 +23,14 @@ bool LeavesAsItIs(const Mutation& put, const Lookup& state) {
 
 }  // namespace
 
-size_t RemoveUnchangedItems(Coordinator* coordinator, const CallOptions& options,
-                            MutationBatch* batch) {
+size_t RemoveUnchangedItems(Coordinator* coordinator, CallOptions options, MutationBatch* batch) {
   constexpr size_t kBatchMin = 256, kProbes = 16;
   const Mutations all = batch->all();
   // A write to one replica also serves to reach the others.
   if (all.size() < kBatchMin || options.consistency == Consistency::kOne ||
       !std::ranges::all_of(all, PutsItem))
     return 0;
+  options.consistency = Consistency::kAll;  // any replica may hold a read lease
   const std::vector<std::string_view> keys = KeysOf(all);
   std::vector<bool> unchanged(all.size());
   std::unordered_set<std::string_view> written;  // a later line of such a key must follow

@@ -8,9 +8,8 @@
 
 namespace trifecta::daemon {
 
-// Removes from a large batch the puts of items that a quorum already has as they are, and returns
+// Removes from a large batch the puts of items that all replicas have as they are, and returns
 // their number. The earlier batches must be stored. A read that fails removes nothing.
-size_t RemoveUnchangedItems(Coordinator* coordinator, const CallOptions& options,
-                            MutationBatch* batch);
+size_t RemoveUnchangedItems(Coordinator* coordinator, CallOptions options, MutationBatch* batch);
 
 }  // namespace trifecta::daemon

@@ -26,7 +26,8 @@ Status UnlistedItems::Visit(const Scope& scope, const auto& visit) const {
   assert(std::ranges::is_sorted(listed_));
   if (!began_.ok()) return began_.status();
   for (EntryPager pager(context_.coordinator, scope); !pager.has_ended();) {
-    const Result<storage::Page> page = pager.Next(true, options_.ForPart(context_.request_timeout));
+    const Result<storage::Page> page =
+        pager.Next(true, options_.ForPart(context_.request_timeout).ForDeletion());
     if (!page.ok()) return page.status();
     for (size_t i = 0; i < page->size(); ++i) {
       const std::string_view id = TextOf(page->word(i));

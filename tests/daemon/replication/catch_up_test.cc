@@ -79,6 +79,25 @@ struct Rounds {
   uint64_t time = 0;
 };
 
+TEST_CASE_METHOD(Rounds, "A listing that repairs names what only one replica of its quorum has") {
+  for (const char* word : {"kept", "gone", "long gone"}) Add({1, 2, 3}, word);
+  Delete({1, 2, 3}, "long gone");
+  Delete({1}, "gone");
+  Add({1}, "new");
+  const auto query = GENERATE(as<decltype(storage::SearchPlan::query)>(), storage::ByteRange(),
+                              storage::PrefixQuery());
+  const auto divergent = [&](daemon::Repairs repairs) {
+    const auto found = routed.Search(1, {.query = query, .limit = 9}, {.repairs = repairs});
+    CHECK(found.page.size() == 2);
+    std::set<std::string> words;
+    for (size_t i = 0; i < found.divergent.size(); ++i) words.emplace(found.divergent.word(i));
+    return StrJoin(words, ",");
+  };
+  CHECK(divergent(daemon::Repairs::kDeletions) == "gone");
+  CHECK(divergent(daemon::Repairs::kAll) == "gone,new");
+  CHECK(divergent(daemon::Repairs::kNone).empty());
+}
+
 TEST_CASE("A search after a round equals a quorum's, in every order and however replicas differ") {
   std::map<std::string, size_t> routes;
   for (uint64_t seed = 1; seed <= 60; ++seed) {

@@ -50,6 +50,7 @@ void MiniCluster::StartReplica(MiniNode* node) {
   replication::Replica::Parts parts;
   parts.lost = node->lost.get();
   parts.promises = node->promises.get();
+  parts.grants = node->grants.get();
   parts.store = node->store.get();
   parts.digests = node->digests.get();
   parts.is_busy = [this] { return busy; };

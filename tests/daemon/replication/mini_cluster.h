@@ -65,6 +65,7 @@ struct MiniNode {
   std::unique_ptr<CountingStamper> stamper;
   std::unique_ptr<replication::LostWords> lost;     // what the replica says nothing of
   std::unique_ptr<replication::Promises> promises;  // may be null; read by Restart
+  std::unique_ptr<replication::ReadGrants> grants;  // the same
   std::unique_ptr<replication::Replica> replica;
   net::RingPtr ring;           // in force here
   bool live = true;            // what the views of all say of it

@@ -24,7 +24,7 @@ class RoutedCluster : public Clock {
   struct Outcome {
     bool has_ended = false;
     Status status;
-    storage::Page page;
+    storage::Page page, divergent;
   };
   using Calls = std::vector<std::pair<RequestKind, NodeNumber>>;
 
@@ -81,10 +81,10 @@ class RoutedCluster : public Clock {
                                  daemon::CallOptions options) {
     auto outcome = std::make_shared<Outcome>();
     options.deadline = Monotonic() + std::chrono::seconds(10);
-    At(number).router->Search(plan, options,
-                              [outcome](const Status& status, daemon::SearchResult&& found) {
-                                *outcome = {true, status, std::move(found.page)};
-                              });
+    At(number).router->Search(
+        plan, options, [outcome](const Status& status, daemon::SearchResult&& found) {
+          *outcome = {true, status, std::move(found.page), std::move(found.divergent)};
+        });
     return outcome;
   }
 

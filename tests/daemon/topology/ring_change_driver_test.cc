@@ -62,6 +62,21 @@ TEST_CASE("a step is taken once enough owners and targets have the last one, and
   CHECK(MovesAt(*next, MoveStep::kWriteBothReadOld) == MovesAt(ring, MoveStep::kPlanned));
 }
 
+TEST_CASE("a move leaves its first step only when the read leases from before it have ended") {
+  RingChangeDriver driver(kPatience, 300);
+  const Ring ring = Joining();
+  SetRing(&driver, ring);
+  CHECK_FALSE(driver.Next(0));
+  RecordAll(&driver, ring.epoch);
+  CHECK_FALSE(driver.Next(1'000));
+  CHECK_FALSE(driver.Next(1'299));
+  const auto next = driver.Next(1'300);
+  REQUIRE(next);
+  SetRing(&driver, *next);
+  RecordAll(&driver, next->epoch);
+  CHECK(driver.Next(1'300));
+}
+
 TEST_CASE("partitions that could go on wait for the others of their step, but not for ever") {
   RingChangeDriver driver = Driver();
   const Ring ring = At(*net::BeginJoin(net::SampleRing(6, 32), net::SampleMember(7)),
