@@ -12,7 +12,6 @@ target_link_libraries(trifecta_net PUBLIC trifecta_records
                       PRIVATE PkgConfig::HTTPLIB PkgConfig::SIMDJSON PkgConfig::ZSTD
                               PkgConfig::OPENSSL)
 
-# Separate, so that the daemon does not link libcurl. It must be libcurl's OpenSSL build.
 add_library(trifecta_client STATIC ${client_sources})
 trifecta_compile_by_folder(trifecta_client)
-target_link_libraries(trifecta_client PUBLIC trifecta_net PRIVATE PkgConfig::CURL)
+target_link_libraries(trifecta_client PUBLIC trifecta_net)

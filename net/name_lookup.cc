@@ -65,8 +65,8 @@ Result<std::vector<SocketAddress>> ReadAddress(const Endpoint& endpoint) {
   return LookUp(endpoint, AI_NUMERICHOST);
 }
 
-Result<std::vector<SocketAddress>> LookUpName(const Endpoint& endpoint) {
-  return LookUp(endpoint, AI_ADDRCONFIG);
+Result<std::vector<SocketAddress>> LookUpName(const Endpoint& endpoint, bool any_family) {
+  return LookUp(endpoint, any_family ? 0 : AI_ADDRCONFIG);
 }
 
 // Without AI_ADDRCONFIG, by which a host without a network knows no names at all.

@@ -25,8 +25,9 @@ struct SocketAddress {
 Result<std::vector<SocketAddress>> ReadAddress(const Endpoint& endpoint);
 
 // Asks the system's resolver, which knows no deadline: a dead name server keeps the calling thread
-// for tens of seconds. kUnavailable ("name not known").
-Result<std::vector<SocketAddress>> LookUpName(const Endpoint& endpoint);
+// for tens of seconds. kUnavailable ("name not known"). Without `any_family`, it leaves out the
+// families in which this host has only a loopback address.
+Result<std::vector<SocketAddress>> LookUpName(const Endpoint& endpoint, bool any_family = false);
 
 // The numeric host and the port of an address.
 Result<Endpoint> NumericEndpoint(const SocketAddress& address);

@@ -13,6 +13,8 @@
 #include <cerrno>
 
 #include "net/limits.h"
+#include "net/name_lookup.h"
+#include "net/tls/tls_context.h"
 #include "storage/base/descriptor.h"
 #include "storage/base/text.h"
 
@@ -78,6 +80,39 @@ std::string AddressText(const sockaddr* address, socklen_t length) {
 
 }  // namespace
 
+Status Socket::StartConnect(const SocketAddress& address) {
+  const auto failure = [] { return Status(StatusCode::kUnavailable, ConnectionFailure(errno)); };
+  *this = Socket(socket(address.storage.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+  if (!open()) return failure();
+  SetOption(fd_, IPPROTO_TCP, TCP_NODELAY, 1);
+  const int done = connect(fd_, address.get(), address.length);
+  return done == 0 || errno == EINPROGRESS || errno == EINTR ? Status::Ok() : failure();
+}
+
+Result<bool> Socket::FinishConnect(const TlsContext* tls, const Endpoint& server) {
+  if (tls_ == nullptr) {
+    if (!Wait(Direction::kOut, {})) return false;
+    int error = 0;
+    socklen_t length = sizeof error;
+    getsockopt(fd_, SOL_SOCKET, SO_ERROR, &error, &length);
+    if (error != 0) return Status(StatusCode::kUnavailable, ConnectionFailure(error));
+    if (tls == nullptr) return true;
+    tls_ = tls->Connect(fd_, server.host, server.port);
+    if (tls_ == nullptr) return Status(StatusCode::kUnavailable, "out of memory");
+  }
+  const TlsSession::Progress progress = tls_->Handshake();
+  if (progress != TlsSession::Progress::kFailed) return progress == TlsSession::Progress::kDone;
+  const std::string& problem = tls_->problem();
+  return Status(StatusCode::kUnavailable,
+                problem.empty() ? "connection closed during the TLS handshake" : problem);
+}
+
+bool Socket::IsSilent() {
+  if (tls_) return tls_->StillSilent();
+  char byte;
+  return recv(fd_, &byte, 1, MSG_PEEK) < 0 && (errno == EAGAIN || errno == EINTR);
+}
+
 ssize_t Socket::TryReceive(std::span<char> buffer) {
   if (tls_) return tls_->Receive(buffer);
   return Uninterrupted([&] { return recv(fd_, buffer.data(), buffer.size(), 0); });
@@ -132,9 +167,13 @@ void Socket::Close() {
 
 void Socket::Reset() {
   tls_.reset();  // without a goodbye: it would be an orderly end
-  const linger at_once{1, 0};
-  if (fd_ >= 0) setsockopt(fd_, SOL_SOCKET, SO_LINGER, &at_once, sizeof at_once);
+  if (fd_ >= 0) SetResetOnClose(true);
   Close();
+}
+
+void Socket::SetResetOnClose(bool resets) {
+  const linger option{resets ? 1 : 0, 0};
+  setsockopt(fd_, SOL_SOCKET, SO_LINGER, &option, sizeof option);
 }
 
 Result<Socket> ListenOn(const std::string& host, uint16_t port) {

@@ -15,6 +15,9 @@
 
 namespace trifecta::net {
 
+struct Endpoint;
+struct SocketAddress;
+
 class Socket {
  public:
   Socket() = default;
@@ -30,6 +33,16 @@ class Socket {
 
   int fd() const { return fd_; }
   bool open() const { return fd_ >= 0; }
+
+  // Begins to connect to the address, in place of what was there. Non-blocking, without Nagle's
+  // delay. kUnavailable with the reason.
+  Status StartConnect(const SocketAddress& address);
+  // After each event of the socket: whether it is connected, and with `tls` the handshake for
+  // `server` done. True, false (not yet), or kUnavailable; where TLS failed, its session says the
+  // same.
+  Result<bool> FinishConnect(const TlsContext* tls, const Endpoint& server);
+  // Whether an idle connection is still open, and nothing has arrived on it.
+  bool IsSilent();
 
   // From now on what is sent and received goes through `session`, which is of this descriptor.
   void StartTls(std::unique_ptr<TlsSession> session) { tls_ = std::move(session); }
@@ -73,6 +86,8 @@ class Socket {
   void ShutdownBoth();  // wakes a thread that waits; the descriptor stays ours
   void Close();
   void Reset();  // Close, but the other side sees an error rather than an end
+  // Also applies if the process is killed.
+  void SetResetOnClose(bool resets);
 
  private:
   int fd_ = -1;

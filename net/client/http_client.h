@@ -1,6 +1,6 @@
-// A blocking HTTP/1.1 client for one node, built on libcurl. It keeps one connection alive, bounds
-// every wait, and reports failures in an operator's terms. It uses no proxy and follows no
-// redirect. README.md explains the choice of library.
+// A blocking HTTP/1.1 client for one node. It keeps one connection alive, bounds every wait, and
+// reports failures in an operator's terms. It uses no proxy and follows no redirect. README.md
+// explains the choice of library.
 #pragma once
 
 #include <chrono>
@@ -12,6 +12,9 @@
 #include <vector>
 
 #include "net/endpoint.h"
+#include "net/name_lookup.h"
+#include "net/peer/http_reply_parser.h"
+#include "net/socket.h"
 #include "net/tls/tls_context.h"
 #include "storage/base/status.h"
 
@@ -82,12 +85,22 @@ class HttpClient {
   const Endpoint& endpoint() const { return endpoint_; }
 
  private:
-  struct Handles;
-  class Transfer;
+  using TimePoint = std::chrono::steady_clock::time_point;
+
+  Result<std::vector<SocketAddress>> Resolve(TimePoint deadline) const;
+  // Each address of the name has its share of the time.
+  Status Connect();
+  Status AwaitConnection(TimePoint deadline);
+  void Disconnect();
+  Status Exchange(const HttpCall& call, TimePoint deadline, HttpReplyParser* response);
+  // Hands over what has arrived, and then extends the `deadline` of a download. True at the end.
+  Result<bool> Receive(const HttpCall& call, TimePoint* deadline, HttpReplyParser* response);
+  // Why TLS has failed, if it has.
+  Status FailureOr(Status otherwise) const;
 
   const Endpoint endpoint_;
   const HttpClientOptions options_;
-  const std::unique_ptr<Handles> handles_;
+  Socket socket_;
   bool may_have_arrived_ = false;
 };
 

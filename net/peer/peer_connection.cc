@@ -1,8 +1,5 @@
 #include "net/peer/peer_connection.h"
 
-#include <netinet/in.h>
-#include <netinet/tcp.h>
-#include <poll.h>
 #include <sys/socket.h>
 #include <sys/uio.h>
 
@@ -14,36 +11,6 @@
 #include "storage/base/text.h"
 
 namespace trifecta::net {
-
-Status PeerConnection::StartConnect(const SocketAddress& address) {
-  const auto failure = [] { return Status(StatusCode::kUnavailable, ConnectionFailure(errno)); };
-  socket_ =
-      Socket(socket(address.storage.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
-  if (!socket_.open()) return failure();
-  const int on = 1;
-  setsockopt(socket_.fd(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
-  const int done = connect(socket_.fd(), address.get(), address.length);
-  return done == 0 || errno == EINPROGRESS || errno == EINTR ? Status::Ok() : failure();
-}
-
-Result<bool> PeerConnection::FinishConnect(const TlsContext* tls, const Endpoint& peer) {
-  if (socket_.tls() == nullptr) {
-    pollfd waited{socket_.fd(), POLLOUT, 0};
-    if (poll(&waited, 1, 0) <= 0) return false;
-    int error = 0;
-    socklen_t length = sizeof error;
-    getsockopt(socket_.fd(), SOL_SOCKET, SO_ERROR, &error, &length);
-    if (error != 0) return Status(StatusCode::kUnavailable, ConnectionFailure(error));
-    if (tls == nullptr) return true;
-    socket_.StartTls(tls->Connect(socket_.fd(), peer.host, peer.port));
-    if (socket_.tls() == nullptr) return Status(StatusCode::kUnavailable, "out of memory");
-  }
-  const TlsSession::Progress progress = socket_.tls()->Handshake();
-  if (progress != TlsSession::Progress::kFailed) return progress == TlsSession::Progress::kDone;
-  const std::string& problem = socket_.tls()->problem();
-  return Status(StatusCode::kUnavailable,
-                problem.empty() ? "connection closed during the TLS handshake" : problem);
-}
 
 void PeerConnection::Begin(std::string head, std::string body) {
   head_ = std::move(head);
@@ -113,13 +80,6 @@ HttpReplyParser::State PeerConnection::Receive(std::span<char> scratch) {
     }
     if (taken != HttpReplyParser::State::kMore) return taken;
   }
-}
-
-bool PeerConnection::StillIdle() {
-  if (socket_.tls() != nullptr) return socket_.tls()->StillSilent();
-  char byte;
-  const ssize_t count = recv(socket_.fd(), &byte, 1, MSG_PEEK);
-  return count < 0 && (errno == EAGAIN || errno == EWOULDBLOCK || errno == EINTR);
 }
 
 }  // namespace trifecta::net

@@ -36,13 +36,11 @@ class PeerConnection {
   PeerConnection(const PeerConnection&) = delete;
   PeerConnection& operator=(const PeerConnection&) = delete;
 
-  // Begins to connect to the address, in place of what was there. Non-blocking, without Nagle's
-  // delay. kUnavailable with the reason.
-  Status StartConnect(const SocketAddress& address);
-  // After each event of the socket: whether it is connected, and with `tls` the handshake for
-  // `peer` done. True, false (not yet), or kUnavailable; where TLS failed, tls_problem() says the
-  // same.
-  Result<bool> FinishConnect(const TlsContext* tls, const Endpoint& peer);
+  // See Socket.
+  Status StartConnect(const SocketAddress& address) { return socket_.StartConnect(address); }
+  Result<bool> FinishConnect(const TlsContext* tls, const Endpoint& peer) {
+    return socket_.FinishConnect(tls, peer);
+  }
 
   // Begins a request.
   void Begin(std::string head, std::string body);
@@ -60,7 +58,7 @@ class PeerConnection {
     if (socket_.tls() != nullptr) socket_.tls()->ReleaseBuffers();
   }
   // Whether an idle connection is still open and silent, as it has to be.
-  bool StillIdle();
+  bool StillIdle() { return socket_.IsSilent(); }
 
   HttpReplyParser& reply() { return reply_; }
   const std::string& problem() const { return problem_; }

@@ -8,7 +8,6 @@
 #include <algorithm>
 #include <cassert>
 #include <cerrno>
-#include <charconv>
 #include <cstdlib>
 #include <utility>
 
@@ -322,39 +321,6 @@ std::unique_ptr<TlsSession> TlsContext::Connect(int fd, const std::string& host,
     SSL_set_session(ssl, last->second.get());
   }
   return session;
-}
-
-bool TlsVerification::Apply(ssl_ctx_st* target) {
-  SSL_CTX* const model = context->client_.get();
-  SSL_CTX_set_min_proto_version(target, SSL_CTX_get_min_proto_version(model));
-  SSL_CTX_set_options(target, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION);
-  SSL_CTX_set_keylog_callback(target, nullptr);  // libcurl would honor SSLKEYLOGFILE
-  SSL_CTX_set_verify(target, SSL_VERIFY_PEER, nullptr);
-  const auto verify = [](X509_STORE_CTX* store, void* data) {
-    if (X509_verify_cert(store) == 1) return 1;
-    auto& self = *static_cast<TlsVerification*>(data);
-    self.rejection =
-        WhyRefused(X509_STORE_CTX_get_error(store), X509_STORE_CTX_get_current_cert(store),
-                   self.host, self.context->ca_setting_);
-    return 0;
-  };
-  SSL_CTX_set_cert_verify_callback(target, verify, this);
-  // The verify store overrides whatever CAs the library loads.
-  return SSL_CTX_set1_verify_cert_store(target, SSL_CTX_get_cert_store(model)) == 1 &&
-         RequireHost(SSL_CTX_get0_param(target), host);
-}
-
-std::string TlsVerification::Explain(std::string_view message) const {
-  if (!rejection.empty()) return StrCat("its certificate ", rejection);
-  // ERR_error_string(3): "error:0A00010B:SSL routines::wrong version number"
-  constexpr std::string_view kMarker = "error:";
-  unsigned long error = 0;
-  // libcurl 8 puts "TLS connect error: " before it.
-  for (size_t at = 0; error == 0 && (at = message.find(kMarker, at)) != std::string_view::npos;) {
-    at += kMarker.size();
-    std::from_chars(message.data() + at, message.data() + message.size(), error, 16);
-  }
-  return error == 0 ? "" : TlsFailureText(error, false, context->ca_setting_);
 }
 
 // --- the node's own certificate

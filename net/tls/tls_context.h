@@ -73,7 +73,6 @@ class TlsContext : public std::enable_shared_from_this<TlsContext> {
 
  private:
   friend class TlsSession;
-  friend struct TlsVerification;
   struct Free {
     void operator()(ssl_ctx_st* context) const;
   };
@@ -97,19 +96,6 @@ class TlsContext : public std::enable_shared_from_this<TlsContext> {
 
   mutable Mutex sessions_mutex_;
   mutable std::map<std::string, TlsSessionTicket> sessions_ TRIFECTA_GUARDED_BY(sessions_mutex_);
-};
-
-// Applies a TlsContext's rules for servers to a connection that another library makes with OpenSSL.
-struct TlsVerification {
-  const TlsContext* context = nullptr;
-  std::string host;       // the name or address that the certificate must be for
-  std::string rejection;  // why the certificate was rejected, if it was
-
-  // Configures the connection's own `target`, which this object must outlive. False if memory is
-  // short.
-  bool Apply(ssl_ctx_st* target);
-  // Like TlsSession::problem. `message` is the library's, which quotes OpenSSL's error.
-  std::string Explain(std::string_view message) const;
 };
 
 // The context in effect: connections that begin use the new one, others go on with theirs. Any

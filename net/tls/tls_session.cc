@@ -58,8 +58,7 @@ bool Waits(const SSL* ssl) {
 // Whether the other side has said that it sends no more. Errors are never left in the queue here.
 bool HasEnded(const SSL* ssl) { return SSL_get_error(ssl, 0) == SSL_ERROR_ZERO_RETURN; }
 
-}  // namespace
-
+// Describes an error from OpenSSL's queue; "" if the connection broke.
 std::string TlsFailureText(unsigned long error, bool server, std::string_view ca_setting) {
   if (ERR_GET_LIB(error) != ERR_LIB_SSL) return StrCat("TLS failed: ", ErrorText(error));
   const int reason = ERR_GET_REASON(error);
@@ -83,6 +82,8 @@ std::string TlsFailureText(unsigned long error, bool server, std::string_view ca
       return StrCat("TLS failed: ", ErrorText(error));
   }
 }
+
+}  // namespace
 
 void TlsSessionFree::operator()(ssl_session_st* session) const { SSL_SESSION_free(session); }
 void TlsSession::Free::operator()(ssl_st* ssl) const { SSL_free(ssl); }

@@ -28,10 +28,6 @@ using TlsSessionTicket = std::unique_ptr<ssl_session_st, TlsSessionFree>;
 // The first byte of each TLS connection: a record of the handshake. No HTTP method begins so.
 inline constexpr char kTlsFirstByte = 0x16;
 
-// Describes an error from OpenSSL's queue, seen by a server or a client; "" if the connection
-// broke.
-std::string TlsFailureText(unsigned long error, bool server, std::string_view ca_setting);
-
 class TlsSession {
  public:
   ~TlsSession();

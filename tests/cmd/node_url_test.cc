@@ -19,7 +19,7 @@ test::CannedAnswer CountOfSeven(const test::CannedRequest& /*request*/) {
   return test::Answer(200, R"({"count":7})");
 }
 
-// Runs the real program, because libcurl and the resolver read the process environment.
+// Runs the real program, because the resolver reads the process environment.
 test::ProcessResult RunCountProcess(const std::string& node,
                                     std::map<std::string, std::string> environment) {
   test::ProcessOptions options;

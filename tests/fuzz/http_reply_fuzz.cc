@@ -3,6 +3,7 @@
 // or as a node's URL end it.
 #include <cstdint>
 #include <cstdlib>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -21,8 +22,8 @@ struct Outcome {
   bool operator==(const Outcome&) const = default;
 };
 
-Outcome Parse(std::string_view bytes, size_t piece) {
-  HttpReplyParser parser(10'000);
+Outcome Parse(std::string_view bytes, size_t piece, std::optional<size_t> peer_bytes_max = 10'000) {
+  HttpReplyParser parser(peer_bytes_max);
   HttpReplyParser::State state = HttpReplyParser::State::kMore;
   while (state == HttpReplyParser::State::kMore && !bytes.empty()) {
     state = parser.Take(bytes.substr(0, piece));
@@ -42,6 +43,11 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
   const Outcome whole = Parse(bytes, size + 1);
   if (Parse(bytes, 1) != whole || Parse(bytes, 7) != whole) std::abort();
+  // What a peer may send, a proxy may send too.
+  for (const size_t piece : {size_t{7}, size + 1}) {
+    if (Parse(bytes, piece, {}) != whole && whole.state == HttpReplyParser::State::kDone)
+      std::abort();
+  }
   if (const auto node = trifecta::net::ParseNodeUrl(bytes); node.ok()) {
     const auto again = trifecta::net::ParseNodeUrl(node->ToString());
     if (!again.ok() || *again != *node) std::abort();

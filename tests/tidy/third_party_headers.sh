@@ -19,7 +19,6 @@ only_in() {
 only_in 'boost/' '(storage/base/mapped_file|net/peer/http_reply_parser)\.cc'
 only_in 'openssl/' 'net/tls/[a-z_]+\.cc'
 only_in 'httplib' 'net/http/peer_server\.cc'
-only_in 'curl/' 'net/client/http_client\.cc'
 only_in 'simdjson' 'storage/json/json_document\.h'
 only_in 'CLI/' '(cmd/cli|daemon/config)/options\.cc'
 only_in 'toml' '(cmd/cli|daemon/config)/[a-z_]+_file\.cc'

@@ -1,4 +1,4 @@
-// The certificate checks of HttpClient, whose TLS connections libcurl makes.
+// The certificate checks of HttpClient.
 #include <thread>
 
 #include "net/client/http_client.h"
