@@ -24,5 +24,7 @@ target_link_libraries(trifecta_daemon PUBLIC trifecta_replication trifecta_upgra
                       PRIVATE PkgConfig::PROMETHEUS PkgConfig::UTF8PROC PkgConfig::SYSTEMD
                               CLI11::CLI11 tomlplusplus::tomlplusplus)
 add_executable(trifectad main.cc)
-target_link_libraries(trifectad PRIVATE trifecta_daemon)
+# Both programs load libarchive on demand. This link makes the package and the image include it.
+target_link_libraries(trifectad PRIVATE trifecta_daemon -Wl,--push-state,--no-as-needed
+                                        ${LIBARCHIVE_LINK_LIBRARIES} -Wl,--pop-state)
 install(TARGETS trifectad DESTINATION sbin)

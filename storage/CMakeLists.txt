@@ -11,5 +11,6 @@ target_link_libraries(trifecta_storage PUBLIC Threads::Threads PkgConfig::UTF8PR
 add_library(trifecta_records STATIC ${records_sources})
 trifecta_compile_by_folder(trifecta_records)
 target_link_libraries(trifecta_records PUBLIC trifecta_storage
-                      PRIVATE PkgConfig::SIMDJSON PkgConfig::ZLIB ${LIBCSV} PkgConfig::LIBARCHIVE
-                              PkgConfig::EXPAT PkgConfig::GUMBO PkgConfig::UCHARDET)
+                      PRIVATE PkgConfig::SIMDJSON PkgConfig::ZLIB ${LIBCSV}
+                              PkgConfig::EXPAT PkgConfig::GUMBO PkgConfig::UCHARDET ${CMAKE_DL_LIBS})
+target_include_directories(trifecta_records SYSTEM PUBLIC ${LIBARCHIVE_INCLUDE_DIRS})

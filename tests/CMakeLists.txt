@@ -80,7 +80,7 @@ if(TRIFECTA_TESTS)
       daemon/api daemon/bulk daemon/collections daemon/algolia daemon/upgrade)
   trifecta_add_tests(daemon "${daemon_folders}" "trifecta_daemon;trifecta_client"
                      ${test_timeout_seconds})
-  trifecta_add_tests(cmd "cmd;cmd/*" trifecta_cmd ${test_timeout_seconds})
+  trifecta_add_tests(cmd "cmd;cmd/*" "trifecta_cmd;PkgConfig::LIBARCHIVE" ${test_timeout_seconds})
   trifecta_add_tests(crash crash trifecta_storage ${crash_timeout_seconds})
   # All of them with ./dev faults.
   trifecta_add_tests(faults faults "trifecta_replication;trifecta_client"

@@ -35,11 +35,15 @@ Status Usage(std::string text) { return {StatusCode::kInvalidArgument, std::move
 // A command line being parsed: the CLI11 tree and what belongs to its parts.
 class Parser {
  public:
-  Parser() : app_("", "trifecta") {
+  // Building all commands would take longer than a request.
+  explicit Parser(const std::vector<std::string>& arguments) : app_("", "trifecta") {
     Prepare(&app_);
     app_.require_subcommand(0, 1);
     AddOptions(&app_, GlobalOptions());
-    for (const CommandSpec& command : Commands()) AddCommand(command);
+    for (const CommandSpec& command : Commands()) {
+      if (std::ranges::count(arguments, command.name.substr(0, command.name.find(' '))) > 0)
+        AddCommand(command);
+    }
   }
 
   Status Parse(const std::vector<std::string>& arguments, Arguments* parsed) {
@@ -213,7 +217,7 @@ Result<uint64_t> Arguments::Number(std::string_view key, uint64_t otherwise, uin
 }
 
 Status ParseArguments(const std::vector<std::string>& arguments, Arguments* parsed) {
-  Parser parser;
+  Parser parser(arguments);
   TRIFECTA_RETURN_IF_ERROR(parser.Parse(arguments, parsed));
   const CommandSpec* const command = parsed->command;
   if (command == nullptr || parsed->Has("h") || parsed->Has("help")) return Status::Ok();

@@ -1,7 +1,5 @@
 #include "cmd/load/input.h"
 
-#include <archive.h>
-#include <archive_entry.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <sys/stat.h>
@@ -16,6 +14,7 @@
 #include "cmd/cli/output.h"
 #include "storage/base/text.h"
 #include "storage/format/inflater.h"
+#include "storage/format/libarchive.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -173,13 +172,13 @@ class ArchiveStream final : public ByteStream {
     size_t size = 0;
     la_int64_t offset = 0;
     while (size == 0 && has_file_) {
-      const int read = archive_read_data_block(archive_.get(), &block, &size, &offset);
+      const int read = library_.archive_read_data_block(archive_.get(), &block, &size, &offset);
       // Filters may take a failure of their input for its end.
       if (read != ARCHIVE_OK && (read != ARCHIVE_EOF || !failure_.ok())) return Failure();
       has_file_ = read == ARCHIVE_OK;
     }
     if (size > 0 || layer_ == kTar) return std::string_view(static_cast<const char*>(block), size);
-    if (archive_errno(archive_.get()) != 0) return Failure();
+    if (library_.archive_errno(archive_.get()) != 0) return Failure();
     // libarchive also ends at an empty part, and at anything that it does not recognise.
     const bool has_advanced = Unused().size() < supplied_;
     from_.Unread(Unused());
@@ -193,17 +192,17 @@ class ArchiveStream final : public ByteStream {
   // Goes to the next regular file of the archive. False when there is none.
   Result<bool> NextFile() {
     for (archive_entry* entry = nullptr;;) {
-      const int header = archive_read_next_header(archive_.get(), &entry);
+      const int header = library_.archive_read_next_header(archive_.get(), &entry);
       has_file_ = header != ARCHIVE_EOF;
       if (!has_file_ && failure_.ok()) break;
       // A warning is about names that the locale does not have.
       if (header != ARCHIVE_OK && header != ARCHIVE_WARN) return Failure();
       if (!IsTar()) return true;
-      const char* const path = archive_entry_pathname(entry);
+      const char* const path = library_.archive_entry_pathname(entry);
       file_ = path == nullptr ? "" : path;
       // macOS adds attributes as files of such names.
       const bool attributes = file_.substr(file_.rfind('/') + 1).starts_with("._");
-      if (archive_entry_filetype(entry) == AE_IFREG && !attributes) return true;
+      if (library_.archive_entry_filetype(entry) == AE_IFREG && !attributes) return true;
     }
     if (!IsTar()) return false;
     // Every program ends an archive with two blocks of zeros. libarchive does without, but then it
@@ -229,28 +228,31 @@ class ArchiveStream final : public ByteStream {
 
  private:
   bool IsTar() const {
-    return (archive_format(archive_.get()) & ARCHIVE_FORMAT_BASE_MASK) == ARCHIVE_FORMAT_TAR;
+    return (library_.archive_format(archive_.get()) & ARCHIVE_FORMAT_BASE_MASK) ==
+           ARCHIVE_FORMAT_TAR;
   }
 
   // Starts a new decoder at the current position of from_.
   Status Open() {
-    archive_.reset(archive_read_new());
+    TRIFECTA_RETURN_IF_ERROR(library_.status().WithContext(name_));
+    archive_.reset(library_.archive_read_new());
     archive* const opened = archive_.get();
     supplied_ = 0;
-    if (layer_ == kTar) archive_read_support_format_tar(opened);
-    for (const auto support : {archive_read_support_filter_zstd, archive_read_support_filter_xz,
-                               archive_read_support_filter_bzip2, archive_read_support_filter_lz4,
-                               archive_read_support_filter_lzip}) {
+    if (layer_ == kTar) library_.archive_read_support_format_tar(opened);
+    for (const auto support :
+         {library_.archive_read_support_filter_zstd, library_.archive_read_support_filter_xz,
+          library_.archive_read_support_filter_bzip2, library_.archive_read_support_filter_lz4,
+          library_.archive_read_support_filter_lzip}) {
       if (layer_ == kCompression) support(opened);
     }
-    archive_read_support_format_raw(opened);
-    archive_read_support_format_empty(opened);
+    library_.archive_read_support_format_raw(opened);
+    library_.archive_read_support_format_empty(opened);
     // Damage before the first byte of text looks like an empty file, but sets the error number.
-    if (archive_read_open(opened, this, nullptr, Supply, nullptr) != ARCHIVE_OK ||
-        archive_errno(opened) != 0)
+    if (library_.archive_read_open(opened, this, nullptr, Supply, nullptr) != ARCHIVE_OK ||
+        library_.archive_errno(opened) != 0)
       return Failure();
     TRIFECTA_RETURN_IF_ERROR(NextFile().status());
-    is_recognised_ = IsTar() || archive_filter_count(opened) > 1;
+    is_recognised_ = IsTar() || library_.archive_filter_count(opened) > 1;
     return Status::Ok();
   }
 
@@ -267,13 +269,14 @@ class ArchiveStream final : public ByteStream {
       return static_cast<la_ssize_t>(bytes->size());
     }
     stream->failure_ = bytes.status();
-    archive_set_error(reader, EIO, "%s", "cannot be read");
+    stream->library_.archive_set_error(reader, EIO, "%s", "cannot be read");
     return ARCHIVE_FATAL;
   }
 
   // What libarchive was given, and has not consumed.
   std::string_view Unused() const {
-    const la_int64_t consumed = std::max<la_int64_t>(0, archive_filter_bytes(archive_.get(), -1));
+    const la_int64_t consumed =
+        std::max<la_int64_t>(0, library_.archive_filter_bytes(archive_.get(), -1));
     const uint64_t left = supplied_ - static_cast<uint64_t>(consumed);
     return std::string_view(unused_).substr(unused_.size() -
                                             std::min<uint64_t>(left, unused_.size()));
@@ -286,7 +289,7 @@ class ArchiveStream final : public ByteStream {
   Status Failure() const {
     if (!failure_.ok()) return failure_;
     // libarchive names no reason when it fails before it knows what the data is.
-    const char* const text = archive_error_string(archive_.get());
+    const char* const text = library_.archive_error_string(archive_.get());
     return Damaged(StrCat(text == nullptr ? "cannot be read" : text,
                           " (unless the data is corrupt or truncated, unpack it first)"));
   }
@@ -294,7 +297,8 @@ class ArchiveStream final : public ByteStream {
   const std::string name_;
   const Layer layer_;
   PeekStream& from_;
-  std::unique_ptr<archive, int (*)(archive*)> archive_{nullptr, archive_read_free};
+  const Libarchive& library_ = Libarchive::Get();
+  std::unique_ptr<archive, int (*)(archive*)> archive_{nullptr, library_.archive_read_free};
   std::string file_;
   bool is_recognised_ = false, has_file_ = false;
   bool asked_behind_end_ = false;  // by libarchive, for more than there is

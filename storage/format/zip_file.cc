@@ -1,7 +1,5 @@
 #include "storage/format/zip_file.h"
 
-#include <archive.h>
-#include <archive_entry.h>
 #include <fcntl.h>
 #include <unistd.h>
 
@@ -9,6 +7,7 @@
 #include <utility>
 
 #include "storage/base/text.h"
+#include "storage/format/libarchive.h"
 
 namespace trifecta {
 namespace {
@@ -41,29 +40,36 @@ Result<std::unique_ptr<ZipFile>> ZipFile::WithMembers(std::unique_ptr<ZipFile> z
   return zip;
 }
 
-ZipFile::~ZipFile() { archive_read_free(archive_); }
+ZipFile::ZipFile() : library_(Libarchive::Get()) {}
+
+ZipFile::~ZipFile() {
+  if (archive_ != nullptr) library_.archive_read_free(archive_);
+}
 
 template <typename Visit>
 Status ZipFile::VisitMembers(const Visit& visit) {
   constexpr size_t kBlockBytes = 64 * 1024;
-  archive_read_free(archive_);
-  archive_ = archive_read_new();
-  archive_read_support_format_zip_seekable(archive_);
+  TRIFECTA_RETURN_IF_ERROR(library_.status());
+  library_.archive_read_free(archive_);
+  archive_ = library_.archive_read_new();
+  library_.archive_read_support_format_zip_seekable(archive_);
   if (file_ && lseek(file_->get(), 0, SEEK_SET) != 0)
     return ErrnoStatus(errno, "cannot read the archive");
-  const int opened = file_ ? archive_read_open_fd(archive_, file_->get(), kBlockBytes)
-                           : archive_read_open_memory(archive_, bytes_.data(), bytes_.size());
+  const int opened =
+      file_ ? library_.archive_read_open_fd(archive_, file_->get(), kBlockBytes)
+            : library_.archive_read_open_memory(archive_, bytes_.data(), bytes_.size());
   if (opened != ARCHIVE_OK) return Damage();
   while (true) {
     archive_entry* entry = nullptr;
-    const int read = archive_read_next_header(archive_, &entry);
+    const int read = library_.archive_read_next_header(archive_, &entry);
     if (read == ARCHIVE_EOF) return Status::Ok();
     // A warning is about a name that the locale cannot represent.
     if (read != ARCHIVE_OK && read != ARCHIVE_WARN) return Damage();
-    const char* path = archive_entry_pathname(entry);
-    if (path == nullptr) path = archive_entry_pathname_utf8(entry);
-    if (path == nullptr || archive_entry_filetype(entry) != AE_IFREG) continue;
-    if (!visit(path, static_cast<uint64_t>(archive_entry_size(entry)))) return Status::Ok();
+    const char* path = library_.archive_entry_pathname(entry);
+    if (path == nullptr) path = library_.archive_entry_pathname_utf8(entry);
+    if (path == nullptr || library_.archive_entry_filetype(entry) != AE_IFREG) continue;
+    if (!visit(path, static_cast<uint64_t>(library_.archive_entry_size(entry))))
+      return Status::Ok();
   }
 }
 
@@ -79,7 +85,7 @@ Result<std::string_view> ZipFile::Read() {
   size_t size = 0;
   la_int64_t offset = 0;
   while (size == 0) {
-    const int read = archive_read_data_block(archive_, &block, &size, &offset);
+    const int read = library_.archive_read_data_block(archive_, &block, &size, &offset);
     if (read == ARCHIVE_EOF) return std::string_view();
     if (read != ARCHIVE_OK) return Damage();
   }
@@ -87,7 +93,7 @@ Result<std::string_view> ZipFile::Read() {
 }
 
 Status ZipFile::Damage() const {
-  const char* const text = archive_error_string(archive_);
+  const char* const text = library_.archive_error_string(archive_);
   return {StatusCode::kDataDamaged, StrCat("the workbook or zip archive is corrupt or truncated (",
                                            text == nullptr ? "cannot be read" : text, ")")};
 }

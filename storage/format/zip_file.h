@@ -15,6 +15,8 @@ struct archive;
 
 namespace trifecta {
 
+class Libarchive;
+
 inline constexpr std::string_view kZipMagic = "PK\x03\x04";
 
 // Failures do not name the file. One thread.
@@ -37,7 +39,7 @@ class ZipFile {
   Result<std::string_view> Read();
 
  private:
-  ZipFile() = default;
+  ZipFile();
 
   static Result<std::unique_ptr<ZipFile>> WithMembers(std::unique_ptr<ZipFile> zip);
   // Calls `visit` with each file's path and size until it returns false.
@@ -45,6 +47,7 @@ class ZipFile {
   Status VisitMembers(const Visit& visit);
   Status Damage() const;
 
+  const Libarchive& library_;
   std::optional<Descriptor> file_;
   std::string_view bytes_;  // unless there is a file
   uint64_t size_ = 0;
