@@ -43,18 +43,13 @@ class Dump {
 
  private:
   Status Print(const net::ExportedEntry& word) {
-    // The members of a later release pass through, so that the dump stays whole.
-    const bool is_later = !word.unknown_member.empty();
     bool printed;
-    if (word.item) {
+    if (word.is_item()) {
       has_items_ = true;
-      const std::string item = is_later || word.names_hidden
-                                   ? std::string(word.line)
-                                   : ItemJson({*word.item, word.weight, {}, word.blocked});
-      printed = out_.json() ? out_.Data((count_ > 0 ? "," : DumpJsonBegin(true)) + item)
-                            : out_.Json(item + terminator_);
+      printed = out_.json() ? out_.Data(StrCat(count_ > 0 ? "," : DumpJsonBegin(true), word.line))
+                            : out_.Json(word.line) && out_.Data({&terminator_, 1});
     } else if (ndjson_) {
-      printed = out_.Json((is_later ? std::string(word.line) : WordJson(word)) + "\n");
+      printed = out_.Json(word.line) && out_.Data("\n");
     } else if (out_.json()) {
       std::string text(count_ > 0 ? "," : DumpJsonBegin(false));
       if (weights_ || values_) {
@@ -109,6 +104,8 @@ int RunDump(Context& context) {
   context.ApplyRecordsOption();
   net::Scope scope = context.client().scope();
   scope.names_hidden = true;
+  // JSON lines are printed as they arrive, with any members that a later release has added.
+  scope.unparsed_exports = !context.arguments().Has("values") && !context.out().json();
   context.client().Use(std::move(scope));
   return Dump(&context, prefix).Run();
 }

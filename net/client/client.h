@@ -46,8 +46,9 @@ struct Scope {
   // The collection is known to hold items. If not, a call for one entry tries the route for words,
   // and sets this when the node responds that the collection has the other type.
   bool items = false;
-  bool raw_weights = false;         // exports and bulk writes use the stored form of fading weights
-  bool unparsed_exports = false;    // for speed, an ExportedEntry may have only `word` and `line`
+  bool raw_weights = false;  // exports and bulk writes use the stored form of fading weights
+  bool unparsed_exports =
+      false;  // an ExportedEntry may have only `line` and a word's key and weight
   std::vector<std::string> tags{};  // filters of counts and exports
   bool records = false;             // exports and lookups of items include their records
   std::string_view repairs{};       // of exports that decide on writes: "deletions" or "all"
@@ -131,13 +132,16 @@ struct WordLookup {
   std::string rest{};     // what follows the longest stored prefix
 };
 
+inline constexpr std::string_view kExportedItemBegin = R"({"id":")";
+
 // A line of an export. Of an item, `word` is the id and `value` is empty.
 struct ExportedEntry : WordObject {
   std::optional<Item> item{};  // a block that remembers nothing has only the id
   std::string_view line{};     // as the node sent it
   // The quoted name of a member of a later release, which only `line` has. Empty: there is none.
   std::string unknown_member{};
-  bool names_hidden = false;  // likewise, only `line` has "hidden_by"
+
+  bool is_item() const { return line.starts_with(kExportedItemBegin); }
 };
 using ExportSink = std::function<Status(const ExportedEntry& entry)>;
 

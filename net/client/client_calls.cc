@@ -1,5 +1,6 @@
 // What the API offers, call by call. How a call finds a node that answers it is in client.cc.
 #include <algorithm>
+#include <charconv>
 
 #include "net/api/search_parameters.h"
 #include "net/client/client.h"
@@ -96,9 +97,7 @@ Result<ExportedEntry> ParseEntryStrictly(std::string_view line, bool is_item) {
   Result<ItemObject> object = ParseItemObject(line);
   if (!object.ok()) return object.status();
   WordObject key{object->item.id, object->weight, {}, "", object->blocked};
-  ExportedEntry entry{std::move(key), std::move(object->item)};
-  entry.names_hidden = !object->hidden_by.empty();
-  return entry;
+  return ExportedEntry{std::move(key), std::move(object->item)};
 }
 
 // Skips the members that a later release has added.
@@ -112,19 +111,27 @@ Result<ExportedEntry> ParseEntryOfNode(std::string_view text, bool is_item) {
   return entry;
 }
 
-Result<ExportedEntry> ParseExportedEntry(std::string_view line) {
-  return ParseEntryOfNode(line, line.starts_with(R"({"id":)"));
-}
-
-// Reads only the key, if that needs no parser.
-Result<ExportedEntry> SkimExportedEntry(std::string_view line) {
-  for (const std::string_view label : {R"({"id":")", R"({"word":")"}) {
-    if (!line.starts_with(label) || !line.ends_with('}')) continue;
-    const std::string_view rest = line.substr(label.size()), key = rest.substr(0, rest.find('"'));
-    if (key.size() == rest.size() || key.find('\\') != std::string_view::npos) break;
-    return ExportedEntry{{std::string(key), {}, {}}};
+// Uses no parser for a word that has only a weight, nor, if the caller `skims`, for any key without
+// escapes.
+Result<ExportedEntry> ParseExportedEntry(std::string_view line, bool skims) {
+  constexpr std::string_view kWordLabel = R"({"word":")", kWeightLabel = R"(","weight":)";
+  const bool is_item = line.starts_with(kExportedItemBegin);
+  const std::string_view label = is_item ? kExportedItemBegin : kWordLabel;
+  if (!line.starts_with(label) || !line.ends_with('}')) return ParseEntryOfNode(line, is_item);
+  std::string_view rest = line.substr(label.size());
+  const std::string_view key = rest.substr(0, rest.find('"'));
+  rest.remove_prefix(key.size());
+  std::optional<uint64_t> weight;
+  if (rest.starts_with(kWeightLabel)) {
+    const char* const end =
+        std::from_chars(&rest[kWeightLabel.size()], std::to_address(rest.end()), weight.emplace())
+            .ptr;
+    rest = {end, std::to_address(rest.end())};
   }
-  return ParseExportedEntry(line);
+  const bool is_whole = !is_item && rest == (weight ? "}" : "\"}");
+  if (rest.empty() || key.find('\\') != std::string_view::npos || !(skims || is_whole))
+    return ParseEntryOfNode(line, is_item);
+  return ExportedEntry{{std::string(key), weight, {}}};
 }
 
 // Cuts a stream into lines; what follows the last newline waits for more.
@@ -433,8 +440,7 @@ Status Client::Export(std::string_view prefix, std::string_view after, bool weig
   Status taken;  // by the sink
   HttpReply head;
   LineCutter lines([&](std::string_view line) -> Status {
-    Result<ExportedEntry> object =
-        options_.scope.unparsed_exports ? SkimExportedEntry(line) : ParseExportedEntry(line);
+    Result<ExportedEntry> object = ParseExportedEntry(line, options_.scope.unparsed_exports);
     if (object.ok() && !whole) {
       if (words++ == 0) exported_generation_ = head.Header("trifecta-generation");
       object->line = line;
