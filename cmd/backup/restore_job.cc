@@ -29,8 +29,8 @@ namespace {
 
 // Small collections take a request each, so latency and not bandwidth limits their rate.
 constexpr size_t kRestoreSendersMax = 8;
-// A publish mostly waits for leases to expire.
-constexpr size_t kPublishersMax = 16;
+// A publish or a change of settings mostly waits for leases to expire.
+constexpr size_t kPublishersMax = 256;
 
 std::string BulkLineOf(const BackupItem& entry, uint64_t weight, bool marks_ends) {
   const auto blocked = entry.kind == BackupItem::Kind::kBlock ? std::optional(true) : std::nullopt;
