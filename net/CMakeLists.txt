@@ -7,7 +7,7 @@ trifecta_compile_by_folder(trifecta_net)
 # An object of its own, which `./dev httplib` replaces with one built against another version.
 set_source_files_properties(http/peer_server.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 # Boost.Beast is slow to compile, and this file seldom changes.
-set_source_files_properties(peer/http_reply_parser.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties(http_reply_parser.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_link_libraries(trifecta_net PUBLIC trifecta_records
                       PRIVATE PkgConfig::HTTPLIB PkgConfig::SIMDJSON PkgConfig::ZSTD
                               PkgConfig::OPENSSL)

@@ -201,7 +201,7 @@ Status HttpClient::Exchange(const HttpCall& call, TimePoint deadline, HttpReplyP
     if (!is_ready && WaitForInterrupt(cancel_fd)) {
       if (!call.once) return Interrupted();
       cancel_fd = -1;
-      deadline = std::min(deadline, steady_clock::now() + kInterruptedGrace);
+      deadline = std::min(deadline, steady_clock::now() + call.grace);
       continue;
     }
     const Result<bool> is_done = Receive(call, &deadline, response);

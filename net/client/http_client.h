@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "net/endpoint.h"
+#include "net/http_reply_parser.h"
 #include "net/name_lookup.h"
-#include "net/peer/http_reply_parser.h"
 #include "net/socket.h"
 #include "net/tls/tls_context.h"
 #include "storage/base/status.h"
@@ -51,8 +51,9 @@ struct HttpCall {
   std::chrono::milliseconds timeout{5000};
   bool timeout_includes_connect = false;
   // The request is sent at most once, on a new connection. After it has been sent, an interrupt
-  // waits up to kInterruptedGrace for the response.
+  // waits up to `grace` for the response.
   bool once = false;
+  std::chrono::milliseconds grace = kInterruptedGrace;
 };
 
 struct HttpReply {

@@ -9,8 +9,8 @@
 #include <string_view>
 #include <vector>
 
+#include "net/http_reply_parser.h"
 #include "net/name_lookup.h"
-#include "net/peer/http_reply_parser.h"
 #include "net/peer/peer_queue.h"
 #include "net/socket.h"
 #include "net/tls/tls_context.h"

@@ -81,6 +81,13 @@ TEST_CASE("the second address of a name is tried if the first is silent") {
             .error.starts_with("trifecta: cannot reach one.test:8000: no response within 1 s"));
 }
 
+TEST_CASE("a short command does not load libarchive") {
+  const test::CannedServer server(CountOfSeven);
+  const test::ProcessResult result = RunCountProcess(server.address(), {{"LD_DEBUG", "files"}});
+  CHECK(result.error.find("libssl") != std::string::npos);
+  CHECK(result.error.find("libarchive") == std::string::npos);
+}
+
 TEST_CASE("proxy variables, .netrc and .curlrc are ignored") {
   test::CannedServer server(CountOfSeven), proxy(CountOfSeven);
   const test::TempDir home;

@@ -9,7 +9,7 @@
 
 #include "cmd/cluster_document.h"
 #include "net/endpoint.h"
-#include "net/peer/http_reply_parser.h"
+#include "net/http_reply_parser.h"
 
 namespace {
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "net/peer/http_reply_parser.h"
+#include "net/http_reply_parser.h"
 #include "net/peer/peer_envelope.h"
 
 using namespace trifecta::net;  // NOLINT: the target is about nothing else

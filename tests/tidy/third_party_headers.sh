@@ -16,7 +16,7 @@ only_in() {
   found=1
 }
 
-only_in 'boost/' '(storage/base/mapped_file|net/peer/http_reply_parser)\.cc'
+only_in 'boost/' '(storage/base/mapped_file|net/http_reply_parser)\.cc'
 only_in 'openssl/' 'net/tls/[a-z_]+\.cc'
 only_in 'httplib' 'net/http/peer_server\.cc'
 only_in 'simdjson' 'storage/json/json_document\.h'

@@ -1,4 +1,4 @@
-#include "net/peer/http_reply_parser.h"
+#include "net/http_reply_parser.h"
 
 #include <boost/beast/http/parser.hpp>
 #include <boost/beast/http/string_body.hpp>

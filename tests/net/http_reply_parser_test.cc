@@ -1,4 +1,4 @@
-#include "net/peer/http_reply_parser.h"
+#include "net/http_reply_parser.h"
 
 #include <string>
 
@@ -81,6 +81,28 @@ TEST_CASE("what no node answers is bad") {
   HttpReplyParser parser(kBodyMax);
   CHECK(TakeAll(&parser, bytes, bytes.size()) == ReplyState::kBad);
   CHECK_FALSE(parser.problem().ok());
+}
+
+TEST_CASE("a proxy's interim response, chunks and trailer are taken in any pieces") {
+  const std::string bytes =
+      "HTTP/1.1 100 Continue\r\n\r\n" +
+      Reply("Transfer-Encoding: chunked\r\n", "5\r\nhello\r\n2;a=1\r\n\r\n\r\n0\r\nB: 1\r\n\r\n");
+  for (size_t piece = 1; piece <= bytes.size(); ++piece) {
+    HttpReplyParser parser;
+    REQUIRE(TakeAll(&parser, bytes, piece) == ReplyState::kDone);
+    CHECK(parser.status() == 200);
+    CHECK(parser.keep_alive());
+    CHECK(parser.body() == "hello\r\n");
+  }
+}
+
+TEST_CASE("a proxy's response takes no memory for what it only announces") {
+  HttpReplyParser parser;
+  CHECK(parser.Take(Reply("Content-Length: 1000000000000\r\n", "a")) == ReplyState::kMore);
+  CHECK(parser.body().capacity() < 1'000);
+  parser.Clear();
+  CHECK(parser.Take(Reply("Transfer-Encoding: chunked\r\n", "1;" + std::string(70'000, 'a'))) ==
+        ReplyState::kBad);
 }
 
 TEST_CASE("a head without end is bad before it fills the memory") {
