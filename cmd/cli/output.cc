@@ -27,6 +27,8 @@ Status WriteAll(int fd, std::string_view bytes, int cancel_fd) {
     const ssize_t written = write(fd, bytes.data(), bytes.size());
     if (written >= 0) {
       bytes.remove_prefix(static_cast<size_t>(written));
+      // A signal cuts a write short without an error.
+      if (!bytes.empty() && IsReadable(cancel_fd)) return {StatusCode::kCancelled, "interrupted"};
       continue;
     }
     if (errno == EPIPE) return {StatusCode::kCancelled, "the reader closed the pipe"};

@@ -291,7 +291,8 @@ class ArchiveStream final : public ByteStream {
     // libarchive names no reason when it fails before it knows what the data is.
     const char* const text = library_.archive_error_string(archive_.get());
     return Damaged(StrCat(text == nullptr ? "cannot be read" : text,
-                          " (unless the data is corrupt or truncated, unpack it first)"));
+                          " (the file is corrupt or truncated; if other programs can read it, "
+                          "unpack it first)"));
   }
 
   const std::string name_;

@@ -146,7 +146,7 @@ int LoadReport::Finish(std::optional<LoadFailure> failure,
       out_.Note(StrCat("note: ", Thousands(faults), " invalid optional ",
                        faults == 1 ? "cell was" : "cells were", " left out"));
     if (totals_.published && totals_.former) out_.Note(ReplacedText(*totals_.former));
-    out_.Note(SummaryText(totals_, options_));
+    out_.Note(SummaryText(totals_, options_, !failure));
     for (const Finding& one : unread) {
       if (one.topic == Finding::kNoNumbers) out_.Warn("warning: " + Escaped(one.sentence));
     }

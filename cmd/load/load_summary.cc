@@ -85,13 +85,13 @@ std::string ContentsText(uint64_t words, uint64_t items, uint64_t blocks, uint64
   return parts.empty() ? last : StrCat(StrJoin(parts, ", "), " and ", last);
 }
 
-std::string SummaryText(const LoadTotals& totals, const LoadOptions& options) {
+std::string SummaryText(const LoadTotals& totals, const LoadOptions& options, bool complete) {
   if (options.terse) return Outcome(totals, options);
   const char* verb = "loaded ";
   if (options.op == net::BulkOp::kDelete) verb = "unloaded ";
   if (options.op >= net::BulkOp::kIncrement) verb = "counted ";
   if (options.is_backup) verb = "restored ";
-  if (options.syncs) verb = "synced ";
+  if (options.syncs) verb = complete ? "synced " : "read ";
   if (options.dry_run || (options.compares() && !totals.synced)) verb = "checked ";
   const double rate = totals.seconds > 0 ? static_cast<double>(totals.words) / totals.seconds : 0;
   const bool only_items = totals.of_items || (totals.items > 0 && totals.items == totals.words);

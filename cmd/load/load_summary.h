@@ -50,7 +50,7 @@ std::string ContentsText(uint64_t words, uint64_t items, uint64_t blocks, uint64
 
 // "loaded 676,000 words in 1.21 s (558 k words/s): 675,000 added, 1,000 already present"; "added 3"
 // and the like when terse.
-std::string SummaryText(const LoadTotals& totals, const LoadOptions& options);
+std::string SummaryText(const LoadTotals& totals, const LoadOptions& options, bool complete = true);
 
 // The line that precedes it after a publish: "replaced 5,000 entries".
 std::string ReplacedText(uint64_t former);

@@ -1,6 +1,5 @@
 // What the API offers, call by call. How a call finds a node that answers it is in client.cc.
 #include <algorithm>
-#include <charconv>
 
 #include "net/api/search_parameters.h"
 #include "net/client/client.h"
@@ -123,10 +122,10 @@ Result<ExportedEntry> ParseExportedEntry(std::string_view line, bool skims) {
   rest.remove_prefix(key.size());
   std::optional<uint64_t> weight;
   if (rest.starts_with(kWeightLabel)) {
-    const char* const end =
-        std::from_chars(&rest[kWeightLabel.size()], std::to_address(rest.end()), weight.emplace())
-            .ptr;
-    rest = {end, std::to_address(rest.end())};
+    rest.remove_prefix(kWeightLabel.size());
+    const size_t digits = std::min(rest.find(','), rest.size() - 1);
+    weight = ParseDecimal<uint64_t>(rest.substr(0, digits));
+    rest = weight ? rest.substr(digits) : "";
   }
   const bool is_whole = !is_item && rest == (weight ? "}" : "\"}");
   if (rest.empty() || key.find('\\') != std::string_view::npos || !(skims || is_whole))
@@ -296,8 +295,9 @@ Result<WordLookup> Client::GetLongest(std::string_view word, std::string_view de
 Status Client::DeletePrefix(std::string_view prefix, uint64_t* deleted) {
   bool is_exact = true;
   for (int fruitless = 0;;) {
-    const auto reply =
-        Call(MakeScopedCall("DELETE", "words", {{"prefix", prefix}}), {.once = true});
+    HttpCall call = MakeScopedCall("DELETE", "words", {{"prefix", prefix}});
+    call.grace = {};  // the node deletes until the connection is closed
+    const auto reply = Call(std::move(call), {.once = true});
     const std::string_view body = reply.ok() ? reply->body : problem_.body;
     const auto count = ParseDecimal<uint64_t>(JsonMember(body, "deleted"));
     *deleted += count.value_or(0);

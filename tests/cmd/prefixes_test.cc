@@ -1,9 +1,16 @@
 // The commands for paths and links, against real nodes.
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <array>
 #include <memory>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "cmd/cli/output.h"
+#include "net/client/http_client.h"
+#include "storage/base/descriptor.h"
 #include "storage/base/text.h"
 #include "tests/cmd/live_node.h"
 #include "tests/daemon/cluster/node_process.h"
@@ -24,6 +31,32 @@ TEST_CASE_METHOD(LiveNode, "del --prefix asks first, and needs one prefix") {
   CHECK(OnTerminal({"del", "--prefix", "old/"}, "y\n").status == 0);
   CHECK(Ok({"dump"}) == "older\n");
   CHECK(Run({"del", "--prefix", "old/", "--yes"}).status == 1);
+}
+
+TEST_CASE("an interrupt ends a deletion by prefix without waiting for its response") {
+  std::array<int, 2> interrupt{}, ended{};
+  REQUIRE((pipe(interrupt.data()) == 0 && pipe(ended.data()) == 0));
+  const Descriptor a(interrupt[0]), b(interrupt[1]), c(ended[0]), d(ended[1]);
+  const test::CannedServer server([&](const test::CannedRequest& request) {
+    if (request.method == "DELETE" && write(interrupt[1], "x", 1) == 1)
+      net::WaitForInterrupt(ended[0], net::kInterruptedGrace - std::chrono::milliseconds(100));
+    return test::Answer(200, R"({"deleted":1})");
+  });
+  const ToolResult result =
+      RunAt(server, {"del", "--prefix", "old/", "--yes"}, {.cancel_fd = interrupt[0]});
+  REQUIRE(write(ended[1], "x", 1) == 1);
+  CHECK(result.status == 130);
+  CHECK(Mentions(result.error, "Some may have been deleted"));
+}
+
+TEST_CASE("an interrupt ends the output into a full pipe") {
+  std::array<int, 2> interrupt{}, full{};
+  REQUIRE((pipe(interrupt.data()) == 0 && pipe2(full.data(), O_NONBLOCK) == 0));
+  const Descriptor a(interrupt[0]), b(interrupt[1]), c(full[0]), d(full[1]);
+  REQUIRE(write(interrupt[1], "x", 1) == 1);
+  Output out({.out_fd = full[1], .cancel_fd = interrupt[0]});
+  CHECK_FALSE(out.Data(std::string(size_t{4} << 20, 'x')));
+  CHECK(out.status().code() == StatusCode::kCancelled);
 }
 
 TEST_CASE_METHOD(LiveNode, "del takes a prefix and tags together") {

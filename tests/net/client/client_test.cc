@@ -330,6 +330,25 @@ TEST_CASE("an export is whole only when its last line says so") {
   CHECK(words == std::vector<std::string>{"alpha", "beta"});
 }
 
+TEST_CASE("an exported word has its key and weight, whether or not its line is parsed") {
+  Pair pair(Answer(200, R"({"word":"a"}
+{"word":"b","weight":12}
+{"word":"c\",\"weight\":3}\\","weight":4}
+{"word":"d","weight":5,"value":{"weight":6}}
+{"end":true,"count":4}
+)"));
+  const bool skims = GENERATE(false, true);
+  pair.client.Use({.unparsed_exports = skims});
+  std::vector<std::string> lines;
+  const auto keep = [&](const WordObject& word) {
+    lines.push_back(word.word + ' ' + std::to_string(word.weight.value_or(0)) + word.value);
+    return Status::Ok();
+  };
+  REQUIRE(pair.client.Export("", "", true, keep).ok());
+  CHECK(lines == std::vector<std::string>{"a 0", "b 12", R"(c","weight":3}\ 4)",
+                                          skims ? "d 5" : R"(d 5{"weight":6})"});
+}
+
 TEST_CASE("an export goes on behind a word") {
   Pair pair(Answer(200, "{\"end\":true,\"count\":0}\n"));
   const auto none = [](const WordObject&) { return Status::Ok(); };
