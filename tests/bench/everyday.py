@@ -73,6 +73,8 @@ class Side:
         else:
             self.run(lines)
         self.await_idle(1 if times == 1 else 0.1)
+        if self.cpu_seconds() - before > 1 and times == 1:
+            self.await_idle(4)  # a node merges its index after some quiet seconds
         return (self.cpu_seconds() - before) / times
 
     def run(self, lines: list[str]) -> None:
