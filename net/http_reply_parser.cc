@@ -60,7 +60,7 @@ HttpReplyParser::State HttpReplyParser::Take(std::string_view bytes) {
     if (peer_bytes_max_ && (status() < 200 || parser_->get().count("Content-Length") != 1))
       return Bad(StatusCode::kInternal, "not a final response with one Content-Length");
     if (status() < 200) BeginResponse();
-    if (peer_bytes_max_) body().reserve(parser_->content_length().value_or(0));
+    if (peer_bytes_max_ && !parser_->is_done()) body().reserve(*parser_->content_length());
   }
   unparsed_ = std::string(bytes);
   if (!parser_->is_done()) return State::kMore;

@@ -96,7 +96,10 @@ TEST_CASE("a proxy's interim response, chunks and trailer are taken in any piece
   }
 }
 
-TEST_CASE("a proxy's response takes no memory for what it only announces") {
+TEST_CASE("a response takes no memory for a body that it only announces") {
+  CHECK(HttpReplyParser(kBodyMax).Take(
+            "HTTP/1.1 304 Not Modified\r\nContent-Length: 1000000000000000\r\n\r\n") ==
+        ReplyState::kDone);
   HttpReplyParser parser;
   CHECK(parser.Take(Reply("Content-Length: 1000000000000\r\n", "a")) == ReplyState::kMore);
   CHECK(parser.body().capacity() < 1'000);
