@@ -78,7 +78,8 @@ ITEMS = [
               "t -C shop update %i --add-tag sale", "t -C shop count --tag brand=b%i",
               "echo 'sofa%i, couch' | t -C shop synonyms -", "echo '%p, %i' | t -C shop pins -"),
     *once("t collection set shop query_log log", "t collection set shop clicks true"),
-    *requests(f'PATCH {SHOP}/items/%i {{"weight":2}}', f'POST {SHOP}/click {{"id":"%i"}}',
+    Job(f'POST {SHOP}/click {{"id":"%i"}}', 50),  # within the rate limit
+    *requests(f'PATCH {SHOP}/items/%i {{"weight":2}}',
               f"GET {SHOP}/tags?name=brand", f"POST {SHOP}/keys {{}}", f"GET {SHOP}/synonyms",
               f"GET {SHOP}/derivation", f"GET {SHOP}/indexing", f"GET {SHOP}",
               'POST /1/indexes/shop/query {"query":"%p"}',
