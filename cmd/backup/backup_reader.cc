@@ -67,7 +67,7 @@ Status BackupReader::ReadEntry(BackupItem* item) {
   if (const size_t last = number.rfind('\t');
       head_.format >= kExpiryBackupFormat && last != number.find('\t')) {
     const std::string_view field = number.substr(last + 1);
-    if (field.starts_with(kExpiryFieldBegin) && !collection_.has_items())
+    if (field.starts_with(kExpiryFieldBegin) && !has_items_)
       item->expiry = ParseUtcTime(field.substr(kExpiryFieldBegin.size())).value_or(0);
     if (item->expiry == 0) return Corrupt(item->line);
     number = number.substr(0, last);
@@ -76,14 +76,14 @@ Status BackupReader::ReadEntry(BackupItem* item) {
   if (const size_t end = number.find('\t'); head_.format > 1 && end != std::string_view::npos) {
     item->value = number.substr(end + 1);
     number = number.substr(0, end);
-    if (collection_.has_items()) {
+    if (has_items_) {
       Result<Item> parsed = ParseItemField(item->word, item->value);
       if (!parsed.ok()) return Corrupt(item->line);
       item->item = std::move(*parsed);
     } else if (const auto value = ParseValue(item->value); !value.ok() || *value != item->value) {
       return Corrupt(item->line);
     }
-  } else if (collection_.has_items()) {
+  } else if (has_items_) {
     if (!in_blocks_) return Corrupt(item->line);
     item->item.emplace().id = item->word;
   }
@@ -118,6 +118,7 @@ Status BackupReader::ReadCollection(BackupItem* item) {
   }
   item->kind = BackupItem::Kind::kCollection;
   item->collection = collection_ = std::move(*collection);
+  has_items_ = collection_.has_items();
   last_.clear();
   in_blocks_ = false;
   ++collections_;

@@ -61,7 +61,7 @@ class BackupReader {
   uint32_t crc_ = 0;  // of what was read
   uint64_t words_ = 0, blocks_ = 0, collections_ = 0;
   BackupCollection collection_;
-  bool in_blocks_ = false;
+  bool has_items_ = false, in_blocks_ = false;
   std::string last_;  // word
   Status status_;
 };

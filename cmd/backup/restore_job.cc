@@ -292,9 +292,9 @@ class RestoreJob {
       return EndCollection() && BeginCollection(item.collection);
     }
     if (!IsSelected(collection_)) return true;
-    if (!CreateWithSettings()) return false;
+    if (!written_ && batch_->words == 0 && !CreateWithSettings()) return false;
     const bool blocked = item.kind == BackupItem::Kind::kBlock;
-    sends_json_ |= !collection_.name.empty() || blocked || !item.value.empty() || item.expiry != 0;
+    sends_json_ |= blocked || !item.value.empty() || item.expiry != 0;
     const std::string json =
         sends_json_ ? BulkLineOf(item, collection_.WeightAt(item.weight, begun_at_), marks_ends_)
                     : "";
@@ -345,6 +345,7 @@ class RestoreJob {
     scope_.is_whole = knows_whole_;
     begun_at_ = SystemClock()->WallMilliseconds();
     written_ = false;
+    sends_json_ = collection.has_items() || collection.raw_weights_at != 0;
     merger_.reset();
     if (!IsSelected(collection)) return true;
     if (!checked_ && !CheckTarget(collection)) return false;
@@ -375,7 +376,7 @@ class RestoreJob {
   bool CreateWithSettings() {
     const bool has_settings =
         collection_.has_items() || SettingsToCreate(collection_).settings.size() > 1;
-    if (written_ || !has_settings || existing_.contains(collection_.name)) return true;
+    if (!has_settings || existing_.contains(collection_.name)) return true;
     if (!client_.CreateCollection(SettingsToCreate(collection_)).ok()) return FailCall();
     existing_.insert(collection_.name);
     return true;
