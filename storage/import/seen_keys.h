@@ -8,7 +8,7 @@
 
 namespace trifecta {
 
-// Later keys are only compared with these, which take 12 MB.
+// Later keys are only compared with these, which take 14 MB.
 inline constexpr size_t kSeenKeysMax = 500'000;
 
 class SeenKeys {
@@ -21,7 +21,8 @@ class SeenKeys {
  private:
   size_t SlotOf(uint64_t hash) const;
 
-  std::vector<uint64_t> keys_;  // hashes, with linear probing; 0 is a free slot
+  std::vector<uint64_t> keys_;  // hashes, with linear probing
+  std::vector<uint8_t> tags_;   // a few bits of each, which stay in the cache; 0 is a free slot
   std::vector<uint32_t> contents_;
   size_t size_ = 0;
 };
