@@ -17,6 +17,7 @@ import random
 import re
 import resource
 import shlex
+import signal
 import socket
 import subprocess
 import sys
@@ -68,8 +69,8 @@ class Side:
             self.send_concurrently(lines)
         elif job.split()[0].isupper():
             self.send(lines)
-        elif job == "join":
-            self.join()
+        elif job.split()[0] in ("join", "kill"):
+            getattr(self, job.split()[0])()
         else:
             self.run(lines)
         self.await_idle(1 if times == 1 else 0.1)
@@ -111,10 +112,19 @@ class Side:
         first = self.nodes[0]
         self.nodes.append(node := Node(first.programs, f"--seeds=127.0.0.1:{first.port}"))
         self.servers.append(Server(node.port, node.process.pid))
-        self.alias += f"\nfourth=127.0.0.1:{node.port}"
+        self.alias += f"\nlast=127.0.0.1:{node.port} data={node.directory.name}/data"
         self.run(["t health --wait 5m"])
         while json.loads(self.servers[0].send([("GET", "/api/v1/cluster", None)]))["copies"] < min(
                 3, len(self.nodes)):
+            time.sleep(0.2)
+
+    def kill(self) -> None:
+        """Kills the newest live node. Its CPU time stays readable until it is reaped."""
+        live = [one for one in self.servers
+                if Path(f"/proc/{one.pid}/stat").read_text().split()[2] != "Z"]
+        os.kill(live[-1].pid, signal.SIGKILL)
+        while not any(one["state"] == "down" for one in json.loads(self.servers[0].send(
+                [("GET", "/api/v1/cluster", None)]))["nodes"]):
             time.sleep(0.2)
 
 
@@ -132,7 +142,7 @@ def write_inputs(folder: Path, words: int, items: int) -> list[str]:
     table(folder / "items.csv", COLUMNS, rows)
     (folder / "batch.json").write_text(json.dumps({"requests": [
         {"action": "addObject", "body": {"objectID": str(row["id"]), **row}}
-        for row in rows[:items // 10]]}))
+        for row in rows[:items // 50]]}))
     return rng.choices([one for one in listed if " " not in one], k=16_000)
 
 

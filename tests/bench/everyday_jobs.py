@@ -56,6 +56,9 @@ WORDS = [
           "GET /api/v1/export", "t del --prefix s --yes", "t restore --merge words.zst",
           "t -C copy load words.txt", "t -C copy load --sync words.txt",
           "t -C copy load --replace words.txt", "t -C copy backup copy.zst"),
+    *requests("GET /api/v1/collections/copy/words/%w", "PUT /api/v1/collections/copy/words/c%i",
+              "GET /api/v1/collections/copy/nodes?q=%p", "GET /api/v1/cluster/repair",
+              "GET /console.md", "GET /trifecta-search.d.ts"),
     *once("t collection show copy", "t collection drop copy --yes", "t restore copy.zst",
           "POST /api/v1/collections/copy/bulk?op=delete <words.txt"),
 ]
@@ -81,6 +84,7 @@ ITEMS = [
     Job(f'POST {SHOP}/click {{"id":"%i"}}', 50),  # within the rate limit
     *requests(f'PATCH {SHOP}/items/%i {{"weight":2}}',
               f"GET {SHOP}/tags?name=brand", f"POST {SHOP}/keys {{}}", f"GET {SHOP}/synonyms",
+              f"GET {SHOP}/pins", f"GET {SHOP}/blocked-terms", f"GET {SHOP}/suggest?q=%w+%p",
               f"GET {SHOP}/derivation", f"GET {SHOP}/indexing", f"GET {SHOP}",
               'POST /1/indexes/shop/query {"query":"%p"}',
               'POST /1/indexes/*/queries {"requests":[{"indexName":"shop","query":"%p"}]}',
@@ -98,14 +102,20 @@ ITEMS = [
               f"GET {INDEX}/y%i", f"DELETE {INDEX}/y%i", f"GET {INDEX}/settings",
               f"POST {INDEX}/synonyms/search {{}}", f"POST {INDEX}/rules/search {{}}",
               'POST /1/indexes/*/objects {"requests":[{"indexName":"index","objectID":"1"}]}',
-              "GET /1/indexes"),
-    *once(f"POST {INDEX}/browse {{}}", f'POST {INDEX}/deleteByQuery {{"filters":"brand:b2"}}',
+              f'POST {INDEX} {{"name":"%w"}}', f"GET {INDEX}/task/1", "GET /1/indexes"),
+    Job(f'POST {INDEX}/synonyms/batch [{{"objectID":"s","type":"synonym","synonyms":["a%i","b"]}}]',
+        20),
+    *once(f"POST {INDEX}/synonyms/clear", f"POST {INDEX}/browse {{}}",
+          f'POST {INDEX}/deleteByQuery {{"filters":"brand:b2"}}',
           f'POST {INDEX}/operation {{"operation":"copy","destination":"other"}}',
           f"POST {INDEX}/clear", f"DELETE {INDEX}"),
 ]
 
-# On three replicas, and a fourth node that `join` starts. `$fourth` is its address.
+# On three replicas. `join` starts a node at the address `$last`, on the directory `$data`. `kill`
+# kills the newest one.
 CLUSTER = once(
     "t restore words.zst", "t dump", "t cluster repair", "t restore tenants.zst",
     "t cluster set write_quorum 2", "t cluster resume-expiry", "join",
-    "t cluster drain --dry-run $fourth", "t cluster decommission $fourth")
+    "t cluster drain --dry-run $last", "t cluster decommission $last", "join  # a fifth", "kill",
+    "t check $data", "t cluster replace --dry-run $last", "t cluster remove $last",
+    "kill  # a replica", "kill  # the majority", "t cluster recover --yes")
