@@ -182,6 +182,7 @@ void Collections::LoadRules(const std::shared_ptr<PendingSearch>& search, Scope&
 }
 
 void Collections::SearchScope(const std::shared_ptr<PendingSearch>& search, Scope&& scope) try {
+  scope.protocol = protocol();
   Result<storage::SearchPlan> plan = search->plan_for(scope);
   if (!plan.ok()) return search->done(plan.status(), {});
   const Schema& schema = *scope.schema;

@@ -68,6 +68,7 @@ struct Scope {
   replication::Millis learned_at = 0;
   // The generation is hidden, and `record` has the fields that it is to be published with.
   bool is_temporary = false;
+  net::ProtocolVersion protocol = net::kProtocolVersion;  // known like `rules`
 
   // Null if there are none.
   const storage::Synonyms* synonyms() const {

@@ -55,9 +55,11 @@ storage::RelevanceOptions ReadRelevance(FieldReader* from, uint8_t flags, unsign
   constexpr unsigned kPresentRules = storage::SearchPlan::kPresentRules;
   constexpr unsigned kCorrectsLess = storage::SearchPlan::kCorrectsLess;
   constexpr unsigned kCloseSpellings = storage::SearchPlan::kCloseSpellings;
-  uint64_t rules = from->Number(kCloseSpellings + kCorrectsLess + kPresentRules + kRulesMax,
-                                "unknown rules of relevance");
+  constexpr unsigned kOnlySpellings = storage::SearchPlan::kOnlySpellings;
+  uint64_t rules = from->Number(2 * kOnlySpellings - 1, "unknown rules of relevance");
   options.corrects_less = (rules & kCorrectsLess) != 0;
+  options.keeps_close_matches = (rules & (kCorrectsLess | kOnlySpellings)) == kCorrectsLess;
+  if (!options.corrects_less && (rules & kOnlySpellings) != 0) from->Fail("conflicting rules");
   if ((rules & kPresentRules) == 0 || (rules & kCloseSpellings) == 0)
     from->Fail("the rules of relevance of an earlier protocol");
   if ((rules %= kPresentRules) > kRulesMax) from->Fail("unknown strength");

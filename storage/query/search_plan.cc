@@ -205,9 +205,10 @@ void SearchPlan::Encode(std::string* to) const {
   PutClauses(terms->parsed->clauses().list(), has_kinds, to);
   if (relevance == nullptr) return;
   const RelevanceOptions& options = relevance->options();
+  const unsigned less = kCorrectsLess + (options.keeps_close_matches ? 0 : kOnlySpellings);
   PutFixed(to, static_cast<uint8_t>(
                    (options.match_all ? 1 : 0) + 2 * static_cast<unsigned>(options.strength_min) +
-                   kPresentRules + (options.corrects_less ? kCorrectsLess : 0) + kCloseSpellings));
+                   kPresentRules + (options.corrects_less ? less : 0) + kCloseSpellings));
   PutVarint(to, options.half_life_seconds);
   PutVarint(to, options.synonyms.size());
   for (const auto& [first, end, text, cost] : options.synonyms) {

@@ -87,7 +87,8 @@ struct SearchPlan {
   };
 
   // Bits among the rules of relevance; the first is always set. DO NOT CHANGE.
-  static constexpr uint8_t kPresentRules = 8, kCorrectsLess = 16, kCloseSpellings = 32;
+  static constexpr uint8_t kPresentRules = 8, kCorrectsLess = 16, kCloseSpellings = 32,
+                           kOnlySpellings = 64;
 
   std::string prefix{};
   std::variant<ByteRange, PrefixQuery, TermQuery> query{};

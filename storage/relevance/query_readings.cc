@@ -175,8 +175,11 @@ class ReadingLister {
     constexpr size_t kCloseLettersMin = 6;
     const bool may_have_two = !options_.corrects_less || length >= kCloseLettersMin;
     const unsigned most = std::min(TyposWorthTrying(letters), may_have_two ? 2U : 1U);
-    for (unsigned typos = 1; typos <= most; ++typos)
-      Add(kTypo, typos * kCostUnit).typos.emplace(TyposOf(letters, typos));
+    for (unsigned typos = 1; typos <= most; ++typos) {
+      Reading& typo = Add(kTypo, typos * kCostUnit);
+      typo.typos.emplace(TyposOf(letters, typos));
+      typo.needs_spelling = typos == 2 && options_.corrects_less && !options_.keeps_close_matches;
+    }
   }
 
   // A similar number means another part, but a word beside it may be mistyped like any other.

@@ -47,7 +47,8 @@ struct Reading {
   size_t original = 0;  // the index of an earlier reading that looks for the same, or else its own
   // It is one word, and has at most the one typo that prose allows. There, that word must be whole.
   bool applies_to_prose = false;
-  bool is_of_code = false;  // of kPartial: the term has digits, so most such matches are faint
+  bool needs_spelling = false;  // of kTypo: see IsSpelling
+  bool is_of_code = false;      // of kPartial: the term has digits, so most such matches are faint
   bool needs_all_triples = false;  // of kPartial: only its first gram may be missing
   bool must_be_close = false;      // of kPartial: it is faint otherwise
 

@@ -43,10 +43,13 @@ struct RelevanceOptions {
   bool puts_names_first = true;  // those that are the query; it follows from the clauses
   // Of a result. The tolerance `normal` begins with kWeak: see SearchPlan::StrictnessAfter.
   Strength strength_min = Strength::kFaint;
-  // A term gets two typos only from six letters. Unless it has digits or a script without spaces,
-  // it matches partially only if that is close. Beside other terms, it then needs all its triples
-  // of letters, which Laufschuhe has for "schuhe".
+  // Two typos must give another spelling of the term (IsSpelling). Unless a term has digits or a
+  // script without spaces, a partial match needs all its triples of letters, which Laufschuhe has
+  // for "schuhe".
   bool corrects_less = false;
+  // Under protocol 7, it keeps any two typos from six letters, and the close partial matches of a
+  // single term.
+  bool keeps_close_matches = false;
 
   Strictness strictness() const { return {strength_min, corrects_less}; }
   void set_strictness(const Strictness& strictness) {

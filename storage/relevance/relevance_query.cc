@@ -71,7 +71,7 @@ void RelevanceQuery::SetReadings(std::vector<Reading> readings) {
       const QueryWord& term = words_[reading.first];
       reading.is_of_code = term.has_digits();
       if (options_.corrects_less && !term.has_digits() && !term.unspaced) {
-        reading.must_be_close = terms_ == 1;
+        reading.must_be_close = terms_ == 1 && options_.keeps_close_matches;
         reading.needs_all_triples = !reading.must_be_close;
       }
       continue;

@@ -42,9 +42,10 @@ bool SharesWord(std::string_view term, const TextParts& text, bool is_code) {
          });
 }
 
-bool IsCloseTypo(std::string_view term, size_t length, const MatchPlace& place,
-                 const TextParts& text) {
-  const size_t typos = place.reading->typo_count();
+}  // namespace
+
+bool IsSpelling(std::string_view term, const MatchPlace& place, const TextParts& text) {
+  const size_t typos = place.reading->typo_count(), length = CountCharacters(term);
   const std::string_view found = text.Letters(*place.part, place.end);
   if (place.whole && term.ends_with('s') && !found.ends_with('s') &&
       ConsonantsOf(found) == ConsonantsOf(term.substr(0, term.size() - 1)))
@@ -57,8 +58,6 @@ bool IsCloseTypo(std::string_view term, size_t length, const MatchPlace& place,
     return true;
   return length == 5 && ConsonantsOf(word).starts_with(consonants);
 }
-
-}  // namespace
 
 Strength LeastStrengthOfTypos(const QueryWord& term, size_t typos) {
   if (term.unspaced || CountCharacters(term.letters) >= 4 + 2 * typos) return Strength::kClose;
@@ -78,10 +77,9 @@ Strength StrengthOf(const QueryWord& term, const MatchPlace& place, const TextPa
   if (!is_typo && reading.kind != Reading::kPartial) return Strength::kClose;
   const Strength least = is_typo ? LeastStrengthOfTypos(term, reading.typo_count())
                                  : LeastStrengthOfPieces(term, reading);
-  const bool is_close =
-      least == Strength::kClose ||
-      (is_typo && IsCloseTypo(term.letters, CountCharacters(term.letters), place, text)) ||
-      SharesWord(term.letters, text, reading.is_of_code);
+  const bool is_close = least == Strength::kClose ||
+                        (is_typo && IsSpelling(term.letters, place, text)) ||
+                        SharesWord(term.letters, text, reading.is_of_code);
   return is_close ? Strength::kClose : least;
 }
 

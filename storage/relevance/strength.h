@@ -15,6 +15,9 @@ namespace trifecta::storage {
 // Of the match of `term` at a place in `text`.
 Strength StrengthOf(const QueryWord& term, const MatchPlace& place, const TextParts& text);
 
+// Whether the typos at `place` give another spelling of `term`: they keep its consonants.
+bool IsSpelling(std::string_view term, const MatchPlace& place, const TextParts& text);
+
 // The rest is for those who read an index instead of the item.
 
 // The strength of any match of the term with so many typos, and of any in pieces.
@@ -25,8 +28,7 @@ Strength LeastStrengthOfPieces(const QueryWord& term, const Reading& partial);
 // begins or ends the term, if the shorter of the two has so many letters.
 inline constexpr size_t kSharedLettersMin = 4;
 
-// Judges the beginnings of words by their consonants. It admits all that are a close typo of a
-// term.
+// Judges the beginnings of words by their consonants. It admits all spellings of a term.
 class CloseTypos {
  public:
   CloseTypos(std::string_view term, size_t typos);

@@ -277,6 +277,7 @@ unsigned TextMatch::FindPlaces(std::span<const TextPart> parts, const Reading& r
       continue;
     }
     if (reading.typos && part.source == TextPart::kProse && !place->whole) continue;
+    if (reading.needs_spelling && !IsSpelling(words[0].letters, *place, text_)) continue;
     places_.push_back(*place);
     strict += place->strict ? 1 : 0;
   }

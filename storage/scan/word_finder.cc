@@ -202,11 +202,17 @@ const TokenTrie::NearWords& WordFinder::NearWordsOf(const Reading& reading, Form
   constexpr auto kKind = PartRows::Kind::kNear;
   const std::string& letters = query_.WordsIn(reading)[reading.mistyped].letters;
   // The letters come last, so that the key of an earlier keystroke begins this one.
-  const auto rules = 4 * reading.typo_count() + (side == Form::kNames ? 0 : 2) +
+  const auto rules = (reading.needs_spelling ? 16 : 0) + 4 * reading.typo_count() +
+                     (side == Form::kNames ? 0 : 2) +
                      (reading.typos->is_first_letter_fallible() ? 1 : 0);
   const std::string key = static_cast<char>(rules) + letters;
   const CachedRows* known = rows_.Recall(kKind, key);
-  if (known == nullptr) {
+  if (known == nullptr && reading.needs_spelling) {
+    std::vector<WordSpan> words;
+    FindCloseTypos(MarkOf(side), reading, &words);
+    NormalizeSpans(&words);
+    known = &rows_.Keep(kKind, key, {.near = {words, words, {}}});
+  } else if (known == nullptr) {
     const CachedRows* earlier = nullptr;
     for (size_t size = letters.size() - 1; earlier == nullptr && size >= kEarlierBytesMin; --size)
       earlier = rows_.Recall(kKind, std::string_view(key).substr(0, 1 + size));
@@ -233,7 +239,8 @@ void WordFinder::FindTypos(const Reading& reading, Form::Side side, std::vector<
   }
   const auto add = [&](Form::Side own, const std::vector<WordSpan>& words) {
     if (words.empty()) return;
-    forms->push_back({&reading, static_cast<uint32_t>(pieces_.size()), 1, own, 1, true});
+    forms->push_back(
+        {&reading, static_cast<uint32_t>(pieces_.size()), 1, own, 1, !reading.needs_spelling});
     for (const std::vector<WordSpan>* piece : {&words, &near.whole}) {
       pieces_.emplace_back(spans_.size(), spans_.size() + piece->size());
       spans_.insert(spans_.end(), piece->begin(), piece->end());

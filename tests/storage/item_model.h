@@ -334,6 +334,7 @@ class ItemModel {
       options.language = kLanguageRows[test::Below(&random_, kLanguageRows.size())];
     options.strength_min = static_cast<Strength>(test::Below(&random_, 3));
     options.corrects_less = test::Below(&random_, 3) == 0;
+    options.keeps_close_matches = options.match_all || options.synonyms.size() == 1;
     return options;
   }
 

@@ -607,13 +607,14 @@ TEST_CASE("an item is a result if its strongest term is strong enough") {
   }
 }
 
-TEST_CASE("a query that is corrected less keeps its close corrections") {
+TEST_CASE("a query that is corrected less keeps other spellings, and words that contain the term") {
   const auto [typed, text, is_kept] = GENERATE(table<const char*, const char*, bool>({
       {"mohammed", "Muhammad", true},
       {"mohamed", "Muhamad", true},
       {"mohammed ali", "Ali, Muhammad", true},
       {"schuhe", "Laufschuhe", true},
-      {"handschuhe", "Schuhe zur Hand", true},
+      {"handschuhe", "Schuhe zur Hand", false},
+      {"terminal", "Terminus", false},
       {"lederjacke", "Winterjacke", false},
   }));
   RelevanceCatalog catalog{{text}};
@@ -621,6 +622,8 @@ TEST_CASE("a query that is corrected less keeps its close corrections") {
   CHECK_FALSE(catalog.Find(typed).empty());
   catalog.options->corrects_less = true;
   CHECK(catalog.Find(typed).empty() != is_kept);
+  catalog.options->keeps_close_matches = true;
+  CHECK(catalog.Find(typed).empty() == (std::string_view(text) == "Winterjacke"));
 }
 
 TEST_CASE("a word beside digits may have a typo, but the digits may not") {

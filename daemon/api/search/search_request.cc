@@ -179,6 +179,7 @@ std::optional<storage::RelevanceOptions> RelevanceOf(const SearchRequest& reques
   if (scope.synonyms() != nullptr) options.synonyms = scope.synonyms()->For(request.text);
   options.language = storage::LanguageOf(scope.schema->language);
   options.set_strictness(StrictnessOf(request, scope, after));
+  options.keeps_close_matches = scope.protocol <= net::kProtocolFloor;
   return options;
 }
 

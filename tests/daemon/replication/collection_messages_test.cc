@@ -267,10 +267,13 @@ TEST_CASE("The bytes of a search for close results are fixed") {
 
 TEST_CASE("The bytes of a search that is corrected less are fixed") {
   ScanRequest scan = ItemScanRequest();
-  const storage::RelevanceOptions options{.strength_min = storage::Strength::kWeak,
-                                          .corrects_less = true};
+  storage::RelevanceOptions options{
+      .strength_min = storage::Strength::kWeak, .corrects_less = true, .keeps_close_matches = true};
   scan.plan.query = storage::TermQuery{*storage::ItemQuery::Parse("Yo", {}, options), {2}, 1};
   CheckGolden(scan, "01 03 01 fd01 ac02 020173 00 0a 1e 00 00 02 02596f 02 ac02 00 3a 00 00 01");
+  options.keeps_close_matches = false;
+  scan.plan.query = storage::TermQuery{*storage::ItemQuery::Parse("Yo", {}, options), {2}, 1};
+  CheckGolden(scan, "01 03 01 fd01 ac02 020173 00 0a 1e 00 00 02 02596f 02 ac02 00 7a 00 00 01");
 }
 
 TEST_CASE("The bytes of a language and of a synonym's cost are fixed") {
