@@ -5,6 +5,7 @@
 
 #include "cmd/cli/command.h"
 #include "cmd/cli/shell_line.h"
+#include "net/api/search_parameters.h"
 #include "storage/base/text.h"
 #include "storage/record/entry_json.h"
 

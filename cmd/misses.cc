@@ -3,6 +3,7 @@
 
 #include "cmd/cli/command.h"
 #include "net/api/result_kind.h"
+#include "net/api/search_parameters.h"
 #include "storage/base/text.h"
 #include "storage/json/json_source.h"
 

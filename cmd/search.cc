@@ -133,22 +133,27 @@ class Search {
     request_.tags = TagsAsStored(context_);
     AddContextOptions(context_, &request_);
     uint64_t offset = ParseDecimal<uint64_t>(context_.arguments().Value("offset")).value_or(0);
-    for (uint64_t most = net::kSearchLimitMax; more_ && left_ > 0;) {
+    // A ranked page repeats work of the earlier ones, so pages grow until one is too long.
+    constexpr uint64_t kGrowth = 10;
+    for (uint64_t most = net::kLaterPageLimitMax; more_ && left_ > 0;) {
       // The node refuses an offset beyond that.
-      request_.limit = std::min(
-          {left_, most, net::kSearchLimitMax - std::min(offset, net::kSearchLimitMax - 1)});
+      const uint64_t first = net::kSearchLimitMax - std::min(offset, net::kSearchLimitMax - 1);
+      request_.limit = std::min({left_, most, begun_ ? kGrowth * request_.limit : first});
       auto page = context_.client().Search(request_);
       // No node and no client refuses so few of the largest entries.
       constexpr uint64_t kFewEntries = 100;
       if (const net::Problem& problem = context_.client().problem();
           !page.ok() && request_.limit > kFewEntries &&
-          (problem.code == "response_too_large" || problem.http_status == 400)) {
-        most = kFewEntries;
+          (problem.code == "response_too_large" || problem.http_status == 400 ||
+           (problem.http_status != 0 && request_.limit > net::kSearchLimitMax))) {
+        most = std::max(request_.limit / kGrowth, kFewEntries);
         continue;
       }
       offset = 0;
       if (!page.ok()) return context_.FailCall();
       if (!Print(*page)) return kExitPipeClosed;
+      if (page->words.size() < request_.limit)
+        most = std::clamp<uint64_t>(net::kSearchLimitMax, page->words.size(), most);
       const auto drop = [this](net::ContextParameter::Kind kind) {
         return std::erase_if(request_.context, [kind](const auto& one) {
           return net::FindContextParameter(one.first)->kind == kind;

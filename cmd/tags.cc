@@ -1,5 +1,6 @@
 #include "cmd/cli/command.h"
 #include "cmd/tag_option.h"
+#include "net/api/search_parameters.h"
 #include "storage/json/json.h"
 
 namespace trifecta::cmd {

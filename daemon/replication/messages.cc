@@ -143,11 +143,13 @@ storage::SearchPlan ReadPlan(FieldReader* from) {
   storage::SearchPlan plan;
   plan.prefix = from->Prefix();
   plan.after.key = from->Bytes(kKeyBytesMax, "the cursor is too long");
-  plan.limit = from->Number(kPageEntriesMax, "the limit is too high");
+  plan.limit = from->Number(kRankedEntriesMax, "the limit is too high");
   if (plan.limit == 0) from->Fail("the limit is 0");
   const uint8_t flags =
       from->Flags(Plan::kDescending | Plan::kRanked | Plan::kWithValues | Plan::kItems |
                   Plan::kRelevance | Plan::kListing | Plan::kLanguage | Plan::kClauses);
+  if ((flags & Plan::kRanked) == 0 && plan.limit > kPageEntriesMax)
+    from->Fail("the limit is too high");
   const bool has_relevance = (flags & Plan::kRelevance) != 0;
   plan.values = (flags & Plan::kWithValues) != 0;
   if ((flags & ~(Plan::kDescending | Plan::kRanked)) == Plan::kListing) {

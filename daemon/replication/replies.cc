@@ -213,7 +213,7 @@ void PutPage(std::string* to, const storage::Page& page) {
 
 void ReadPage(FieldReader* from, storage::Page* page, size_t pages) {
   page->Clear();
-  const uint64_t count = from->Count(kPageEntriesMax, kPageEntryBytesMin, "too many entries");
+  const uint64_t count = from->Count(kRankedEntriesMax, kPageEntryBytesMin, "too many entries");
   // About as many bytes as come: what words share, and is left out, makes up for the rest.
   if (count > 0) page->Reserve(count, from->left() / pages);
   std::string word;
@@ -372,7 +372,7 @@ Status Decode(std::string_view bytes, ReplyHead* head, SearchReply* reply) {
   return DecodeReply(bytes, head, [reply](FieldReader* from) {
     auto counts = ReadMatchCounts(from);
     reply->bound = from->Bound();
-    reply->ranks.resize(from->Count(kPageEntriesMax, 3, "too many ranks"));
+    reply->ranks.resize(from->Count(kRankedEntriesMax, 3, "too many ranks"));
     for (storage::SortKey& rank : reply->ranks) rank = from->Rank();
     ReadPage(from, &reply->page);
     reply->page.set_counts(std::move(counts));

@@ -10,6 +10,9 @@
 
 namespace trifecta::net {
 
+// The greatest `limit` of a search, and that of a search with `after`.
+inline constexpr size_t kSearchLimitMax = 1'000, kLaterPageLimitMax = 100'000;
+
 struct ContextParameter {
   enum Kind {
     kPlain,

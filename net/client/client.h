@@ -147,9 +147,9 @@ using ExportSink = std::function<Status(const ExportedEntry& entry)>;
 
 struct SearchRequest {
   std::string prefix;
-  std::string after;    // SearchPage::next of the page before; empty: from the start
-  uint64_t limit = 10;  // 1 to kSearchLimitMax
-  std::string order;    // "weight", "asc", "desc"; empty: what the node defaults to
+  std::string after;  // SearchPage::next of the page before; empty: from the start
+  uint64_t limit = 10;
+  std::string order;  // "weight", "asc", "desc"; empty: what the node defaults to
   bool fold = false;
   std::string typos;  // "auto", "0", "1", "2"; empty: what the node defaults to
   bool weights = false;
@@ -165,7 +165,6 @@ struct SearchRequest {
   std::string visitor{};
   std::string delimiter{};  // lists children, unless it is empty
 };
-inline constexpr uint64_t kSearchLimitMax = 1000;
 
 struct FoundItem {
   std::string id;

@@ -38,7 +38,9 @@ inline constexpr uint64_t kFileBytesMax = uint64_t{2} << 30;
 
 // Entries of one page of a search or scan: what a reader may hold at once.
 inline constexpr size_t kPageEntriesMax = 10'000;
-// The keys and values after which such a page ends, unless a client has chosen its size. It is half
+// The same for a ranked search. Each page repeats work of the earlier ones, so they must be few.
+inline constexpr size_t kRankedEntriesMax = size_t{1} << 17;
+// The keys and values after which a page ends, unless a client has chosen its size. It is half
 // of a message between nodes, so a coordinator that merges pages holds a few MB for each replica.
 inline constexpr size_t kPageBytesMax = size_t{4} << 20;
 

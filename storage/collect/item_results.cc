@@ -1,10 +1,10 @@
 #include "storage/collect/item_results.h"
 
 #include <algorithm>
+#include <bit>
 #include <cassert>
 #include <utility>
 
-#include "storage/base/hash.h"
 #include "storage/base/key.h"
 #include "storage/view/older_lookup.h"
 
@@ -55,13 +55,13 @@ bool ItemResults::IsSuperseded(const Candidate& row) {
 
 Status ItemResults::Offer(const Candidate& row) {
   if (query_.parsed->clauses().Excludes(row.bound.key)) return Status::Ok();
-  deadline_.Spend(top_.size() / 4 + query_.parsed->clauses().list().size());
+  deadline_.Spend(std::bit_width(top_.size()) + query_.parsed->clauses().list().size());
   if (IsSuperseded(row)) return Status::Ok();
   const Clauses& clauses = query_.parsed->clauses();
   if (clauses.mask() != nullptr || clauses.phrase() != nullptr) return Verify({&row, 1});
   Hit hit = HitOf(row);
   hit.grading = row.bound.ToGrading();
-  top_.Offer(row.bound, HashBytes(row.bound.key), hit);
+  top_.Offer(row.bound, hit);
   return Status::Ok();
 }
 
@@ -95,42 +95,44 @@ SortKey ItemResults::Match(std::string_view key, uint64_t weight, std::string_vi
   if (!deadline_.SpendOnItem(body)) return {SortKey::kNoMatch};
   SortKey rank = matcher_.KeyOf(key, weight, body);
   rank.key.remove_prefix(lead_.size());
-  if (!deadline_.Spend(matcher_.TakeSteps() + top_.size() / 4)) return {SortKey::kNoMatch};
+  if (!deadline_.Spend(matcher_.TakeSteps() + std::bit_width(top_.size())))
+    return {SortKey::kNoMatch};
   if (!query_.Admits(rank) || !top_.WouldEnter(rank) || !after_.Precedes(rank)) return rank;
   // The page may be cut long before this result, so a large item is read again if it is needed.
-  constexpr size_t kHeldBytesMax = 16 << 10;
-  if (body.size() > kHeldBytesMax) hit.state = {};
+  constexpr size_t kHeldBytesMax = 16 << 20, kSharesMin = 1024;
+  if (body.size() * std::max(top_.size(), kSharesMin) > kHeldBytesMax) hit.state = {};
   if (!deadline_.Hold(top_.size() * hit.state.value.size())) return rank;
   constexpr size_t kUsualMarks = 128;
   marks_.reserve(kUsualMarks);
   hit.first_mark = marks_.size();
   hit.grading = matcher_.Describe(rank, &marks_);
   hit.marks = marks_.size() - hit.first_mark;
-  top_.Offer(rank, HashBytes(rank.key), std::move(hit));
+  top_.Offer(rank, std::move(hit));
   return rank;
 }
 
 Status ItemResults::Fetch(Page* page) {
   constexpr size_t kFetchedAtOnce = 32;
-  for (size_t i = 0, bytes = 0; i < top_.size() && bytes <= bytes_max_;) {
-    TRIFECTA_RETURN_IF_ERROR(Fetch(i, std::min(i + kFetchedAtOnce, top_.size()), page));
+  const std::span results = top_.Sorted();
+  for (size_t i = 0, bytes = 0; i < results.size() && bytes <= bytes_max_;) {
+    TRIFECTA_RETURN_IF_ERROR(
+        Fetch(results.subspan(i, std::min(kFetchedAtOnce, results.size() - i)), page));
     for (; i < page->size(); ++i) bytes += page->state(i).value.size();
     if (!deadline_.Hold(bytes) || !deadline_.Spend(0)) break;
   }
   return deadline_.Spend(0) ? Status::Ok() : Deadline::Exceeded();
 }
 
-Status ItemResults::Fetch(size_t begin, size_t end, Page* page) {
+Status ItemResults::Fetch(std::span<const TopK<Hit>::Hit> results, Page* page) {
   unread_.Clear();
-  for (size_t i = begin; i < end; ++i) {
-    if (top_.payload(i).is_unread()) unread_.Add({KeyOf(top_.key(i).key), WordState()});
+  for (const auto& [rank, hit] : results) {
+    if (hit.is_unread()) unread_.Add({KeyOf(rank.key), WordState()});
   }
   const Result<std::vector<Lookup>> states = ReadRowStates(view_, unread_);
   if (!states.ok()) return states.status();
   auto next = states->begin();
-  for (size_t i = begin; i < end; ++i) {
-    const Hit& hit = top_.payload(i);
-    const std::string_view key = KeyOf(top_.key(i).key);
+  for (const auto& [rank, hit] : results) {
+    const std::string_view key = KeyOf(rank.key);
     WordState state = hit.record == nullptr ? hit.state : hit.record->state();
     if (hit.is_unread()) {
       state = *next++;

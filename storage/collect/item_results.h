@@ -29,9 +29,7 @@ class ItemResults {
 
   const ItemMatcher& matcher() const { return matcher_; }
   // The key of the last result. While there is room for more, one that does not match.
-  SortKey last() const {
-    return top_.full() ? top_.key(top_.size() - 1) : SortKey{SortKey::kNoMatch};
-  }
+  SortKey last() const { return top_.full() ? top_.worst() : SortKey{SortKey::kNoMatch}; }
   bool WouldEnter(const SortKey& row) const { return top_.WouldEnter(row); }
   uint64_t superseded() const { return superseded_; }
 
@@ -53,6 +51,7 @@ class ItemResults {
   }
 
   // Adds the results with their gradings to an empty page, until that exceeds the plan's bytes.
+  // No other call may follow.
   Status Fetch(Page* page);
 
  private:
@@ -72,7 +71,7 @@ class ItemResults {
   std::string_view KeyOf(std::string_view id);
   // Returns the item's sort key, which does not match if the deadline has passed.
   SortKey Match(std::string_view key, uint64_t weight, std::string_view body, Hit hit);
-  Status Fetch(size_t begin, size_t end, Page* page);
+  Status Fetch(std::span<const TopK<Hit>::Hit> results, Page* page);
 
   ItemLayers& layers_;
   const View& view_;

@@ -2,10 +2,12 @@
 #pragma once
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
-#include <cstdint>
+#include <memory_resource>
+#include <span>
 #include <string>
-#include <string_view>
+#include <unordered_set>
 #include <utility>
 #include <vector>
 
@@ -17,57 +19,53 @@ namespace trifecta::storage {
 template <typename Payload>
 class TopK {
  public:
+  struct Hit {
+    SortKey rank;
+    Payload payload;
+  };
+
   // `after` outlives it. `limit` is not 0.
   TopK(const Cursor* after, size_t limit) : after_(*after), limit_(limit) {
-    constexpr size_t kUsualResults = 16, kUsualKeyBytes = 48;
-    hits_.reserve(std::min(limit, kUsualResults) + 1);
-    keys_.reserve(kUsualResults * kUsualKeyBytes);
+    constexpr size_t kUsualResults = 16;
+    hits_.reserve(std::min(limit, kUsualResults));
   }
 
   size_t size() const { return hits_.size(); }
   bool full() const { return hits_.size() == limit_; }
-  // Best first. The bytes of the key are valid until the next Offer.
-  SortKey key(size_t i) const {
-    SortKey key = hits_[i].rank;
-    key.key = {keys_.data() + hits_[i].key_begin, hits_[i].key_bytes};
-    return key;
-  }
-  const Payload& payload(size_t i) const { return hits_[i].payload; }
+  const SortKey& worst() const { return hits_.front().rank; }
 
   // If not, no worse result would either.
-  bool WouldEnter(const SortKey& rank) const {
-    return !full() || ComesFirst(rank, key(size() - 1));
-  }
-  // Equal keys have the same `hash`.
-  bool Has(std::string_view bytes, uint64_t hash) const {
-    for (size_t i = 0; i < size(); ++i) {
-      if (hits_[i].hash == hash && key(i).key == bytes) return true;
+  bool WouldEnter(const SortKey& rank) const { return !full() || ComesFirst(rank, worst()); }
+  // Of two results with one key, the first one counts.
+  void Offer(SortKey rank, Payload payload) {
+    if (!WouldEnter(rank) || !after_.Precedes(rank)) return;
+    const auto [key, is_new] = keys_.emplace(rank.key);
+    if (!is_new) return;
+    rank.key = *key;
+    if (full()) {
+      std::ranges::pop_heap(hits_, kOrder);
+      hits_.pop_back();
     }
-    return false;
+    hits_.push_back({rank, std::move(payload)});
+    std::ranges::push_heap(hits_, kOrder);
   }
-  // Of two results with one key, the first one stays.
-  void Offer(const SortKey& rank, uint64_t hash, Payload payload) {
-    if (!WouldEnter(rank) || !after_.Precedes(rank) || Has(rank.key, hash)) return;
-    size_t place = size();
-    while (place > 0 && ComesFirst(rank, key(place - 1))) --place;
-    hits_.insert(hits_.begin() + place,
-                 {rank, hash, keys_.size(), rank.key.size(), std::move(payload)});
-    keys_.append(rank.key);
-    if (size() > limit_) hits_.pop_back();
+  // Returns the results, the best first. No other call may follow.
+  std::span<const Hit> Sorted() {
+    std::ranges::sort(hits_, kOrder);
+    return hits_;
   }
 
  private:
-  struct Hit {
-    SortKey rank;  // its key is in keys_
-    uint64_t hash;
-    size_t key_begin, key_bytes;
-    Payload payload;
+  static constexpr auto kOrder = [](const Hit& a, const Hit& b) {
+    return ComesFirst(a.rank, b.rank);
   };
 
   const Cursor& after_;
   const size_t limit_;
-  std::vector<Hit> hits_;
-  std::string keys_;
+  std::vector<Hit> hits_;             // a heap
+  std::array<std::byte, 2048> room_;  // NOLINT: for the keys of a usual page
+  std::pmr::monotonic_buffer_resource memory_{room_.data(), room_.size()};
+  std::pmr::unordered_set<std::pmr::string> keys_{&memory_};
 };
 
 }  // namespace trifecta::storage

@@ -11,6 +11,7 @@
 #include <string>
 #include <variant>
 
+#include "storage/base/limits.h"
 #include "storage/base/page.h"
 #include "storage/base/word_range.h"
 #include "storage/match/deadline.h"
@@ -93,7 +94,7 @@ struct SearchPlan {
   std::string prefix{};
   std::variant<ByteRange, PrefixQuery, TermQuery> query{};
   Cursor after{};     // the tier of a word follows from its key: see Ranker::Start
-  size_t limit = 10;  // at most kPageEntriesMax
+  size_t limit = 10;  // at most limit_max()
   // Ranked results come with versions and values, at a lookup per word, and replicas must agree on
   // the values.
   bool values = false;
@@ -116,6 +117,7 @@ struct SearchPlan {
   bool HasMoreAfter(const Page& page) const { return page.is_cut() || page.size() >= limit; }
   Order order() const;
   bool is_ranked() const { return !std::holds_alternative<ByteRange>(query); }
+  size_t limit_max() const { return is_ranked() ? kRankedEntriesMax : kPageEntriesMax; }
   // Whether a match may lack the bytes of the prefix. Ranker::MayMatchBetween says where they lie.
   bool has_scattered_matches() const;
 

@@ -36,8 +36,7 @@ void RankedWalk::Start(const View* view, std::span<const std::string_view> begin
   in_order_ = true;
   opened_ = 0;
   pause_at_ = kFirstPause;
-  given_hashes_.clear();
-  given_.clear();
+  given_ = decltype(given_)();  // clear() would keep the buckets of the longest walk
   has_newer_ = !view->active.empty() || (view->frozen != nullptr && !view->frozen->empty());
   has_typed_ = false;
   wants_typed_ = after == nullptr && !typed.empty();
@@ -487,20 +486,16 @@ bool RankedWalk::Give(uint64_t weight, uint32_t i) {
     if (!*is_newest) return false;
   }
   if (has_newer_ || has_deltas_) {
-    const uint64_t hash = HashBytes(word);
-    const MemtableRecord* const newest =
-        sources_[i].newest || !has_newer_ ? sources_[i].record : view_->FindRecord(word, hash);
+    const MemtableRecord* const newest = sources_[i].newest || !has_newer_
+                                             ? sources_[i].record
+                                             : view_->FindRecord(word, HashBytes(word));
     if (newest != sources_[i].record) {
       PushRecord(*newest, true);
       return false;
     }
     // Both a memtable and a base file lead to a word that was written again; and one that is
     // written while the search goes on may come by at two weights.
-    for (size_t k = 0; k < given_.size(); ++k) {
-      if (given_hashes_[k] == hash && given_[k] == word) return false;
-    }
-    given_hashes_.push_back(hash);
-    given_.push_back(word);
+    if (!given_.insert(word).second) return false;
   }
   in_order_ = in_order_ && ComesFirst(ByWeight(last_.weight, last_.word), ByWeight(weight, word));
   last_ = {weight, word};

@@ -25,6 +25,7 @@
 #include <set>
 #include <span>
 #include <string_view>
+#include <unordered_set>
 #include <vector>
 
 #include "storage/base/entry.h"
@@ -214,9 +215,7 @@ class RankedWalk {
   Place last_{};             // the word that was returned last
   bool in_order_ = true;
   uint64_t opened_ = 0, pause_at_ = 0;
-  // If there are memtables: the words returned so far, and their hashes, which are compared first.
-  std::vector<uint64_t> given_hashes_;
-  std::vector<std::string_view> given_;
+  std::unordered_set<std::string_view> given_;  // if there are memtables: the words returned so far
 };
 
 }  // namespace trifecta::storage

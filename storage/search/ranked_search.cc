@@ -206,13 +206,15 @@ template <typename IsAnswer>
 Status RankedSearch::FillFromWalk(std::span<const std::string_view> beginnings,
                                   const RankedWalk::Place* after, const IsAnswer& is_answer,
                                   size_t limit, Page* page) {
-  while (page->size() < limit) {
+  for (size_t bytes = 0; page->size() < limit && bytes <= plan_.bytes_max;) {
     if (walk_.Next(&deadline_)) {
       if (!deadline_.Spend(walk_.word().size())) return Deadline::Exceeded();
       if (!is_answer(walk_.word())) continue;
       const Result<bool> is_new = IsNewChild(walk_.word());
       if (!is_new.ok()) return is_new.status();
-      if (*is_new) TRIFECTA_RETURN_IF_ERROR(Add(page));
+      if (!*is_new) continue;
+      TRIFECTA_RETURN_IF_ERROR(Add(page));
+      bytes += page->entry_bytes(page->size() - 1);
       continue;
     }
     if (!walk_.paused() || !walk_.status().ok()) return walk_.status();

@@ -1,4 +1,5 @@
 // Collections of items, with real daemons.
+#include <sstream>
 #include <string>
 #include <utility>
 #include <vector>
@@ -366,6 +367,26 @@ TEST_CASE("search --all takes shorter pages if the items are large") {
               "\"}\n");
   CHECK(std::ranges::count(ItemsNode(lines).Out({"search", "deed", "--all", "--ids"}), '\n') ==
         400);
+}
+
+TEST_CASE("search --all lists each match once and in order, through long pages that end early") {
+  const bool has_items = GENERATE(false, true);
+  const auto [count, value_bytes] = GENERATE(table<int, size_t>({{25'000, 1}, {7'000, 4'000}}));
+  std::string lines, expected;
+  for (int i = 0; i < count; ++i) {
+    const int id = 100'000 + i * 7'919 % count;
+    StrAppend(&lines, has_items ? R"({"text":"deed","id":")" : R"({"word":")", id, R"(","weight":)",
+              id, R"(,"value":")", std::string(value_bytes, 'v'), "\"}\n");
+    StrAppend(&expected, 100'000 + count - 1 - i, '\n');
+  }
+  ItemsNode node("");
+  if (has_items) node.Ok({"collection", "create", "c", "--type=items"});
+  node.Out({"load", "--format=ndjson"}, lines);
+  std::istringstream found(
+      node.Out({"search", has_items ? "deed" : "1", "--all", "--ids", "--values"}));
+  std::string ids;
+  for (std::string line; std::getline(found, line);) StrAppend(&ids, line.substr(0, 6), '\n');
+  CHECK((ids == expected));
 }
 
 TEST_CASE("a terminal gets no character that reverses a line") {

@@ -269,6 +269,24 @@ TEST_CASE("search goes from page to page, up to its limit") {
   CHECK(RunAt(server, {"search", "", "-n", "2", "--all"}).status == 2);
 }
 
+TEST_CASE("the pages of search grow until the node refuses one") {
+  CannedServer server([](const CannedRequest& request) {
+    if (Mentions(request.target, "limit=100000"))
+      return Answer(400, R"({"code":"invalid_argument"})");
+    std::string body = R"({"results":["a")";
+    for (int i = Mentions(request.target, "limit=10000") ? 10'000 : 1'000; i > 1; --i)
+      body += R"(,"a")";
+    return Answer(200, body + R"(],"next":"a"})");
+  });
+  CHECK(RunAt(server, {"search", "", "-n", "121000"}).output.size() == 2 * 121'000);
+  std::string limits;
+  for (size_t i = 0; i < 5; ++i) {
+    const std::string target = server.requests()[i].target;
+    limits += target.substr(target.find("&limit=") + 7) + ' ';
+  }
+  CHECK(limits == "1000 10000&after=a 100000&after=a 10000&after=a 10000&after=a ");
+}
+
 TEST_CASE("an incomplete answer of a search is partial") {
   CannedServer server(Always(200, R"({"results":["a"],"next":null,"complete":false})"));
   const ToolResult result = RunAt(server, {"search", "a"});

@@ -129,7 +129,7 @@ std::pair<FakeStore::Words::const_iterator, FakeStore::Words::const_iterator> Fa
 }
 
 Status FakeStore::Search(const SearchPlan& plan, Page* page) const {
-  TRIFECTA_CHECK(plan.limit <= kPageEntriesMax);
+  TRIFECTA_CHECK(plan.limit <= plan.limit_max());
   std::lock_guard lock(mutex_);
   page->Clear();
   TRIFECTA_RETURN_IF_ERROR(read_failure_);

@@ -53,7 +53,11 @@ class OwnSearch final : public SearchCall {
     format.limit = std::min(format.limit, reach);
     if (format.names_value && scope.schema->has_fields())
       format.value_name = ValueNameOf(*scope.schema->rules);
-    format.names_sort = context().coordinator->protocol() > net::kProtocolFloor;
+    const bool is_upgraded = context().coordinator->protocol() > net::kProtocolFloor;
+    format.names_sort = is_upgraded;
+    if (!is_upgraded || !request_.is_ranked() || request_.count != nullptr || request_.distinct)
+      format.limit = std::min(format.limit, kSearchLimitMax);
+    format.is_long = format.limit > kSearchLimitMax;
     return CompileSearch(request_, scope);
   }
 

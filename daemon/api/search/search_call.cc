@@ -12,6 +12,8 @@
 namespace trifecta::daemon {
 namespace {
 
+constexpr size_t kLongPageBytesMax = size_t{16} << 20;
+
 storage::Page Reordered(const storage::Page& page, std::span<const size_t> order) {
   assert(order.size() == page.size());
   storage::Page ordered;
@@ -43,6 +45,7 @@ void SearchCall::Run() {
         schema_ = scope.schema;
         if (std::holds_alternative<storage::TermQuery>(plan->query))
           plan->bytes_max = ResultBytesMax(context_);
+        if (request().format.is_long) plan->bytes_max = kLongPageBytesMax;
         return plan;
       },
       options_,
@@ -66,6 +69,11 @@ void SearchCall::Finish(const Status& status, SearchResult&& result) {
   }
   if (!status.ok()) return Respond(status);
   options_.fresh_since = result.fresh_since;
+  if (request().format.is_long && result.page.is_cut()) {
+    assert(result.page.size() > 1);  // no entry has that many bytes
+    request().format.limit = std::min(request().format.limit, result.page.size() - 1);
+    result.page.set_cut(false);
+  }
   const std::optional<std::vector<size_t>> order = OrderOf(result);
   if (!order) return Run();
   if (distinct && std::holds_alternative<storage::TermQuery>(result.plan.query)) {

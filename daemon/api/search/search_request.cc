@@ -34,7 +34,9 @@ Status ParseEither(const net::Request& from, std::string_view name,
 }
 
 Status ParseSearchLimit(const net::Request& from, std::string_view name, SearchRequest* to) {
-  const Result<uint64_t> limit = NumberParameter(from, name, 1, kSearchLimitMax, to->format.limit);
+  const size_t most =
+      from.Query("after").value_or("").empty() ? kSearchLimitMax : net::kLaterPageLimitMax;
+  const Result<uint64_t> limit = NumberParameter(from, name, 1, most, to->format.limit);
   if (limit.ok()) to->format.limit = *limit;
   to->format.paged = true;
   return limit.status();
@@ -61,8 +63,8 @@ Status ParseSearchTypos(const net::Request& from, std::string_view name, SearchR
 }
 
 constexpr SearchParameter kSearchParameters[] = {
-    {{"limit", R"({"type":"integer","minimum":1,"maximum":1000,"default":10})",
-      "Maximum number of results."},
+    {{"limit", R"({"type":"integer","minimum":1,"maximum":100000,"default":10})",
+      "Maximum number of results. More than 1,000 need after, and such a page may end early."},
      ParseSearchLimit},
     {{"after", kString,
       "Continue after the previous page's \"next\", or after a word with order=asc or desc."},

@@ -14,12 +14,13 @@
 #include "daemon/api/search/distinct.h"
 #include "daemon/api/search/visibility.h"
 #include "daemon/collections/collections.h"
+#include "net/api/search_parameters.h"
 #include "storage/query/ranking.h"
 #include "storage/query/search_plan.h"
 
 namespace trifecta::daemon {
 
-inline constexpr size_t kSearchLimitMax = 1'000;
+using net::kSearchLimitMax;
 
 // What a response contains.
 struct SearchFormat {
@@ -29,6 +30,7 @@ struct SearchFormat {
   bool names_value = false;
   std::string value_name{};  // set once the collection is known
   bool names_sort = false;   // in the cursor, which release 0.7.0 would refuse
+  bool is_long = false;      // its limit exceeds kSearchLimitMax, and it may end before that
 };
 
 // A request, checked as far as that is possible without the type of its collection.

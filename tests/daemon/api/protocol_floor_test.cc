@@ -103,6 +103,33 @@ TEST_CASE_METHOD(BeforeSwitch, "suggestions, their minimum and blocked terms awa
   CHECK(Ask("GET", "team-a/suggest?q=la").status == 200);
 }
 
+TEST_CASE_METHOD(BeforeSwitch, "an exact match leaves only other spellings after the switch") {
+  for (const char* text : {"Terminal", "Terminus", "Tarminel"})
+    Admin("POST", "team-a/items", StrCat(R"({"id":")", text, R"(","text":")", text, R"("})"));
+  const auto found = [this] {
+    return std::string(JsonMember(Native("team-a/search?q=terminal"), "results"));
+  };
+  AddOldNode(known);
+  CHECK(found() == R"(["Terminal","Terminus","Tarminel"])");
+  UseProtocol(net::kProtocolVersion);
+  CHECK(found() == R"(["Terminal","Tarminel"])");
+}
+
+TEST_CASE_METHOD(BeforeSwitch, "only a later page is long, and only after the switch") {
+  std::string lines;
+  for (int i = 0; i < 1'200; ++i) StrAppend(&lines, 'w', i, '\n');
+  REQUIRE(Call("POST", "/api/v1/bulk", lines, AsBearer("full")).status == 200);
+  const auto search = [this](std::string_view query) {
+    return Call("GET", StrCat("/search?q=w&", query), "", AsBearer("full"));
+  };
+  CHECK(search("limit=1001").status == 400);
+  CHECK(search("limit=100001&after=0:w0").status == 400);
+  AddOldNode(known);
+  CHECK(Json(search("limit=100000&after=0:w0"))["results"].array().size() == 1'000);
+  UseProtocol(net::kProtocolVersion);
+  CHECK(Json(search("limit=100000&after=0:w0"))["results"].array().size() == 1'199);
+}
+
 TEST_CASE_METHOD(BeforeSwitch, "a member that the previous release lacks awaits the switch") {
   known.item_members = kNumbersMember.number - 1;
   AddOldNode(known);
