@@ -71,7 +71,7 @@ class Judge {
         record.ended_at > record.deadline + options_.grace + (waits ? options_.failure_wait : 0)) {
       Report(Rule::kLate, record);
     }
-    if (record.outcome != Outcome::kOk) return;
+    if (record.outcome != Outcome::kOk || record.by_former_replica) return;
     if (record.action == Action::kLookup) CheckRead(record, record.word, record.found);
     if (record.action == Action::kSearch) CheckSearch(record);
     if (record.action == Action::kCount) CheckCount(record);

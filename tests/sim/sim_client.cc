@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "net/ring/preference.h"
 #include "storage/base/text.h"
 
 namespace trifecta::sim {
@@ -48,6 +49,7 @@ struct SimClient::Asked {
   std::vector<size_t> operations;
   bool arrived = false;
   bool ended = false;
+  bool by_former_replica = false;
   bool own = false;  // one of those that follow each other
 };
 
@@ -149,6 +151,27 @@ void SimClient::DrawRange(Request* request) {
   if (random_.Below(3) == 0) request->after = words_[random_.Below(words_.size())];
 }
 
+// Whether the node takes itself for a replica of a word with this prefix, unlike a later ring.
+bool SimClient::HasMissedMove(NodeIndex node, std::string_view prefix) const {
+  const auto has_ring = [this](NodeIndex one) {
+    return cluster_->node(one).running() && cluster_->node(one).view() != nullptr;
+  };
+  if (!has_ring(node)) return false;
+  const replication::ClusterView& own = *cluster_->node(node).view();
+  const auto has_it = [&own](const replication::ClusterView& view, const std::string& word) {
+    return net::Contains(net::PreferenceList(view.partition(view.PartitionOfWord(word))), own.self);
+  };
+  for (NodeIndex other = 0; other < cluster_->size(); ++other) {
+    if (!has_ring(other)) continue;
+    const replication::ClusterView& later = *cluster_->node(other).view();
+    const auto has_moved = [&](const std::string& word) {
+      return word.starts_with(prefix) && has_it(own, word) && !has_it(later, word);
+    };
+    if (later.ring->epoch > own.ring->epoch && std::ranges::any_of(words_, has_moved)) return true;
+  }
+  return false;
+}
+
 void SimClient::Send(NodeIndex node, Request request, bool own) {
   auto asked = std::make_shared<Asked>();
   asked->own = own;
@@ -178,6 +201,8 @@ void SimClient::Send(NodeIndex node, Request request, bool own) {
   network.Carry(self_, node, 1, [this, node, asked, request = std::move(request)] {
     // A request that came twice is one to the client's connection.
     if (std::exchange(asked->arrived, true)) return;
+    asked->by_former_replica = request.consistency == Consistency::kOne &&
+                               !IsWrite(request.action) && HasMissedMove(node, request.words[0]);
     Execute(&cluster_->node(node), request, [this, node, asked](Answer answer) {
       cluster_->network().Carry(node, self_, 1, [this, asked, answer] { End(asked, answer); });
     });
@@ -191,6 +216,7 @@ void SimClient::End(const std::shared_ptr<Asked>& asked, const Answer& answer) {
     Record* record = history_->End(operation, answer.outcome, cluster_->now());
     record->found = answer.found > 0;
     record->found_is_known = alone;
+    record->by_former_replica = asked->by_former_replica;
     record->words = answer.words;
     record->count = answer.count;
     record->reason = answer.reason;

@@ -52,6 +52,7 @@ class SimClient {
   Request Draw();
   void DrawMoreWords(Request* request);
   void DrawRange(Request* request);
+  bool HasMissedMove(NodeIndex node, std::string_view prefix) const;
   void Send(NodeIndex node, Request request, bool own);
   void End(const std::shared_ptr<Asked>& asked, const Answer& answer);
 
