@@ -12,7 +12,8 @@
 namespace trifecta::daemon {
 namespace {
 
-constexpr size_t kRoundMatchesMax = 1'000;
+// Each round repeats work of the earlier ones. But a budget must outlast a round.
+constexpr size_t kRoundMatchesMax = 1'000, kUnlimitedRoundMatchesMax = 9'000;
 // After so many, a page that has a result ends.
 constexpr size_t kPageMatchesMax = 100'000;
 
@@ -20,7 +21,7 @@ constexpr size_t kPageMatchesMax = 100'000;
 
 size_t Distinct::MatchesFor(size_t limit) const {
   constexpr size_t kUsualVariants = 5;
-  return std::min(std::max(matches_min, kUsualVariants * (passed + limit + 1)), kRoundMatchesMax);
+  return std::max(matches_min, std::min(kUsualVariants * (passed + limit + 1), kRoundMatchesMax));
 }
 
 Status DistinctPage::Keep(const SearchResult& round, std::span<const size_t> order, size_t taken) {
@@ -93,7 +94,9 @@ Result<bool> DistinctPage::Collect(std::span<const size_t> order, SearchResult* 
   if (goes_on && !gives_up) {
     const ItemView last({}, matches.state(taken - 1).value.bytes());
     distinct_.after = *FormatCursor(*result, taken, last.numbers());
-    distinct_.matches_min = 2 * read_ * wanted() / kept_ - read_;
+    const bool is_limited = budget != nullptr && budget->is_limited();
+    distinct_.matches_min = std::min(2 * read_ * wanted() / kept_ - read_,
+                                     is_limited ? kRoundMatchesMax : kUnlimitedRoundMatchesMax);
     return false;
   }
   SetGroups(gives_up);
