@@ -123,7 +123,8 @@ class Side:
         live = [one for one in self.servers
                 if Path(f"/proc/{one.pid}/stat").read_text().split()[2] != "Z"]
         os.kill(live[-1].pid, signal.SIGKILL)
-        while not any(one["state"] == "down" for one in json.loads(self.servers[0].send(
+        down = {"address": f"127.0.0.1:{live[-1].port}", "state": "down"}
+        while not any(down.items() <= one.items() for one in json.loads(self.servers[0].send(
                 [("GET", "/api/v1/cluster", None)]))["nodes"]):
             time.sleep(0.2)
 

@@ -20,6 +20,8 @@ TEXTS = {
     "john jo": ["John Johnson", "John Stark"],
     "cola .5": ["Cola .5 L", "Cola 0.5 L", "Cola 5 L"],
 }
+# After an exact match, only protocol 7 lists the second text.
+NARROWED = ["Terminal", "Terminus"]
 COLORS = ["red", "green", "blue", "white", "black", "pink"]
 
 
@@ -28,7 +30,7 @@ class Spellings:
 
     def __init__(self, old_node: Node) -> None:
         expect(200, old_node, "PUT", PATH, '{"type":"items","ranking":"relevance"}')
-        names = itertools.product(itertools.chain(*TEXTS.values()), COLORS)
+        names = itertools.product(itertools.chain(*TEXTS.values(), NARROWED), COLORS)
         items = [{"id": str(i), "text": " ".join(name), "weight": i * 37 % 101}
                  for i, name in enumerate(names)]
         expect(200, old_node, "POST", f"{PATH}/bulk", "\n".join(map(json.dumps, items)), NDJSON)
@@ -43,6 +45,11 @@ class Spellings:
             require(found == self._old[query],
                     f"'{query}' on {node.name}, in pages of {limit} with consistency "
                     f"{consistency}, returned {found}, not {self._old[query]}")
+        texts = NARROWED if node.protocol() == 7 else NARROWED[:1]
+        for consistency in consistencies:
+            found = all_pages(node, NARROWED[0], consistency, 4)
+            require(sorted(found) == sorted(map(" ".join, itertools.product(texts, COLORS))),
+                    f"'{NARROWED[0]}' on {node.name} returned {found}")
 
 
 def all_pages(node: Node, query: str, consistency: str, limit: int, path: str = PATH) -> list[str]:
