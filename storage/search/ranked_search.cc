@@ -214,7 +214,8 @@ Status RankedSearch::FillFromWalk(std::span<const std::string_view> beginnings,
       if (!is_new.ok()) return is_new.status();
       if (!*is_new) continue;
       TRIFECTA_RETURN_IF_ERROR(Add(page));
-      bytes += page->entry_bytes(page->size() - 1);
+      if (!deadline_.Hold(bytes += page->entry_bytes(page->size() - 1)))
+        return Deadline::Exceeded();
       continue;
     }
     if (!walk_.paused() || !walk_.status().ok()) return walk_.status();

@@ -38,6 +38,7 @@ class RankedSearch {
   // The lead of the prefix must be complete. `cache` is of the view's layers. `counts_hold`: as
   // LiveCounts needs it (storage/view/live_counts.h).
   RankedSearch(const View& view, ResultCache* cache, const SearchPlan& plan, bool counts_hold);
+  ~RankedSearch() { deadline_.Release(); }  // whoever keeps the page accounts for it
 
   // Whether best first is the order of bytes, since nothing has a weight: then the search for that
   // order finds the same, in half the time.

@@ -83,6 +83,13 @@ void StartSearch(const ApiContext& context, const Request& request, Result<Searc
   options->partial = search->partial;
   search->viewer = Viewer(*request.grant);
   search->budget = NewSearchBudget(context, request, 1);
+  // What a long page takes until its response is written, apart from its values.
+  constexpr size_t kResultBytes = 512;
+  if (const size_t limit = search->format.limit;
+      limit > kSearchLimitMax && !search->budget->Hold(kResultBytes * limit)) {
+    response = net::ResponseFor(MemoryClaim::Refusal());
+    return;
+  }
   if (collection->name.empty() || collection->generation) search->may_be_logged = false;
   const bool is_query = search->after.empty() && search->format.offset == 0 &&
                         (search->count == nullptr || !search->count->value_text);

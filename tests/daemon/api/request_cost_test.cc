@@ -64,6 +64,12 @@ TEST_CASE("Large responses of both search routes are charged to the node's memor
   });
 }
 
+TEST_CASE("A long page is charged to the node's memory before it is searched") {
+  CostlyShop api(1, "0");
+  api.CheckIsCharged(
+      [&] { return api.Call("GET", "/search?limit=100000&after=0:a", "", AsBearer("full")); });
+}
+
 TEST_CASE("The tags of highlights are charged to the node's memory, even for one hit") {
   CostlyShop api(1, StrCat('"', CopiesOfText("x ", 5'000), '"'));
   api.CheckIsCharged([&] {
