@@ -117,8 +117,8 @@ Status CarryOver(KeySpace* keys, const Scope& scope, const RecordRules& fields,
                HasRecord(put.value) && HasSameBaseWeight(state, put)) {
       put.weight = kNoWeight;  // so that concurrent clicks stay too
     }
-    if (lacks_parts(put)) {
-      const bool is_item = IsItemBody(state.value.bytes());
+    const bool is_item = IsItemBody(state.value.bytes());
+    if (lacks_parts(put) && (put.weight == kNoWeight || (!is_item && !state.value.empty()))) {
       const uint64_t weight =
           is_item ? WeightToKeep(state, fields, published, had_order) : state.weight;
       surviving.push_back(put.key);
