@@ -206,7 +206,9 @@ template <typename IsAnswer>
 Status RankedSearch::FillFromWalk(std::span<const std::string_view> beginnings,
                                   const RankedWalk::Place* after, const IsAnswer& is_answer,
                                   size_t limit, Page* page) {
-  for (size_t bytes = 0; page->size() < limit && bytes <= plan_.bytes_max;) {
+  // The cache would take a first page that ends early for all matches.
+  const size_t bytes_max = plan_.after.empty() ? SIZE_MAX : plan_.bytes_max;
+  for (size_t bytes = 0; page->size() < limit && bytes <= bytes_max;) {
     if (walk_.Next(&deadline_)) {
       if (!deadline_.Spend(walk_.word().size())) return Deadline::Exceeded();
       if (!is_answer(walk_.word())) continue;

@@ -66,6 +66,17 @@ TEST_CASE_METHOD(LargeItemStore, "a cut page is neither cached nor counted as al
   }
 }
 
+TEST_CASE_METHOD(LargeItemStore, "a cut page of ranked words is not cached as all matches") {
+  Put(5, 1);
+  SearchPlan plan{.prefix = lead + "100", .query = PrefixQuery{.typos = {1}}, .values = true};
+  Page page;
+  for (const size_t bytes : {size_t{1}, SIZE_MAX}) {
+    plan.bytes_max = bytes;
+    REQUIRE(store->Search(plan, &page).ok());
+    CHECK(page.size() == (bytes == 1 ? 1 : 5));
+  }
+}
+
 TEST_CASE_METHOD(LargeItemStore,
                  "a write that deletes many large values reports each, and survives a restart") {
   Put(400, 100'000);
