@@ -185,6 +185,7 @@ Status SimCollections::ChangeGeneration(CollectionRequest* request) {
     return generation.status();
   }
   const std::optional<Generation> hidden = request->hidden;
+  if (hidden) request->generation = hidden;  // a block may complete the publish from its intent
   TRIFECTA_RETURN_IF_ERROR(hidden ? collections_.Publish(request->name, *hidden, {}, options)
                                   : collections_.Drop(request->name, options).status());
   if (!flaws_.no_lease_wait) Wait([this](Task wake) { collections_.AfterLeases(std::move(wake)); });
