@@ -177,6 +177,15 @@ class ListDetector {
     if (shape_.is_exact && !shape_.comment_mark.empty())
       return OfFilter("a sorted list whose first line may be a comment or a word",
                       StrCat("grep -v '^", shape_.comment_mark, '\''));
+    // Hunspell's dictionaries begin with the number of their words.
+    const bool has_number = IsDigits(lines_[0].substr(0, lines_[0].find_first_of(" \t")));
+    const size_t flagged = Count(HasAffixFlags);
+    if ((has_number && sample_.file_name.ends_with(".dic")) ||
+        (flagged * 5 > lines_.size() && (has_number || (flagged >= kJudgedLines && !is_dump_)))) {
+      return OfFilter("words with dictionary affix flags",
+                      StrCat("sed -E ", has_number ? "-e 1d " : "",
+                             R"(-e 's,([^\\])/.*,\1,; s,(\t| [a-z]{2}:).*,,; s,\\/,/,g')"));
+    }
     const bool has_weights = Most(HasTab) && !Most(HasOddTab);
     if (!(is_dump_ && has_weights) &&
         HasRanks(has_weights ? WordLines::kBehind : WordLines::kBefore))
@@ -203,16 +212,7 @@ class ListDetector {
     if (lines_.size() > 1 && NearlyAll(HasMarkedCount))
       return OfFilter("a word, a mark and a number per line",
                       R"(sed -E 's/[^0-9]([0-9]+)$/\t\1/')");
-    // Hunspell's dictionaries begin with the number of their words.
-    const bool has_number = IsDigits(lines_[0].substr(0, lines_[0].find_first_of(" \t")));
-    const size_t flagged = Count(HasAffixFlags);
-    if ((has_number && sample_.file_name.ends_with(".dic")) ||
-        (flagged * 5 > lines_.size() && (has_number || (flagged >= kJudgedLines && !is_dump_)))) {
-      return OfFilter(
-          "words with dictionary affix flags",
-          StrCat("sed -E ", has_number ? "-e 1d " : "", R"(-e 's,(/|\t| [a-z]{2}:).*,,')"));
-    }
-    if (Most(HasTab)) return Finding::OfOption("tab-separated columns", "field", "1");
+    if (Most(HasTab)) return OfFilter("tab-separated columns", "cut -f1");
     return sample_.is_whole && lines_.size() == 1 ? FindWordsInOneLine() : Finding();
   }
 

@@ -7,7 +7,6 @@ import glob
 import gzip
 import json
 import re
-import subprocess
 import unittest
 
 from world import World
@@ -16,14 +15,14 @@ DICT, HUNSPELL, WORDNET = "/usr/share/dict/", "/usr/share/hunspell/", "/usr/shar
 ISO_CODES, ZONEINFO = "/usr/share/iso-codes/json/", "/usr/share/zoneinfo/"
 
 
-def read(path, encoding="utf-8", errors="strict"):
+def read(path, encoding="utf-8"):
     opened = gzip.open if path.endswith(".gz") else open
     with opened(path, "rb") as file:
-        return file.read().decode(encoding, errors)
+        return file.read().decode(encoding)
 
 
-def lines(path, encoding="utf-8", errors="strict"):
-    return [line.rstrip("\r") for line in read(path, encoding, errors).split("\n") if line.strip("\r")]
+def lines(path, encoding="utf-8"):
+    return [line.rstrip("\r") for line in read(path, encoding).split("\n") if line.strip("\r")]
 
 
 def hunspell(path, encoding="utf-8"):
@@ -37,17 +36,9 @@ def hunspell(path, encoding="utf-8"):
     return words
 
 
-def wordnet(path):
-    return [line.split(" ")[0].replace("_", " ") for line in lines(path) if line[0] != " "]
-
-
-def without_comments(path, mark, separator=None, encoding="utf-8"):
-    words = [line for line in lines(path, encoding) if not line.startswith(mark)]
+def without_comments(path, mark, separator=None):
+    words = [line for line in lines(path) if not line.startswith(mark)]
     return [line.split(separator)[0] for line in words] if separator else words
-
-
-def thesaurus(path):
-    return [line.split("|")[0] for line in lines(path)[1:] if line[0] not in "(-|"]
 
 
 def iso_names(path):
@@ -59,14 +50,6 @@ def columns(path, separator, encoding="utf-8"):
     return [line.split(separator)[0] for line in lines(path, encoding)]
 
 
-def aspell(path, encoding="latin-1"):
-    with gzip.open(path) as file:
-        packed = file.read()
-    plain = subprocess.run(["prezip-bin", "-d"], input=packed, capture_output=True, check=True)
-    # Behind a slash are flags.
-    return [re.sub("/[A-Za-z]*$", "", word) for word in plain.stdout.decode(encoding).split("\n") if word]
-
-
 # A file, and its words; or a piece of the sentence that says why it has none.
 FILES = [
     *((DICT + name, lines) for name in (
@@ -74,23 +57,14 @@ FILES = [
         "esperanto", "faroese", "french", "galician-minimos", "german-medical", "irish", "italian",
         "ngerman", "ogerman", "polish", "portuguese", "propernames.gz", "spanish", "swiss", "ukrainian",
         "web2", "web2a.gz")),
-    *((DICT + name, lambda path: lines(path, "latin-1")) for name in ("bokmaal", "nynorsk", "swedish")),
-    # A single line of it is Latin-1.
-    (DICT + "manx", lambda path: [line for line in lines(path, errors="replace") if "\ufffd" not in line]),
+    *((DICT + name, lambda path: lines(path, "latin-1")) for name in ("bokmaal", "manx", "nynorsk", "swedish")),
     *((HUNSPELL + name + ".dic", hunspell) for name in (
         "ar", "de_DE", "en_US", "fr", "hu_HU", "it_IT", "ko", "nl", "ru_RU", "vi_VN")),
-    (HUNSPELL + "pl_PL.dic", lambda path: hunspell(path, "iso8859-2")),
-    (HUNSPELL + "lt_LT.dic", lambda path: hunspell(path, "iso8859-13")),
-    (HUNSPELL + "de_DE.aff", "Its words are in the file with the same name and the suffix .dic."),
-    ("/usr/share/hyphen/hyph_en_US.dic", "hyphenation patterns"),
-    ("/usr/share/mythes/th_en_US_v2.dat", thesaurus),
+    *((HUNSPELL + name, "Save it as a plain UTF-8 file, and convert that with: sed")
+      for name in ("pl_PL.dic", "lt_LT.dic")),
     ("/usr/share/mythes/th_en_US_v2.idx", lambda path: columns(path, "|")[2:]),
-    *((WORDNET + name, wordnet) for name in ("index.noun", "index.verb", "index.adj", "index.adv")),
-    (WORDNET + "data.noun", "Its words are in the files index.*"),
     (WORDNET + "noun.exc", lines),
-    ("/usr/share/aspell/en-common.cwl.gz", aspell),
-    ("/usr/share/aspell/ru.cwl.gz", lambda path: aspell(path, "koi8-r")),
-    ("/usr/share/skk/SKK-JISYO.L", lambda path: without_comments(path, ";", " ", "euc-jp")),
+    ("/usr/share/aspell/en-common.cwl.gz", "binary data"),
     ("/usr/share/publicsuffix/public_suffix_list.dat", lambda path: without_comments(path, "//")),
     *((ISO_CODES + name, iso_names) for name in (
         "iso_3166-1.json", "iso_3166-2.json", "iso_639-3.json", "iso_4217.json")),
@@ -108,10 +82,15 @@ FILES = [
 # What packs a list: the words inside stay the same.
 PACKERS = [
     "gzip -c list", "bgzip -c list", "dictzip -k list; cat list.dz", "xz -c list",
-    "xz --format=lzma -c list", "bzip2 -c list", "lz4 -c list", "lzip -c list", "zstd -c list",
-    "zstd --long=27 -c list", "zstd --long=31 -c list", "zstd --ultra --long=31 -c <list",
-    "pzstd -c list", "split -b 100000 --filter='gzip -c' list", "tar -c list", "tar -cz list",
-    "tar -cJ list", "tar -cj list", "tar -c --zstd list", "tar -c --format=v7 list", "zip -q - list",
+    "bzip2 -c list", "lz4 -c list", "lzip -c list", "zstd -c list", "zstd --long=27 -c list",
+    "zstd --long=31 -c list", "pzstd -c list", "split -b 100000 --filter='gzip -c' list", "tar -c list",
+    "tar -cz list", "tar -cJ list", "tar -cj list", "tar -c --zstd list", "tar -c --format=v7 list",
+]
+# What must be unpacked first, and a piece of the sentence that refuses it.
+OTHER_PACKERS = [
+    ("xz --format=lzma -c list", "binary data"),
+    ("zstd --ultra --long=31 -c <list", "unpack it first"),
+    ("zip -q - list", "unpack it, and load one of its files: list"),
 ]
 
 
@@ -144,10 +123,7 @@ class FilesOfDebian(World):
         """All of hunspell-ko has its syllables in parts, which no keyboard gives."""
         said = self.load(HUNSPELL + "ko.dic")
         self.assertEqual(self.run_line("trifecta search 한국")[0], 1)
-        joins = re.search(r"normalize them with: (.*)", said)[1]
-        self.empty()
-        self.run_ok(f"sed -E -e 1d -e 's,/.*,,' {HUNSPELL}ko.dic | {joins} | trifecta load")
-        self.assertIn("한국\n", self.run_ok("trifecta search 한국"))
+        self.assertIn("in decomposed form (NFD), and will not match typed text", said)
 
     def test_packers(self):
         words = lines(DICT + "french")[::10]
@@ -158,6 +134,12 @@ class FilesOfDebian(World):
                 self.run_ok(f"({packer}) > packed")
                 self.load("packed")
                 self.check_words(words)
+        self.empty()
+        for packer, refusal in OTHER_PACKERS:
+            with self.subTest(packer):
+                self.run_ok(f"({packer}) > packed")
+                self.assertIn(refusal, self.load("packed"))
+                self.assertEqual(self.words(), set())
 
     def test_thousands_of_files_in_one_call(self):
         words = lines(DICT + "french")

@@ -125,7 +125,7 @@ class PostgresqlSync(World):
         self.sql("DELETE FROM products WHERE price > 5000")
         self.check_sync(4, "more than a quarter")
         self.sql("TRUNCATE products")
-        self.check_sync(2, "Nothing was sent")
+        self.check_sync(4, "would lose all of its")
         self.sql("ALTER ROLE shop_sync PASSWORD 'other'")
         self.check_sync(4, "authentication failed")
         self.assertEqual(self.dump(), before)

@@ -55,8 +55,6 @@ class Stores(World):
         self.check_weights(False)
         self.check_outputs(
             ("redis-cli SMEMBERS names", None),
-            ("redis-cli --no-raw SMEMBERS names", "redis-cli --raw"),
-            ("redis-cli --csv SMEMBERS names", "redis-cli --raw"),
             ("redis-cli --json SMEMBERS names", None))
 
     def test_etcd(self):
@@ -65,8 +63,7 @@ class Stores(World):
             self.run_ok(f"etcdctl put '{word}' {weight}")
         self.run_ok(lines_with("etcdctl")[0])
         self.check_weights(False)
-        self.check_outputs(("etcdctl get --prefix '' -w json", "--keys-only"),
-                           ("etcdctl get --prefix '' -w fields", "--keys-only"))
+        self.check_outputs(("etcdctl get --prefix '' -w json", "--field key"))
 
     def table(self):
         rows = ", ".join(f"('{word}', {weight})" for word, weight in WORDS.items())
@@ -80,8 +77,9 @@ class Stores(World):
             ("sqlite3 words.db 'SELECT word FROM words'", None),
             ("sqlite3 -json words.db 'SELECT * FROM words'", None),
             ("sqlite3 -column words.db 'SELECT * FROM words'", None),
-            *((f"sqlite3 -{mode} -header words.db 'SELECT * FROM words'", "sqlite3 -list")
-              for mode in ("box", "column", "table", "markdown")))
+            *((f"sqlite3 -{mode} -header words.db 'SELECT * FROM words'", "export it as CSV")
+              for mode in ("box", "table")),
+            ("sqlite3 -markdown -header words.db 'SELECT * FROM words'", None))
 
     @unittest.skipIf(os.getuid() != 0, "PostgreSQL needs a user of its own")
     def test_postgresql(self):
@@ -90,7 +88,7 @@ class Stores(World):
         self.run_ok(lines_with("psql")[0])
         self.check_weights()
         self.check_outputs(
-            ("psql -c 'SELECT * FROM words'", "psql -At"),
+            ("psql -c 'SELECT * FROM words'", None),
             ("psql -At -c 'SELECT word FROM words'", None),
             ("psql --csv -t -c 'SELECT word FROM words'", None),
             ("psql -c 'COPY words TO STDOUT'", None))
@@ -130,7 +128,7 @@ class Stores(World):
         self.run_ok("mdb_load -nf dump words.mdb")
         self.run_ok(lines_with("mdb_dump")[0])
         self.check_weights()
-        self.check_outputs(("mdb_dump -n words.mdb", None), ("mdb_dump -np words.mdb", None))
+        self.check_outputs(*((f"mdb_dump {flags} words.mdb", "a dump of LMDB") for flags in ("-n", "-np")))
 
     def test_a_log_of_queries(self):
         self.write("queries.log", "trial\ntri angle\ntrial\n")

@@ -94,7 +94,8 @@ TEST_CASE("lists are recognised with the way in which they hold their words") {
 TEST_CASE("what is not a list of words is refused, with the command or flags that load it") {
   const std::string_view binary =
       "binary data, or text in UTF-16 without a byte order mark, whose encoding must be named";
-  const std::string_view hunspell = R"(sed -E -e 1d -e 's,(/|\t| [a-z]{2}:).*,,')";
+  const std::string_view hunspell =
+      R"(sed -E -e 1d -e 's,([^\\])/.*,\1,; s,(\t| [a-z]{2}:).*,,; s,\\/,/,g')";
   const std::string_view bullets = R"(sed -E 's/^([-*]|[0-9]+[.)]) +//')";
   struct {
     std::string_view sample, name, command;
@@ -106,6 +107,9 @@ TEST_CASE("what is not a list of words is refused, with the command or flags tha
       {"tri angle  120  \nzebra      7    \n", "a word and a number per line", " --format counts"},
       {"1 the\n2 of\n3 that\n", "a word and its rank per line", " --format ranked"},
       {"the\t1\nof\t2\nthat\t3\n", "a word and its rank per line", " --format ranked"},
+      {"3\nab/69\t1\nab/69\t2\ncd/7\t3\n", "words with dictionary affix flags", hunspell, "hu.dic"},
+      {"┌───────┐\n│ trial │\n└───────┘\n", "a table that is drawn for reading; export it as CSV",
+       ""},
       {"red fox$99\nsea lion$12\n", "a word, a mark and a number per line",
        R"(sed -E 's/[^0-9]([0-9]+)$/\t\1/')"},
       {"Report\t\nlamp\t9\ndesk\t5\n", "only the first line has no weight, so it may be a title",
@@ -174,7 +178,8 @@ TEST_CASE("lists stay lists unless most of their lines have another reading") {
     paths += StrCat("text/css", i, "\nEurope/Rome", i, "\n/usr/share/doc/lib", i, "/NEWS\n");
   }
   CHECK(KindOf(ranked).flags == " --field 2 --format ranked");
-  CHECK(KindOf(flagged).command == R"(sed -E -e 's,(/|\t| [a-z]{2}:).*,,')");
+  CHECK(KindOf(flagged).command ==
+        R"(sed -E -e 's,([^\\])/.*,\1,; s,(\t| [a-z]{2}:).*,,; s,\\/,/,g')");
   CHECK_FALSE(KindOf(paths).refused);
   CHECK(KindOf(paths).note.empty());
   CHECK_FALSE(KindOf("The Fellowship of the Ring, or the Hobbits\n").refused);
