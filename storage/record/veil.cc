@@ -345,6 +345,18 @@ std::vector<DetailView> Veil::ShownDetails(const ItemView& item) const {
   return details;
 }
 
+std::string Veil::JoinShownDetails(const ItemView& item) const {
+  if (item.details().empty() || former_ != nullptr || InterimFor(item) != nullptr) return "";
+  const Origin origin = Origin::Of(item);
+  if (origin.HasEditedDetails() ||
+      (fields_ != nullptr && (!IsCurrent(item, origin) || IsAhead(origin))))
+    return "";
+  std::string joined;
+  for (const DetailView& one : ShownDetails(item))
+    StrAppend(&joined, joined.empty() ? "" : " ", one.text);
+  return joined;
+}
+
 std::optional<Item> Veil::Cover(const ItemView& item, bool* hides_weight) const {
   if (const Veil* const stricter = InterimFor(item)) {
     std::optional<Item> shown = stricter->Cover(item, hides_weight);

@@ -65,6 +65,9 @@ class Veil {
   std::optional<Item> Cover(const ItemView& item, bool* hides_weight = nullptr) const;
   // If Cover returns an item, that has no details. A search may still show these, one by one.
   std::vector<DetailView> ShownDetails(const ItemView& item) const;
+  // Those as one text, which needs no match. It is empty unless the present fields alone have made
+  // them.
+  std::string JoinShownDetails(const ItemView& item) const;
   // The work that Cover spends on the item's record, in the steps of storage::Deadline.
   size_t StepsToCover(const ItemView& item) const;
 

@@ -66,13 +66,17 @@ class Bulk {
         upload_(context, request),
         writer_(context, call.collection, call, call.options) {
     if (call.sync) unlisted_.emplace(context, request, call.options, *call.sync);
-    if (!call.is_whole) writer_.CarryOverParts(call.sync.has_value());
+    // A dry run with other fields stands for a replacement, which keeps fewer clicks.
+    if (!call.is_whole)
+      writer_.CarryOverParts(call.sync && !(call.is_dry_run && !call.fields.empty()));
+    if (call.is_dry_run) writer_.StoreNothing(&dry_run_);
   }
 
   Response Run() {
     if (const Status usable = writer_.Begin(); !usable.ok()) return net::ResponseFor(usable);
     if (const Status kept = CheckBasis(); !kept.ok()) return net::ResponseFor(kept);
     is_new_ = !writer_.settings();
+    if (is_new_) unlisted_.reset();
     if (call_.patches() && !call_.records && !HasJsonObjects(type_)) {
       return Unsupported(
           "op=update requires application/x-ndjson or application/json, or records=true");
@@ -84,14 +88,16 @@ class Bulk {
                  kWorkbookMediaType));
     }
     Result<ImportOptions> options =
-        fields_.Adopt(!is_new_ && writer_.settings()->type == CollectionType::kItems, is_new_);
+        fields_.Adopt(is_new_ ? call_.is_dry_run && !call_.fields.empty()
+                              : writer_.settings()->type == CollectionType::kItems,
+                      is_new_);
     if (!options.ok()) return net::ResponseFor(options.status());
     importer_.emplace(std::move(*options)).Follow(fields_.rules());
     importer_->on_finding = [this](const Finding& found) { findings_.Add(found); };
     Result<bool> more = BeginBody();
     if (!more.ok() && (call_.records || type_ == BodyType::kFile))
       return BodyProblem(more.status());
-    if (const Status refused = CheckPlan(); !refused.ok()) return net::ResponseFor(refused);
+    if (auto refusal = JudgePlan()) return std::move(*refusal);
     if (more.ok() && !*more) {
       return Unsupported(
           "the body is not a JSON array: put the objects in [ ], or send one per line with "
@@ -119,8 +125,10 @@ class Bulk {
     if (more.ok() && failure_.ok()) failure_ = Finish();
     (void)writer_.Wait();  // so that the totals are final
     TakeRejectedPatches();
-    writer_.AddTotalsTo(context_.metrics);
-    LogDeletions(more.ok() && failure_.ok() && !stopped_);
+    if (!call_.is_dry_run) {
+      writer_.AddTotalsTo(context_.metrics);
+      LogDeletions(more.ok() && failure_.ok() && !stopped_);
+    }
     if (stopped_ && failure_.ok())
       return Rejection(errors_.back(), "all earlier lines are stored, and no later ones", true);
     const bool adds_up = call_.operation == WriteCall::kIncrement;
@@ -143,11 +151,15 @@ class Bulk {
  private:
   static constexpr size_t kSampleBytes = 16 * 1024;
 
-  Status CheckPlan() const {
-    if (importer_->plan().has_items && settings_ && !has_items_)
-      return {StatusCode::kWrongCollectionType,
-              "the file has items, but the collection holds words"};
-    return RefusalOf(*importer_);
+  std::optional<Response> JudgePlan() const {
+    const ImportPlan& plan = importer_->plan();
+    if (plan.has_items && settings_ && !has_items_)
+      return net::ResponseFor(
+          {StatusCode::kWrongCollectionType, "the file has items, but the collection holds words"});
+    if (!plan.is_refused()) return std::nullopt;
+    JsonWriter finding;
+    WriteFinding(plan.refusal, &finding);
+    return BodyProblem(RefusalOf(*importer_), StrCat(R"("findings":[)", finding.Take(), ']'));
   }
 
   // Moves to the next line that is written or rejected. A status says that the body broke off.
@@ -216,7 +228,8 @@ class Bulk {
   Result<bool> BeginBody() {
     constexpr size_t kTableSampleBytes = size_t{256} << 10;
     ByteSource bytes = SourceOfBody(body_);
-    Adopt(writer_.settings());
+    Adopt(fields_.rules() ? writer_.settings().value_or(CollectionSettings{CollectionType::kItems})
+                          : writer_.settings());
     FileText* text = nullptr;
     if (call_.records || type_ == BodyType::kFile) {
       TRIFECTA_RETURN_IF_ERROR(upload_.Open(std::move(bytes), type_ != BodyType::kNdjson));
@@ -280,13 +293,22 @@ class Bulk {
   void FollowHiddenBy() {
     hidden_by_ = importer_->entry().hidden_by;
     const Result<net::SettingValues> settings = SettingsOfHiddenBy(hidden_by_);
-    if (settings.ok()) failure_ = writer_.AdoptSettings(*settings);
+    if (call_.is_dry_run && !writer_.scope().schema->has_fields()) {
+      hides_alike_ = settings.status();
+      return;
+    }
+    if (settings.ok() && !call_.is_dry_run) failure_ = writer_.AdoptSettings(*settings);
     hides_alike_ = settings.ok() ? CheckHidesAlike(*settings, writer_.scope()) : settings.status();
   }
 
   Status FinishSync() {
     unlisted_->EndList(rejected_ > 0);
     TRIFECTA_RETURN_IF_ERROR(writer_.Wait());
+    if (call_.is_dry_run) {
+      const Status counted = unlisted_->Count(writer_.scope(), std::nullopt);
+      loses_too_much_ = counted.code() == StatusCode::kTooMuchLoss;
+      return counted.ok() || loses_too_much_ ? StoreRest() : counted;
+    }
     const BulkWriter::Totals& totals = writer_.totals();
     TRIFECTA_RETURN_IF_ERROR(unlisted_->Count(
         writer_.scope(), submitted_ ? std::optional(totals.words - totals.existed) : std::nullopt));
@@ -342,7 +364,7 @@ class Bulk {
   Status SubmitBefore(uint64_t line) {
     lexicon_ = context_.members->lexicon();  // a body may come for hours
     // A sync that loses too much should change nothing, so its rows wait for the end of the body.
-    if (!submitted_ && unlisted_ && unlisted_->IsGuarded(writer_.scope()) &&
+    if (!submitted_ && !call_.is_dry_run && unlisted_ && unlisted_->IsGuarded(writer_.scope()) &&
         held_bytes_ < kUploadBytesMax) {
       const size_t bytes = writer_.Hold(line - 1);
       held_bytes_ += bytes;
@@ -363,7 +385,7 @@ class Bulk {
   }
 
   // The members of the answer, without braces.
-  std::string Counters(bool cut_short) const {
+  std::string Counters(bool cut_short) {
     const BulkWriter::Totals totals = writer_.totals();
     const uint64_t fresh = totals.words - totals.existed;
     JsonWriter json;
@@ -372,7 +394,8 @@ class Bulk {
       json.Key("deleted").Number(totals.existed).Key("missing").Number(fresh);
     } else {
       const uint64_t missing = totals.missing;
-      json.Key("added").Number(fresh - missing).Key("existing").Number(totals.existed);
+      const uint64_t added = call_.is_dry_run ? dry_run_.CountAdded() : fresh - missing;
+      json.Key("added").Number(added).Key("existing").Number(totals.words - missing - added);
       if (!call_.may_create() || missing > 0) json.Key("missing").Number(missing);
     }
     if (unlisted_)
@@ -380,6 +403,12 @@ class Bulk {
           .Number(unlisted_->unlisted())
           .Key("deleted")
           .Number(unlisted_->deleted());
+    if (call_.is_dry_run)
+      json.Key("changed")
+          .Number(dry_run_.CountChanged())
+          .Key("examples")
+          .Strings(dry_run_.examples());
+    if (loses_too_much_) json.Key("too_much_loss").Bool(true);
     if (totals.blocked > 0) json.Key("blocked").Number(totals.blocked);
     WriteRejectedLines(rejected_, errors_, &json);
     if (!ignored_columns_.empty()) json.Key("ignored_columns").Strings(ignored_columns_);
@@ -387,12 +416,13 @@ class Bulk {
       WriteFindings(found, &json);
     if (!cut_short && is_new_ && has_items_ && writer_.settings())
       json.Key("ranking").String(RankingSettingOf(writer_.scope()));
-    if (cut_short) json.Key("durable_through_line").Number(totals.through_line);
+    if (cut_short && !call_.is_dry_run)
+      json.Key("durable_through_line").Number(totals.through_line);
     const std::string object = json.EndObject().Take();
     return object.substr(1, object.size() - 2);
   }
 
-  Response Done() const {
+  Response Done() {
     // Until the switch, the CLI of the previous release may send such a batch.
     if (rejected_ > 0 && writer_.totals().words == 0 &&
         context_.coordinator->protocol() > net::kProtocolFloor)
@@ -402,7 +432,7 @@ class Bulk {
     return response;
   }
 
-  Response Rejection(const RejectedLine& bad, std::string_view effect, bool cut_short) const {
+  Response Rejection(const RejectedLine& bad, std::string_view effect, bool cut_short) {
     const bool is_value = bad.reason.code() == StatusCode::kInvalidValue;
     return net::ProblemResponse(422,
                                 is_value     ? "invalid_value"
@@ -428,6 +458,8 @@ class Bulk {
   bool is_sampling_ =
       !HasJsonObjects(type_) && type_ != BodyType::kTable && type_ != BodyType::kFile;
   std::string sample_;  // the first lines
+  DryRun dry_run_{request_};
+  bool loses_too_much_ = false;  // of a dry run
   BulkWriter writer_;
   BulkFields fields_{context_, call_, type_, &writer_};
   std::optional<UnlistedItems> unlisted_;       // of a sync
@@ -481,13 +513,12 @@ std::vector<ApiRoute> BulkRoutes() {
                 "/api/v1/bulk",
                 RunBulk,
                 {"op", "on_error", "on_repeat", "existing", "raw_weights", "sheet", "encoding",
-                 "consistency"},
+                 "sync", "force", "dry_run", "consistency"},
                 net::Lane::kStream,
                 true};
   bulk.problem_of = TypeProblem;
   ApiRoute named = InCollection(bulk, "/api/v1/collections/*/bulk");
-  named.parameters.insert(named.parameters.end(),
-                          {"records", "fields", "sync", "force", "basis", "whole"});
+  named.parameters.insert(named.parameters.end(), {"records", "fields", "basis", "whole"});
   return {bulk, named};
 }
 

@@ -16,9 +16,8 @@ Status ParseSync(const net::Request& request, BulkCall* call) {
   if (!force.ok()) return force.status();
   if (*sync == 0) return *force == 1 ? InvalidArgument("force requires sync") : Status::Ok();
   call->sync = {.is_forced = *sync == 2, .accepts_loss = *force == 1};
-  return call->records && call->operation == WriteCall::kAdd
-             ? Status::Ok()
-             : InvalidArgument("sync requires records=true and op=add");
+  return call->operation == WriteCall::kAdd ? Status::Ok()
+                                            : InvalidArgument("sync requires op=add");
 }
 
 }  // namespace
@@ -39,12 +38,17 @@ Result<BulkCall> ParseBulkCall(const net::Request& request) {
   if (!records.ok()) return records.status();
   const Result<size_t> whole = ChoiceParameter(request, "whole", {"false", "true"});
   if (!whole.ok()) return whole.status();
+  const Result<size_t> dry_run = ChoiceParameter(request, "dry_run", {"false", "true"});
+  if (!dry_run.ok()) return dry_run.status();
   const Result<CallOptions> options = CallOptionsOf(request);
   if (!options.ok()) return options.status();
   BulkCall call{
       {static_cast<WriteCall::Operation>(*operation)}, *on_error == 1, *options, *collection};
   call.existing = *existing == 1 && call.operation == WriteCall::kIncrement;
   call.records = *records == 1;
+  call.is_dry_run = *dry_run == 1;
+  if (call.is_dry_run && call.operation == WriteCall::kDelete)
+    return InvalidArgument("dry_run cannot be combined with op=delete");
   const Result<size_t> on_repeat = ChoiceParameter(request, "on_repeat", {"reject", "last"});
   if (!on_repeat.ok()) return on_repeat.status();
   call.takes_last = *on_repeat == 1;
@@ -54,9 +58,9 @@ Result<BulkCall> ParseBulkCall(const net::Request& request) {
     return InvalidArgument("sheet and encoding require records=true or application/octet-stream");
   call.fields = WithoutJsonSpace(request.Query("fields").value_or(""));
   TRIFECTA_RETURN_IF_ERROR(CheckTrialFields(call.fields));
-  if (!call.fields.empty() &&
-      !(call.records && collection->generation && call.operation == WriteCall::kAdd))
-    return InvalidArgument("fields requires records=true, op=add and a generation");
+  if (!call.fields.empty() && !(call.records && (collection->generation || call.is_dry_run) &&
+                                call.operation == WriteCall::kAdd))
+    return InvalidArgument("fields requires records=true, op=add, and a generation or dry_run");
   TRIFECTA_RETURN_IF_ERROR(ParseSync(request, &call));
   call.existing |= call.records && call.patches();
   call.raw_weights = *raw == 1;

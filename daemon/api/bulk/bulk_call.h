@@ -18,6 +18,7 @@ struct BulkCall : WriteCall {
   bool takes_last = false;    // see ImportOptions
   std::optional<SyncOptions> sync{};
   bool is_whole = false;  // the entries take nothing from those that they replace
+  bool is_dry_run = false;
 
   bool patches() const { return operation == kPatch; }
 };

@@ -66,7 +66,8 @@ Result<ImportOptions> BulkFields::Adopt(bool has_items, bool is_new) {
 
 // A part of a file would be numbered differently, and overwrite other items.
 Status BulkFields::CheckNumberedIdsStay() const {
-  if (!fields_->numbers_repeats || call_.operation != WriteCall::kAdd || call_.sync)
+  if (!fields_->numbers_repeats || call_.operation != WriteCall::kAdd || call_.sync ||
+      !writer_.settings())
     return Status::Ok();
   const Result<storage::Page> first =
       EntryPager(context_.coordinator, writer_.scope())
@@ -105,6 +106,7 @@ Status BulkFields::TakeGivenFields() {
 }
 
 Result<Lookup> BulkFields::FindStored(std::string_view id) const {
+  if (!writer_.settings()) return Lookup();
   return context_.coordinator->Find(writer_.scope().KeyOf(id),
                                     call_.options.ForPart(context_.request_timeout));
 }

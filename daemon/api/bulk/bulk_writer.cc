@@ -110,6 +110,7 @@ Status BulkWriter::Resolve(const CallOptions& options) {
 }
 
 Status BulkWriter::AdoptSettings(const net::SettingValues& settings) {
+  assert(dry_run_ == nullptr);
   TRIFECTA_RETURN_IF_ERROR(Resolve(QuorumOptions()));
   if (scope_.schema->has_fields()) return Status::Ok();
   Collections& collections = coordinator_->collections();
@@ -127,7 +128,7 @@ Status BulkWriter::AdoptSettings(const net::SettingValues& settings) {
 }
 
 Result<size_t> BulkWriter::Prepare() {
-  if (next_.empty()) return 0;
+  if (next_.empty() || dry_run_ != nullptr) return 0;
   const CallOptions options = options_.ForPart(batch_time_);
   TRIFECTA_RETURN_IF_ERROR(Resolve(options));
   if (!may_meet_blocks_) return 0;
@@ -179,8 +180,9 @@ Status BulkWriter::SubmitNext(uint64_t last_line) {
                             : published.status();
     if (!read.ok()) return failure_ = read.WithNothingDone();
   }
-  unchanged_ =
-      carries_over_ ? RemoveUnchangedItems(coordinator_, options_.ForPart(batch_time_), &next_) : 0;
+  unchanged_ = carries_over_ && dry_run_ == nullptr
+                   ? RemoveUnchangedItems(coordinator_, options_.ForPart(batch_time_), &next_)
+                   : 0;
   std::swap(storing_, next_);
   next_.Clear();
   storing_lines_ = std::exchange(next_lines_, {});
@@ -240,6 +242,11 @@ void BulkWriter::Store(uint64_t skipped, uint64_t last_line) {
     outcome->set_value(status.ok() ? Result<Totals>(Count(written, skipped, last_line)) : status);
   };
   if (storing_.empty()) return report(Status::Ok(), {});
+  if (dry_run_ != nullptr) {
+    const auto tried = dry_run_->Try(is_resolved_ ? coordinator_ : nullptr, storing_.all(),
+                                     clock_->WallMilliseconds(), options_.ForPart(batch_time_));
+    return tried.ok() ? report(Status::Ok(), *tried) : report(tried.status().WithNothingDone(), {});
+  }
   const size_t cost = CostOfBatch(storing_);
   admission->turn = pacer_->AwaitTurn(cost, options_.ForPart(batch_time_).deadline);
   admission->slot = window_->Enter(cost, options_.deadline);

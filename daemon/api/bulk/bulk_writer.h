@@ -12,6 +12,7 @@
 
 #include "daemon/api/api.h"
 #include "daemon/api/bulk/bulk_report.h"
+#include "daemon/api/bulk/dry_run.h"
 #include "daemon/api/write_call.h"
 #include "daemon/coordinator/coordinator.h"
 #include "storage/base/status.h"
@@ -60,6 +61,8 @@ class BulkWriter {
     carries_over_ = true;
     is_sync_ = is_sync;
   }
+  // The batches go there instead, and the collection is not created. It must outlive this object.
+  void StoreNothing(DryRun* dry_run) { dry_run_ = dry_run; }
   // The lines follow these fields, and not those of the collection.
   void ExpectFields(std::shared_ptr<const RecordRules> fields) {
     given_fields_ = std::move(fields);
@@ -110,6 +113,7 @@ class BulkWriter {
   BulkWindow* const window_;
   BulkPacer* const pacer_;
   trifecta::Clock* const clock_;
+  DryRun* dry_run_ = nullptr;
   CollectionRef collection_;
   Scope scope_;
   bool is_resolved_ = false;  // until then, the keys of `next_` lack their lead

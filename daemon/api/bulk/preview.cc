@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <variant>
 #include <vector>
 
 #include "daemon/api/bulk/bulk_body.h"
@@ -35,6 +36,15 @@ constexpr size_t kPreviewedItems = 10, kPlainColumnsMax = 256;
 // Of the stored items that a preview holds.
 constexpr size_t kPreviewBytesMax = size_t{16} << 20;
 
+// Whether a collection of words would take all that the file has.
+bool IsWordList(FileText* text) {
+  Importer importer({.takes_last = true});
+  const ImportPlan& plan = importer.plan();
+  if (!importer.Open(text).ok() || plan.has_items || !plan.unread.empty()) return false;
+  return std::holds_alternative<WordLines>(plan.shape) ||
+         (!plan.is_refused() && (plan.table() == nullptr || plan.table()->Unused().empty()));
+}
+
 class Preview {
  public:
   // `given` is the checked parameter `fields`, or empty. `scope` may not exist.
@@ -61,6 +71,8 @@ class Preview {
       AppendJsonString(&(file_members_ = R"("sheet":)"), sheet->name);
       file_members_.append(R"(,"sheets":)").append(JsonWriter().Strings(sheet->names).Take());
     }
+    if (IsWordList(&text))
+      StrAppend(&file_members_, file_members_.empty() ? "" : ",", R"("words":true)");
     TRIFECTA_RETURN_IF_ERROR(ChooseForFile(&text));
     if (Adopt()) TRIFECTA_RETURN_IF_ERROR(DeriveFile(&upload));
     if (text.failure().code() != StatusCode::kDataDamaged) return text.failure();

@@ -1,29 +1,15 @@
 #include "daemon/api/bulk/unlisted_items.h"
 
 #include <algorithm>
-#include <cassert>
 
 #include "daemon/api/entry_pages.h"
 #include "daemon/api/metrics.h"
-#include "storage/base/hash.h"
 #include "storage/base/key.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon {
 
-Status UnlistedItems::List(std::string_view id) {
-  constexpr size_t kFirstIds = 4'096;
-  if (listed_.size() == listed_.capacity()) {
-    const size_t more = std::max(kFirstIds, listed_.size() / 2);
-    TRIFECTA_RETURN_IF_ERROR(request_.Reserve(more * sizeof(uint64_t)));
-    listed_.reserve(listed_.size() + more);
-  }
-  listed_.push_back(HashBytes(id));
-  return Status::Ok();
-}
-
 Status UnlistedItems::Visit(const Scope& scope, const auto& visit) const {
-  assert(std::ranges::is_sorted(listed_));
   if (!began_.ok()) return began_.status();
   for (EntryPager pager(context_.coordinator, scope); !pager.has_ended();) {
     const Result<storage::Page> page =
@@ -31,16 +17,15 @@ Status UnlistedItems::Visit(const Scope& scope, const auto& visit) const {
     if (!page.ok()) return page.status();
     for (size_t i = 0; i < page->size(); ++i) {
       const std::string_view id = TextOf(page->word(i));
-      TRIFECTA_RETURN_IF_ERROR(visit(id, page->state(i).version < *began_ &&
-                                             !std::ranges::binary_search(listed_, HashBytes(id))));
+      TRIFECTA_RETURN_IF_ERROR(
+          visit(id, page->state(i).version < *began_ && !listed_.Contains(id)));
     }
   }
   return Status::Ok();
 }
 
 void UnlistedItems::EndList(bool has_rejected_lines) {
-  std::ranges::sort(listed_);
-  listed_.erase(std::unique(listed_.begin(), listed_.end()), listed_.end());
+  listed_.Sort();
   // The item of a rejected line would seem to be unlisted.
   may_delete_ = !has_rejected_lines || sync_.is_forced;
 }

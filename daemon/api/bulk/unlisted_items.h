@@ -1,13 +1,13 @@
-// The second half of a bulk request with `sync`: finds the items that its body lacked, and
+// The second half of a bulk request with `sync`: finds the entries that its body lacked, and
 // deletes them unless a guard objects.
 #pragma once
 
 #include <cstdint>
 #include <optional>
 #include <string_view>
-#include <vector>
 
 #include "daemon/api/bulk/bulk_writer.h"
+#include "daemon/api/bulk/key_hashes.h"
 #include "daemon/api/routes.h"
 
 namespace trifecta::daemon {
@@ -17,21 +17,21 @@ struct SyncOptions {
   bool accepts_loss = false;  // of any number of items, whatever max_loss says
 };
 
-// An object serves one request. It keeps eight bytes for each id, so two ids with the same hash can
-// only make it spare an item. It also spares the items that were written after the request began.
+// An object serves one request. Two ids with the same hash can only make it spare an item. It also
+// spares the items that were written after the request began.
 class UnlistedItems {
  public:
   // `context` and `request` must outlive this object.
   UnlistedItems(const ApiContext& context, const net::Request& request, const CallOptions& options,
                 const SyncOptions& sync)
       : context_(context),
-        request_(request),
         options_(options),
         sync_(sync),
-        began_(context.coordinator->Stamp()) {}
+        began_(context.coordinator->Stamp()),
+        listed_(request) {}
 
   // Notes an id of the body. Fails if the node has no memory for it.
-  Status List(std::string_view id);
+  Status List(std::string_view id) { return listed_.Add(id); }
   // Call it after the last call of List.
   void EndList(bool has_rejected_lines);
   // Whether the loss of too many items refuses this request.
@@ -50,11 +50,10 @@ class UnlistedItems {
   Status Visit(const Scope& scope, const auto& visit) const;
 
   const ApiContext& context_;
-  const net::Request& request_;
   const CallOptions options_;
   const SyncOptions sync_;
   const Result<Version> began_;
-  std::vector<uint64_t> listed_;  // hashes; EndList sorts them
+  KeyHashes listed_;
   bool may_delete_ = false;
   uint64_t unlisted_ = 0, deleted_ = 0;
 };

@@ -51,6 +51,13 @@ class OwnSearch final : public SearchCall {
                     StrCat("a search key allows a limit of at most ", reach,
                            format.offset > 0 ? ", together with offset" : ""));
     format.limit = std::min(format.limit, reach);
+    if (request_.count != nullptr) {
+      if (reach != SIZE_MAX) format.reach = reach;
+      format.dates = request_.count->stats;
+      std::erase_if(format.dates, [&scope](const std::string& name) {
+        return !scope.schema->rules->styles[name].has_dates();
+      });
+    }
     if (format.names_value && scope.schema->has_fields())
       format.value_name = ValueNameOf(*scope.schema->rules);
     const bool is_upgraded = context().coordinator->protocol() > net::kProtocolFloor;

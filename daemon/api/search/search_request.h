@@ -28,9 +28,11 @@ struct SearchFormat {
   bool weights = false, values = false, explain = false;
   bool paged = false;  // it says where the next page begins
   bool names_value = false;
-  std::string value_name{};  // set once the collection is known
-  bool names_sort = false;   // in the cursor, which release 0.7.0 would refuse
-  bool is_long = false;      // its limit exceeds kSearchLimitMax, and it may end before that
+  std::string value_name{};          // set once the collection is known
+  std::optional<size_t> reach{};     // of a search key; likewise
+  std::vector<std::string> dates{};  // among the numbers with statistics; likewise
+  bool names_sort = false;           // in the cursor, which release 0.7.0 would refuse
+  bool is_long = false;  // its limit exceeds kSearchLimitMax, and it may end before that
 };
 
 // A request, checked as far as that is possible without the type of its collection.

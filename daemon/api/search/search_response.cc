@@ -105,6 +105,8 @@ Status AppendFoundItems(const VisibleResult& result, size_t begin, size_t end, b
     AppendShownMembers(
         &items, item,
         result.hides_weights() ? std::nullopt : std::optional(CurrentWeight(state, now)));
+    if (const std::string_view details = result.UnhiddenDetails(i); !details.empty())
+      AppendJsonString(&items.append(R"(,"details":)"), details);
     if (const auto meters = clauses.MetersTo(item)) StrAppend(&items, R"(,"distance":)", *meters);
     if (i < result.pinned()) items.append(R"(,"pinned":true)");
     const auto marks = result.page().marks(i);
@@ -278,6 +280,8 @@ Status WriteSearchResult(const SearchRequest& request, const VisibleResult& resu
   } else if (format.paged) {
     body->append(R"(,"next":null)");
   }
+  if (format.reach) StrAppend(body, R"(,"reach":)", *format.reach);
+  if (!format.dates.empty()) AppendJsonStrings(&body->append(R"(,"dates":)"), format.dates);
   if (count != nullptr) AppendCounts(*count, *page.counts(), shown, body);
   if (!result.missing().empty()) {
     body->append(R"(,"complete":false,"missing":)");

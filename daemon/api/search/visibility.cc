@@ -209,6 +209,8 @@ Result<VisibleResult> Visibility::Redact(SearchResult result, size_t begin, size
     if (!shown) continue;
     assert(shown->id == item.id() && RecordOf(*shown).empty());
     if (page.is_graded(i)) RedactGrading(item, *shown, i, &page);
+    visible.details_.resize(page.size());
+    visible.details_[i] = veil_.JoinShownDetails(item);
     visible.stored_.resize(page.size());
     visible.stored_[i] = std::exchange(page.state(i).value, EncodeItem(*shown, HalfLifeOf(body)));
   }

@@ -25,6 +25,10 @@ class VisibleResult {
   size_t pinned() const { return result_.pinned(); }
   bool has_items() const { return std::holds_alternative<storage::TermQuery>(plan().query); }
   bool hides_weights() const { return hides_weights_; }
+  // If the entry has lost its details because some are private: the others, joined.
+  std::string_view UnhiddenDetails(size_t i) const {
+    return i < details_.size() ? details_[i] : std::string_view();
+  }
   // The memory of its entries' bodies.
   size_t bytes() const;
 
@@ -49,6 +53,7 @@ class VisibleResult {
 
   SearchResult result_;
   std::vector<Value> stored_;  // by entry, up to all of them: the body that was replaced, or none
+  std::vector<std::string> details_;  // likewise
   bool hides_weights_ = false;
 };
 

@@ -190,7 +190,8 @@ TEST_CASE_METHOD(DetailsApi, "a private detail finds its item, and gives neither
   for (const char* query : {"marker", "markre", "tolkein+marker"})
     CheckFindsUnseen(query, "buyer.name", "Marker");
   CHECK(MatchedFields("tolkein+marker") == kByTolkien);
-  CHECK_THAT(First("tolkien"), !Contains(R"("details":)") && !Contains("matched_details"));
+  CHECK_THAT(First("tolkien"), Contains(R"("details":"J.R.R. Tolkien")") && !Contains("Marker") &&
+                                   !Contains("matched_details"));
 }
 
 TEST_CASE_METHOD(DetailsApi, "a detail is hidden at once, without deriving its item again") {

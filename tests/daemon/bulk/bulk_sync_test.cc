@@ -60,13 +60,28 @@ TEST_CASE_METHOD(SyncApi, "items with numbered ids take a sync, but no further r
   CHECK(Part(synced, "deleted") == "1");
 }
 
-TEST_CASE_METHOD(SyncApi, "a sync is refused for anything but added records") {
-  const net::Response response =
-      Post(GENERATE("team-a/bulk?sync=true", "team-a/bulk?records=true&op=delete&sync=true",
-                    "team-a/bulk?records=true&sync=yes"),
-           "sku,name\n1,Lamp\n", "text/csv");
+TEST_CASE_METHOD(SyncApi, "a sync is refused for anything but an add") {
+  const net::Response response = Post(
+      GENERATE("team-a/bulk?op=increment&sync=true", "team-a/bulk?records=true&op=delete&sync=true",
+               "team-a/bulk?records=true&sync=yes"),
+      "sku,name\n1,Lamp\n", "text/csv");
   CHECK(response.status == 400);
   CHECK_THAT(response.body, Catch::Contains("sync"));
+}
+
+TEST_CASE_METHOD(SyncApi, "a sync of words deletes the others, only in its own collection") {
+  const std::string path = GENERATE("/api/v1", "/api/v1/collections/fruit");
+  Headers headers = AsBearer("full");
+  headers.emplace_back("content-type", "text/plain");
+  const auto post = [&](std::string_view query, std::string_view body) {
+    return Call("POST", StrCat(path, "/bulk", query), body, headers);
+  };
+  CHECK(Part(post("?sync=true", "apple\t5\npear\nplum\n"), "added") == "3");
+  CHECK(ProblemOf(post("?sync=true", "fig\n")) == "409 too_much_loss");
+  CHECK(Part(post("?sync=true", "apple\nfig\npear\n"), "deleted") == "1");
+  CHECK(Call("GET", path + "/search?q=&weights=true", {}, AsBearer("full")).body ==
+        R"({"results":["apple","fig","pear"],"weights":[5,0,0]})");
+  CHECK(Texts() == R"(["Lamp","Rug","Desk","Chair"])");
 }
 
 TEST_CASE_METHOD(SyncApi, "a sync deletes an item whose version is ahead of the wall clock") {
