@@ -1,10 +1,11 @@
-// A real Chromium without a window, driven through Debian's chromedriver: W3C WebDriver over HTTP, so
-// that nothing has to be installed from npm.
+// A real browser without a window, driven by W3C WebDriver, so that nothing has to be installed from npm.
+// It is Chromium, through Debian's chromedriver, or Firefox if TRIFECTA_BROWSER is firefox.
 import { spawn } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
+import { Marionette } from './marionette.mjs';
 
 // `./dev browser` installs the packages of package.json here, and the tests leave their screenshots beside them.
 export const output = fileURLToPath(new URL('../../build/browser/', import.meta.url));
@@ -12,6 +13,10 @@ export const packages = output + 'node_modules/';
 
 // More than anything here ever takes; a busy machine takes its time.
 const PATIENCE_MS = Number(process.env.TRIFECTA_BROWSER_PATIENCE_MS ?? 60_000);
+
+export const isFirefox = process.env.TRIFECTA_BROWSER === 'firefox';
+// The options of a test that needs Chromium's DevTools protocol.
+export const CHROMIUM_ONLY = { skip: isFirefox && 'it needs the DevTools protocol' };
 
 export const DOWN = '\uE015', UP = '\uE013', LEFT = '\uE012', ENTER = '\uE007', ESCAPE = '\uE00C', TAB = '\uE004';
 export const ALT = '\uE00A', CONTROL = '\uE009', BACKSPACE = '\uE003';
@@ -63,12 +68,14 @@ export async function startNode(directory, ...args) {
 
 export class Browser {
   static async open() {
+    if (isFirefox) return Firefox.open();
     const match = await start('chromedriver', ['--port=0'], /successfully on port (\d+)/);
     const browser = new Browser();
     browser.url = `http://127.0.0.1:${match[1]}/session`;
     const { sessionId } = await browser.call('POST', '', {
       capabilities: {
         alwaysMatch: {
+          acceptInsecureCerts: true,
           'goog:loggingPrefs': { browser: 'WARNING' },
           'goog:chromeOptions': {
             binary: '/usr/bin/chromium',
@@ -114,6 +121,17 @@ export class Browser {
   async type(selector, text) {
     await this.call('POST', `/element/${await this.element(selector)}/value`, { text });
   }
+  // The keys go to whatever has the focus.
+  press(keys) {
+    return this.call('POST', '/actions', { actions: [{ type: 'key', id: 'keyboard',
+      actions: [...keys].flatMap(value => [{ type: 'keyDown', value }, { type: 'keyUp', value }]) }] });
+  }
+  tabTo(selector) {
+    return until('the focus on ' + selector, async () => {
+      await this.press(TAB);
+      return this.run('return document.activeElement.matches(arguments[0])', selector);
+    });
+  }
   async click(selector) {
     await this.call('POST', `/element/${await this.element(selector)}/click`, {});
   }
@@ -134,9 +152,10 @@ export class Browser {
       { features: [{ name: 'prefers-color-scheme', value: scheme }] });
   }
   // What the browser complained about since the last call, its content security policy included.
+  // The causes of failed searches, which the elements write there, are left out.
   async complaints() {
     const entries = await this.call('POST', '/se/log', { type: 'browser' });
-    return entries.map(entry => entry.message);
+    return entries.map(entry => entry.message).filter(message => !/trifecta-\w+: search failed: /.test(message));
   }
   // Rules of WCAG 2.2 that a program can check, contrast among them.
   accessibilityFaults() {
@@ -151,4 +170,17 @@ export class Browser {
     writeFileSync(`${output}${name}.png`, data, 'base64');
   }
   close() { return this.call('DELETE', ''); }
+}
+
+class Firefox extends Browser {
+  static async open() {
+    const browser = new Firefox();
+    browser.marionette = await Marionette.open(start);
+    return browser;
+  }
+
+  call(method, path, body) { return this.marionette.call(method, path, body); }
+  pretend(wanted) { return this.marionette.pretend(wanted); }
+  async complaints() { return []; }
+  async screenshot(name) { writeFileSync(`${output}firefox ${name}.png`, await this.call('GET', '/screenshot'), 'base64'); }
 }

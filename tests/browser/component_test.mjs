@@ -1,4 +1,4 @@
-// Tests <trifecta-search> in Chromium, in pages of another origin than the node that serves it.
+// Tests <trifecta-search> in a browser, in pages of another origin than the node that serves it.
 // `./dev browser` runs it, with the variables of search_box_test.mjs.
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
@@ -7,7 +7,7 @@ import http from 'node:http';
 import { tmpdir } from 'node:os';
 import { after, before, test } from 'node:test';
 import {
-  ALT, Browser, CONTROL, DOWN, ENTER, ESCAPE, LEFT, TAB, UP, packages, startNode, stopAll, until,
+  ALT, BACKSPACE, Browser, CHROMIUM_ONLY, CONTROL, DOWN, ENTER, ESCAPE, LEFT, TAB, UP, isFirefox, packages, startNode, stopAll, until,
 } from './browser.mjs';
 
 const bin = process.env.TRIFECTA_BIN;
@@ -41,6 +41,7 @@ let page = { html: '', headers: {} };
 const held = { query: null, responses: [] };
 async function serve(request, response) {
   const url = new URL(request.url, origin);
+  if (url.pathname === '/late.js') return held.responses.push({ send: () => response.writeHead(302, { Location: node + '/trifecta-search.js' }).end() });
   if (!url.pathname.startsWith('/api/')) {
     response.writeHead(200, { 'Content-Type': 'text/html; charset=utf-8', ...page.headers });
     return response.end(page.html);
@@ -95,7 +96,7 @@ async function open(attributes = {}, { script = '', inside = '', head = '', arou
   const all = { url: node + '/api/v1/collections/cities', key, label: 'City', ...attributes };
   const listed = Object.entries(all).filter(([, value]) => value !== null).map(([name, value]) => `${name}='${value}'`);
   page = { headers, html: `<!DOCTYPE html><html lang="en"><title>Test</title><link rel="icon" href="data:,">
-    <meta name="color-scheme" content="light dark">${head}
+    <meta name="color-scheme" content="light dark">${headers['Content-Security-Policy'] ? '' : '<style>html { background: Canvas }</style>'}${head}
     <script ${script} src="${node}/trifecta-search.js"></script>
     <main><h1>Test</h1><form action="/submitted">
     ${around.replace('BOX', `<trifecta-search ${listed.join(' ')}>${inside}</trifecta-search>`)}
@@ -114,6 +115,11 @@ const texts = selector => `[...document.querySelectorAll('${selector}')].map(one
 const lists = (...expected) => becomes(texts('.trifecta-text'), expected);
 const says = pattern => until(String(pattern), async () => pattern.test(await evaluate(
   `box.querySelector('.trifecta-message').checkVisibility() && box.querySelector('[role=status]').textContent`)));
+// The visitor gets a plain message, and the event has the cause.
+const fails = async cause => {
+  await says(/^Search is unavailable\. Try again\.$/);
+  assert.match(await evaluate('events.error.at(-1).message'), cause);
+};
 const active = () => evaluate(`document.getElementById(input.getAttribute('aria-activedescendant'))?.textContent`);
 const isOpen = () => evaluate(`box.querySelector('.trifecta-popup').checkVisibility()`);
 
@@ -150,10 +156,10 @@ test('near and boost reorder an open list, which shows distances in the language
   await setOnBox({ boost: '["kind=Big Box:10"]' });
   await lists('Shop North', 'Shop Online', 'Shop South');
   await setOnBox({ boost: '[' });
-  await says(/the boost attribute/);
+  await fails(/the boost attribute/);
 });
 
-test('near="auto" sends the rounded place of a visitor who agrees, and works for one who declines', async () => {
+test('near="auto" sends the rounded place of a visitor who agrees, and works for one who declines', CHROMIUM_ONLY, async () => {
   await browser.moveTo({ latitude: -33.05012, longitude: -70.00034 });
   await openStores({ near: 'auto', within: 2000 });
   await find('s');
@@ -261,10 +267,11 @@ test("a form gets the chosen item's id, until the text is edited or the form is 
   }
 });
 
+// These keep a page out of the back/forward cache. Under no-store, Firefox would restore no control at all.
+const UNCACHED = { head: '<script>addEventListener("unload", () => {})</script>', headers: isFirefox ? {} : { 'Cache-Control': 'no-store' } };
+
 test('after Back, the box shows the item that the form would submit', async () => {
-  // An unload listener keeps the page out of the back/forward cache.
-  await open({ name: 'city' }, { head: '<script>addEventListener("unload", () => {})</script>',
-    headers: { 'Cache-Control': 'no-store' } });
+  await open({ name: 'city' }, UNCACHED);
   await find('spring');
   await press(UP + ENTER);
   await browser.visit(origin + '/submitted');
@@ -315,6 +322,93 @@ test('a form is invalid while the text of its id is being looked up', async () =
   await hasState('Munich', 'muc', true);
 });
 
+test('a script that sets the value changes the form at once, and a reset restores the attribute', async () => {
+  await open({ name: 'city', value: 'nyc' }, GIVEN);
+  const setValue = id => browser.run("box.value = arguments[0]; return [box.value, new FormData(input.form).get('city')]", id);
+  assert.deepEqual(await setValue('muc'), ['muc', 'muc']);
+  await hasState('Munich', 'muc', true);
+  assert.deepEqual(await setValue(''), ['', null]);
+  await find('half');
+  await setValue('');
+  await hasState('', null, true);
+  await evaluate('input.form.reset()');
+  await hasState('Big Apple', 'nyc', true);
+});
+
+test('an edit that is taken back keeps the id', async () => {
+  await open({ name: 'city', value: 'nyc' }, GIVEN);
+  await press(' ');
+  await hasState('Big Apple ', null, true);
+  await press(BACKSPACE);
+  await hasState('Big Apple', 'nyc', true);
+});
+
+test('while its text cannot be looked up, the id is sent and a message says so, until the node or a new key answers', async () => {
+  for (const [given, restore] of [[{ key: key + 'x' }, () => setOnBox({ key })], [{ url: '/api/v1/collections/later', key: keyFor('-C', 'later') },
+    () => load('collections/later/bulk', cities)]]) {
+    await open({ name: 'city', value: 'muc', required: '', ...given });
+    await hasState('muc', 'muc', true);
+    await browser.shows('.trifecta-note', ['The name cannot be shown right now. The choice is kept.']);
+    assert.deepEqual(await browser.accessibilityFaults(), []);
+    await restore();
+    await hasState('Munich', 'muc', true);
+    await browser.shows('.trifecta-note', ['']);
+  }
+});
+
+// Opens a page whose script arrives only when the returned function is called.
+async function openWithoutScript(body) {
+  held.responses = [];
+  page = { html: `<!DOCTYPE html><html lang="en"><title>Test</title><link rel="icon" href="data:,"><form>${body}</form>` };
+  await browser.visit(origin + '/');
+  await browser.run("document.head.append(Object.assign(document.createElement('script'), { src: '/late.js' }))");
+  return async () => {
+    (await until('the request for the script', () => held.responses.pop())).send();
+    await becomes("Boolean(customElements.get('trifecta-search'))", true);
+  };
+}
+const citiesAttributes = () => `url="${node}/api/v1/collections/cities" key="${key}"`;
+
+test('a hidden input keeps the id in the form until the script arrives, and then leaves it to the box', async () => {
+  const sent = expected => becomes('[...new FormData(document.forms[0])]', expected);
+  const arrive = await openWithoutScript(`<trifecta-search ${citiesAttributes()} name="city" required><input type="hidden" name="city" value="muc"></trifecta-search>`);
+  await sent([['city', 'muc']]);
+  await arrive();
+  await becomes("document.querySelector('.trifecta-input').value", 'Munich');
+  await sent([['city', 'muc']]);
+  await browser.type('.trifecta-input', 'x');
+  await sent([]);
+});
+
+test('text that is typed before the script arrives stays, and is searched', async () => {
+  for (const tag of ['trifecta-search name="city" value="nyc"', 'trifecta-results']) {
+    const arrive = await openWithoutScript(`<${tag} ${citiesAttributes()}><input aria-label="City"></${tag.split(' ')[0]}>`);
+    await press('muni');
+    await arrive();
+    await lists('Munich');
+    await hasState('muni', null, true);
+  }
+});
+
+test('Enter after an error searches again, and submits no form', async () => {
+  await open({ name: 'city' });
+  await browser.run('window.realFetch = fetch; window.fetch = () => Promise.reject(new TypeError())');
+  await press('muni');
+  await fails(/^cannot reach/);
+  await browser.run('window.fetch = realFetch');
+  await press(ENTER);
+  await lists('Munich');
+});
+
+test('a long name takes two lines, and an Arabic one begins at the right', async () => {
+  await open();
+  await browser.run(`box.source = async () => ({ items: [{ id: '1', text: 'word '.repeat(400) }, { id: '2', text: '\u0627\u0644\u0642\u0627\u0647\u0631\u0629' }] })`);
+  await find('x');
+  const [long, arabic, list] = await evaluate("[...box.querySelectorAll('.trifecta-text'), box].map(one => one.getBoundingClientRect().toJSON())");
+  assert.ok(long.height < 2.5 * arabic.height);
+  assert.ok(list.right - arabic.right < 30);
+});
+
 test('any other change of the text by a script clears the id', async () => {
   for (const change of ["input.value = 'York'", "input.defaultValue = 'York'", "input.setRangeText('York', 0, 99)",
     "Reflect.set(HTMLInputElement.prototype, 'value', 'York', input)", "input.replaceWith(Object.assign(document.createElement('input'), { value: 'York' }))"]) {
@@ -326,12 +420,13 @@ test('any other change of the text by a script clears the id', async () => {
 
 test('after Back, an edit form has the choice or the typed text that it was left with', async () => {
   for (const [keys, expected] of [['', ['Big Apple', 'nyc']], ['x', ['Big Applex', null]], [ESCAPE + ESCAPE + 'munich', ['Munich', 'muc']]]) {
-    await open({ name: 'city', value: 'nyc' }, { ...GIVEN, head: '<script>addEventListener("unload", () => {})</script>', headers: { 'Cache-Control': 'no-store' } });
+    await open({ name: 'city', value: 'nyc' }, { ...GIVEN, ...UNCACHED });
     if (keys) await find(keys);
     if (expected[1] === 'muc') await press(DOWN + ENTER);
     await browser.visit(origin + '/submitted');
     await browser.call('POST', '/back', {});
     await hasState(...expected, true);
+    assert.equal(await evaluate("'events' in window"), false, 'the page was loaded again');
   }
 });
 
@@ -410,7 +505,8 @@ test('a request without a response fails, and the next one succeeds', async () =
   await open({ url: '/api/v1/collections/cities' });
   Object.assign(held, { query: 'm', responses: [] });
   await press('m');
-  await says(/^Search failed: localhost:\d+ did not respond in time$/);
+  await says(/^Searching\u2026$/);
+  await fails(/^localhost:\d+ did not respond in time$/);
   held.query = null;
   await press('uni');
   await lists('Munich');
@@ -425,7 +521,7 @@ test('a source that ignores cancellation cannot show stale results either', asyn
   assert.deepEqual(await evaluate(texts('.trifecta-text')), ['ab']);
 });
 
-test('an input method keeps its keys, and its unfinished text is not reported as unmatched', async () => {
+test('an input method keeps its keys, and its unfinished text is not reported as unmatched', CHROMIUM_ONLY, async () => {
   const compose = text => browser.command('Input.imeSetComposition', { text, selectionStart: text.length, selectionEnd: text.length });
   await open();
   await browser.click('input');
@@ -451,19 +547,19 @@ test('an input method keeps its keys, and its unfinished text is not reported as
 });
 
 test('errors and empty results are shown and announced', async () => {
-  for (const [attributes, message] of [
+  for (const [attributes, message, cause] of [
     [{ tags: 'country=FR' }, /^No results$/],
     [{ tags: 'country=FR', 'no-results-text': 'Keine Treffer' }, /^Keine Treffer$/],
-    [{ key: key + 'x' }, /^Search failed: invalid search key/],
     [{ key: key + 'x', 'error-text': 'Fehler' }, /^Fehler$/],
-    [{ key: null }, /^Search failed: cannot reach 127\.0\.0\.1:\d+, or it does not allow requests from this page$/],
-    [{ url: null }, /the url attribute is missing/],
-    [{ url: '/elsewhere' }, /unexpected response from localhost/],
-    [{ tags: '[country' }, /not a valid JSON array/],
+    [{ key: key + 'x' }, null, /^invalid search key/],
+    [{ key: null }, null, /^cannot reach 127\.0\.0\.1:\d+, or it does not allow requests from this page$/],
+    [{ url: null }, null, /the url attribute is missing/],
+    [{ url: '/elsewhere' }, null, /unexpected response from localhost/],
+    [{ tags: '[country' }, null, /not a valid JSON array/],
   ]) {
     await open(attributes);
     await press('y');
-    await says(message);
+    await (cause ? fails(cause) : says(message));
     assert.equal(await evaluate('input.ariaExpanded'), 'false');
   }
   assert.deepEqual(await browser.accessibilityFaults(), []);
@@ -567,7 +663,7 @@ test('a choice is counted only with clicks, even if it leaves the page', async (
   assert.equal(await weight('lamp'), 1);
 });
 
-test('a refused click leaves the choice intact, and the console says why', async () => {
+test('a refused click leaves the choice intact, and the console says why', CHROMIUM_ONLY, async () => {
   await open({ clicks: '' });
   await find('munich');
   await press(DOWN + ENTER);
@@ -710,7 +806,7 @@ test('a controlled React input gets the choice, and clearing its state drops the
   await open();
   await browser.run(execFileSync(packages + '.bin/esbuild', ['main.tsx', '--bundle', '--minify', '--jsx=automatic'],
     { cwd, encoding: 'utf8' }));
-  const state = `[...['input', 'output'].map(name => document.querySelector(name)?.value.trim()),
+  const state = `[document.querySelector('input')?.value, document.querySelector('form p')?.textContent.trim(),
     new FormData(document.forms[0]).get('city')]`;
   for (const disabled of [true, false]) {
     await browser.run('render(arguments[0])', { disabled });
@@ -743,10 +839,10 @@ test("a React form starts with a saved item, submits no id beside another text, 
   await hasState('Munich', 'muc', true);
   await evaluate('document.forms[0].reset()');
   await hasState('Big Apple', 'nyc', true);
-  await browser.shows('output', ['Big Apple nyc']);
+  await browser.shows('form p', ['Big Apple nyc']);
   for (const [id, text] of [['york', 'York'], ['muc', 'Munich'], ['muc', 'Munich']]) {
     await browser.run('render(arguments[0])', { id, text });
-    await browser.shows('output', [`${text} ${id}`]);
+    await browser.shows('form p', [`${text} ${id}`]);
     assert.deepEqual(await formState(), [text, id, true]);
   }
 });

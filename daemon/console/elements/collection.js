@@ -1,8 +1,8 @@
 // The requests of an element to the collection that its attributes name.
-import { listIn } from './item_parts.js';
-/** @import { Item, TrifectaElement } from './trifecta-search.d.ts' */
+import { listIn, wording } from './item_parts.js';
+/** @import { Item, SearchError, TrifectaElement } from './trifecta-search.d.ts' */
 
-const TIMEOUT_MS = 10_000;
+const TIMEOUT_MS = 10_000, SLOW_MS = 1000;
 // The visitor's place is sent to about 100 m, and may be this old.
 const PLACE_DECIMALS = 3, PLACE_AGE_MS = 300_000;
 // The attributes that both elements pass on to their searches.
@@ -33,13 +33,14 @@ function wordsAsItems({ results, weights, values }, query) {
  * @template Result
  * @param {AbortController} request
  * @param {(signal: AbortSignal) => Promise<Result>} run
+ * @param {() => void} onSlow Called when the visitor should see a sign of waiting.
  */
-export async function withTimeout(request, run) {
-  const timer = setTimeout(() => request.abort(), TIMEOUT_MS);
+export async function withTimeout(request, run, onSlow) {
+  const timers = [setTimeout(() => request.abort(), TIMEOUT_MS), setTimeout(() => request.signal.aborted || onSlow(), SLOW_MS)];
   try {
     return await run(request.signal);
   } finally {
-    clearTimeout(timer);
+    timers.forEach(clearTimeout);
   }
 }
 
@@ -51,6 +52,19 @@ export async function withTimeout(request, run) {
  */
 export const emit = (host, name, detail) =>
   host.dispatchEvent(new CustomEvent(`trifecta-${name}`, { detail, bubbles: true, composed: true, cancelable: true }));
+
+/**
+ * Gives the cause to the page's scripts and to the developer tools. Returns what the visitor reads, which may be nothing.
+ * @param {Element} host
+ * @param {unknown} error
+ * @param {string} name Of the wording.
+ * @param {string} english
+ */
+export function reportFailure(host, error, name, english) {
+  if (!emit(host, 'error', error)) return '';
+  console.warn(`${host.localName}: search failed: ${/** @type {SearchError} */ (error).message}`);
+  return wording(host, name, english);
+}
 
 export class Collection {
   #host;

@@ -7,6 +7,8 @@ const METERS_PER_MILE = 1609.344;
 const UNCUT_LENGTH = 60, EXCERPT_MATCHES = 4;
 // A row shows no more of the details that matched.
 const EXCERPT_FIELDS = 4;
+// A placeholder that is named so, or stands beside a currency, is an amount of money.
+const CURRENCY = /\p{Sc}|\b(USD|EUR|GBP|CHF)\b/u, MONEY_NAME = /price|cost|preis|prix|precio|prezzo|pre[cç]o|prijs/i;
 const FIRST_WORDS = /^.{0,24}(?=\s|$)|^.{0,12}\p{M}*/u;
 const LAST_WORDS = /(?<=^|\s).{0,24}$|(?!\p{M})\S{0,12}$/u;
 
@@ -49,11 +51,13 @@ function memberAt(parent, path) {
 /**
  * An object stands for its first member, which was the whole value before other columns were shown.
  * @param {unknown} part
+ * @param {(value: number) => string} format
  * @returns {string}
  */
-function textOf(part) {
-  if (Array.isArray(part)) return part.map(textOf).join(', ');
-  return part !== null && typeof part === 'object' ? textOf(Object.values(part)[0]) : String(part ?? '');
+function textOf(part, format) {
+  if (Array.isArray(part)) return part.map(one => textOf(one, format)).join(', ');
+  if (part !== null && typeof part === 'object') return textOf(Object.values(part)[0], format);
+  return typeof part === 'number' ? format(part) : String(part ?? '');
 }
 
 /**
@@ -62,26 +66,32 @@ function textOf(part) {
  * @param {string} template
  * @param {Omit<Item, 'distance'> & { distance?: number | string }} item
  * @param {(text: string) => string} encode
+ * @param {(value: number, path: string) => string} formatAt
  */
-function fill(template, item, encode = text => text) {
+function fill(template, item, encode, formatAt = String) {
   const named = item.value_name ? { value: { [item.value_name]: item.value } } : {};
-  /** @type {(path: string) => unknown} */
-  const numberAt = path => path.startsWith('value.') ? [memberAt(item.numbers, path.slice('value.'.length))].flat().join('\u2013') : '';
-  return template.replace(/\{([^{}]+)\}/g, (_, /** @type {string} */ path) => encode(textOf(
-    path.startsWith('tags.') ? tagValues(item, path.slice('tags.'.length)) : memberAt(item, path) ?? memberAt(named, path) ?? numberAt(path))));
+  return template.replace(/\{([^{}]+)\}/g, (_, /** @type {string} */ path) => {
+    const format = (/** @type {number} */ value) => formatAt(value, path);
+    const span = path.startsWith('value.') ? [memberAt(item.numbers, path.slice('value.'.length))].flat().map(end => textOf(end, format)).join('\u2013') : '';
+    return encode(textOf(path.startsWith('tags.') ? tagValues(item, path.slice('tags.'.length)) : memberAt(item, path) ?? memberAt(named, path) ?? span, format));
+  });
 }
 
 /**
- * The link to an item, or null if it is not a web address: a stored "javascript:" URL must not run.
+ * The link to an item. It is null if the item lacks a part of it, or if it is not a web address: a stored "javascript:" URL must not run.
  * A template that is a single placeholder stands for a whole URL; in any other, they are encoded.
  * @param {string} template
  * @param {Item} item
  * @param {string[]} schemes Allowed in addition.
  */
 export function linkTo(template, item, ...schemes) {
-  const address = fill(template, item, /^\{[^{}]+\}$/.test(template) ? undefined : encodeURIComponent);
+  let isWhole = true;
+  const address = fill(template, item, part => {
+    isWhole &&= part !== '';
+    return /^\{[^{}]+\}$/.test(template) ? part : encodeURIComponent(part);
+  });
   const link = element('a', { href: address });
-  return address && ['http:', 'https:', location.protocol, ...schemes].includes(link.protocol) ? link.href : null;
+  return address && isWhole && ['http:', 'https:', location.protocol, ...schemes].includes(link.protocol) ? link.href : null;
 }
 
 /**
@@ -226,8 +236,11 @@ export function numberText(box, value, options) {
  */
 export function detailOf(box, item, items) {
   const template = box.getAttribute('detail'), distance = distanceText(box, item.distance);
-  const detail = template === null ? distinction(item, items)
-    : template.split(SEPARATOR).map(part => fill(part, { ...item, distance })).filter(Boolean).join(SEPARATOR);
+  /** @type {(part: string) => string} Only money is formatted, since another number may be a year or a code. */
+  const filled = part => fill(part, { ...item, distance }, String, (value, path) =>
+    MONEY_NAME.test(path) || CURRENCY.test(part.replace(/\{[^{}]+\}/g, ' '))
+      ? numberText(box, value, { minimumFractionDigits: Number.isInteger(value) ? 0 : 2, maximumFractionDigits: 8 }) : String(value));
+  const detail = template === null ? distinction(item, items) : template.split(SEPARATOR).map(filled).filter(Boolean).join(SEPARATOR);
   return template?.includes('{distance}') || template === '' ? detail : [detail, distance].filter(Boolean).join(SEPARATOR);
 }
 
@@ -254,6 +267,9 @@ export const wording = (box, name, english) => box.getAttribute(name + '-text') 
 
 /** @type {(box: Element, name: string) => string} Of a facet or a number. */
 export const labelOf = (box, name) => labelsIn(box).get(name.toLowerCase()) ?? name.charAt(0).toUpperCase() + name.slice(1).replaceAll('_', ' ');
+
+/** @type {(input: HTMLInputElement | HTMLTextAreaElement) => boolean} Whether the visitor has changed it before this script arrived. */
+export const wasTypedIn = input => input.value !== input.defaultValue && input.matches(':is(:focus, :user-valid, :user-invalid)');
 
 /**
  * The parser may not have reached the page's own children of an element yet, so `act` may run twice.

@@ -2,18 +2,24 @@
 //
 // What the visitor has chosen is one State, which the page's URL has as parameters. Each change of it sends
 // one search, and one more for each facet with a chosen value.
-import { Collection, SEARCH_ATTRIBUTES, emit, withTimeout } from './collection.js';
-import { Filters, nameIn } from './filters.js';
-import { detailOf, element, highlighted, labelOf, linkTo, listIn, notesOf, numberText, thumbnail, whenParsed, wording } from './item_parts.js';
+import { Collection, SEARCH_ATTRIBUTES, emit, reportFailure, withTimeout } from './collection.js';
+import { Filters, NO_FORM } from './filters.js';
+import { detailOf, element, highlighted, labelOf, linkTo, listIn, notesOf, numberText, thumbnail, wasTypedIn, whenParsed, wording } from './item_parts.js';
+import { areValid, endsOf, intersection, nameIn } from './ranges.js';
 import { adoptStyle } from './style.js';
 /** @import { Refinements } from './filters.js' */
-/** @import { Item, SearchError, TrifectaResultsElement } from './trifecta-search.d.ts' */
+/** @import { Item, TrifectaResultsElement } from './trifecta-search.d.ts' */
 
 /** @typedef {Refinements & { query: string, sort: string, page: number }} State */
 
 const RESULTS_PER_PAGE = 20, TAGS_SHOWN = 3;
-// From this width of the element on, the filters stand open beside the cards. The style has it too.
+// From this width of the element on, the filters stand open beside the cards.
 const WIDE_EM = 38;
+// The results that a token can reach by `offset`. The node tells those of a key.
+const TOKEN_REACH = 1000;
+// A response waits this long for a click that has begun.
+const PRESS_MS = 1000;
+const SCROLL_KEY = 'trifecta-results-scroll';
 
 /**
  * @param {URL} url
@@ -23,6 +29,22 @@ function replaceParameters(url, parameters) {
   for (const [name, values] of Object.entries(parameters)) {
     url.searchParams.delete(name);
     for (const value of values.filter(Boolean)) url.searchParams.append(name, value);
+  }
+}
+
+/**
+ * A browser cannot scroll back to cards that are not there yet, so the tab remembers where the visitor has left them.
+ * Returns the position that was remembered for this URL, and replaces it.
+ * @param {number} [position]
+ */
+function swapScroll(position) {
+  try {
+    const [url, former] = JSON.parse(sessionStorage.getItem(SCROLL_KEY) ?? '[]');
+    if (position) sessionStorage.setItem(SCROLL_KEY, JSON.stringify([location.href, position]));
+    else sessionStorage.removeItem(SCROLL_KEY);
+    return url === location.href ? Number(former) : 0;
+  } catch {
+    return 0;  // the visitor may have blocked the storage
   }
 }
 
@@ -36,24 +58,29 @@ export class TrifectaResults extends HTMLElement {
   describe = (item, items) => detailOf(this, item, items);
 
   #collection = new Collection(this);
-  #input = element('input', { type: 'search', class: 'trifecta-input', autocomplete: 'off', autocapitalize: 'none', spellcheck: 'false' });
+  #input = element('input', { type: 'search', class: 'trifecta-input', autocomplete: 'off', autocapitalize: 'none', spellcheck: 'false', ...NO_FORM });
   #label = element('span', {});
-  #filters = new Filters(this, chosen => this.#change(chosen));
+  #filters = new Filters(this, () => this.#state, change => this.#change(change));
   #total = element('p', { class: 'trifecta-total', role: 'status', tabindex: '-1' });
   #retry = element('button', { type: 'button', class: 'trifecta-link trifecta-retry', hidden: '' });
-  #sort = element('select', {});
+  #sort = element('select', NO_FORM);
   #sortLabel = element('label', { class: 'trifecta-sort' }, '', this.#sort);
   #cards = element('ol', { class: 'trifecta-cards' });
   #turners = ['previous', 'next'].map(name => element('button', { type: 'button', class: `trifecta-${name}` }));
   #pageNumber = element('span', {});
   #pages = element('nav', { class: 'trifecta-pages', hidden: '' }, this.#turners[0], this.#pageNumber, this.#turners[1]);
+  #narrow = element('p', { class: 'trifecta-note trifecta-narrow' });
 
   #built = false;
   #isDue = false;  // attributes have changed, and a search will follow
   /** @type {State} */
   #state = { query: '', tags: [], ranges: [], sort: '', page: 1 };
-  /** @type {State | null} That of the cards. */
-  #shown = null;
+  /** @type {string | null} That of the cards, which the query log has already. */
+  #shownQuery = null;
+  /** @type {number | undefined} How many results can be shown, once a response has told. */
+  #reach;
+  /** @type {Promise<unknown> | undefined} Settles after the click that has begun. */
+  #released;
   #isTyping = false;  // the latest entry of the history came from typing, so more typing replaces it
   /** @type {AbortController | null} The only request whose response may be shown. */
   #request = null;
@@ -62,19 +89,27 @@ export class TrifectaResults extends HTMLElement {
     this.#readUrl();
     if (JSON.stringify(this.#state) !== before) this.search();
   };
+  /** @param {PageTransitionEvent} event The browser has kept the page. */
+  #forgetScroll = event => event.persisted && swapScroll();
 
   connectedCallback() {
     adoptStyle(this);
     whenParsed(this, () => {
+      const isFirst = !this.#built;
       this.#build();
+      const typed = isFirst && wasTypedIn(this.#input) ? this.#input.value : null;
       this.#readUrl();
+      if (typed !== null && typed !== this.#state.query) this.#change({ query: this.#input.value = typed });
       this.attributeChangedCallback();
     });
     addEventListener('popstate', this.#followUrl);
+    addEventListener('pageshow', this.#forgetScroll);
   }
 
   disconnectedCallback() {
     removeEventListener('popstate', this.#followUrl);
+    removeEventListener('pageshow', this.#forgetScroll);
+    this.#shownQuery = null;
     this.#request?.abort();
     this.#request = null;
   }
@@ -83,6 +118,7 @@ export class TrifectaResults extends HTMLElement {
   attributeChangedCallback() {
     if (!this.#built || this.#isDue) return;
     this.#isDue = true;
+    this.#reach = undefined;
     queueMicrotask(() => {
       this.#isDue = false;
       if (this.isConnected) this.search();
@@ -101,16 +137,21 @@ export class TrifectaResults extends HTMLElement {
       this.#showControls();
       // The counts of a facet ignore what is chosen in it, so that more of its values can be chosen.
       const refined = [...new Set(state.tags.map(nameIn))];
-      const [page, ...widened] = await withTimeout(request, signal =>
-        Promise.all([null, ...refined].map(name => this.#collection.read(this.#urlFor(state, name), signal))));
+      const [page, ...widened] = await withTimeout(request, async signal => {
+        const read = (/** @type {string | null} */ name) => this.#collection.read(this.#urlFor(state, name), signal);
+        if (state.page > 1) this.#reach ??= (await read('')).reach ?? TOKEN_REACH;
+        return state.page > this.#pagesOf(Infinity) ? [{ items: [], total: Infinity }] : Promise.all([null, ...refined].map(read));
+      }, () => this.#say(wording(this, 'waiting', 'Searching\u2026')));
+      await this.#released;  // the response replaces what is under the pointer
       if (this.#request !== request) return;
-      if (!page.items.length && state.page > 1) return this.#turnTo(1);
+      if (!page.items.length && state.page > 1) return this.#turnTo(Math.max(Math.min(this.#pagesOf(page.total), state.page - 1), 1));
+      this.#reach = page.reach ?? TOKEN_REACH;
       this.#filters.count(new Map(listIn(this, 'facets').map(name => [name, (widened[refined.indexOf(name)] ?? page).facets?.[name] ?? {}])),
-        page.stats ?? {}, [page, ...widened].every(one => one.exhaustive !== false));
+        page, [page, ...widened].every(one => one.exhaustive !== false));
       this.#showPage(page);
       emit(this, 'results', { query: state.query, items: page.items });
-    } catch (thrown) {
-      if (this.#request === request) this.#fail(/** @type {SearchError} */ (thrown));
+    } catch (error) {
+      if (this.#request === request) this.#fail(error);
     } finally {
       if (this.#request === request) this.#cards.ariaBusy = 'false';
     }
@@ -125,16 +166,23 @@ export class TrifectaResults extends HTMLElement {
     if (given) this.#input = given;
     else this.append(element('label', { class: 'trifecta-label' }, this.#label, this.#input));
     this.append(element('div', { class: 'trifecta-layout' }, this.#filters.element,
-      element('div', {}, element('div', { class: 'trifecta-heading' }, this.#total, this.#retry, this.#sortLabel), this.#cards, this.#pages)));
+      element('div', {}, element('div', { class: 'trifecta-heading' }, this.#total, this.#retry, this.#sortLabel), this.#cards, this.#narrow, this.#pages)));
     this.#filters.element.hidden = true;
     let wasWide = false;
     new ResizeObserver(() => {
       const isWide = this.clientWidth >= WIDE_EM * parseFloat(getComputedStyle(this).fontSize);
-      if (isWide !== wasWide) requestAnimationFrame(() => { this.#filters.element.open = isWide; });
+      if (isWide !== wasWide) requestAnimationFrame(() => this.#filters.element.classList.toggle('trifecta-beside', this.#filters.element.open = isWide));
       wasWide = isWide;
     }).observe(this);
 
     this.#input.addEventListener('input', () => { if (this.isConnected) this.#change({ query: this.#input.value }); });
+    this.#input.addEventListener('keydown', ({ key }) => { if (key === 'Enter' && this.isConnected && !this.#retry.hidden) this.search(); });
+    this.addEventListener('pointerdown', () => {
+      this.#released = new Promise(resolve => {
+        setTimeout(resolve, PRESS_MS);
+        addEventListener('pointerup', () => setTimeout(resolve), { once: true, capture: true });
+      });
+    });
     this.#retry.addEventListener('click', () => {
       this.#total.focus();
       this.search();
@@ -191,31 +239,39 @@ export class TrifectaResults extends HTMLElement {
 
   /**
    * Anyone can write a URL, so only what the controls offer counts. Tags of one name are alternatives,
-   * and a further one would widen the attribute `tags`.
+   * and a further one would widen the page's own.
    * @param {State} state
    * @returns {State}
    */
   #allowed(state) {
-    const fixed = listIn(this, 'tags');
+    const fixed = this.#fixed.getAll('tag');
     return { ...state, sort: this.#sorts().includes(state.sort) ? state.sort : '',
       tags: state.tags.filter(tag => listIn(this, 'facets').includes(nameIn(tag)) && (fixed.includes(tag) || !fixed.map(nameIn).includes(nameIn(tag)))),
-      ranges: state.ranges.filter(range => listIn(this, 'ranges').includes(nameIn(range))) };
+      ranges: listIn(this, 'ranges').flatMap(name => state.ranges.find(range => nameIn(range) === name && areValid(endsOf(range))) ?? []) };
   }
 
-  get #limit() { return Number(this.getAttribute('limit')) || RESULTS_PER_PAGE; }
+  /** The parameters that the attributes give to each search. */
+  get #fixed() { return this.#collection.urlFor('').searchParams; }
+  get #limit() { return Number(this.#fixed.get('limit')) || RESULTS_PER_PAGE; }
+
+  /** @param {number} total */
+  #pagesOf(total) { return Math.ceil(Math.min(total, this.#reach ?? Infinity) / this.#limit); }
 
   /**
    * @param {State} state
-   * @param {string | null} widened The facet whose counts are wanted, or null for the page.
+   * @param {string | null} widened The facet whose counts are wanted, which may be none, or null for the page.
    */
   #urlFor({ query, tags, ranges, sort, page }, widened) {
-    const url = this.#collection.urlFor(query), chosen = tags.filter(tag => nameIn(tag) !== widened);
+    const url = this.#collection.urlFor(query), fixed = url.searchParams, chosen = tags.filter(tag => nameIn(tag) !== widened);
+    const offset = (page - 1) * this.#limit;
     replaceParameters(url, {
-      tag: [...url.searchParams.getAll('tag').filter(tag => !chosen.map(nameIn).includes(nameIn(tag))), ...chosen],
-      range: [...url.searchParams.getAll('range'), ...ranges],
-      ...(widened !== null || query === this.#shown?.query) && { log: ['false'] },
-      ...widened !== null ? { limit: ['1'], facet: [widened] } : { limit: [String(this.#limit)], total: ['true'], sort: [sort],
-        offset: [page > 1 ? String((page - 1) * this.#limit) : ''], facet: listIn(this, 'facets'), stats: listIn(this, 'ranges') },
+      tag: [...fixed.getAll('tag').filter(tag => !chosen.map(nameIn).includes(nameIn(tag))), ...chosen],
+      range: intersection(fixed.getAll('range'), ranges),
+      total: ['true'],
+      ...sort && { sort: [sort] },
+      ...(widened !== null || query === this.#shownQuery) && { log: ['false'] },
+      ...widened !== null ? { limit: ['1'], facet: [widened] } : { limit: [String(Math.min(this.#limit, (this.#reach ?? Infinity) - offset))],
+        offset: [offset ? String(offset) : ''], facet: listIn(this, 'facets'), stats: listIn(this, 'ranges') },
     });
     return url;
   }
@@ -227,7 +283,7 @@ export class TrifectaResults extends HTMLElement {
       this.#input.placeholder = this.getAttribute('placeholder') ?? '';
       this.#input.ariaLabel = this.#label.textContent ? null : this.#input.placeholder || 'Search';
     }
-    this.#filters.choose(this.#state, listIn(this, 'ranges'));
+    this.#filters.choose(listIn(this, 'ranges'));
     const options = [element('option', { value: '' }, wording(this, 'best', 'Best match')), ...this.#sorts().map(value => element('option', { value },
       (value.startsWith('-') ? wording(this, 'highest', '{name}, highest first') : wording(this, 'lowest', '{name}, lowest first'))
         .replace('{name}', () => labelOf(this, value.replace(/^-/, '')))))];
@@ -244,8 +300,10 @@ export class TrifectaResults extends HTMLElement {
    * @param {boolean} [response.exhaustive]
    */
   #showPage({ items, total = items.length, exhaustive = true }) {
-    const { page } = this.#shown = this.#state, pages = Math.ceil(total / this.#limit), more = exhaustive ? '' : '+';
-    const hasNext = page < pages || !exhaustive && items.length === this.#limit;
+    const { page, query } = this.#state, pages = this.#pagesOf(total), isFirst = this.#shownQuery === null, more = exhaustive ? '' : '+';
+    const hasMore = page * this.#limit < total || total > (this.#reach ?? Infinity) || !exhaustive && items.length === this.#limit;
+    const hasNext = hasMore && page < this.#pagesOf(Infinity);
+    this.#shownQuery = query;
     this.#cards.classList.toggle('trifecta-pictured', Boolean(this.getAttribute('image')));
     this.#cards.replaceChildren(...items.map(item => this.#card(item, items)));
     this.#say(items.length ? wording(this, 'count', total === 1 ? '1 result' : '{count} results').replace('{count}', numberText(this, total) + more)
@@ -254,8 +312,12 @@ export class TrifectaResults extends HTMLElement {
     this.#turners[1].textContent = wording(this, 'next', 'Next');
     [page > 1, hasNext].forEach((isEnabled, i) => { this.#turners[i].ariaDisabled = String(!isEnabled); });
     this.#pages.ariaLabel = this.#pageNumber.textContent = wording(this, 'page', 'Page {page} of {pages}')
-      .replace('{page}', numberText(this, page)).replace('{pages}', numberText(this, Math.max(page, pages)) + more);
+      .replace('{page}', numberText(this, page)).replace('{pages}', numberText(this, Math.max(page, pages)) + (pages < this.#pagesOf(Infinity) ? more : ''));
     this.#pages.hidden = page === 1 && !hasNext;
+    this.#narrow.textContent = hasMore && !hasNext
+      ? wording(this, 'narrow', 'This is the last page that can be shown. Narrow the search to see other results.') : '';
+    const position = isFirst && !this.hasAttribute('no-url') && swapScroll();
+    if (position) scrollTo({ top: position, behavior: 'instant' });
   }
 
   /** @param {string} status */
@@ -263,26 +325,18 @@ export class TrifectaResults extends HTMLElement {
     if (this.#total.textContent !== status) this.#total.textContent = status;
   }
 
-  /** @param {SearchError} error */
+  /** @param {unknown} error */
   #fail(error) {
-    const { page } = this.#state;
-    // A page beyond the reach of the key or of `offset`. If the error has another cause, the next search shows it.
-    if (page > 1 && [400, 403].includes(error.status ?? 0)) {
-      const wasTurned = JSON.stringify(this.#shown) === JSON.stringify({ ...this.#state, page: page - 1 });
-      if (!wasTurned) return void this.#turnTo(1);
-      this.#state = { ...this.#state, page: page - 1 };
-      this.#writeUrl('replaceState');
-      this.#turners[1].ariaDisabled = 'true';
-      return this.#say(wording(this, 'narrow', 'This is the last page that can be shown. Narrow the search to see other results.'));
-    }
-    this.#shown = null;
+    this.#shownQuery = null;
+    this.#reach = undefined;
     this.#retry.textContent = wording(this, 'retry', 'Try again');
-    this.#retry.hidden = error.status === 400;
+    this.#retry.hidden = false;
+    this.#narrow.textContent = '';
     this.#cards.replaceChildren();
     this.#pages.hidden = true;
     // The visitor must be able to take back a filter that fails.
     this.#filters.element.hidden &&= !this.#state.tags.length && !this.#state.ranges.length;
-    this.#say(emit(this, 'error', error) ? wording(this, 'error', `Search failed: ${error.message}`) : '');
+    this.#say(reportFailure(this, error, 'error', 'Search is unavailable.'));
   }
 
   /**
@@ -291,15 +345,16 @@ export class TrifectaResults extends HTMLElement {
    */
   #card(item, items) {
     const link = linkTo(this.getAttribute('href') ?? '', item), image = this.getAttribute('image'), facets = listIn(this, 'facets');
-    const text = element('span', { class: 'trifecta-text', dir: 'auto' }, ...highlighted(item));
+    const text = element('span', { class: 'trifecta-text' }, ...highlighted(item));
     const title = link ? element('a', { href: link }, text) : this.hasAttribute('buttons') ? element('button', { type: 'button' }, text) : null;
     title?.addEventListener('click', event => {
       this.#collection.reportClick(item);
       if (!emit(this, 'select', item)) event.preventDefault();
+      if (link && !Object(event).ctrlKey && !Object(event).metaKey) swapScroll(scrollY);
     });
     const tags = (item.tags ?? []).filter(tag => facets.includes(nameIn(tag))).slice(0, TAGS_SHOWN)
       .map(tag => element('span', { title: tag, dir: 'auto' }, tag.slice(tag.indexOf('=') + 1)));
-    const card = element('li', { class: 'trifecta-card' }, ...image ? [element('div', { class: 'trifecta-picture' }, thumbnail(image, item))] : [],
+    const card = element('li', { class: 'trifecta-card', dir: 'auto' }, ...image ? [element('div', { class: 'trifecta-picture' }, thumbnail(image, item))] : [],
       title ?? text, ...notesOf(this, item, this.describe(item, items)), ...tags.length ? [element('div', { class: 'trifecta-tags' }, ...tags)] : []);
     card.toggleAttribute('data-pinned', Boolean(item.pinned));
     return card;

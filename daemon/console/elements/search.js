@@ -3,15 +3,18 @@
 // It is the "combobox with list autocomplete" of the ARIA Authoring Practices: the focus stays in the
 // input, and the arrow keys move aria-activedescendant.
 //
-// Invariant: a form gets an id only while the input shows the text that was set with that id.
-import { Collection, SEARCH_ATTRIBUTES, emit, withTimeout } from './collection.js';
-import { detailOf, element, highlighted, linkTo, notesOf, thumbnail, whenParsed, wording } from './item_parts.js';
+// Invariant: a form gets an id exactly while the input shows the text that was set with that id.
+import { Collection, SEARCH_ATTRIBUTES, emit, reportFailure, withTimeout } from './collection.js';
+import { detailOf, element, highlighted, linkTo, notesOf, thumbnail, wasTypedIn, whenParsed, wording } from './item_parts.js';
 import { togglePopup } from './popup.js';
 import { adoptStyle } from './style.js';
-/** @import { Item, SearchError, TrifectaSearchElement } from './trifecta-search.d.ts' */
+/** @import { Item, TrifectaSearchElement } from './trifecta-search.d.ts' */
 
 // A mention that ends like this is finished, and a choice would erase the ending.
 const SENTENCE_GOES_ON = /([.,;:!?)\]"]|['\u2019]s?)$/;
+
+// A lookup that fails is repeated after twice as long each time.
+const RETRY_MS_MIN = 1000, RETRY_MS_MAX = 30_000;
 
 let instances = 0;
 
@@ -63,10 +66,13 @@ export class TrifectaSearch extends HTMLElement {
   #message = element('div', { class: 'trifecta-message', 'aria-hidden': 'true' });
   #popup = element('div', { class: 'trifecta-popup' }, this.#list, this.#message);
   #status = element('div', { class: 'trifecta-status', role: 'status' });
+  #note = element('div', { class: 'trifecta-note', 'aria-live': 'polite' });
 
   #built = false;
   #composing = false;
   #replacing = false;  // while the input fires the events of our own edit
+  #isEditing = false;  // until the page has reacted to the visitor's edit
+  #hasFailed = false;  // the popup shows an error
   /** @type {Set<string>} The input's attributes that mirror this element's state. */
   #mirrored = new Set();
   #wanted = false;  // from a search until the popup is dismissed
@@ -74,17 +80,20 @@ export class TrifectaSearch extends HTMLElement {
   /** @type {Item[]} */
   #items = [];
   #itemsQuery = '';  // which they are the results of
-  /** @type {Item | null} */
+  /** @type {Item | null} The last choice, even if the text has changed since. Until it is looked up, its text is empty. */
   #chosen = null;
   #chosenText = '';  // as the input shows it, which drops line breaks
+  /** @type {Item | null} Whose id the form has. */
+  #sent = null;
   /** @type {Item | null} That of the attribute `value`. */
   #initial = null;
   /** @type {AbortController | null} The only request whose response may be shown. */
   #request = null;
+  #retry = 0;
 
   get item() {
-    this.#checkText();
-    return this.#chosen;
+    if (this.#shown !== this.#sent) this.#publish();
+    return this.#sent;
   }
   // Like the value of an input, it fires no event.
   set item(item) {
@@ -94,9 +103,14 @@ export class TrifectaSearch extends HTMLElement {
     if (!item && !this.item) return;
     this.close();
     this.#setItem(item ?? null);
+    this.#lookUp();
   }
   get value() { return this.item?.id ?? ''; }
-  set value(id) { this.setAttribute('value', id ?? ''); }
+  set value(id) {
+    // React sets the property in place of the attribute, and resets a form after it is saved.
+    if (Object.keys(this).some(key => key.startsWith('__reactProps'))) this.setAttribute('value', id ?? '');
+    else this.#take(this.#itemOf(String(id ?? '')));
+  }
   get disabled() { return this.hasAttribute('disabled'); }
   set disabled(value) { this.toggleAttribute('disabled', Boolean(value)); }
   get required() { return this.hasAttribute('required'); }
@@ -114,6 +128,7 @@ export class TrifectaSearch extends HTMLElement {
     whenParsed(this, () => {
       this.#build();
       this.#update();
+      this.#lookUp();
       if (this.hasAttribute('expanded')) this.search();
     });
   }
@@ -122,8 +137,9 @@ export class TrifectaSearch extends HTMLElement {
 
   /** @param {string} name */
   attributeChangedCallback(name) {
-    if (name === 'value') return this.#followValue();
+    if (name === 'value') return this.#take(this.#initial = this.#itemOf(this.getAttribute('value') ?? ''));
     this.#update();
+    if (['url', 'key', 'search-key'].includes(name)) this.#lookUp();
     if (this.#wanted) this.search();
   }
 
@@ -138,6 +154,7 @@ export class TrifectaSearch extends HTMLElement {
     // React keeps the input's default text equal to its state, so only an event resets that.
     if (this.#initial && this.#initial.text !== this.#input.value) this.#replaceText(this.#initial);
     else this.#setChosen(this.#initial);
+    this.#lookUp();
   }
 
   /**
@@ -147,7 +164,10 @@ export class TrifectaSearch extends HTMLElement {
    */
   formStateRestoreCallback(state, reason) {
     if (reason !== 'restore' || typeof state !== 'string') return;
-    const saved = JSON.parse(state), restore = () => this.#setItem('id' in saved ? saved : null, saved.text);
+    const saved = JSON.parse(state), restore = () => {
+      this.#setItem('id' in saved ? saved : null, saved.text);
+      this.#lookUp();
+    };
     if (this.#built) restore();
     else document.addEventListener('DOMContentLoaded', restore);
   }
@@ -161,20 +181,20 @@ export class TrifectaSearch extends HTMLElement {
     this.#collection.locate(() => { if (this.#wanted) this.search(); });
     try {
       const { items, message } = [...query].length < Number(this.getAttribute('min-length') ?? 1)
-        ? { items: [], message: '' } : await withTimeout(request, signal => this.source(query, signal));
+        ? { items: [], message: '' } : await withTimeout(request, signal => this.source(query, signal),
+          () => this.#show(this.#items, wording(this, 'waiting', 'Searching\u2026')));
       if (this.#request !== request) return;
       // Text that is still being composed, such as Pinyin, is not expected to match.
       if (this.#composing && !items.length) return;
       this.#itemsQuery = query;
       this.#show(items, message ?? (items.length || this.hasAttribute('suggest') ? '' : wording(this, 'no-results', 'No results')));
       emit(this, 'results', { query, items });
-    } catch (thrown) {
+    } catch (error) {
       if (this.#request !== request) return;
-      const error = /** @type {SearchError} */ (thrown);
       this.#show([], '');
-      if (emit(this, 'error', error)) {
-        this.#show([], wording(this, 'error', `Search failed: ${error.message}`));
-      }
+      const message = reportFailure(this, error, 'error', 'Search is unavailable. Try again.');
+      if (message) this.#show([], message);
+      this.#hasFailed = !this.#popup.hidden;
     }
   }
 
@@ -197,9 +217,12 @@ export class TrifectaSearch extends HTMLElement {
     if (this.#built) return;
     this.#built = true;
     // A clone, or a page restored from its HTML, has the parts of another instance.
-    this.querySelectorAll('.trifecta-label, .trifecta-input, .trifecta-popup, .trifecta-status')
+    this.querySelectorAll('.trifecta-label, .trifecta-input, .trifecta-popup, .trifecta-status, .trifecta-note')
       .forEach(part => part.remove());
-    this.#input = this.querySelector('input') ?? this.querySelector('textarea') ?? this.appendChild(this.#input);
+    // A hidden input of the same name has held the id for the case that this script does not arrive.
+    const stand = [...this.querySelectorAll('input')].find(one => one.type === 'hidden' && one.name === this.getAttribute('name'));
+    stand?.removeAttribute('name');
+    this.#input = this.querySelector('input:not([type=hidden])') ?? this.querySelector('textarea') ?? this.appendChild(this.#input);
     const input = /** @type {HTMLElement} */ (this.#input);
     this.#list.id = `${input.id || this.#id}-results`;
     for (const [name, value] of Object.entries({
@@ -207,7 +230,7 @@ export class TrifectaSearch extends HTMLElement {
       ...input instanceof HTMLInputElement && { role: 'combobox' },  // ARIA has no multi-line combobox
       ...!this.hasAttribute('trigger') && { autocapitalize: 'none', spellcheck: 'false' },
     })) input.setAttribute(name, value);
-    this.append(this.#popup, this.#status);
+    this.append(this.#popup, this.#status, this.#note);
     this.#hide();
 
     input.addEventListener('input', () => this.#edited());
@@ -219,7 +242,7 @@ export class TrifectaSearch extends HTMLElement {
     input.addEventListener('keydown', event => this.#pressed(event));
     input.addEventListener('focus', () => {
       this.#update();  // the page may have changed its label
-      if (!this.#chosen) this.search();
+      if (!this.item) this.search();
     });
     input.addEventListener('click', () => { if (!this.#wanted || this.hasAttribute('trigger')) this.search(); });
     input.addEventListener('blur', () => this.#hide());
@@ -227,13 +250,20 @@ export class TrifectaSearch extends HTMLElement {
     this.#popup.addEventListener('click', event => event.preventDefault());  // is no click on a label around it
     this.addEventListener('click', event => { if (event.target === this) this.focus(); });  // as from a label
     this.#watchText();
-    if (this.#chosen) this.#setItem(this.#chosen);  // a script has set it before the input was there
-    this.#followValue(true);
+    if (stand?.value && !this.hasAttribute('value')) this.#chosen ??= this.#initial = { id: stand.value, text: '' };
+    // A text that the page has given the input stands for the id.
+    if (this.#initial) this.#initial.text ||= this.#input.defaultValue;
+    if (wasTypedIn(this.#input)) {
+      this.#chosenText = this.#chosen?.text ?? '';
+      this.#edited();
+    } else if (this.#chosen) {
+      this.#setItem(this.#chosen);
+    }
   }
 
   /** A script changes the text without an event. */
   #watchText() {
-    const input = this.#input, check = () => this.#checkText();
+    const input = this.#input, check = () => this.item;
     // React may have wrapped the property already.
     const { get, set } = Object.getOwnPropertyDescriptor(input, 'value') ?? Object(Object.getOwnPropertyDescriptor(Object.getPrototypeOf(input), 'value'));
     Object.defineProperty(input, 'value', { configurable: true, get, set(text) {
@@ -248,38 +278,54 @@ export class TrifectaSearch extends HTMLElement {
 
   /** @param {FormDataEvent} event */
   #withdraw({ target, formData }) {
-    const id = this.#chosen?.id, name = this.getAttribute('name');
+    const id = this.#sent?.id, name = this.getAttribute('name');
     if (target !== this.#internals.form || id === undefined || !name || this.item) return;
     const values = formData.getAll(name), own = values.indexOf(id);
     formData.delete(name);
     values.forEach((value, i) => { if (i !== own) formData.append(name, value); });
   }
 
-  #checkText() {
-    if (this.#built && this.#chosen && (this.#input.value !== this.#chosenText || !this.contains(this.#input))) this.#setChosen(null);
+  /** The choice, if the input shows its text. */
+  get #shown() { return !this.#built || this.#input.value === this.#chosenText && this.contains(this.#input) ? this.#chosen : null; }
+
+  /** @param {string} id */
+  #itemOf(id) { return !id ? null : id === this.item?.id ? this.item : { id, text: '' }; }
+
+  /** @param {Item | null} item From a script. The form has it at once. */
+  #take(item) {
+    if (!this.#built) return this.#setChosen(item);
+    // A framework empties the value after an edit has dropped the choice, and the typed text must stay.
+    if (item === this.item && (item || this.#isEditing || !this.#input.value)) return;
+    this.close();
+    this.#writeText(item, '');
+    // React ignores the events of a time in which it sets attributes.
+    queueMicrotask(() => this.#edit(input => input.dispatchEvent(new Event('input', { bubbles: true }))));
+    this.#lookUp();
   }
 
   /**
-   * Takes the id of the attribute `value`, and looks its text up.
-   * @param {boolean} isFirst A text that the page has given the input then stands for the id, and a script's choice stays.
+   * Fetches the text of a choice that has none. While that fails, the input shows the id, and the form can be sent.
+   * @param {number} delay Before the next attempt.
    */
-  async #followValue(isFirst = false) {
-    if (!this.#built) return;
-    const id = this.getAttribute('value'), given = isFirst ? this.#input.defaultValue : '', chosen = this.item;
-    const initial = this.#initial = !id ? null : id === chosen?.id ? chosen : { id, text: given };
-    // React empties the attribute after an edit has dropped the choice, and the typed text must stay.
-    if (initial === chosen || !initial && isFirst) return;
-    if (isFirst) {
-      if (!chosen) this.#setItem(initial);
-    } else {
-      await null;  // React ignores the events of a time in which it sets attributes
-      if (this.#initial !== initial) return;
-      this.#replaceText(initial);
+  async #lookUp(delay = RETRY_MS_MIN) {
+    const item = this.#chosen;
+    clearTimeout(this.#retry);
+    if (!this.#built || !this.isConnected || !item || item.text) return;
+    let note = '';
+    try {
+      item.text = (await this.#collection.itemWithId(item.id))?.text ?? item.id;
+    } catch (error) {
+      if (item !== this.#chosen || item.text) return;
+      clearTimeout(this.#retry);
+      this.#retry = setTimeout(() => this.#lookUp(Math.min(2 * delay, RETRY_MS_MAX)), delay);
+      note = reportFailure(this, error, 'unnamed', 'The name cannot be shown right now. The choice is kept.');
     }
-    if (!initial || initial.text) return;
-    const stored = await this.#collection.itemWithId(initial.id).catch(error => void emit(this, 'error', error));
-    initial.text = stored?.text ?? initial.id;
-    if (this.item === initial) this.#replaceText(initial);
+    if (item !== this.#chosen) return;
+    const text = item.text || item.id;
+    if (this.item !== item) this.#chosenText = text;
+    else if (this.#input.value !== text) this.#replaceText(item, text);
+    if (this.item === item && this.#note.textContent !== note) this.#note.textContent = note;
+    this.#publish();
   }
 
   /** Passes the label and the form state on to the input. */
@@ -298,8 +344,8 @@ export class TrifectaSearch extends HTMLElement {
     this.#mirror('aria-required', this.required && 'true');
     this.#mirror('disabled', this.matches(':disabled') && 'disabled');
     // A choice that awaits its text is not shown yet.
-    this.#internals.setValidity({ valueMissing: this.#chosen ? this.#chosen === this.#initial && !this.#chosenText : this.required },
-      this.getAttribute('required-text') || 'Choose a result from the list.', this.contains(input) ? input : undefined);
+    this.#internals.setValidity({ valueMissing: this.#sent ? !this.#chosenText : this.required },
+      this.#sent && wording(this, 'waiting', 'Searching\u2026') || this.getAttribute('required-text') || 'Choose a result from the list.', this.contains(input) ? input : undefined);
   }
 
   /**
@@ -318,8 +364,10 @@ export class TrifectaSearch extends HTMLElement {
 
   #edited() {
     // Choosing an item ends a composition, whose last events are not an edit.
-    if (this.#replacing || this.item) return;
-    this.#setChosen(null);
+    if (this.#replacing || this.#sent && this.#sent === this.#shown) return;
+    this.#publish();
+    this.#isEditing = true;
+    setTimeout(() => { this.#isEditing = false; });
     this.#activate(this.#preselected());
     this.search();
   }
@@ -342,6 +390,8 @@ export class TrifectaSearch extends HTMLElement {
       // A fast typist means the first result of the whole text, which may not have arrived.
       if (this.#active === this.#preselected() && this.#itemsQuery !== this.#query()) this.#searchThen(choose);
       else choose();
+    } else if (event.key === 'Enter' && this.#hasFailed && !this.#input.name && !inline) {
+      this.search();  // an input with a name submits its text instead
     } else if (event.key === 'Escape' && !this.#popup.hidden && !this.hasAttribute('expanded')) {
       this.close();
     } else if (event.key === 'Escape' && this.#input.value && !this.#input.readOnly && !inline) {
@@ -391,6 +441,7 @@ export class TrifectaSearch extends HTMLElement {
    */
   #render(items, message) {
     this.#items = items;
+    this.#hasFailed = false;
     this.#list.replaceChildren(...items.map((item, i) => this.#option(item, i)));
     this.#list.ariaLabel = this.#input.labels?.[0]?.textContent || this.#input.ariaLabel || 'Results';
     this.#list.hidden = !items.length;
@@ -411,8 +462,8 @@ export class TrifectaSearch extends HTMLElement {
    * @param {number} index
    */
   #option(item, index) {
-    const option = element('div', { id: `${this.#list.id}-${index}`, role: 'option' },
-      element('span', { class: 'trifecta-text', dir: 'auto' }, ...highlighted(item)), ...notesOf(this, item, this.describe(item, this.#items)));
+    const option = element('div', { id: `${this.#list.id}-${index}`, role: 'option', dir: 'auto' },
+      element('span', { class: 'trifecta-text' }, ...highlighted(item)), ...notesOf(this, item, this.describe(item, this.#items)));
     const image = this.getAttribute('image');
     if (image) option.prepend(thumbnail(image, item));
     option.toggleAttribute('data-pinned', Boolean(item.pinned));
@@ -446,14 +497,25 @@ export class TrifectaSearch extends HTMLElement {
     else if (this.hasAttribute('submit') || this.hasAttribute('suggest')) this.#input.form?.requestSubmit();
   }
 
-  /** @param {Item | null} item Null clears the input. */
-  #replaceText(item) {
+  /**
+   * @param {Item | null} item Null clears the input.
+   * @param {string} text
+   */
+  #replaceText(item, text = item?.text ?? '') {
     this.#edit(input => {
-      // React wraps the input's own setter, and ignores the events of a value that went through it.
-      Reflect.set(Object.getPrototypeOf(input), 'value', item?.text ?? '', input);
-      this.#setChosen(item);
+      this.#writeText(item, text);
       input.dispatchEvent(new Event('input', { bubbles: true }));
     });
+  }
+
+  /**
+   * @param {Item | null} item
+   * @param {string} text
+   */
+  #writeText(item, text) {
+    // React wraps the input's own setter, and ignores the events of a value that went through it.
+    Reflect.set(Object.getPrototypeOf(this.#input), 'value', text, this.#input);
+    this.#setChosen(item);
   }
 
   /**
@@ -497,9 +559,16 @@ export class TrifectaSearch extends HTMLElement {
   #setChosen(item) {
     this.#chosen = item;
     this.#chosenText = this.#input.value;
-    // Without a state, Back would bring up the attribute's item again. One that awaits its text needs none.
-    const state = item ? item.text && item : this.#initial && { text: this.#chosenText };
+    this.#publish();
+  }
+
+  /** Gives the form the id of the choice, if the input shows it. */
+  #publish() {
+    const item = this.#sent = this.#shown;
+    // Without a state, Back would bring up the attribute's item again.
+    const state = item ?? (this.#initial && { text: this.#input.value });
     this.#internals.setFormValue(item?.id ?? null, state ? JSON.stringify(state) : null);
+    if (!item || item.text) this.#note.textContent = '';
     this.#update();
   }
 }

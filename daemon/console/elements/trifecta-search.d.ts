@@ -75,7 +75,7 @@ export interface TrifectaResultsElement extends TrifectaElement {
 export interface TrifectaSearchElement extends TrifectaElement {
   /** The chosen item, or null if the text has changed since. Setting it also sets the text, and fires no event. */
   item: Item | null;
-  /** The chosen item's id, or empty. Setting it sets the attribute, and the box looks the text up. */
+  /** The chosen item's id, or empty. Setting it takes effect at once, and the box looks the text up. */
   value: string;
   /** Where results come from. By default, a request to `url`. */
   source: (query: string, signal: AbortSignal) => Promise<Results>;
@@ -96,7 +96,7 @@ type Texts<Name extends string> = Record<`${Name}-text`, string>;
 type CommonProps =
   Record<'url' | 'search-key' | 'tags' | 'label' | 'labels' | 'placeholder', string> &
   Record<'detail' | 'image' | 'href' | 'range' | 'near' | 'boost' | 'distinct-tag', string> &
-  Texts<'no-results' | 'error' | 'count' | 'missing' | 'pinned'> &
+  Texts<'no-results' | 'error' | 'waiting' | 'count' | 'missing' | 'pinned'> &
   Record<'limit' | 'within', number | `${number}`> &
   Record<'clicks' | 'miles' | 'no-log' | 'distinct', boolean> &
   Pick<TrifectaElement, 'headers' | 'describe'> &
@@ -104,7 +104,7 @@ type CommonProps =
 
 /** The attributes, properties and event handlers, as JSX sets them. */
 export type TrifectaSearchProps = Partial<
-  CommonProps & Record<'name' | 'value' | 'trigger', string> & Texts<'required'> &
+  CommonProps & Record<'name' | 'value' | 'trigger', string> & Texts<'required' | 'unnamed'> &
   Record<'min-length', number | `${number}`> &
   Record<'submit' | 'suggest' | 'required' | 'disabled' | 'expanded', boolean> &
   Pick<TrifectaSearchElement, 'item' | 'source'>
@@ -113,7 +113,7 @@ export type TrifectaSearchProps = Partial<
 export type TrifectaResultsProps = Partial<
   CommonProps & Record<'facets' | 'ranges' | 'sorts' | 'for', string> & Record<'no-url' | 'buttons', boolean> &
   Texts<'filters' | 'clear' | 'more' | 'fewer' | 'from' | 'to' | 'sort' | 'best' | 'lowest' | 'highest'> &
-  Texts<'previous' | 'next' | 'page' | 'narrow' | 'retry'>
+  Texts<'previous' | 'next' | 'page' | 'narrow' | 'retry' | 'number' | 'date' | 'common'>
 >;
 
 declare global {
