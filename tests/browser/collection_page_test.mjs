@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { after, afterEach, before, test } from 'node:test';
-import { Browser, DOWN, ENTER, ESCAPE, TAB, startNode, stopAll, until } from './browser.mjs';
+import { Browser, DOWN, ENTER, ESCAPE, TAB, startNode, stopAll } from './browser.mjs';
 
 const directory = mkdtempSync(tmpdir() + '/trifecta-collection-page-');
 const [ADMIN, TEAM, READER] = ['admin', 'team', 'reader'].map(name => name.padEnd(32, '0'));
@@ -63,13 +63,7 @@ const linesAre = text => browser.becomes(
 const button = label => `[aria-label='${label}']`;
 // The page also refreshes when its tab is shown again.
 const refreshNow = () => browser.run("document.dispatchEvent(new Event('visibilitychange'))");
-// The keys go to whatever has the focus.
-const press = keys => browser.call('POST', '/actions', { actions: [{ type: 'key', id: 'keyboard',
-  actions: [...keys].flatMap(value => [{ type: 'keyDown', value }, { type: 'keyUp', value }]) }] });
-const tabTo = selector => until('the focus on ' + selector, async () => {
-  await press(TAB);
-  return browser.run('return document.activeElement.matches(arguments[0])', selector);
-});
+const press = keys => browser.press(keys), tabTo = selector => browser.tabTo(selector);
 
 const view = name => browser.click('#to-' + name);
 
@@ -121,7 +115,7 @@ test('by keyboard alone: a miss is logged, gets a synonym and finds headsets, an
   await shows('.trifecta-message', 'No results');
   await tabTo('#to-tuning');
   await press(ENTER);
-  await shows('#missed-queries li', '1 | earphones | no results | Add synonym');
+  await shows('#missed-queries li', '1 | earphones | no results | Add synonym | Add pin');
   await tabTo(button('Add synonym for “earphones”'));
   await press(ENTER + 'headset' + TAB + ENTER);
   await shows('#synonyms .outcome', 'Saved');
@@ -294,7 +288,7 @@ test('items and words are blocked and unblocked, also in a long list', async () 
   await shows('#block-count', 'The first 20 are shown.');
   await shows('#synonyms, #pins');
   await browser.type('#block-id', 'worse' + ENTER);
-  await shows('#block-status', 'Blocked “worse”');
+  await shows('#block-status', 'Blocked “worse”, which is not stored now');
   await browser.type('#block-filter', 'wo');
   await shows('#block-list .main', 'worse');
 });
@@ -327,6 +321,90 @@ test('a token that may not read the log or write is told so, and another token s
   await shows('#log-form button', 'Turn on');
 });
 
+test('only an item that exists is blocked, and a blocked result leaves the screen and can be unblocked there', async () => {
+  await open(await create('shop-gone'));
+  for (const typed of ['H1', 'Wireless Headset']) {
+    await browser.run("document.getElementById('block-id').value = ''");
+    await browser.type('#block-id', typed + ENTER);
+    await says('#block-status', new RegExp(`^Cannot block .${typed}.: no such item`));
+  }
+  await shows('#block-count', 'Nothing is blocked.');
+  for (const [name, texts] of [['search', '#result-page button .trifecta-text'], ['data', '#item-rows button']]) {
+    const isListed = expected => browser.becomes(`[...document.querySelectorAll('${texts}')].filter(one => one.checkVisibility()).map(one => one.innerText).sort().join()`, expected);
+    await view(name);
+    await isListed('Gaming Headset,Leather <b>Couch</b>,Studio Headset,Wireless Headset');
+    await browser.run(`[...document.querySelectorAll('${texts}')].find(one => one.innerText === 'Gaming Headset').click()`);
+    await browser.click('#block-chosen');
+    await isListed('Leather <b>Couch</b>,Studio Headset,Wireless Headset');
+    await shows('#block-chosen', 'Unblock');
+    await press(ENTER);
+    await isListed('Gaming Headset,Leather <b>Couch</b>,Studio Headset,Wireless Headset');
+  }
+});
+
+test('a missed query gets a pin where it is listed', async () => {
+  const name = await create('shop-miss', {}, { query_log: 'shop-miss-log' });
+  await call('POST', 'shop-miss-log/items', { text: 'earbuds', weight: 5, tags: ['result=none'] });
+  await open(name);
+  await shows('#missed-queries .link', 'earbuds');
+  await browser.click(button('Add pin for “earbuds”'));
+  await press('studio');
+  await shows('#pin-picker mark', 'Studio');
+  await press(DOWN + ENTER + ENTER);
+  await shows('#pins .outcome', 'Saved');
+  assert.deepEqual(await stored(name, 'pins'), [{ query: 'earbuds', ids: ['h3'] }]);
+});
+
+test('suggestions follow their minimum and their blocked terms as those are edited', async () => {
+  const name = await create('shop-suggest'), suggests = (...texts) => shows('#suggest-box .trifecta-text', ...texts);
+  await open(name);
+  await browser.type('#suggest-box input', 'headset');
+  await suggests('Headset', 'Wireless Headset', 'Gaming Headset', 'Studio Headset');
+  await browser.type('#min-weight', '10' + ENTER);
+  await suggests('Headset', 'Wireless Headset', 'Gaming Headset');
+  await browser.type('#term-lines', 'gaming\n');
+  await save('blocked-terms');
+  await suggests('Headset', 'Wireless Headset');
+  assert.deepEqual([(await call('GET', name)).min_weight, await call('GET', name + '/blocked-terms')], [10, { blocked_terms: ['gaming'] }]);
+});
+
+test('a change of the collection sends no search that its log would count', async () => {
+  await create('shop-second');
+  await open(await create('shop-first'), TEAM, 'search');
+  await browser.type('#search', 'gaming');
+  await view('tuning');
+  await browser.run("performance.clearResourceTimings(); location.hash = '#collection=shop-second&view=tuning'");
+  await says('#collection-size', /in shop-second$/);
+  await linesAre('');
+  assert.deepEqual(await browser.run("return performance.getEntriesByType('resource').map(one => one.name).filter(name => /search\\?(?!.*log=false)/.test(name))"), []);
+});
+
+test('the drafts of a collection end with it, whoever drops it', async () => {
+  for (const drop of [() => browser.type('#drop-name', 'shop-brief' + ENTER), () => call('DELETE', 'shop-brief').then(refreshNow)]) {
+    await open(await create('shop-brief'), ADMIN);
+    await linesAre('');
+    await browser.type('#synonym-lines', 'sofa, couch');
+    await view('data');
+    await shows('#unsaved li', 'The synonyms of shop-brief have unsaved changes.');
+    await browser.click('#drop-collection summary');
+    await drop();
+    await shows('#unsaved li');
+    await browser.visit(`${node}/#collection=${await create('shop-brief')}&view=tuning`);
+    await linesAre('');
+  }
+});
+
+test('a token with characters that no header can have is rejected, and can be changed after a reload', async () => {
+  await open(await create('shop-quotes'));
+  await browser.click('#change-token');
+  await press(`\u201c${TEAM}\u201d` + ENTER);
+  await says('#notes', /rejected the token/);
+  await browser.call('POST', '/refresh', {});
+  await says('#notes', /rejected the token/);
+  await browser.type('#token', TEAM + ENTER);
+  await says('#collection-size', /in shop-quotes$/);
+});
+
 test('the page of a query log offers no log of its own', async () => {
   await create('shop-logged', {}, { query_log: 'shop-logged-log' });
   await open('shop-logged-log');
@@ -339,7 +417,7 @@ test("visitors' queries stay text, and keep the focus when their order changes",
   await call('POST', 'shop-text-log/items', { text: markup, weight: 5, tags: ['result=none'] });
   await open(name);
   await shows('#query-lists .link', markup, markup);
-  await tabTo('#missed-queries li > button');
+  await tabTo('#missed-queries .remedies > button');
   await call('POST', 'shop-text-log/bulk',
     Array.from({ length: 12 }, (_, n) => ({ text: 'query ' + n, weight: n, tags: ['result=partial'] })));
   await refreshNow();

@@ -1,7 +1,9 @@
 // Tests the way from a file to a search box on another site in Chromium, as a catalog's owner goes it.
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { createServer, request } from 'node:http';
+import https from 'node:https';
 import { tmpdir } from 'node:os';
 import { after, afterEach, before, test } from 'node:test';
 import { Browser, ENTER, TAB, startNode, stopAll, until } from './browser.mjs';
@@ -27,7 +29,7 @@ before(async () => {
     const onward = request(node + from.url, { method: from.method, headers: from.headers },
       response => response.pipe(to.writeHead(response.statusCode, response.headers))).on('error', () => to.destroy());
     to.on('close', () => onward.destroy());
-    if (from.url.includes('/bulk')) onBulk(from, onward);
+    if (from.url.includes('/bulk') && !from.url.includes('dry_run')) onBulk(from, onward);
     else if (from.url.includes('/preview') && onPreview) onPreview(() => from.pipe(onward));
     else from.pipe(onward);
   }));
@@ -68,12 +70,7 @@ const says = (selector, pattern) => browser.becomes(
 const isShown = selector => browser.becomes(`Boolean(document.querySelector(${JSON.stringify(selector)})?.checkVisibility())`, true);
 const role = (label, editor = 'import') => `#${editor}-editor [aria-label='${label}']`;
 const results = (...titles) => browser.shows('.results[aria-busy=false] .trifecta-text', titles);
-const press = keys => browser.call('POST', '/actions', { actions: [{ type: 'key', id: 'keyboard',
-  actions: [...keys].flatMap(value => [{ type: 'keyDown', value }, { type: 'keyUp', value }]) }] });
-const tabTo = selector => until('the focus on ' + selector, async () => {
-  await press(TAB);
-  return browser.run('return document.activeElement.matches(arguments[0])', selector);
-});
+const press = keys => browser.press(keys), tabTo = selector => browser.tabTo(selector);
 
 async function click(selector) {
   await isShown(`:is(${selector}):not(:disabled)`);
@@ -102,8 +99,10 @@ async function offer(file, mode) {
   if (!mode) return;
   await click('#mode-' + mode);
   await says('#import-confirm', new RegExp('^' + mode, 'i'));
-  await says('#import-status', /^$/);
+  await says('#import-status', /^(?!Reading)/);
 }
+
+const plans = (forecast, action) => browser.shows('#import-forecast, #import-confirm:enabled', [forecast, action]);
 
 async function searchOnSite(query, ...titles) {
   await browser.visit(addressOf(site).replace('127.0.0.1', 'localhost'));
@@ -240,14 +239,18 @@ test('the button that loads a file is disabled until the preview is there', asyn
   await until('the request', () => release);
   await says('#import-status', /Reading the file/);
   assert.equal(await browser.run("return document.getElementById('import-confirm').disabled"), true);
-  release();
-  await results('Desk Lamp', 'Floor Lamp', 'Torch');
-  // A click during a change of roles waits for that change.
-  await click(role('tags: brand'));
-  await click(role('value: cost'));
-  await click('#import-confirm');
   onPreview = null;
   release();
+  await results('Desk Lamp', 'Floor Lamp', 'Torch');
+  await isShown('#import-confirm:enabled');
+  release = null;
+  onPreview = pass => { release = pass; };
+  await click(role('value: cost'));
+  await until('the request', () => release);
+  assert.equal(await browser.run("return document.getElementById('import-confirm').disabled"), true);
+  onPreview = null;
+  release();
+  await click('#import-confirm');
   await says('#notice', /Loaded into slow/);
   assert.match(JSON.stringify(await call('GET', 'slow/search?q=torch')), /16\.18/);
 });
@@ -268,8 +271,8 @@ test('a finding has a control that settles it, and a choice that the node has ma
 
   await open('', ADMIN);
   await offer(saved('lampy.csv', Buffer.from('sku,name\n1,\xcd\xe0\xf1\xf2\xee\xeb\xfc\xed\xe0\xff \xeb\xe0\xec\xef\xe0\n2,\xd2\xee\xf0\xf8\xe5\xf0\n', 'latin1')));
-  await says('#import-anyway', /Read it as WINDOWS-1251/);
-  await click('#import-anyway');
+  await says('#import-remedy', /Read it as WINDOWS-1251/);
+  await click('#import-remedy');
   await results('Настольная лампа', 'Торшер');
 });
 
@@ -277,15 +280,17 @@ test('a sync keeps clicks and deletes what the file lacks, but asks before it de
   await open(await create('shop-sync'));
   await call('POST', 'shop-sync/items', { id: 'L2', increment: 5 });
   await offer(saved('two.csv', 'sku,name,brand\nL2,Floor Lamp,Acme\nL1,Desk Lamp,Lux\nK1,Kettle,Lux\n'), 'sync');
+  await plans('In shop-sync, this adds 1 item, changes 2 and deletes 1.', 'Sync shop-sync, and delete 1 item');
   await click('#import-confirm');
-  await says('#notice', /1 item added, 2 rows replaced an item with the same id, 1 item deleted/);
+  await says('#notice', /1 item added, 2 changed, 1 deleted/);
   assert.equal((await call('GET', 'shop-sync/items/L2')).weight, 5);
   await offer(saved('one.csv', 'sku,name,brand\nK2,Kettle,Lux\n'), 'sync');
+  await says('#consent-text', /^Delete 3 of the 3 items in shop-sync/);
   await click('#import-confirm');
-  await says('#import-status', /would lose all of its 3 entries; nothing was changed/);
   assert.deepEqual(await textsOf('shop-sync'), ['Desk Lamp', 'Floor Lamp', 'Kettle']);
-  await click('#import-anyway');
-  await says('#notice', /3 items deleted/);
+  await click('#import-consent');
+  await click('#import-confirm');
+  await says('#notice', /1 item added, 3 deleted/);
   assert.deepEqual(await textsOf('shop-sync'), ['Kettle']);
 });
 
@@ -315,7 +320,7 @@ test('the page of results has pictures, the total, facets, ranges, a sort, pages
   await browser.type('#search', '104' + TAB);
   await browser.shows('#result-page mark', ['104']);
   await browser.type('[aria-label="Price from"]', 'x' + ENTER);
-  await says('.trifecta-total', /Search failed: range/);
+  await says('.trifecta-ranges .trifecta-note', /Enter one number/);
   await open('shop-results', TEAM, node, 'search');
   await browser.type('#search', 'lmap 104');
   await browser.shows('#search-results .trifecta-detail', ['5']);
@@ -331,7 +336,8 @@ test('the items are listed in pages, one shows its record, and the collection is
   await browser.type('#item-filter', '129');
   await browser.shows('#item-rows tr', ['Lamp 129 | 129 | brand=Volt | 0']);
   await click('#item-rows button');
-  await says('#chosen dd:last-child', /"brand": "Volt"/);
+  await click('#private summary');
+  await says('#withheld dd:last-child', /"brand": "Volt"/);
   await click('#drop-collection summary');
   await browser.type('#drop-name', 'shop' + ENTER);
   await says('#drop-status', /Nothing was dropped/);
@@ -362,7 +368,7 @@ test('by keyboard and with a team\'s token, a changed role shows in the preview 
   await open('');
   await offer(saved('lamps.csv', CATALOG));
   await says('#import-status', /cannot load the file: .*token/i);
-  await browser.run("document.getElementById('import-name').select()");
+  await tabTo('#import-name');
   await press('shop-key');
   await results('Desk Lamp', 'Floor Lamp', 'Torch');
   await tabTo(role('text: brand'));
@@ -372,7 +378,7 @@ test('by keyboard and with a team\'s token, a changed role shows in the preview 
   await press(' ');
   await says('#import .results', /31\.41/);
   await browser.type('#import-name', 's');
-  await says('#import-status', /^$/);
+  await says('#import-forecast', /new collection shop-keys/);
   await tabTo('#import-confirm');
   await press(ENTER);
   await says('#notice', /Loaded into shop-keys/);
@@ -401,7 +407,7 @@ test('rows are added to a collection, and the rejected ones are listed by line a
   await open(await create('shop-add'));
   await offer(saved('more.csv', 'sku,name,brand\nT1,Head Torch,Acme\n,Nameless,Lux\nK1,Kettle,Lux\n'), 'add');
   await click('#import-confirm');
-  await says('#import-status', /1 item added, 1 row replaced an item with the same id, 1 row rejected/);
+  await says('#import-status', /1 item added, 1 changed, 1 row rejected/);
   await says('#import-rejected', /line 3: 'sku' is empty/i);
   assert.deepEqual(await textsOf('shop-add'), ['Desk Lamp', 'Floor Lamp', 'Head Torch', 'Kettle']);
 });
@@ -410,11 +416,11 @@ test('a file with only some columns cannot be added, but merged', async () => {
   await open(await create('shop-merge'));
   await offer(saved('brands.csv', 'sku,brand\nT1,Volt\nX9,Volt\n'), 'add');
   await says('#import .doubt', /choose Merge/);
-  await click('#import-confirm');
-  await says('#import-status', /nothing was sent/i);
+  await says('#import-status', /nothing can be loaded/i);
+  await isShown('#import-confirm:disabled');
   await offer(directory + '/brands.csv', 'merge');
   await click('#import-confirm');
-  await says('#notice', /1 item changed, 1 row had an unknown id/);
+  await says('#notice', /0 items added, 1 changed, 1 row had an unknown id/);
   assert.deepEqual(await textsOf('shop-merge', 'volt'), ['Torch']);
 });
 
@@ -422,38 +428,122 @@ test('a replacement with other columns keeps hidden ones hidden, and waits for c
   await open(await create('shop-replace', { ...FIELDS, value: '*', hidden: ['cost'] }));
   await offer(saved('new.csv', 'cost,title\n14.14,Kettle\n1,\n17.32,Toaster\n'), 'replace');
   await results('Kettle', 'Toaster');
+  await says('#consent-text', /^Delete 3 of the 3 items in shop-replace, although they may include those of the rows that cannot be stored/);
+  await says('#import-rejected', /^line 3: /i);
+  await click('#import-consent');
   await click('#import-confirm');
-  await says('#import-status', /is unchanged, because 1 row cannot be stored/);
-  assert.deepEqual(await textsOf('shop-replace'), ['Desk Lamp', 'Floor Lamp', 'Torch']);
-  await click('#import-anyway');
-  await says('#import-status', /2 items in place of 3, 1 row rejected/);
+  await says('#import-status', /2 items added, 3 deleted, 1 row rejected/);
   assert.deepEqual(await textsOf('shop-replace'), ['Kettle', 'Toaster']);
   assert.deepEqual((await call('GET', 'shop-replace')).fields.hidden, ['cost']);
 });
 
-test('a replacement asks before it exceeds max_loss', async () => {
-  await open(await create('shop-cut'));
-  await call('PATCH', 'shop-cut', { max_loss: 0.2 });
-  await offer(saved('cut.csv', 'sku,name,brand\nK1,Kettle,Lux\n'), 'replace');
-  await results('Kettle');
+const hundred = (count, changed = 0) => 'sku,name,brand\n' + Array.from({ length: count }, (_, n) => `P${n},Lamp ${n},${n < changed ? 'Volt' : 'Lux'}\n`).join('');
+async function createHundred(name) {
+  await call('PUT', name, { type: 'items', fields: FIELDS });
+  await call('POST', name + '/bulk?records=true', hundred(100));
+  return name;
+}
+
+for (const mode of ['sync', 'replace']) {
+  test(`a ${mode} asks before it deletes 40 of 100 items, and counts only the rows that differ as changed`, async () => {
+    const name = await createHundred('shop-loss-' + mode);
+    await open(name);
+    await offer(saved('sixty.csv', hundred(60, 2)), mode);
+    await says('#import-forecast', new RegExp(`^In ${name}, this adds 0 items, changes 2 and deletes 40`));
+    await says('#consent-text', new RegExp(`^Delete 40 of the 100 items in ${name}, although so large a loss`));
+    await click('#import-confirm');
+    await browser.becomes('document.activeElement.id', 'import-consent');
+    assert.equal((await call('GET', name)).count, 100);
+    await click('#import-consent');
+    await click('#import-confirm');
+    await says('#notice', /0 items added, 2 changed, 40 deleted/);
+    assert.equal((await call('GET', name)).count, 60);
+  });
+}
+
+test('a sync deletes no item that was added after its plan, but plans again', async () => {
+  await open(await createHundred('shop-stale'));
+  await offer(saved('most.csv', hundred(99)), 'sync');
+  await plans('In shop-stale, this adds 0 items, changes 0 and deletes 1.', 'Sync shop-stale, and delete 1 item');
+  await call('POST', 'shop-stale/bulk?records=true', hundred(101));
   await click('#import-confirm');
-  await says('#import-status', /would lose 2 of its 3 entries, .* nothing was published/);
-  assert.deepEqual(await textsOf('shop-cut'), ['Desk Lamp', 'Floor Lamp', 'Torch']);
-  await click('#import-anyway');
-  await says('#notice', /1 item in place of 3/);
-  assert.deepEqual(await textsOf('shop-cut'), ['Kettle']);
+  await plans('In shop-stale, this adds 0 items, changes 0 and deletes 2.', 'Sync shop-stale, and delete 2 items');
+  await says('#import-status', /someone has added entries meanwhile.*is unchanged/);
 });
 
-test('a sync asks before it exceeds max_loss', async () => {
-  await open(await create('shop-loss'));
-  await call('PATCH', 'shop-loss', { max_loss: 0.2 });
-  await offer(saved('loss.csv', 'sku,name,brand\nL1,Kettle,Lux\nL2,Toaster,Lux\n'), 'sync');
+test('other rows under the same ids are announced as overwriting', async () => {
+  await open(await createHundred('shop-mixed'));
+  await offer(saved('customers.csv', hundred(100).replaceAll('Lamp', 'Customer')));
+  await plans('In shop-mixed, this adds 0 items, changes 100 and deletes 0.', 'Add to shop-mixed, and overwrite 100 items');
+});
+
+test('a file goes into the collection on the screen, and a mode does not follow it into another one', async () => {
+  await createHundred('shop-right');
+  await open(await createHundred('shop-left'));
+  await offer(saved('first.csv', hundred(95)), 'sync');
+  await browser.run("location.hash = '#collection=shop-right&view=data'");
+  await plans('In shop-right, this adds 0 items, changes 0 and deletes 0.', 'Add to shop-right');
+  await offer(saved('second.csv', hundred(103)));
+  await plans('In shop-right, this adds 3 items, changes 0 and deletes 0.', 'Add to shop-right');
   await click('#import-confirm');
-  await says('#import-status', /would lose 1 of its 3 entries, .* nothing was changed/);
-  assert.deepEqual(await textsOf('shop-loss'), ['Desk Lamp', 'Floor Lamp', 'Torch']);
-  await click('#import-anyway');
-  await says('#notice', /1 item deleted/);
-  assert.deepEqual(await textsOf('shop-loss'), ['Kettle', 'Toaster']);
+  await says('#notice', /Loaded into shop-right/);
+  assert.deepEqual([(await call('GET', 'shop-left')).count, (await call('GET', 'shop-right')).count], [100, 103]);
+});
+
+test('the selling price is proposed, a relative picture is one, and a price stays beside three more numbers', async () => {
+  await open('', ADMIN);
+  await offer(saved('margins.csv', 'id,name,buy_price,sell_price,image,a,b,c\n1,Drill,5.50,9.50,/img/1.jpg,11,12,13\n2,Saw,3.20,49.50,img/2.jpg,21,22,23\n'));
+  await browser.shows('#import .proposal p', ['Visitors could see the picture in \u201cimage\u201d and the price in \u201csell_price\u201d.']);
+  await click('#import .proposal button');
+  for (const column of 'abc') await click(role('numbers: ' + column));
+  await browser.shows('.results[aria-busy=false] .trifecta-detail', ['9.50 \u00b7 11 \u00b7 12 \u00b7 13', '49.50 \u00b7 21 \u00b7 22 \u00b7 23']);
+  await click('#import-confirm');
+  await says('#notice', /Loaded into margins/);
+  await click('#to-install');
+  assert.match(await htmlForSite(), /image="\{value.image\}"\s+detail="\{value.sell_price\}/);
+});
+
+test('a chosen result shows what visitors get, and folds away what is private', async () => {
+  await open(await create('shop-private', { ...FIELDS, details: ['brand', 'designer'], hidden: ['designer'] }), TEAM, node, 'search');
+  await click('#result-page .trifecta-card button');
+  await browser.shows('#chosen dd, #withheld dd, #private .badge', ['Torch', 'T1', '0', 'Acme', 'Private']);
+  await click('#private summary');
+  await says('#withheld', /Moreau[^]*16\.18/);
+});
+
+test("the HTML for a form has a hidden input, which sends the stored id if the node's script does not load", async () => {
+  await open(await create('shop-form'), ADMIN, node, 'install');
+  await htmlForSite();
+  await browser.type('#site-name', 'product');
+  const html = (await htmlForSite()).replace('value=""', 'value="T1"');
+  for (const [page, text] of [[html, 'Torch'], [html.replace('trifecta-search.js', 'absent.js'), null]]) {
+    sitePage = `<form>${page}</form>`;
+    await browser.visit(addressOf(site));
+    await browser.becomes("[document.querySelector('.trifecta-input')?.value ?? null, [...new FormData(document.forms[0])]]", [text, [['product', 'T1']]]);
+  }
+  await browser.complaints();
+});
+
+test('behind an HTTPS proxy with a path, the console loads a file and gives HTML with that address', async () => {
+  execFileSync('openssl', ['req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-subj', '/CN=localhost',
+    '-keyout', directory + '/key.pem', '-out', directory + '/cert.pem'], { stdio: 'ignore' });
+  const secure = await listen(https.createServer({ key: readFileSync(directory + '/key.pem'), cert: readFileSync(directory + '/cert.pem') }, (from, to) =>
+    from.pipe(request(node + from.url.replace('/search-admin', ''), { method: from.method, headers: { ...from.headers, 'x-forwarded-proto': 'https' } },
+      response => response.pipe(to.writeHead(response.statusCode, response.headers))))));
+  const address = `https://localhost:${secure.address().port}/search-admin`;
+  try {
+    await open('', ADMIN, address);
+    await offer(saved('secure.csv', CATALOG));
+    await click('#import-confirm');
+    await says('#notice', /Loaded into secure: 3 items added/);
+    await click('#to-install');
+    sitePage = await htmlForSite();
+    assert.ok(sitePage.includes(`url="${address}/api/v1/collections/secure"`));
+    await browser.shows('#no-https', []);
+    await searchOnSite('lmap', 'Desk Lamp', 'Floor Lamp');
+  } finally {
+    secure.close().closeAllConnections();
+  }
 });
 
 test('a file for a new collection does not overwrite one that was created after the preview', async () => {
@@ -463,7 +553,9 @@ test('a file for a new collection does not overwrite one that was created after 
   await create('shop-race', JSON.parse(await browser.run("return document.querySelector('#import-editor .json').value")));
   await click('#import-confirm');
   await says('#import-status', /someone else has just created shop-race/);
-  await isShown('#import-modes');
+  await isShown('#import-remedy');
+  await click('#import-remedy');
+  await says('#import-confirm', /^Add to shop-race, and overwrite 2 items/);
   assert.deepEqual(await textsOf('shop-race'), ['Desk Lamp', 'Floor Lamp', 'Torch']);
 });
 
@@ -475,12 +567,15 @@ test('a replacement that is cancelled, or whose connection breaks, leaves the it
   await says('#import .results', /Novelty 0/);
   await click(role('tags: brand'));
   await isShown('#import .results[aria-busy=false]');
-  onBulk = (from, onward) => from.on('data', bytes => onward.write(bytes) && from.socket.bytesRead < 3e6 || from.pause());
+  let passed = 0;
+  onBulk = (from, onward) => from.on('data', bytes => onward.write(bytes) && (passed += bytes.length) < 3e6 || from.pause());
+  await click('#import-consent');
   await click('#import-confirm');
   await browser.becomes("(bar => bar.checkVisibility() && bar.value > 0 && bar.value < 1)(document.getElementById('import-progress'))", true);
   await click('#import-stop');
   await says('#import-status', /Cancelled: the collection is unchanged/);
   onBulk = from => from.once('data', () => from.socket.destroy());
+  await click('#import-consent');
   await click('#import-confirm');
   await says('#import-status', /upload failed: the connection was lost.*is unchanged/);
   assert.deepEqual(await call('GET', 'shop-cancel'), before);
@@ -492,10 +587,12 @@ test('a workbook is read, and one past the limit is refused unsent, with a comma
   copyFileSync(new URL('../fuzz/seeds/import_workbook_fuzz/workbook', import.meta.url), workbook);
   await open('', ADMIN);
   await offer(workbook);
-  await isShown('#import .results [role=option]');
+  await says('#import-forecast', /this adds [1-9]/);
   truncateSync(workbook, (32 << 20) + 1);
   await browser.run('performance.clearResourceTimings()');
   await offer(workbook);
+  await browser.shows('#import-command', [`trifecta --node '${node}' load './-it'\\''s.xlsx'`]);
+  await click('#mode-create');
   await browser.shows('#import-command', [`trifecta --node '${node}' -C it-s load --items './-it'\\''s.xlsx'`]);
   assert.equal(await browser.run("return performance.getEntriesByType('resource').some(({ name }) => /preview|bulk/.test(name))"), false);
 });
@@ -530,7 +627,9 @@ test('unsaved roles stay while another collection is open, and apply only to the
   await results('Okafor', 'Lindqvist', 'Moreau');
   await click('#settings-save');
   await says('#settings-status', /Nothing has changed/);
+  await browser.shows('#unsaved li', ['The roles of shop-draft have unsaved changes.']);
   await goTo('shop-draft');
+  await browser.call('POST', '/refresh', {});
   await says('#settings-status', /Not saved yet/);
   await click('#settings-save');
   await says('#settings-status', /Saved\./);
@@ -600,6 +699,7 @@ test('each view is accessible and fits the window, in both color schemes and on 
       await look(view);
     }
     await offer(saved('look.csv', CATALOG), 'replace');
+    await isShown('#import-consent');
     await look('import');
   }
 });

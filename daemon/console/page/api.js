@@ -13,6 +13,7 @@
  * @property {string} [tolerance]
  * @property {string} [language]
  * @property {boolean} [clicks]
+ * @property {number} [min_weight]
  */
 
 export const NAME = /^[a-z0-9][a-z0-9_.-]{0,47}$/;
@@ -27,6 +28,12 @@ export const root = location.pathname.replace(/\/?$/, '/');
 /** @param {string} name Empty for the default collection. */
 export const pathOf = name => name ? 'api/v1/collections/' + name : 'api/v1';
 
+/** @param {string} name */
+export const titleOf = name => name || 'the default collection';
+
+// After a write, each view reads again what it shows.
+export const announceChange = () => document.dispatchEvent(new Event('changed'));
+
 /** @param {Record<string, string | undefined>} parameters Empty ones are left out. */
 export const queryOf = parameters =>
   Object.entries(parameters).flatMap(([name, value]) => value ? [`${name}=${encodeURIComponent(value)}`] : []).join('&');
@@ -39,8 +46,8 @@ export function useToken(entered) {
   sessionStorage.setItem('token', token);
 }
 
-/** @returns {Record<string, string>} */
-export const credentials = () => token ? { Authorization: 'Bearer ' + token } : {};
+/** @returns {Record<string, string>} A header cannot have all characters, and a token that has others is wrong. */
+export const credentials = () => token ? { Authorization: 'Bearer ' + token.replace(/[^ -~]/gu, encodeURIComponent) } : {};
 
 export class Locked extends Error {}  // the node wants another token
 export class Gone extends Error {}    // it does not respond
@@ -86,6 +93,24 @@ export async function send(path, { headers, signal = AbortSignal.timeout(REQUEST
  * @param {AbortSignal} [signal] Its AbortError is thrown as it is.
  */
 export const ask = async (path, signal) => (await send(path, { signal })).json().catch(failRequest);
+
+/**
+ * Like `ask`, but integers that JavaScript would round keep their digits for JSON.stringify, if the browser can do that.
+ * @param {string} path
+ */
+export const readExactly = async path => JSON.parse(await (await send(path)).text(), (_, value, /** @type {any} */ context = undefined) =>
+  context && Number.isInteger(value) && !Number.isSafeInteger(value) ? Object(JSON).rawJSON(context.source) : value);
+
+/**
+ * @param {string} name Empty for the default collection.
+ * @param {AbortSignal} [signal]
+ * @returns {Promise<Collection & Record<'count', number>>}
+ */
+export async function describe(name, signal) {
+  // The browser would resolve ".." to the default collection's routes.
+  if (name && !NAME.test(name)) throw new Error(NAME_RULE);
+  return { name, type: 'words', ...await ask(pathOf(name) + (name ? '' : '/count'), signal) };
+}
 
 /**
  * Posts a file or nothing, and resolves with the response's JSON document.

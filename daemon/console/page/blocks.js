@@ -1,5 +1,5 @@
 // A collection's blocked items or words. Each block is a write of its own, so there is no draft.
-import { change, failure, pathOf, readExport } from './api.js';
+import { announceChange, ask, change, failure, pathOf, readExport } from './api.js';
 import { $, field, make, onSubmit, quoted, report, rowButton, showList, write } from './dom.js';
 /** @import { Collection } from './api.js' */
 
@@ -10,11 +10,8 @@ export class BlocksPanel {
   #collection = { name: '', type: 'words' };
   #reads = 0;  // only the last one is shown
   #filter = field('block-filter');
-  #changed;
 
-  /** @param {() => void} changed */
-  constructor(changed) {
-    this.#changed = changed;
+  constructor() {
     this.#filter.addEventListener('input', () => this.#refresh());
     onSubmit('block-form', async () => {
       const input = field('block-id'), id = input.value.trim();
@@ -44,14 +41,18 @@ export class BlocksPanel {
    */
   async set(id, text, blocked, status = $('block-status')) {
     const { name, type } = this.#collection, verb = blocked ? 'block' : 'unblock';
+    const key = { [type === 'items' ? 'id' : 'word']: id };
+    let isKnown;
     try {
-      await change('POST', `${pathOf(name)}/${type}`, { [type === 'items' ? 'id' : 'word']: id, blocked });
+      isKnown = await ask(`${pathOf(name)}/${type}?${new URLSearchParams(key)}`).then(() => true, error => error.status === 404 ? error.blocked : Promise.reject(error));
+      if (!isKnown && type === 'items') throw new Error('no such item; enter its exact id, or choose the item under Search');
+      await change('POST', `${pathOf(name)}/${type}`, { ...key, blocked });
     } catch (error) {
       report(status, failure(`cannot ${verb} ${quoted(text)}`, error));
       return false;
     }
-    if (name === this.#collection.name) report(status, `${verb}ed ${quoted(text)}`);
-    this.#changed();
+    if (name === this.#collection.name) report(status, `${verb}ed ${quoted(text)}${isKnown ? '' : ', which is not stored now'}`);
+    announceChange();
     return true;
   }
 

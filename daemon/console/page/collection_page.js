@@ -3,7 +3,8 @@ import { change, failure, pathOf, token } from './api.js';
 import { BlocksPanel } from './blocks.js';
 import { ColumnsPanel } from './columns_panel.js';
 import { $, field, make, onSubmit, report, showList } from './dom.js';
-import { unsavedDrafts } from './draft.js';
+import { keepDraft, unsavedDrafts } from './draft.js';
+import { watchDropForm } from './drop_form.js';
 import { ItemsPanel } from './items_panel.js';
 import { dress, lookOf, sampleOf } from './look.js';
 import { OptionsPanel } from './options_panel.js';
@@ -12,8 +13,10 @@ import { QueriesPanel } from './queries.js';
 import { RecordPanel } from './record.js';
 import { ResultsView } from './results_view.js';
 import { SitePanel } from './site_panel.js';
+import { SuggestionsPanel } from './suggestions.js';
 import { SynonymsPanel } from './synonyms.js';
 import { addressOf, go, place } from './views.js';
+import { WordsPanel } from './words_panel.js';
 /** @import { Collection } from './api.js' */
 /** @import { Item } from '../elements/trifecta-search.d.ts' */
 
@@ -28,12 +31,14 @@ export class CollectionPage {
   #entered = '';  // what the panels of the present view were opened for
   #entries = 0;   // only the last one opens them
   #record = new RecordPanel();
-  #blocks = new BlocksPanel(() => this.#refreshLists());
+  #blocks = new BlocksPanel();
   #results = new ResultsView(item => this.choose(item, field('search').value, true));
   #columns = new ColumnsPanel();
   #options = new OptionsPanel();
   #site = new SitePanel();
-  #items;
+  #suggestions = new SuggestionsPanel();
+  #items = new ItemsPanel(item => this.choose(item, '', true));
+  #words = new WordsPanel(word => this.choose(word, '', true));
   #synonyms;
   #pins;
   #queries;
@@ -43,16 +48,17 @@ export class CollectionPage {
    * @param {(name: string) => void} onDropped
    */
   constructor(tryQuery, onDropped) {
-    this.#items = new ItemsPanel(item => this.choose(item, '', true), onDropped);
+    watchDropForm(onDropped);
     this.#synonyms = new SynonymsPanel(tryQuery);
     this.#pins = new PinsPanel(tryQuery);
-    this.#queries = new QueriesPanel(tryQuery, query => this.#synonyms.start(query));
+    this.#queries = new QueriesPanel(tryQuery, { 'Add synonym': query => this.#synonyms.start(query), 'Add pin': query => this.#pins.start(query) });
     onSubmit('pin-form', () => this.#pinChosen());
     $('block-chosen').addEventListener('click', () => {
       const { item } = this.#record;
-      if (item) this.#blocks.set(item.id, item.text, true, $('record-status'));
+      if (item) this.#blocks.set(item.id, item.text, !this.#record.isBlocked, $('record-status'));
     });
     $('use-relevance').addEventListener('click', () => this.#useRelevance());
+    document.addEventListener('changed', () => this.#followChange());
     window.addEventListener('beforeunload', event => { if (unsavedDrafts().length) event.preventDefault(); });
   }
 
@@ -64,27 +70,28 @@ export class CollectionPage {
     }
     this.#collection = collection;
     const isNamed = Boolean(collection?.name), hasItems = collection?.type === 'items', isLog = Boolean(collection?.is_query_log);
-    showList($('unsaved'), unsavedDrafts().filter(([name]) => name !== collection?.name || place.view !== 'tuning').map(([name, list]) =>
-      make('li', {}, `The ${list} of `, make('a', { href: addressOf(name, 'tuning') }, name), ' have unsaved changes.')));
+    showList($('unsaved'), unsavedDrafts().map(([name, list]) => [name, list, list === 'roles' ? 'data' : 'tuning'])
+      .filter(([name, , view]) => name !== collection?.name || place.view !== view).map(([name, list, view]) =>
+        make('li', {}, `The ${list.replace('-', ' ')} of `, make('a', { href: addressOf(name, view) }, name), ' have unsaved changes.')));
     for (const [id, isShown] of Object.entries({
-      tuning: isNamed, 'record-actions': isNamed, 'drop-collection': isNamed, items: isNamed || Boolean(collection?.count), settings: hasItems && !isLog,
-      options: hasItems && !isLog, site: isNamed && !isLog, 'no-site': isLog, synonyms: hasItems, pins: hasItems, 'pin-form': hasItems,
-      'ranking-note': hasItems && collection.ranking !== 'relevance', queries: !isLog,  // a log cannot have a log
+      tuning: collection, 'drop-collection': isNamed, items: hasItems, words: collection?.type === 'words', settings: hasItems && !isLog,
+      options: hasItems && !isLog, site: isNamed && !isLog, 'no-site': isLog, synonyms: hasItems, pins: hasItems, 'pin-form': hasItems, suggestions: hasItems,
+      'ranking-note': hasItems && collection.ranking !== 'relevance', queries: isNamed && !isLog,  // a log cannot have a log
     })) $(id).hidden = !isShown;
     $('view-data').classList.toggle('filled', Boolean(collection?.count));
     this.#enterView();
-    if (!collection?.name) return;
-    if (place.view === 'tuning') {
+    if (!collection) return;
+    if (place.view === 'tuning' && isNamed) {
       this.#queries.open(collection);
       this.#options.open(collection);
     }
     if (performance.now() >= this.#listsDue) this.#refreshLists();
   }
 
-  // After a load, whose file may have brought other roles.
-  startOver() {
+  /** @param {string} name Of a collection after a load, whose file may have brought other roles. */
+  startOver(name) {
     this.#entered = '';
-    this.#columns.forget();
+    keepDraft(name, 'roles', null);
   }
 
   /**
@@ -94,7 +101,7 @@ export class CollectionPage {
   choose(item, query, takesFocus = false) {
     field('pin-query').value = query.trim();
     report($('record-status'), '');
-    this.#record.open(item, this.#collection?.name ?? '', this.#collection?.type !== 'items', takesFocus);
+    if (this.#collection) this.#record.open(item, this.#collection, takesFocus);
   }
 
   clearChoice() { this.#record.close(); }
@@ -107,20 +114,34 @@ export class CollectionPage {
     this.#entered = entered;
     const entry = ++this.#entries;
     if (view !== 'search' || collection?.type !== 'items') this.#results.close();
-    if (view === 'search' || view === 'data') $('record-in-' + view).append($('record'));
+    $('record-in-' + (view === 'data' ? collection?.type ?? 'items' : 'search')).append($('record'));
     if (!collection) return;
-    if (view === 'data' && !$('items').hidden) this.#items.open(collection);
+    this.#openEntries(collection);
     if (view === 'data' && !$('settings').hidden) this.#columns.open(collection.name);
     if (view !== 'search' && view !== 'install') return;
-    const sample = collection.type === 'items' ? await sampleOf(collection.name) : [], look = lookOf(sample);
+    const sample = collection.type === 'items' ? await sampleOf(collection.name) : [], look = lookOf(sample, collection.fields);
     if (entry !== this.#entries) return;
     if (view === 'install' && !$('site').hidden) this.#site.open(collection, sample, look);
     if (view === 'search') dress($('search-box'), look);
     if (view === 'search' && collection.type === 'items') this.#results.open(collection, sample, look);
   }
 
+  /** @param {Collection} collection */
+  #openEntries({ name, type }) {
+    if (place.view === 'data') (type === 'items' ? this.#items : this.#words).open(name);
+    if (place.view === 'tuning' && type === 'items') this.#suggestions.open(name);
+  }
+
+  #followChange() {
+    if (!this.#collection) return;
+    this.#openEntries(this.#collection);
+    this.#record.refresh(this.#collection);
+    this.#results.refresh();
+    this.#blocks.open(this.#collection);
+  }
+
   #refreshLists() {
-    if (!this.#collection?.name) return;
+    if (!this.#collection) return;
     this.#listsDue = performance.now() + LISTS_MS;
     this.#listsToken = token;
     this.#blocks.open(this.#collection);

@@ -1,6 +1,7 @@
 // Changes the roles of a collection's columns, and shows how far its items follow.
 import { ask, change, codeOf, failure, pathOf, post, queryOf } from './api.js';
 import { $, make, number, onSubmit, report, several } from './dom.js';
+import { keepDraft, readDraft } from './draft.js';
 import { settingOf } from './fields.js';
 import { FieldsEditor } from './fields_editor.js';
 import { checkFieldsUnchanged, pause } from './upload.js';
@@ -17,18 +18,27 @@ export class ColumnsPanel {
   #previewed = Promise.resolve();
   #isSaving = false;
   #editor = new FieldsEditor($('settings-editor'), () => this.#edited());
-  /** @type {Map<string, [Collection, FieldsEditor['fields'], FieldsEditor['changes']]>} The unsaved edits of other collections. */
-  #drafts = new Map();
 
-  constructor() { onSubmit('settings-form', () => this.#save()); }
+  constructor() {
+    onSubmit('settings-form', () => this.#save());
+    $('settings-discard').addEventListener('click', () => {
+      $('settings-title').focus();
+      this.#keepEdits(false);
+      this.open(this.#collection.name);
+    });
+  }
 
-  get #isEdited() { return $('settings').classList.contains('edited'); }
-  set #isEdited(isEdited) { $('settings').classList.toggle('edited', isEdited); }
+  get #isEdited() { return readDraft(this.#collection.name, 'roles') !== null; }
 
-  forget() { this.#isEdited = false; }
+  /** @param {boolean} isEdited */
+  #keepEdits(isEdited) {
+    const { fields, changes } = this.#editor;
+    keepDraft(this.#collection.name, 'roles', isEdited ? { seen: this.#collection, fields, changes } : null);
+    $('settings').classList.toggle('edited', isEdited);
+  }
 
   #edited() {
-    this.#isEdited = true;
+    this.#keepEdits(true);
     report($('settings-status'), 'Not saved yet.');
     this.#previewed = this.#preview(false);
   }
@@ -36,14 +46,13 @@ export class ColumnsPanel {
   /**
    * Edits that are not saved yet stay with their collection.
    * @param {string} name
+   * @param {Error} [problem] Stays in place of the progress of a derivation.
    */
-  async open(name) {
-    if (name === this.#collection.name && this.#isEdited) return;
-    if (this.#isEdited && !this.#isSaving) this.#drafts.set(this.#collection.name, [this.#collection, this.#editor.fields, this.#editor.changes]);
+  async open(name, problem) {
     this.#opened.abort();
     this.#previewing.abort();
     const { signal } = this.#opened = new AbortController();
-    this.#isEdited = false;
+    $('settings').classList.remove('edited');
     this.#editor.close();
     $('settings-form').hidden = $('derivation').hidden = $('no-columns').hidden = true;
     $('derivation-errors').replaceChildren();
@@ -55,11 +64,13 @@ export class ColumnsPanel {
       signal.throwIfAborted();
       $('settings-form').hidden = $('settings-editor').hidden;
       if (!fields || !$('settings-editor').hidden) report($('settings-status'), '');
-      const draft = this.#drafts.get(name);
+      const draft = readDraft(name, 'roles');
       if (draft && !$('settings-editor').hidden) {
-        this.#drafts.delete(name);
-        [this.#collection, this.#editor.fields, this.#editor.changes] = draft;
+        this.#collection = draft.seen;
+        Object.assign(this.#editor, { fields: draft.fields, changes: draft.changes });
         this.#edited();
+      } else if (problem) {
+        report($('settings-status'), problem);
       } else if (fields && !$('settings-editor').hidden) this.#watch(signal, '');
     } catch (error) {
       if (!signal.aborted) report($('settings-status'), failure('cannot read the collection', error));
@@ -99,16 +110,17 @@ export class ColumnsPanel {
       signal.throwIfAborted();
       const { fields } = this.#editor;
       const saved = await change('PATCH', pathOf(seen.name), { fields: { ...settingOf(fields), rederive: true } }, await checkFieldsUnchanged(seen));
+      keepDraft(seen.name, 'roles', null);
       signal.throwIfAborted();
       this.#collection = { ...saved, count: seen.count };
-      this.#isEdited = fields !== this.#editor.fields || this.#editor.changes.length > 0;
+      this.#keepEdits(fields !== this.#editor.fields || this.#editor.changes.length > 0);
       if (!this.#isEdited) await this.#preview(true);
       this.#watch(signal, 'Saved. ');
     } catch (error) {
       if (signal.aborted) return;
       if (['conflict', 'precondition_failed'].includes(codeOf(error) ?? '')) {
-        this.forget();
-        await this.open(seen.name);
+        this.#keepEdits(false);
+        return void this.open(seen.name, failure('cannot save', error));
       }
       report($('settings-status'), failure('cannot save', error));
     } finally {

@@ -4,6 +4,8 @@
 export const $ = id => /** @type {HTMLElement} */ (document.getElementById(id));
 /** @param {string} id */
 export const field = id => /** @type {HTMLInputElement | HTMLTextAreaElement} */ ($(id));
+/** @param {string} id */
+export const checkbox = id => /** @type {HTMLInputElement} */ ($(id));
 
 /** @param {number} value */
 export const number = value => value.toLocaleString('en');
@@ -65,7 +67,7 @@ export function rowButton(text, label, act, attributes = {}) {
 }
 
 /**
- * Replaces the rows of a list, unless they look the same. The focus stays on the button with the same label.
+ * Replaces the rows of a list, unless they look the same. The focus stays on the control with the same label.
  * If that is gone, it moves to the row in its place, or else to the section's heading. It never moves to
  * another button, which the next Enter would press unread.
  * @param {HTMLElement} list
@@ -78,7 +80,7 @@ export function showList(list, rows) {
   const place = old.findIndex(row => row.contains(focused));
   list.replaceChildren(...rows);
   if (place < 0) return;
-  const twin = [...list.querySelectorAll('button')].find(button => button.ariaLabel === focused?.ariaLabel);
+  const twin = [...list.querySelectorAll('button'), ...list.querySelectorAll('input')].find(control => control.ariaLabel === focused?.ariaLabel);
   (twin ?? rows[place] ?? rows.at(-1) ?? list.closest('section')?.querySelector('h2, h3'))?.focus({ preventScroll: true });
 }
 

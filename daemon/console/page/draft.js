@@ -1,10 +1,10 @@
 // A list that the node stores as a whole, such as a collection's synonyms, with the edits that are not saved yet.
-import { ask, change, failure, pathOf } from './api.js';
+import { announceChange, ask, change, failure, pathOf } from './api.js';
 
 /**
  * @template Entry
  * @typedef {object} ListFormat
- * @property {string} name Of the route, and of the member of its document.
+ * @property {string} name Of the route. The member of its document has _ in place of -.
  * @property {(stored: any[]) => Entry[]} decode
  * @property {(entries: Entry[]) => unknown[]} encode Throws if an entry is invalid.
  * @property {(entry: Entry) => string} describe
@@ -31,6 +31,34 @@ export const mergeLists = (base, mine, theirs) => isSame(base, mine) ? theirs
 export const unsavedDrafts = () =>
   Object.keys(sessionStorage).filter(key => key.startsWith('draft/')).sort().map(key => key.split('/').slice(1));
 
+/** @type {Map<string, Draft<any>>} By collection and list. A save goes on while another collection is shown. */
+const drafts = new Map();
+
+/** @type {(collection: string, name: string) => any} The unsaved edits, or null. */
+export const readDraft = (collection, name) => JSON.parse(sessionStorage.getItem(`draft/${collection}/${name}`) ?? 'null');
+
+/**
+ * Returns false if the browser's storage is full.
+ * @param {string} collection
+ * @param {string} name
+ * @param {object | null} edits
+ */
+export function keepDraft(collection, name, edits) {
+  sessionStorage.removeItem(`draft/${collection}/${name}`);
+  try {
+    if (edits) sessionStorage.setItem(`draft/${collection}/${name}`, JSON.stringify(edits));
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** @param {string} collection It is gone, and another one of its name has nothing to do with it. */
+export function forgetDrafts(collection) {
+  for (const [owner, name] of unsavedDrafts()) if (owner === collection) keepDraft(owner, name, null);
+  for (const key of drafts.keys()) if (key.startsWith(collection + '/')) drafts.delete(key);
+}
+
 /** @template Entry */
 export class Draft {
   /** @type {Entry[] | null} The stored list that the edits began with; null until it is read. */
@@ -44,7 +72,8 @@ export class Draft {
 
   #format;
   #path;
-  #storageKey;
+  #member;
+  #collection;
   #changed;
   #saving = false;
   #revision = 0;  // a read is out of date if this has changed meanwhile
@@ -57,10 +86,18 @@ export class Draft {
   constructor(collection, format, changed) {
     this.#format = format;
     this.#path = `${pathOf(collection)}/${format.name}`;
-    this.#storageKey = `draft/${collection}/${format.name}`;
+    this.#member = format.name.replace('-', '_');
+    this.#collection = collection;
     this.#changed = changed;
-    Object.assign(this, JSON.parse(sessionStorage.getItem(this.#storageKey) ?? '{}'));
+    Object.assign(this, readDraft(collection, format.name));
   }
+
+  /** @type {<Entry>(collection: string, format: ListFormat<Entry>, changed: () => void) => Draft<Entry>} */
+  static of = (collection, format, changed) => {
+    const key = `${collection}/${format.name}`, draft = drafts.get(key) ?? new Draft(collection, format, changed);
+    drafts.set(key, draft);
+    return draft;
+  };
 
   get isEdited() { return this.base !== null && !isSame(this.base, this.entries); }
   get canSave() { return this.isEdited && !this.#saving; }
@@ -69,7 +106,7 @@ export class Draft {
   async refresh() {
     if (this.isEdited || this.#saving) return;
     const revision = this.#revision;
-    const stored = await this.#read().catch(error => failure(`cannot read the ${this.#format.name}`, error));
+    const stored = await this.#read().catch(error => failure(`cannot read the ${this.#format.name.replace('-', ' ')}`, error));
     if (revision !== this.#revision) return;
     if (stored instanceof Error) return this.#settle(stored);
     this.base = this.entries = stored;
@@ -99,7 +136,7 @@ export class Draft {
   /** @param {Entry[] | null} expected The list that may be overwritten. Any other ends up in `theirs`. */
   async save(expected = this.base) {
     if (!this.canSave) return;
-    const { name, encode, decode } = this.#format, sent = this.entries;
+    const { encode, decode } = this.#format, sent = this.entries;
     this.#saving = true;
     this.theirs = null;
     this.#settle('saving');
@@ -107,7 +144,7 @@ export class Draft {
       const wanted = encode(sent), stored = await this.#read();
       // The wanted list is there already if only the response to an earlier save was lost.
       if (isSame(stored, expected) || isSame(stored, decode(wanted))) {
-        this.base = decode((await change('PUT', this.#path, { [name]: wanted }))[name]);
+        this.base = decode((await change('PUT', this.#path, { [this.#member]: wanted }))[this.#member]);
         if (this.entries === sent) this.entries = this.base;
       } else {
         this.theirs = stored;
@@ -118,23 +155,20 @@ export class Draft {
     }
     this.#saving = false;
     this.#settle(this.outcome);
+    if (this.outcome === 'saved') announceChange();
   }
 
   async #read() {
-    return this.#format.decode((await ask(this.#path + '?consistency=quorum'))[this.#format.name]);
+    return this.#format.decode((await ask(this.#path + '?consistency=quorum'))[this.#member]);
   }
 
   /** @param {Draft<Entry>['outcome']} outcome */
   #settle(outcome) {
     ++this.#revision;
     this.outcome = outcome;
-    sessionStorage.removeItem(this.#storageKey);
-    try {
-      if (this.isEdited) sessionStorage.setItem(this.#storageKey, JSON.stringify({ base: this.base, entries: this.entries }));
-      else this.theirs = null;
-    } catch {
+    if (!this.isEdited) this.theirs = null;
+    if (!keepDraft(this.#collection, this.#format.name, this.isEdited ? { base: this.base, entries: this.entries } : null))
       this.outcome ||= new Error("the browser's storage is full; save these changes before you leave the page");
-    }
     this.#changed();
   }
 }

@@ -12,8 +12,6 @@ export class DraftControls {
   draft;
   query = '';  // offered for a try after a save
 
-  /** @type {Map<string, Draft<Entry>>} By collection. A save goes on while another collection is shown. */
-  #drafts = new Map();
   #format;
   #showEntries;
 
@@ -26,7 +24,7 @@ export class DraftControls {
     this.#format = format;
     this.#showEntries = showEntries;
     $(format.name).append(/** @type {HTMLTemplateElement} */ ($('draft-controls')).content.cloneNode(true));
-    write(this.#part('save'), 'Save ' + format.name);
+    write(this.#part('save'), 'Save ' + format.name.replace('-', ' '));
     this.#part('try').addEventListener('click', () => tryQuery(this.query));
     for (const [name, act] of Object.entries({
       save: () => this.draft?.save(), overwrite: () => this.draft?.save(this.draft.theirs),
@@ -42,8 +40,7 @@ export class DraftControls {
 
   /** @param {string} collection */
   open(collection) {
-    const draft = this.#drafts.get(collection) ?? new Draft(collection, this.#format, () => this.show());
-    this.#drafts.set(collection, draft);
+    const draft = Draft.of(collection, this.#format, () => this.show());
     if (draft !== this.draft) this.query = '';
     this.draft = draft;
     this.show();
@@ -80,4 +77,19 @@ export class DraftControls {
 
   /** @param {string} name */
   #part(name) { return /** @type {HTMLElement} */ ($(this.#format.name).querySelector('.' + name)); }
+}
+
+/**
+ * The controls of a list that is edited as the lines of its section's textarea.
+ * @param {ListFormat<string>} format
+ * @param {(query: string) => void} tryQuery
+ */
+export function controlsOfLines(format, tryQuery) {
+  const text = /** @type {HTMLTextAreaElement} */ ($(format.name).querySelector('textarea'));
+  const controls = new DraftControls(format, ({ base, entries }) => {
+    text.readOnly = !base;
+    if (text.value !== entries.join('\n')) text.value = entries.join('\n');
+  }, tryQuery);
+  text.addEventListener('input', () => controls.draft?.edit(text.value ? text.value.split('\n') : []));
+  return controls;
 }

@@ -23,6 +23,7 @@ import { dress, itemsIn, lookOf } from './look.js';
  * @property {Item[]} items
  * @property {string} [value_name]
  * @property {string} [price_column]
+ * @property {boolean} [words]
  * @property {string} [sheet]
  * @property {string[]} [sheets]
  * @property {number} rejected
@@ -120,15 +121,15 @@ export class FieldsEditor {
     const { errors = [], rejected = 0, findings = [] } = preview instanceof Error
       ? { findings: [{ kind: 'remark', detail: preview.message, refuses: true }] } : preview;
     const items = preview instanceof Error || instead ? [] : itemsIn(preview), box = /** @type {TrifectaSearchElement} */ (this.#part('results'));
-    dress(box, lookOf(items));
+    dress(box, lookOf(items, this.fields));
     box.source = async () => ({ items: items.slice(0, ITEMS_PREVIEWED), message: '' });
     box.search();
     box.ariaBusy = 'false';
     this.#part('outlook').hidden = !items.length;
     write(this.#part('instead'), instead);
-    const faults = errors.slice(0, REJECTIONS_PREVIEWED).map(({ line, detail }) => this.isForFile ? `line ${line}: ${detail}` : detail);
-    const all = [...findings.filter(({ kind }) => kind !== 'other_sheets'),  // the list of sheets is its control
-      ...rejected ? [{ kind: 'loss', role: this.isForFile ? '' : 'text', detail: `${several(rejected, 'row')} among the first cannot be used: ${faults.join('; ')}` }] : []];
+    // The list of sheets is the control of its finding, and the plan of a load lists the rows that a file loses.
+    const faults = errors.slice(0, REJECTIONS_PREVIEWED).map(({ detail }) => detail), all = [...findings.filter(({ kind }) => kind !== 'other_sheets'),
+      ...rejected && !this.isForFile ? [{ kind: 'loss', role: 'text', detail: `${several(rejected, 'row')} among the first cannot be used: ${faults.join('; ')}` }] : []];
     this.#part('notes').replaceChildren(...all.map(finding => rowOfFinding(finding, this.#freedom === 'fixed' ? null : this)),
       ...preview instanceof Error || this.#freedom === 'fixed' ? [] : rowOfProposal(preview, this));
   }

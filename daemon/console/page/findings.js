@@ -9,6 +9,7 @@ import { isLink, isPicture } from './look.js';
  * @property {string} kind
  * @property {string} detail
  * @property {boolean} [refuses]
+ * @property {number} [line]
  * @property {string} [role]
  * @property {string} [column]
  * @property {string} [value]
@@ -39,7 +40,7 @@ function remedyOf({ kind, refuses, role = '', column = '', value = '' }, editor)
  */
 export function rowOfFinding(finding, editor) {
   const row = make('li', { class: finding.refuses ? 'warning doubt' : WARNING_KINDS.includes(finding.kind) ? 'warning' : 'hint' },
-    make('p', { class: 'sentence' }, finding.detail));
+    make('p', { class: 'sentence' }, (finding.line && !finding.role ? `line ${finding.line}: ` : '') + finding.detail));
   // A remark has nothing to settle.
   if (!editor || finding.kind === 'remark' && !finding.refuses && !finding.role) return row;
   const [text, act] = remedyOf(finding, editor);

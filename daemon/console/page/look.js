@@ -3,6 +3,7 @@
 import { ask, pathOf } from './api.js';
 import { namesIn } from './fields.js';
 /** @import { Collection } from './api.js' */
+/** @import { Fields } from './fields.js' */
 /** @import { Item } from '../elements/trifecta-search.d.ts' */
 
 /**
@@ -15,7 +16,7 @@ import { namesIn } from './fields.js';
 const DETAILS_SHOWN = 3, DETAIL_CHARACTERS = 60, SAMPLED_ITEMS = 20, FILTERS_MAX = 8;
 // Seconds since 1970, from 1973 on.
 const TIME_MIN = 1e8;
-const WEB_ADDRESS = /^https?:\/\//i, PICTURE = /^data:image\/|^https?:\/\/.*\.(jpe?g|png|webp|gif|avif|svg)\b/i;
+const WEB_ADDRESS = /^https?:\/\/|^\/\S/i, PICTURE = /^data:image\/|^(https?:\/\/.*|\S+)\.(jpe?g|png|webp|gif|avif|svg)\b/i;
 const PICTURE_COLUMN = /image|img|photo|picture|poster|thumb|cover|logo|avatar|icon/i;
 
 /** @type {(text: string, name: string) => boolean} */
@@ -49,11 +50,14 @@ function shownTextsOf(item) {
 }
 
 /**
+ * All columns that the owner has chosen to show are there, in that order. Of others, only the first few are.
  * @param {Item[]} items
+ * @param {Fields} fields
  * @returns {Look}
  */
-export function lookOf(items) {
-  const rows = items.map(shownTextsOf), names = [...new Set(rows.flatMap(row => [...row.keys()]))].filter(name => !/[{}\u00b7]/.test(name));
+export function lookOf(items, fields = {}) {
+  const rows = items.map(shownTextsOf), chosen = [...namesIn(fields, 'value'), ...namesIn(fields, 'numbers')];
+  const names = [...new Set([...chosen, ...rows.flatMap(row => [...row.keys()])])].filter(name => !/[{}\u00b7]/.test(name));
   /** @param {(text: string, name: string, item: Item) => boolean} fits */
   const mostly = fits => names.filter(name => rows.reduce((votes, row, i) =>
     votes + (row.has(name) ? fits(row.get(name) ?? '', name, items[i]) ? 1 : -1 : 0), 0) > 0);
@@ -61,7 +65,7 @@ export function lookOf(items) {
     image: mostly(isPicture)[0],
     href: mostly(isLink)[0],
     details: mostly((text, name, { id, text: title }) => text.length <= DETAIL_CHARACTERS && !WEB_ADDRESS.test(text) && !isPicture(text, name)
-      && text !== id && text !== title).slice(0, DETAILS_SHOWN),
+      && text !== id && text !== title).filter((name, i) => i < DETAILS_SHOWN || chosen.includes(name)),
   };
 }
 
@@ -90,7 +94,7 @@ export function dress(box, look) {
 }
 
 /**
- * The attributes of <trifecta-results> for its facets, ranges and sorts. A time gets no range, whose ends would be seconds.
+ * The attributes of <trifecta-results> for its facets, ranges and sorts. A time gets a range only if the node knows that it is one.
  * @param {Collection} collection
  * @param {Item[]} sample
  * @returns {Record<string, string>}
@@ -102,7 +106,7 @@ export function controlsOf({ fields }, sample) {
   const isShown = name => !namesIn(fields ?? {}, 'hidden').some(path => (name + '.').toLowerCase().startsWith(path.toLowerCase() + '.'));
   return Object.fromEntries(Object.entries({
     facets: tags.map(tag => tag.slice(0, Math.max(tag.indexOf('='), 0))),
-    ranges: numbers.filter(name => !sample.some(item => hasTime(item, name))),
+    ranges: numbers.filter(name => Object(fields?.styles)[name]?.date || !sample.some(item => hasTime(item, name))),
     sorts: numbers.filter(name => !/^[-+]|,/.test(name)),  // the parameter cannot express those
   }).flatMap(([attribute, all]) => {
     const names = [...new Set(all)].filter(name => name && isShown(name)).slice(0, FILTERS_MAX);

@@ -1,10 +1,10 @@
 // A collection's pins: for each query, the items that come first.
-import { ask, codeOf, pathOf } from './api.js';
-import { $, field, make, number, quoted, rowButton, showList, write } from './dom.js';
+import { ask, codeOf, credentials, failure, pathOf, root } from './api.js';
+import { $, field, make, number, quoted, report, rowButton, showList } from './dom.js';
 import { mergeLists } from './draft.js';
 import { DraftControls } from './draft_controls.js';
 /** @import { Draft, ListFormat } from './draft.js' */
-/** @import { Item } from '../elements/trifecta-search.d.ts' */
+/** @import { Item, TrifectaSearchElement } from '../elements/trifecta-search.d.ts' */
 
 /**
  * @typedef {object} Pin
@@ -59,6 +59,7 @@ export class PinsPanel {
   #requested = new Set();
   #lookups = Promise.resolve();  // one at a time, which leaves the browser's connections to searches
   #filter = field('pin-filter');
+  #picker = /** @type {TrifectaSearchElement} */ ($('pin-picker'));
   #controls;
   #tryQuery;
 
@@ -67,14 +68,25 @@ export class PinsPanel {
     this.#tryQuery = tryQuery;
     this.#controls = new DraftControls(PINS_FORMAT, draft => this.#show(draft), tryQuery);
     this.#filter.addEventListener('input', () => this.#controls.show());
+    this.#picker.addEventListener('trifecta-select', ({ detail }) => {
+      this.#picker.item = null;
+      try {
+        this.add(field('new-pin').value.trim(), detail);
+        this.focus();
+      } catch (error) {
+        report($('pin-count'), failure('cannot pin', error));
+      }
+    });
   }
 
   /** @param {string} collection */
   open(collection) {
     if (collection !== this.#collection) {
       this.#texts = new Map();
-      this.#filter.value = '';
+      this.#filter.value = field('new-pin').value = this.#picker.value = '';
     }
+    this.#picker.headers = credentials();
+    if (collection !== this.#collection) this.#picker.setAttribute('url', root + pathOf(collection));
     this.#collection = collection;
     this.#requested = new Set();
     this.#controls.open(collection);
@@ -105,6 +117,12 @@ export class PinsPanel {
     draft.edit(pins);
   }
 
+  /** @param {string} query Whose item the user is to find. */
+  start(query) {
+    field('new-pin').value = query;
+    this.#picker.focus();
+  }
+
   focus() { this.#controls.focus(); }
 
   /** @param {Draft<Pin>} draft */
@@ -114,7 +132,7 @@ export class PinsPanel {
     const shown = found.filter((pin, i) => i < PINS_SHOWN || foldQuery(pin.query) === wanted);
     this.#filter.hidden = entries.length <= PINS_SHOWN && !wanted && document.activeElement !== this.#filter;
     showList($('pin-list'), shown.map(pin => this.#row(pin, entries)));
-    write($('pin-count'), shown.length < entries.length ? `${shown.length} of ${number(entries.length)} pins are shown.`
+    report($('pin-count'), shown.length < entries.length ? `${shown.length} of ${number(entries.length)} pins are shown.`
       : base && !entries.length ? 'Nothing is pinned.' : '');
     for (const { ids } of shown) ids.forEach(id => this.#lookUp(id));
   }

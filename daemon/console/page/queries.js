@@ -13,15 +13,15 @@ export class QueriesPanel {
   #reads = 0;  // only the last one is shown
   #limit = QUERIES_SHOWN;
   #tryQuery;
-  #startSynonym;
+  #remedies;
 
   /**
    * @param {(query: string) => void} tryQuery
-   * @param {(query: string) => void} startSynonym
+   * @param {Record<string, (query: string) => void>} remedies For a missed query, by the texts of their buttons.
    */
-  constructor(tryQuery, startSynonym) {
+  constructor(tryQuery, remedies) {
     this.#tryQuery = tryQuery;
-    this.#startSynonym = startSynonym;
+    this.#remedies = remedies;
     onSubmit('log-form', () => this.#setLog(field('log-name').value.trim().toLowerCase()));
     $('log-off').addEventListener('click', () => this.#setLog(null));
     $('more-queries').addEventListener('click', () => {
@@ -77,7 +77,7 @@ export class QueriesPanel {
         ...[...MISS_KINDS].filter(([tag]) => tags.includes(tag))
           .map(([tag, kind]) => make('span', { class: 'badge', 'data-tag': tag }, kind))),
       ...areMisses && this.#collection.type === 'items'
-        ? [rowButton('Add synonym', 'Add synonym for ' + quoted(text), () => this.#startSynonym(text))] : []));
+        ? [make('span', { class: 'remedies' }, ...Object.entries(this.#remedies).map(([label, act]) => rowButton(label, `${label} for ${quoted(text)}`, () => act(text))))] : []));
   }
 
   /** @param {string | null} log */

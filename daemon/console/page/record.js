@@ -1,16 +1,18 @@
-// The chosen item or word, with the record that it was derived from.
-import { pathOf, send } from './api.js';
-import { $, make, number } from './dom.js';
+// The chosen item or word: what visitors get of it, and below that, folded, what is private.
+import { pathOf, readExactly } from './api.js';
+import { $, make, number, write } from './dom.js';
+import { namesIn } from './fields.js';
+/** @import { Collection } from './api.js' */
 /** @import { Item } from '../elements/trifecta-search.d.ts' */
 
-/**
- * A reviver that keeps the digits of integers which JavaScript would round, if the browser can.
- * @param {string} _
- * @param {unknown} value
- * @param {Record<'source', string>} [context]
- */
-const keepDigits = (_, value, context) =>
-  context && Number.isInteger(value) && !Number.isSafeInteger(value) ? Object(JSON).rawJSON(context.source) : value;
+/** @param {Item & { expires?: string, record?: unknown }} entry */
+const membersOf = ({ id, text, weight, tags = [], aliases = [], details, location, numbers = {}, expires, value, record }) => Object.entries({
+  Text: text, Id: id !== text && id, Weight: weight !== undefined && number(weight),
+  Tags: tags.join(' \u00b7 '), Aliases: aliases.join(' \u00b7 '), Details: details,
+  Numbers: Object.entries(numbers).map(([name, values]) => `${name}=${[values].flat().join(', ')}`).join(' \u00b7 '),
+  Location: location && `${location.lat}, ${location.lon}`, Expires: expires, Value: JSON.stringify(value, null, 2),
+  Record: JSON.stringify(record, null, 2),
+}).flatMap(([name, shown]) => shown ? [[name, shown]] : []);
 
 export class RecordPanel {
   /** @type {Item | null} */
@@ -25,38 +27,53 @@ export class RecordPanel {
     });
   }
 
+  get isBlocked() { return $('record').classList.contains('blocked'); }
+
   close() {
     this.item = null;
     $('record').hidden = true;
   }
 
   /**
-   * Shows the result at once, and then what only a lookup has.
    * @param {Item} item
-   * @param {string} collection
-   * @param {boolean} isWord
+   * @param {Collection} collection
    * @param {boolean} takesFocus
    */
-  async open(item, collection, isWord, takesFocus) {
+  open(item, collection, takesFocus) {
     this.item = item;
     this.#opener = /** @type {HTMLElement | null} */ (document.activeElement);
-    this.#show(item);
+    $('private').toggleAttribute('open', false);
+    this.#show(membersOf({ id: item.id, text: item.text }), [], false);
     if (takesFocus) $('chosen').focus();
-    const path = `${pathOf(collection)}/${isWord ? 'words?word' : 'items?records=true&id'}=${encodeURIComponent(item.id)}`;
-    const stored = await send(path).then(async response => JSON.parse(await response.text(), keepDigits)).catch(() => null);
-    if (stored && this.item === item) this.#show({ id: item.id, text: item.text, ...stored });
+    this.refresh(collection);
   }
 
-  /** @param {Item & { expires?: string, record?: unknown }} stored */
-  #show({ id, text, weight, tags = [], aliases = [], details, location, numbers = {}, expires, value, record }) {
-    const members = Object.entries({
-      Text: text, Id: id !== text && id, Weight: typeof weight === 'number' ? number(weight) : JSON.stringify(weight),
-      Tags: tags.join(' \u00b7 '), Aliases: aliases.join(' \u00b7 '), Details: details,
-      Numbers: Object.entries(numbers).map(([name, values]) => `${name}=${[values].flat().join(', ')}`).join(' \u00b7 '),
-      Location: location && `${location.lat}, ${location.lon}`, Expires: expires, Value: JSON.stringify(value, null, 2),
-      Record: JSON.stringify(record, null, 2),
-    });
-    $('chosen').replaceChildren(...members.flatMap(([name, shown]) => shown ? [make('dt', {}, name), make('dd', {}, shown)] : []));
+  /** @param {Collection} collection */
+  async refresh({ name, type, fields = {} }) {
+    const { item } = this;
+    if (!item) return;
+    const named = { id: item.id, text: item.text }, id = encodeURIComponent(item.id);
+    const [stored, found] = await Promise.all([type === 'items' ? `items?records=true&id=${id}` : `words?word=${id}`, ...type === 'items' ? [`search?q=&log=false&id=${id}`] : []]
+      .map(route => readExactly(`${pathOf(name)}/${route}`).catch(error => ({ ...named, blocked: error.blocked, isGone: error.status === 404 }))));
+    if (this.item !== item) return;
+    if (stored.isGone && !stored.blocked) return this.close();
+    // Only a search with a key omits such a weight.
+    const hidesWeight = fields.order || namesIn(fields, 'hidden').includes(String(fields.weight));
+    const shown = membersOf({ ...named, ...found ? found.items?.[0] : stored, ...hidesWeight && { weight: undefined } });
+    this.#show(shown, membersOf({ ...named, ...stored }).filter(member => !shown.some(one => String(one) === String(member))), Boolean(stored.blocked));
+  }
+
+  /**
+   * @param {string[][]} shown
+   * @param {string[][]} withheld
+   * @param {boolean} isBlocked
+   */
+  #show(shown, withheld, isBlocked) {
+    for (const [id, members] of Object.entries({ chosen: shown, withheld }))
+      $(id).replaceChildren(...members.flatMap(([name, text]) => [make('dt', {}, name), make('dd', {}, text)]));
+    $('private').hidden = !withheld.length;
+    $('record').classList.toggle('blocked', isBlocked);
+    write($('block-chosen'), isBlocked ? 'Unblock' : 'Block from all searches');
     $('record').hidden = false;
   }
 }

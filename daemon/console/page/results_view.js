@@ -1,6 +1,6 @@
 // The page of results beside the search box: a <trifecta-results>, as visitors would get it.
 import { credentials, pathOf, root } from './api.js';
-import { $, make } from './dom.js';
+import { $, checkbox, make } from './dom.js';
 import { explanationOf } from './explanation.js';
 import { controlsOf, templatesOf } from './look.js';
 /** @import { Collection } from './api.js' */
@@ -22,6 +22,8 @@ export class ResultsView {
     this.#onChoose = onChoose;
     $('explain').addEventListener('change', () => this.#aim());
   }
+
+  refresh() { if (this.#results?.isConnected) this.#results.search(); }
 
   close() {
     this.#results?.remove();
@@ -45,7 +47,7 @@ export class ResultsView {
     $('result-page').replaceChildren(this.#results);
   }
 
-  get #explains() { return /** @type {HTMLInputElement} */ ($('explain')).checked; }
+  get #explains() { return checkbox('explain').checked; }
 
   #aim() { this.#results?.setAttribute('url', root + pathOf(this.#collection.name) + (this.#explains ? '?explain=true' : '')); }
 

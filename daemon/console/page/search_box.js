@@ -1,8 +1,9 @@
 // The list of collections, and two <trifecta-search> elements: the collection chooser and the search box.
-import { NAME, NAME_RULE, ask, credentials, pathOf, root } from './api.js';
+import { NAME, NAME_RULE, ask, credentials, describe, pathOf, root, titleOf } from './api.js';
 import { isScoped, pointTo, showRows } from './cluster.js';
 import { CollectionPage } from './collection_page.js';
 import { $, make, number, several, write } from './dom.js';
+import { forgetDrafts } from './draft.js';
 import { explanationOf, orderOf } from './explanation.js';
 import { ImportPanel } from './import_panel.js';
 import { Pager } from './pager.js';
@@ -31,8 +32,6 @@ function collectionPath() {
   return pathOf(collection);
 }
 
-const inspect = (path, signal) => ask(path === pathOf('') ? path + '/count' : path, signal);
-
 // During an upgrade, a load balancer may pass a request to a node that lacks these routes.
 const messageOf = error => error.code === 'not_found'
   ? 'collections are unavailable until every node is upgraded' : error.message;
@@ -54,12 +53,13 @@ async function showSize() {
   sizing?.abort();
   const request = sizing = new AbortController();
   try {
-    described = { name: '', type: 'words', ...await inspect(collectionPath(), request.signal) };
+    collectionPath();
+    described = await describe(collection, request.signal);
     const { count, type } = described;
     showDescribed();
     showCount(collection, number(count));
     write($('collection-size'),
-      `${several(count, type === 'items' ? 'item' : 'word')} in ${collection || 'the default collection'}`);
+      `${several(count, type === 'items' ? 'item' : 'word')} in ${titleOf(collection)}`);
     if (holdsItems !== (type === 'items')) {
       holdsItems = !holdsItems;
       write($('search').labels[0], holdsItems ? 'Items that match' : 'Words that begin with');
@@ -67,6 +67,7 @@ async function showSize() {
     }
   } catch (error) {
     if (error.name !== 'AbortError') write($('collection-size'), messageOf(error));
+    if (error.code === 'collection_not_found') forgetDrafts(collection);
     if (['collection_not_found', 'token_out_of_scope'].includes(error.code)) {
       described = null;
       showDescribed();
@@ -78,7 +79,7 @@ async function showSize() {
 function showDescribed() {
   collectionPage.show(described);
   $('search-form').hidden = !collection && (isScoped || described?.count === 0);
-  $('no-collection').hidden = Boolean(collection) || !['tuning', 'install'].includes(place.view);
+  $('no-collection').hidden = Boolean(collection) || !(place.view === 'install' || place.view === 'tuning' && isScoped);
 }
 
 // Switches to the collection in the input.
@@ -97,8 +98,10 @@ function followPlace() {
     catalogDue = 0;
     write($('collection-size'), '');
     write($('found'), '');
+    box.close();  // a search would be logged as a query in this collection
     aimSearchBox();
-    box.search();
+    listed = 0;
+    if ($('search').value) describeSearch();
   }
   showDescribed();
   showSize();
@@ -107,11 +110,11 @@ function followPlace() {
 
 function showLoaded(name, outcome) {
   described = null;
-  collectionPage.startOver();
+  collectionPage.startOver(name);
   if (outcome) $('search').value = '';
   go(outcome ? 'search' : 'data', name);
   followPlace();
-  write($('notice'), outcome && outcome + ' Try a search, and then choose Install.');
+  write($('notice'), outcome && outcome + (name ? ' Try a search, and then choose Install.' : ' Try a search.'));
   if (outcome) box.focus();
 }
 
@@ -168,7 +171,7 @@ async function showCatalog() {
   catalogPages.show(next);
   $('catalog').hidden = !showsCatalog();
   for (const { name } of collections) {  // one at a time, which leaves the browser's connections to searches
-    const text = await inspect(pathOf(name), signal).then(({ count }) => number(count), () => 'unknown');
+    const text = await describe(name, signal).then(({ count }) => number(count), () => 'unknown');
     if (signal.aborted) return;
     showCount(name, text);
     if (text === '0' && !name && collections.length === 1 && !problem) invite();
@@ -255,6 +258,8 @@ box.addEventListener('trifecta-error', event => {
   listed = 0;
   describeSearch();
 });
+// Unlike a visitor, the owner gets the cause.
+document.addEventListener('trifecta-error', ({ target, detail }) => target.setAttribute('error-text', `Search failed: ${detail.message}`));
 box.addEventListener('trifecta-select', ({ detail }) => collectionPage.choose(detail, lastQuery));
 box.addEventListener('change', describeSearch);
 $('search-form').addEventListener('submit', event => {
@@ -283,5 +288,6 @@ $('token-form').addEventListener('submit', () => {
   catalogDue = 0;
 });
 document.addEventListener('moved', followPlace);
+document.addEventListener('changed', showSize);
 $('collection-form').hidden = $('explain-label').hidden = $('views').hidden = false;
 followAddress();

@@ -29,7 +29,7 @@ export class SitePanel {
   constructor() {
     field('site-address').value = location.origin + root.slice(0, -1);
     if (location.protocol === 'http:' && location.port) write($('site-port'), location.port);
-    for (const id of ['site-address', 'site-href', 'site-page']) $(id).addEventListener('input', () => this.#showHtml());
+    for (const id of ['site-address', 'site-href', 'site-page', 'site-name']) $(id).addEventListener('input', () => this.#showHtml());
     $('site-tag').addEventListener('input', () => this.#forgetKey());
     onSubmit('site-form', () => this.#makeKey());
     $('site-copy').addEventListener('click', () => this.#copy('site-html'));
@@ -46,7 +46,7 @@ export class SitePanel {
     if (collection.name !== this.#collection.name || field('site-href').value === (templatesOf(this.#look).href ?? ''))
       field('site-href').value = templatesOf(look).href ?? '';
     if (collection.name !== this.#collection.name) {
-      field('site-tag').value = field('site-page').value = '';
+      field('site-tag').value = field('site-page').value = field('site-name').value = '';
       this.#key = '';
     }
     this.#collection = collection;
@@ -105,8 +105,9 @@ export class SitePanel {
     $('no-https').hidden = address?.protocol !== 'http:';
     $('only-local').hidden = !/^(localhost|127\.[\d.]+|\[::1\])$/.test(address?.hostname ?? '');
     $('site-result').hidden = !address || !this.#key;
-    const href = field('site-href').value.trim(), page = field('site-page').value.trim();
-    $('site-nowhere').hidden = Boolean(href || page);
+    const href = field('site-href').value.trim(), page = field('site-page').value.trim(), name = field('site-name').value.trim();
+    $('site-nowhere').hidden = Boolean(href || page || name);
+    $('site-stored').hidden = !name;
     if (!address || !this.#key) return;
     const node = address.origin + address.pathname.replace(/\/?$/, '/');
     const attributes = { url: node + pathOf(this.#collection.name), key: this.#key, label: 'Search',
@@ -114,7 +115,9 @@ export class SitePanel {
     // This module stands in a script element, which a literal end tag would close.
     // eslint-disable-next-line no-useless-escape
     const script = `<script src="${attributeText(node)}trifecta-search.js"><\/script>\n`;
-    field('site-html').value = script + (page
+    field('site-html').value = script + (name
+      ? `${startTag('trifecta-search', { ...attributes, href: undefined, name })}\n  <input type="hidden" name="${attributeText(name)}" value="">\n</trifecta-search>\n`
+      : page
       ? `<form action="${attributeText(page)}" role="search">\n${startTag('trifecta-search', { ...attributes, label: undefined, submit: '' })}\n` +
         '  <input name="q" aria-label="Search" placeholder="Search">\n</trifecta-search>\n</form>\n'
       : startTag('trifecta-search', attributes) + '</trifecta-search>\n');

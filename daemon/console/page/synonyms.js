@@ -1,7 +1,7 @@
 // A collection's synonyms, edited as lines of text.
 import { field, quoted } from './dom.js';
 import { mergeLists } from './draft.js';
-import { DraftControls } from './draft_controls.js';
+import { controlsOfLines } from './draft_controls.js';
 /** @import { ListFormat } from './draft.js' */
 
 // A JSON string, or else the text up to a comma.
@@ -32,13 +32,7 @@ export class SynonymsPanel {
   #controls;
 
   /** @param {(query: string) => void} tryQuery */
-  constructor(tryQuery) {
-    this.#controls = new DraftControls(SYNONYMS_FORMAT, ({ base, entries }) => {
-      this.#text.readOnly = !base;
-      if (this.#text.value !== entries.join('\n')) this.#text.value = entries.join('\n');
-    }, tryQuery);
-    this.#text.addEventListener('input', () => this.#controls.draft?.edit(this.#text.value ? this.#text.value.split('\n') : []));
-  }
+  constructor(tryQuery) { this.#controls = controlsOfLines(SYNONYMS_FORMAT, tryQuery); }
 
   /** @param {string} collection */
   open(collection) { this.#controls.open(collection); }

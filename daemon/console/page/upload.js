@@ -1,23 +1,11 @@
 // Sends a file to a collection: as its first contents, as more rows, as a sync, as a merge, or in place of all items.
-import { Gone, ask, change, credentials, pathOf, post, queryOf, refusalOf, root, send } from './api.js';
+// A dry run of the same request tells first what it would do.
+import { Gone, ask, change, credentials, describe, pathOf, post, queryOf, refusalOf, root, send } from './api.js';
 import { settingOf, spelledOut } from './fields.js';
 /** @import { Collection } from './api.js' */
-/** @import { Preview, RejectedLine, RoleChange } from './fields_editor.js' */
+/** @import { Preview, RoleChange } from './fields_editor.js' */
 /** @import { Fields } from './fields.js' */
-
-/**
- * @typedef {'create' | 'add' | 'sync' | 'forced sync' | 'merge' | 'replace'} UploadMode
- * @typedef {object} BulkSummary The response of POST bulk.
- * @property {number} added
- * @property {number} existing
- * @property {number} [missing]
- * @property {number} [unlisted]
- * @property {number} [deleted]
- * @property {number} rejected
- * @property {RejectedLine[]} errors
- * @property {string[]} [notes]
- */
-/** @typedef {BulkSummary & { publish?: (acceptsLoss: boolean) => Promise<number | undefined>, abandon?: () => void }} Stored `publish` resolves with the former count. */
+/** @import { BulkSummary, Load, Plan } from './load_plan.js' */
 
 const WORKBOOK_BYTES_MAX = 32 << 20;  // kUploadBytesMax in upload_reader.h
 // The first preview guesses the roles. Later ones only show their effect.
@@ -30,6 +18,9 @@ const shellWord = text => /^\w[\w.-]*$/.test(text) ? text : `'${text.replace(/^-
 /** @param {number} milliseconds */
 export const pause = milliseconds => new Promise(resolve => setTimeout(resolve, milliseconds));
 
+/** @type {(message: string, members?: object) => Error} Its member `rest` says what has become of the collection. */
+const earlyRefusal = (message, members) => Object.assign(new Error(message), { rest: 'the collection is unchanged' }, members);
+
 /**
  * Fails if the collection has other fields by now, which a save would undo unseen. Otherwise it resolves with the
  * headers that make a change fail if another comes first.
@@ -39,26 +30,32 @@ export const pause = milliseconds => new Promise(resolve => setTimeout(resolve, 
 export async function checkFieldsUnchanged(seen) {
   const response = await send(pathOf(seen.name), { cache: 'no-store' }), tag = response.headers.get('ETag')?.replace(/^W\//, '');
   if (JSON.stringify((await response.json()).fields) !== JSON.stringify(seen.fields))
-    throw Object.assign(new Error("someone else has changed the collection's columns; check them, and try again"), { code: 'conflict', isBeforeUpload: true });
+    throw earlyRefusal("someone else has changed the collection's columns; check them, and try again", { code: 'conflict' });
   return tag ? { 'If-Match': tag } : {};
 }
 
 /**
- * Fails if the collection exists by now, because the file would overwrite its items unseen.
- * @param {string} name
- * @param {unknown} fields
+ * Creates the collection, or gives it fields. Fails if the file would overwrite or delete entries that the plan has not counted.
+ * @param {Plan} plan
  */
-async function create(name, fields) {
-  const { created } = await change('PUT', pathOf(name), { type: 'items', ranking: 'relevance', fields })
-    .catch(error => Object(error).status === 409 ? { created: false } : Promise.reject(error));
-  if (!created) throw Object.assign(new Error(`someone else has just created ${name}; choose what happens to its items, or enter another name`), { isBeforeUpload: true });
+async function prepare({ mode, target, fields }) {
+  const { name, type, count = 0 } = target, path = pathOf(name), settings = type === 'items' ? { fields: settingOf(fields) } : {};
+  if (mode === 'create') {
+    const { created } = await change('PUT', path, { type, ...settings }).catch(error => Object(error).status === 409 ? { created: false } : Promise.reject(error));
+    if (!created) throw earlyRefusal(`someone else has just created ${name}`);
+    return;
+  }
+  if (['sync', 'replace'].includes(mode) && (await describe(name)).count > count) throw earlyRefusal('someone has added entries meanwhile, so check the new counts');
+  if (type !== 'items') return;
+  const unchanged = await checkFieldsUnchanged(target);
+  if (mode !== 'replace' && !target.fields) await change('PATCH', path, settings, unchanged);
 }
 
 // A file on the user's disk. The browser reads it as it sends it, so the page never holds more than its first bytes.
 export class Upload {
   sheet = '';
   encoding = '';
-  replaces = false;
+  takesLast = false;  // of a word that has two weights
   #columns = 0;  // of the first preview
   #hasLateColumns = false;
 
@@ -77,10 +74,11 @@ export class Upload {
   /**
    * The command for a file that is too large to send, or nothing.
    * @param {string} name Of the collection.
+   * @param {boolean} hasWords
    */
-  commandInstead(name) {
+  commandInstead(name, hasWords) {
     return this.isWorkbook && this.file.size > WORKBOOK_BYTES_MAX
-      ? `trifecta --node ${shellWord(location.origin)} -C ${shellWord(name)} load --items ${shellWord(this.file.name)}` : '';
+      ? `trifecta --node ${shellWord(location.origin)} ${name && `-C ${shellWord(name)} `}load ${hasWords ? '' : '--items '}${shellWord(this.file.name)}` : '';
   }
 
   /**
@@ -89,65 +87,72 @@ export class Upload {
    * @param {RoleChange[]} changes
    * @param {boolean} isFirst
    * @param {AbortSignal} signal
+   * @param {boolean} replaces
    * @returns {Promise<Preview>}
    */
-  async preview(name, fields, changes, isFirst, signal) {
+  async preview(name, fields, changes, isFirst, signal, replaces = false) {
     const bytes = this.isWorkbook ? this.file.size : isFirst || this.#hasLateColumns ? GUESSED_BYTES : PREVIEWED_BYTES;
     const given = fields && { ...spelledOut(fields), id: fields.id ?? fields.text };
     /** @type {Preview} */
     const preview = await post(this.#target(name, 'preview', { fields: given && JSON.stringify(given), roles: changes.length ? JSON.stringify(changes) : '',
-      replace: this.replaces ? 'true' : '', truncated: bytes < this.file.size ? 'true' : '' }), this.file.slice(0, bytes), signal);
+      replace: replaces ? 'true' : '', truncated: bytes < this.file.size ? 'true' : '' }), this.file.slice(0, bytes), signal);
+    signal.throwIfAborted();
     if (isFirst) this.#columns = preview.columns.length;
     // The node can keep a column hidden only if it sees that column.
     if (this.#hasLateColumns || bytes >= this.file.size || preview.columns.length >= this.#columns) return preview;
     this.#hasLateColumns = true;
-    return this.preview(name, fields, changes, isFirst, signal);
+    return this.preview(name, fields, changes, isFirst, signal, replaces);
   }
 
   /**
-   * Resolves with what was stored. A replacement stays hidden until its `publish` or `abandon` is called.
-   * @param {UploadMode} mode
-   * @param {Collection} collection As it was previewed.
-   * @param {Fields} fields
+   * Stores nothing. A replacement is counted as a sync with its fields.
+   * @param {Load} load
    * @param {(sent: number) => void} onProgress In bytes.
    * @param {AbortSignal} signal
-   * @param {boolean} acceptsLoss A sync may exceed the collection's max_loss.
-   * @returns {Promise<Stored>}
    */
-  async store(mode, collection, fields, onProgress, signal, acceptsLoss) {
-    const path = pathOf(collection.name), setting = settingOf(fields);
-    if (mode === 'create') await create(collection.name, setting);
-    const unchanged = mode === 'create' ? {} : await checkFieldsUnchanged(collection);
-    if (mode !== 'create' && mode !== 'replace' && !collection.fields) await change('PATCH', path, { fields: setting }, unchanged);
-    const sync = mode === 'sync' ? 'true' : mode === 'forced sync' ? 'force' : '';
-    if (mode !== 'replace') return this.#fill(collection.name, { op: mode === 'merge' ? 'update' : '', sync, force: acceptsLoss ? 'true' : '' }, onProgress, signal);
-    const { generation } = await change('POST', path + '/generations?temporary=true', { fields: setting });
-    // If this fails, the next replacement frees the space.
-    const abandon = () => void send(`${path}/generations/${generation}`, { method: 'DELETE', keepalive: true }).catch(() => {});
-    /** @param {boolean} isForced */
-    const publish = async isForced =>
-      (await change('POST', `${path}/publish${isForced ? '?force=true' : ''}`, { generation, fields: setting }, await checkFieldsUnchanged(collection))).replaced;
+  compare(load, onProgress, signal) {
+    const { mode, target, fields } = load, hasOwnFields = target.type === 'items' && (mode === 'replace' || !target.fields);
+    return this.#send(load, { dry_run: 'true', sync: ['sync', 'replace'].includes(mode) ? 'true' : '',
+      fields: hasOwnFields ? JSON.stringify(settingOf(fields)) : '' }, onProgress, signal);
+  }
+
+  /**
+   * @param {Plan} plan
+   * @param {boolean} isForced The user has agreed to a loss that the node would refuse.
+   * @param {(sent: number) => void} onProgress
+   * @param {AbortSignal} signal
+   * @returns {Promise<BulkSummary>}
+   */
+  async store(plan, isForced, onProgress, signal) {
+    const { mode, target } = plan, path = pathOf(target.name), fields = settingOf(plan.fields);
+    await prepare(plan);
+    if (mode !== 'replace') return this.#fill(plan, mode !== 'sync' ? {} : isForced ? { sync: 'force', force: 'true' } : { sync: 'true' }, onProgress, signal);
+    const { generation } = await change('POST', path + '/generations?temporary=true', { fields });
     try {
-      const summary = await this.#fill(collection.name, { generation, fields: JSON.stringify(setting) }, onProgress, signal);
+      const summary = await this.#fill(plan, { generation, fields: JSON.stringify(fields) }, onProgress, signal);
+      const unchanged = await checkFieldsUnchanged(target);
       signal.throwIfAborted();
-      return { ...summary, publish, abandon };
+      await change('POST', `${path}/publish${isForced ? '?force=true' : ''}`, { generation, fields }, unchanged).catch(error => {
+        throw Object.assign(error, !(error.status < 500) && { rest: `${target.name} has either all old items or all new ones` });
+      });
+      return summary;
     } catch (error) {
-      abandon();
+      // If this fails, the next replacement frees the space.
+      send(`${path}/generations/${generation}`, { method: 'DELETE', keepalive: true }).catch(() => {});
       throw error;
     }
   }
 
   /**
    * Sends the rows, and waits until they are indexed.
-   * @param {string} name
+   * @param {Load} load
    * @param {Record<string, string>} parameters
    * @param {(sent: number) => void} onProgress
    * @param {AbortSignal} signal
    */
-  async #fill(name, parameters, onProgress, signal) {
-    signal.throwIfAborted();
-    const summary = await this.#send(this.#target(name, 'bulk', { records: 'true', ...parameters }), onProgress, signal);
-    for (const stored = performance.now(); !signal.aborted;) {
+  async #fill(load, parameters, onProgress, signal) {
+    const summary = await this.#send(load, parameters, onProgress, signal), { name, type } = load.target;
+    for (const stored = performance.now(); type === 'items' && !signal.aborted;) {
       const age = performance.now() - stored, { lag_ms = 0 } = await ask(pathOf(name) + '/indexing').catch(() => ({}));
       if (lag_ms <= age || age > INDEX_PATIENCE_MS) break;
       await pause(Math.max(INDEX_POLL_MS, age / 10));
@@ -166,15 +171,18 @@ export class Upload {
 
   /**
    * Unlike fetch, XMLHttpRequest tells how much it has sent.
-   * @param {string} target
+   * @param {Load} load
+   * @param {Record<string, string>} parameters
    * @param {(sent: number) => void} onProgress
    * @param {AbortSignal} signal
    * @returns {Promise<BulkSummary>}
    */
-  #send(target, onProgress, signal) {
+  #send({ mode, target }, parameters, onProgress, signal) {
+    signal.throwIfAborted();
     const request = new XMLHttpRequest();
     signal.addEventListener('abort', () => request.abort());
-    request.open('POST', root + target);
+    request.open('POST', root + this.#target(target.name, 'bulk', { records: target.type === 'items' ? 'true' : '', op: mode === 'merge' ? 'update' : '',
+      on_repeat: this.takesLast ? 'last' : '', ...parameters }));
     request.responseType = 'json';
     for (const [name, value] of Object.entries({ ...credentials(), 'Content-Type': 'application/octet-stream' })) request.setRequestHeader(name, value);
     request.upload.addEventListener('progress', ({ loaded }) => onProgress(loaded));

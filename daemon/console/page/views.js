@@ -12,6 +12,7 @@ export const addressOf = (collection, view = 'search') =>
 
 export function followAddress() {
   const named = new URLSearchParams(location.hash.slice(1)), view = named.get('view') ?? '';
+  const former = place.collection;
   place.collection = (named.get('collection') ?? '').trim().toLowerCase();
   document.body.dataset.view = place.view = VIEWS.includes(view) ? view : 'search';
   for (const one of VIEWS) {
@@ -19,7 +20,7 @@ export function followAddress() {
     $('to-' + one).setAttribute('href', addressOf(place.collection, one));
     $('to-' + one).ariaCurrent = one === place.view ? 'page' : null;
   }
-  document.dispatchEvent(new Event('moved'));
+  document.dispatchEvent(new CustomEvent('moved', { detail: { toOtherCollection: place.collection !== former } }));
 }
 
 /**
