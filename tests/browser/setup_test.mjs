@@ -577,9 +577,33 @@ test('a replacement that is cancelled, or whose connection breaks, leaves the it
   onBulk = from => from.once('data', () => from.socket.destroy());
   await click('#import-consent');
   await click('#import-confirm');
-  await says('#import-status', /upload failed: the connection was lost.*is unchanged/);
+  await says('#import-status', /has stopped: the connection was lost.*is unchanged/);
   assert.deepEqual(await call('GET', 'shop-cancel'), before);
   assert.deepEqual(await textsOf('shop-cancel'), ['Desk Lamp', 'Floor Lamp', 'Torch']);
+});
+
+test('a load into a new collection whose connection breaks goes on there', async () => {
+  await open('', ADMIN, addressOf(proxy));
+  await offer(saved('broken.csv', CATALOG));
+  onBulk = from => from.once('data', () => from.socket.destroy());
+  await click('#import-confirm');
+  await plans('In broken, this adds 3 items, changes 0 and deletes 0.', 'Add to broken');
+  await says('#import-status', /has stopped: the connection was lost/);
+});
+
+test('numbered ids allow only whole files, and end when another column becomes the id', async () => {
+  const file = saved('parts.csv', 'package,description\n' + Array.from({ length: 40 }, (_, n) => `lib${n},Library for task ${n % 38}\n`).join(''));
+  await call('PUT', 'parts', { type: 'items', fields: { id: 'description', text: 'description', number_repeats: true } });
+  await open('parts', ADMIN);
+  await offer(file);
+  await plans('In parts, this adds 40 items, changes 0 and deletes 0.', 'Sync parts');
+  await browser.shows('#mode-add, #mode-merge', []);
+  await offer(file, 'replace');
+  await click(role('id: package'));
+  await says('#import-remarks', /lib0/);
+  await click('#import-confirm');
+  await says('#notice', /40 items added/);
+  assert.equal((await call('GET', 'parts')).fields.number_repeats, undefined);
 });
 
 test('a workbook is read, and one past the limit is refused unsent, with a command', async () => {

@@ -68,6 +68,18 @@ test('a list becomes a new collection of words, once the user has decided on a w
   assert.equal(await dump('twice'), 'desk\t9\nlamp\t4\n');
 });
 
+test('a click on Create while the node still reads the list keeps it out of the default collection', async () => {
+  await open('');
+  await browser.run(`const real = fetch;
+    window.fetch = (url, options) => url.includes('/preview') && !window.release
+      ? new Promise(resolve => { window.release = resolve; }).then(() => real(url, options)) : real(url, options)`);
+  await offer('early.txt', 'fig\nkiwi\n');
+  await browser.becomes("'release' in window", true);
+  await browser.click('#mode-create');
+  await browser.run('release()');
+  await plans('In the new collection early, this adds 2 words, changes 0 and deletes 0.', 'Create early');
+});
+
 test('by keyboard, a word is added, weighted, deleted and restored, in the default collection and in a named one', async () => {
   for (const name of ['', 'named']) {
     await store(name, '{"word":"zebra","weight":3,"value":{"ean":12345678901234567891}}', 'application/x-ndjson');
@@ -77,9 +89,9 @@ test('by keyboard, a word is added, weighted, deleted and restored, in the defau
     await lists('z<b>/?&', 'zebra');
     await browser.tabTo('[aria-label="Weight of z<b>/?&"]');
     await browser.press(BACKSPACE + '-1' + ENTER);
-    await shows('#word-status', '\u201cZ<b>/?&\u201d keeps its weight; enter a whole number from 0');
+    await shows('#word-status', 'The word \u201cz<b>/?&\u201d keeps its weight; enter a whole number from 0');
     await browser.press(BACKSPACE + BACKSPACE + '77' + ENTER);
-    await shows('#word-status', '\u201cZ<b>/?&\u201d has the weight 77.');
+    await shows('#word-status', 'The word \u201cz<b>/?&\u201d has the weight 77.');
     await browser.tabTo('[aria-label="Delete zebra"]');
     await browser.press(ENTER);
     await lists('z<b>/?&');

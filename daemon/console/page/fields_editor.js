@@ -144,6 +144,8 @@ export class FieldsEditor {
   /** @param {RoleChange[]} changes */
   changeAll(changes) {
     this.changes = [...this.changes, ...changes];
+    // The node has chosen that for the former id.
+    if (this.isForFile && changes.some(({ role }) => role === 'id' || role === 'text' && !this.fields.id)) this.fields = { ...this.fields, number_repeats: undefined };
     this.#askAgain();
   }
 

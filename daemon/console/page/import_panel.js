@@ -1,7 +1,7 @@
 // Loads a file into the collection on the screen, or into a new one: the choices, the preview, the plan, and the upload.
 //
 // Invariant: a load starts only from a plan that the user sees. Each change of a choice or of the collection discards that plan.
-import { Gone, NAME, codeOf, describe, failure, titleOf } from './api.js';
+import { Gone, NAME, announceChange, codeOf, describe, failure, titleOf } from './api.js';
 import { $, checkbox, field, make, number, onSubmit, report, size, write } from './dom.js';
 import { forgetDrafts } from './draft.js';
 import { ImportRoles } from './import_roles.js';
@@ -46,7 +46,9 @@ export class ImportPanel {
     });
     for (const type of /** @type {const} */ (['dragover', 'dragleave', 'drop'])) document.addEventListener(type, event => this.#drag(event));
     for (const id of ['import-name', 'import-encoding']) $(id).addEventListener('input', () => this.#replan(true, TYPING_PAUSE_MS));
-    for (const id of ['import-modes', 'import-sheet', 'import-type']) $(id).addEventListener('change', () => this.#replan(true));
+    for (const id of ['import-sheet', 'import-type']) $(id).addEventListener('change', () => this.#replan(true));
+    // A click on the mode that is only proposed so far makes it the user's choice.
+    for (const box of modeBoxes()) box.addEventListener('click', () => this.#replan(true));
     onSubmit('import-form', () => { if (this.#plan && !this.#sending) this.#store(this.#plan); });
     $('import-stop').addEventListener('click', () => this.#sending?.abort());
     $('import-remedy').addEventListener('click', () => this.#remedy?.());
@@ -215,8 +217,10 @@ export class ImportPanel {
    * @param {Load['mode']} wanted
    */
   #showModes(shown, wanted) {
-    const allowed = { create: true, add: shown, sync: shown, merge: shown?.fields?.id, replace: shown?.type === 'items' };
-    const mode = allowed[wanted] ? wanted : shown ? 'add' : 'create';
+    // If repeated ids get numbers, a part of a file would overwrite other items.
+    const takesParts = shown && !shown.fields?.number_repeats;
+    const allowed = { create: true, add: takesParts, sync: shown, merge: takesParts && shown.fields?.id, replace: shown?.type === 'items' };
+    const mode = allowed[wanted] ? wanted : takesParts ? 'add' : shown ? 'sync' : 'create';
     for (const box of modeBoxes()) {
       box.checked = box.value === mode;
       box.parentElement?.toggleAttribute('hidden', !Object(allowed)[box.value]);
@@ -252,12 +256,15 @@ export class ImportPanel {
     this.#showOutcome('');
     this.#showSending(true);
     const stored = await upload.store(plan, checkbox('import-consent').checked, showProgress, signal).catch(error => /** @type {Error} */ (error));
+    // The rest of the file belongs into the collection that this upload has created.
+    if (stored instanceof Error && plan.mode === 'create' && !Object(stored).rest) go('data', name);
     this.#showSending(false);
     if (stored instanceof Error) {
+      announceChange();
       const rest = Object(stored).rest ?? (plan.mode === 'replace' ? 'the collection is unchanged' : 'rows that were sent may be stored; send the file again to complete them');
       const cause = codeOf(stored) === 'too_much_loss' ? new Error('it would now delete more than was planned') : stored;
       // The collection may exist by now, or have other entries.
-      return this.#replan(true, 0, signal.aborted ? `Cancelled: ${rest}.` : new Error(`${failure('the upload failed', cause).message}; ${rest}`));
+      return this.#replan(true, 0, signal.aborted ? `Cancelled: ${rest}.` : new Error(`${failure('the load has stopped', cause).message}; ${rest}`));
     }
     this.#forgetFile();
     if (plan.mode === 'create') forgetDrafts(name);

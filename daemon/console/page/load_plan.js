@@ -42,7 +42,7 @@ export function forecastOf(plan) {
     `changes ${number(changed)} and deletes ${number(unlisted)}.`,
   [examples.length && `New or changed: ${examples.map(quoted).join(', ')}${added + changed > examples.length ? ' and others' : ''}.`, same > 0 && `Rows that change nothing: ${number(same)}.`,
     blocked && `Blocked, and staying so: ${number(blocked)}.`, missing && `Skipped for an unknown id: ${number(missing)}.`,
-    rejected && `${several(rejected, 'row')} cannot be stored.`, ignored.length && `Columns that are left out: ${ignored.join(', ')}.`].filter(Boolean).join(' ')];
+    rejected && `${several(rejected, 'row')} cannot be stored.`, plan.target.type === 'words' && ignored.length && `Columns that are left out: ${ignored.join(', ')}.`].filter(Boolean).join(' ')];
 }
 
 /**

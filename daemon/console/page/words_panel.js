@@ -79,9 +79,9 @@ export class WordsPanel {
   #rowOfWord(word, weight) {
     const input = /** @type {HTMLInputElement} */ (make('input', { type: 'number', min: '0', required: '', value: String(weight), 'aria-label': 'Weight of ' + word }));
     input.addEventListener('change', async () => {
-      if (!input.checkValidity()) return this.#say(new Error(`${quoted(word)} keeps its weight; enter a whole number from 0`));
+      if (!input.checkValidity()) return this.#say(new Error(`The word ${quoted(word)} keeps its weight; enter a whole number from 0`));
       const given = input.valueAsNumber;
-      if (!await this.#write('change', word, path => change('PATCH', path, { weight: given }), `${quoted(word)} has the weight ${number(given)}.`)) input.value = input.defaultValue;
+      if (!await this.#write('change', word, path => change('PATCH', path, { weight: given }), `The word ${quoted(word)} has the weight ${number(given)}.`)) input.value = input.defaultValue;
     });
     return make('tr', {}, make('th', { scope: 'row' }, rowButton(word, 'Show ' + word, () => this.#onChoose({ id: word, text: word, weight }), { class: 'link', dir: 'auto' })),
       make('td', { class: 'number' }, input), make('td', {}, rowButton('Delete', 'Delete ' + word, () => this.#delete(word))));
@@ -90,8 +90,8 @@ export class WordsPanel {
   async #add() {
     const word = field('new-word').value.trim(), weight = field('new-weight').value, path = pathOf(this.#collection) + '/words';
     const added = await this.#write('add', word, () => change('POST', path, { word, ...weight && { weight: Number(weight) } }), `Added ${quoted(word)}.`);
-    if (added?.blocked) return this.#say(new Error(`${quoted(word)} is blocked, so no search finds it; unblock it under Tuning`));
-    if (added?.created === false) this.#say(`${quoted(word)} was stored already${weight ? `, and now has the weight ${number(Number(weight))}` : ''}.`);
+    if (added?.blocked) return this.#say(new Error(`The word ${quoted(word)} is blocked, so no search finds it; unblock it under Tuning`));
+    if (added?.created === false) this.#say(`The word ${quoted(word)} was stored already${weight ? `, and now has the weight ${number(Number(weight))}` : ''}.`);
     if (!added || field('new-word').value.trim() !== word) return;
     field('new-word').value = field('new-weight').value = '';
     if ($('word-form').contains(document.activeElement)) $('new-word').focus();
