@@ -59,7 +59,7 @@ struct Clause {
     kNoValue,
     kAnyId,  // no index serves it: see storage/collect/selected_items.h
     // The item's text has the one string as a phrase (storage/match/phrase.h), or begins with it.
-    kPhrase,
+    kInnerPhrase,
     kBeginning
   };
 
@@ -84,7 +84,7 @@ struct Clause {
   // Such a clause needs relevance.
   bool lifts() const { return kind == kBoost || kind == kNear; }
   bool has_ids() const { return kind == kNoId || kind == kAnyId; }
-  bool has_phrase() const { return kind == kPhrase || kind == kBeginning; }
+  bool has_phrase() const { return kind == kInnerPhrase || kind == kBeginning; }
   bool has_marks() const { return kind == kAnyMark || kind == kNoMark; }
   // Whether an item must have one of its tags or marks, and whether it must have none.
   bool requires_any() const { return kind == kAnyTag || kind == kAnyMark; }

@@ -197,35 +197,6 @@ void WordFinder::FindSpellings(const Reading& reading, bool is_loose, Form::Side
   }
 }
 
-const TokenTrie::NearWords& WordFinder::NearWordsOf(const Reading& reading, Form::Side side) {
-  constexpr size_t kEarlierBytesMin = 4;
-  constexpr auto kKind = PartRows::Kind::kNear;
-  const std::string& letters = query_.WordsIn(reading)[reading.mistyped].letters;
-  // The letters come last, so that the key of an earlier keystroke begins this one.
-  const auto rules = (reading.needs_spelling ? 16 : 0) + 4 * reading.typo_count() +
-                     (side == Form::kNames ? 0 : 2) +
-                     (reading.typos->is_first_letter_fallible() ? 1 : 0);
-  const std::string key = static_cast<char>(rules) + letters;
-  const CachedRows* known = rows_.Recall(kKind, key);
-  if (known == nullptr && reading.needs_spelling) {
-    std::vector<WordSpan> words;
-    FindCloseTypos(MarkOf(side), reading, &words);
-    NormalizeSpans(&words);
-    known = &rows_.Keep(kKind, key, {.near = {words, words, {}}});
-  } else if (known == nullptr) {
-    const CachedRows* earlier = nullptr;
-    for (size_t size = letters.size() - 1; earlier == nullptr && size >= kEarlierBytesMin; --size)
-      earlier = rows_.Recall(kKind, std::string_view(key).substr(0, 1 + size));
-    TermAutomaton automaton(letters, &*reading.typos);
-    TokenTrie::NearWords near = trie_.FindNearWords(
-        MarkOf(side), &automaton, earlier == nullptr ? nullptr : &earlier->near.branches);
-    NormalizeSpans(&near.begun);
-    NormalizeSpans(&near.whole);
-    known = &rows_.Keep(kKind, key, {.near = std::move(near)});
-  }
-  return known->near;
-}
-
 void WordFinder::FindTypos(const Reading& reading, Form::Side side, std::vector<Form>* forms) {
   const TokenTrie::NearWords& near = NearWordsOf(reading, side);
   if (reading.words > 1) {
@@ -303,9 +274,35 @@ class WordFinder::CloseWalk {
   std::string path_;
 };
 
-void WordFinder::FindCloseTypos(char mark, const Reading& reading, std::vector<WordSpan>* words) {
-  CloseWalk(&trie_, query_.WordsIn(reading)[0].letters, reading, words)
-      .Visit(trie_.Start(mark), TermAutomaton::kStart, false);
+const TokenTrie::NearWords& WordFinder::NearWordsOf(const Reading& reading, Form::Side side,
+                                                    bool only_close) {
+  constexpr size_t kEarlierBytesMin = 4;
+  constexpr auto kKind = PartRows::Kind::kNear;
+  const std::string& letters = query_.WordsIn(reading)[only_close ? 0 : reading.mistyped].letters;
+  // The letters come last, so that the key of an earlier keystroke begins this one.
+  const auto rules = (only_close ? 32 : 0) + (reading.needs_spelling ? 16 : 0) +
+                     4 * reading.typo_count() + (side == Form::kNames ? 0 : 2) +
+                     (reading.typos->is_first_letter_fallible() ? 1 : 0);
+  const std::string key = static_cast<char>(rules) + letters;
+  const CachedRows* known = rows_.Recall(kKind, key);
+  if (known == nullptr && (only_close || reading.needs_spelling)) {
+    std::vector<WordSpan> words;
+    CloseWalk(&trie_, query_.WordsIn(reading)[0].letters, reading, &words)
+        .Visit(trie_.Start(MarkOf(side)), TermAutomaton::kStart, false);
+    NormalizeSpans(&words);
+    known = &rows_.Keep(kKind, key, {.near = {words, words, {}}});
+  } else if (known == nullptr) {
+    const CachedRows* earlier = nullptr;
+    for (size_t size = letters.size() - 1; earlier == nullptr && size >= kEarlierBytesMin; --size)
+      earlier = rows_.Recall(kKind, std::string_view(key).substr(0, 1 + size));
+    TermAutomaton automaton(letters, &*reading.typos);
+    TokenTrie::NearWords near = trie_.FindNearWords(
+        MarkOf(side), &automaton, earlier == nullptr ? nullptr : &earlier->near.branches);
+    NormalizeSpans(&near.begun);
+    NormalizeSpans(&near.whole);
+    known = &rows_.Keep(kKind, key, {.near = std::move(near)});
+  }
+  return known->near;
 }
 
 }  // namespace trifecta::storage

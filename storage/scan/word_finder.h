@@ -72,9 +72,10 @@ class WordFinder {
   // otherwise those that begin with `letters`. Separators inside numbers are ignored.
   void FindLetters(char mark, std::string_view letters, bool is_whole,
                    std::vector<WordSpan>* words);
-  // Appends to `words` a superset of the words under `mark` that the typo `reading` matches with
-  // Strength::kClose.
-  void FindCloseTypos(char mark, const Reading& reading, std::vector<WordSpan>* words);
+  // Returns the words on `side` that the mistyped word of `reading` may mean. With `only_close`,
+  // they are a superset of those that it matches with Strength::kClose.
+  const TokenTrie::NearWords& NearWordsOf(const Reading& reading, Form::Side side,
+                                          bool only_close = false);
 
  private:
   using Spot = TokenTrie::Spot;
@@ -105,8 +106,6 @@ class WordFinder {
                      std::vector<Form>* forms);
   void FindTypos(const Reading& reading, Form::Side side, std::vector<Form>* forms);
   void FindWords(const Reading& reading, bool is_loose, Form::Side side, std::vector<Form>* forms);
-  // Returns the words on `side` that the mistyped word of `reading` may mean.
-  const TokenTrie::NearWords& NearWordsOf(const Reading& reading, Form::Side side);
   // Appends to `forms` the form with the pieces in `wanted_`, and returns it. Returns null if the
   // part lacks one of the pieces.
   Form* AddForm(const Reading& reading, Form::Side side, std::vector<Form>* forms);

@@ -47,6 +47,7 @@ class Side:
     words: list[str]
     items: int
     nodes: list[Node] = field(default_factory=list)
+    response: bytes = b""  # to the last request
 
     def cpu_seconds(self) -> float:
         """Redis forks to write its files."""
@@ -62,6 +63,8 @@ class Side:
             time.sleep(pause)
 
     def cost(self, job: str, times: int) -> float:
+        job = re.sub(r"%<(\w+)>", lambda name: re.findall(
+            f'"{name[1]}":"(.*?)"', self.response.decode())[0], job).replace("%s", SECRET)
         lines = [job.replace("%i", str(i)).replace("%n", str(self.items)).replace("%w", word)
                  .replace("%p", word[:1 + i % 4]) for i, word in enumerate(self.words[:times])]
         before = self.cpu_seconds()
@@ -94,7 +97,7 @@ class Side:
                 file = self.folder / body[1:]
                 data, kind = file.read_bytes(), MEDIA_TYPES[file.suffix]
             requests.append((method, quote(path, "/?&=*+"), data))
-        self.servers[0].send(requests, kind)
+        self.response = self.servers[0].send(requests, kind)
 
     def send_concurrently(self, lines: list[str]) -> None:
         """Each connection has one request in flight, in HTTP or in Redis's inline form."""

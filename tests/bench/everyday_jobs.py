@@ -1,8 +1,8 @@
 """The jobs of everyday.py, in the order in which they run.
 
 A job is a shell command, or an HTTP request with its body. `t` is the CLI. `%w` is a stored word,
-`%p` a prefix of it, `%i` the number of the repetition, and `%n` the number of items. The body
-`<FILE` is that file.
+`%p` a prefix of it, `%i` the number of the repetition, and `%n` the number of items. `%s` is the
+token, and `%<NAME>` that member of the last response. The body `<FILE` is that file.
 """
 from typing import NamedTuple
 
@@ -26,6 +26,7 @@ def once(*lines: str) -> list[Job]:
     return [Job(line) for line in lines]
 
 
+COPY = "/api/v1/collections/copy"
 SHOP, INDEX, DOCUMENTS = "/api/v1/collections/shop", "/1/indexes/index", "/indexes/shop/documents"
 LOAD_ITEMS = "t -C shop load --items --id-field id --field name --tag-field brand items.csv"
 SEND_ITEMS = f"POST {DOCUMENTS}?primaryKey=id <items.csv"
@@ -50,7 +51,8 @@ WORDS = [
               "DELETE /api/v1/words/b%i", "GET /api/v1/search?q=%p&fold=true&typos=auto",
               "GET /api/v1/search?q=%p&delimiter=+", "GET /api/v1/count?q=%p",
               "GET /search/nodes?q=%p", "GET /api/v1/collections", "GET /api/v1/cluster",
-              "GET /api/v1/ring", "GET /nodes", "GET /live", "GET /ready", "GET /metrics",
+              "GET /api/v1/ring", "GET /nodes", "GET /nodes/%<id>/ranges", "GET /live",
+              "GET /ready", "GET /metrics",
               "GET /version", "GET /openapi.json", "GET /trifecta-search.js", "GET /"),
     *once("t search --all s", "t search --all --order asc s", "t dump --ndjson",
           "GET /api/v1/export", "t del --prefix s --yes", "t restore --merge words.zst",
@@ -59,7 +61,10 @@ WORDS = [
     *requests("GET /api/v1/collections/copy/words/%w", "PUT /api/v1/collections/copy/words/c%i",
               "GET /api/v1/collections/copy/nodes?q=%p", "GET /api/v1/cluster/repair",
               "GET /console.md", "GET /trifecta-search.d.ts"),
-    *once("t collection show copy", "t collection drop copy --yes", "t restore copy.zst",
+    *once(f"POST {COPY}/bulk?sync=true&dry_run=true <words.txt", f"POST {COPY}/generations",
+          f"DELETE {COPY}/generations/%<generation>", f"POST {COPY}/generations {{}}",
+          f'POST {COPY}/publish {{"generation":"%<generation>","force":true}}',
+          "t collection show copy", "t collection drop copy --yes", "t restore copy.zst",
           "POST /api/v1/collections/copy/bulk?op=delete <words.txt"),
 ]
 
@@ -102,7 +107,8 @@ ITEMS = [
               f"GET {INDEX}/y%i", f"DELETE {INDEX}/y%i", f"GET {INDEX}/settings",
               f"POST {INDEX}/synonyms/search {{}}", f"POST {INDEX}/rules/search {{}}",
               'POST /1/indexes/*/objects {"requests":[{"indexName":"index","objectID":"1"}]}',
-              f'POST {INDEX} {{"name":"%w"}}', f"GET {INDEX}/task/1", "GET /1/indexes"),
+              f'POST {INDEX} {{"name":"%w"}}', f"GET {INDEX}/task/1", "GET /1/indexes",
+              "GET /1/keys/%s"),
     Job(f'POST {INDEX}/synonyms/batch [{{"objectID":"s","type":"synonym","synonyms":["a%i","b"]}}]',
         20),
     *once(f"POST {INDEX}/synonyms/clear", f"POST {INDEX}/browse {{}}",

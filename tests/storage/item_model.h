@@ -278,7 +278,7 @@ class ItemModel {
                   1 + test::Below(&random_, 12)));
     if (TermsOfQuery(text).empty()) return 0;
     size_t results = 0;
-    for (const Clause::Kind kind : {Clause::kPhrase, Clause::kBeginning}) {
+    for (const Clause::Kind kind : {Clause::kInnerPhrase, Clause::kBeginning}) {
       INFO("phrase '" << text << "' of the kind " << int{kind});
       const std::string lead = ItemLead();
       SearchOptions options = ItemOptions(lead, text);

@@ -66,7 +66,7 @@ class SuggestCall final : public SearchCall {
     if (!is_similar) search_.typos.emplace();
     if (!is_similar && !next->text.empty()) {
       using enum storage::Clause::Kind;
-      search_.phrase = {next->kind == Suggestion::kWhole ? kBeginning : kPhrase, {next->text}};
+      search_.phrase = {next->kind == Suggestion::kWhole ? kBeginning : kInnerPhrase, {next->text}};
     }
     return CompileSearch(search_, scope);
   }
