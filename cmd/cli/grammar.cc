@@ -177,8 +177,7 @@ constexpr auto kCreateOptions = [] {
 }();
 
 constexpr OptionSpec kProgressOption = {
-    "--progress", "HOW", "auto, bar, log (a line every 10 s) or none (default: auto)",
-    "auto|bar|log|none"};
+    "--progress", "HOW", "auto (default), bar, log (every 10 s) or none", "auto|bar|log|none"};
 
 constexpr OptionSpec kSetOptions[] = {
     {"--rederive", "", "with fields: keep records from now on, and derive any stale items", ""},
@@ -226,45 +225,41 @@ constexpr OptionSpec kCheckOptions[] = {
 };
 
 constexpr OptionSpec kOwnLoadOptions[] = {
-    {"--items", "", "read the input as items; a new collection ranks by relevance", ""},
-    {"--delete", "", "delete the words instead of adding them", ""},
-    {"--update", "", "change only the listed columns of existing entries, such as sku,stock", ""},
-    {"--records", "", "with --update: fail unless the rows can be merged into kept records", ""},
-    {"--increment", "", "add the listed number, or 1, to each word's weight", ""},
+    {"--items", "", "read the input as items, which needs -C", ""},
+    {"--delete", "", "delete the entries instead of adding them", ""},
+    {"--update", "", "change only the given parts of existing entries", ""},
+    {"--records", "", "with --update: fail unless records are kept", ""},
+    {"--increment", "", "add the listed number, or 1, to each weight", ""},
     {"--existing", "", "with --increment: skip words that do not exist", ""},
-    {"--replace", "", "store the list and delete all other words; atomic with -C", ""},
-    {"--sync", "", "write only what differs, keep other weights, and delete what is not listed",
-     ""},
-    {"--keep-weights", "", "with --sync: use the listed weights for new entries only", ""},
-    {"--tag", "TAG", "with --sync: sync only the items with this tag, and add it to each row", ""},
-    {"--expect", "N", "with --sync or --replace: fail unless the input has N rows", ""},
-    {"--yes", "", "with --sync or --replace: accept the loss of any number of entries", ""},
+    {"--replace", "", "replace all entries; atomic with -C", ""},
+    {"--sync", "", "write only what differs, and delete the rest", ""},
+    {"--keep-weights", "", "with --sync: keep the weights of existing entries", ""},
+    {"--tag", "TAG", "with --sync: sync only the items with this tag", ""},
+    {"--expect", "N", "with --sync or --replace: require exactly N rows", ""},
+    {"--yes", "", "with --sync or --replace: accept any loss", ""},
     {"--format", "FORMAT",
-     "auto, lines, counts (a number and a word, in either order), ranked (the most popular first), "
-     "csv, tsv, xlsx, json, or ndjson "
-     "(one {\"word\":\"...\"} per line) (default: auto)",
+     "auto (default), lines, csv, tsv, xlsx, json, ndjson, counts (of uniq -c) or ranked (top "
+     "first)",
      "auto|lines|counts|ranked|csv|tsv|xlsx|json|ndjson"},
-    {"--field", "COLUMN", "column (name or number) or JSON member that holds the word or text", ""},
-    {"--join-field", "COLUMN", "column or member to append to an item's text; may be repeated", ""},
-    {"--weight-field", "COLUMN", "column or member that holds the weight, or none", ""},
-    {"--id-field", "COLUMN", "column or member that holds an item's id", ""},
-    {"--exact-tag-field", "[NAME=]COLUMN",
-     "column or member with a tag that search keys rely on, taken byte for byte", ""},
-    {"--whole-record", "", "keep each record as its item's value, which search keys can read", ""},
-    {"--rename", "OLD=NEW", "read the column or member OLD as NEW; may be repeated", ""},
-    {"--search-all", "", "search all other texts of each record too, without showing them", ""},
-    {"--hide-field", "COLUMN", "column or member that searches never show; may be repeated", ""},
-    {"--discard-field", "COLUMN", "column or member that is not stored; may be repeated", ""},
-    {"--no-records", "", "store only the mapped columns, and not the whole records", ""},
+    {"--field", "COLUMN", "column with the word, or with an item's text", ""},
+    {"--join-field", "COLUMN", "column to append to the text; may be repeated", ""},
+    {"--weight-field", "COLUMN", "column with the weight, or none", ""},
+    {"--id-field", "COLUMN", "column with an item's id", ""},
+    {"--exact-tag-field", "[NAME=]COLUMN", "column with a tag that search keys rely on", ""},
+    {"--whole-record", "", "make each record the value, which visitors see", ""},
+    {"--rename", "OLD=NEW", "read the column OLD as NEW; may be repeated", ""},
+    {"--search-all", "", "search all other texts too, without showing them", ""},
+    {"--hide-field", "COLUMN", "column that searches never show; may be repeated", ""},
+    {"--discard-field", "COLUMN", "column that is not stored; may be repeated", ""},
+    {"--no-records", "", "store only the columns that have a role", ""},
     {"--list-separator", "TEXT", "split cells of tags and aliases at this text", ""},
-    {"--sheet", "SHEET", "name or number of a workbook's sheet (default: the first with cells)",
-     ""},
-    {"--encoding", "NAME", "encoding of the input, such as WINDOWS-1250 (default: UTF-8)", ""},
+    {"--sheet", "SHEET", "name or number of the workbook's sheet to read", ""},
+    {"--encoding", "NAME", "encoding of the input, such as WINDOWS-1250", ""},
     {"-0,--null", "", "words end with NUL instead of a newline", ""},
     {"--batch", "N", "lines per request (default: 10000)", ""},
     {"--parallel", "N", "maximum concurrent requests (default: 4)", ""},
-    {"--on-error", "WHAT", "skip invalid lines, or stop at the first (default: skip)", "skip|stop"},
-    {"--on-repeat", "last", "if a word has two weights, or an id two texts, take the last", "last"},
+    {"--on-error", "WHAT", "skip invalid lines (default), or stop at one", "skip|stop"},
+    {"--on-repeat", "last", "if a word or id has differing rows, take the last", "last"},
     {"--weight-scale", "N", "multiply each weight by N, and round it", ""},
     {"--style", "COLUMN=STYLE",
      "how a column is written: point, comma, dmy, mdy, mixed, lat-first or lon-first; may be "
@@ -273,7 +268,7 @@ constexpr OptionSpec kOwnLoadOptions[] = {
     {"--rejects", "FILE", "write the rejected lines to this file, unchanged", ""},
     {"--start-line", "N", "start at this line of the first file", ""},
     {"--no-wait", "", "return before the nodes have indexed the items", ""},
-    {"--dry-run", "", "validate the input and show the first words, but send nothing", ""},
+    {"--dry-run", "", "check and preview the input, but store nothing", ""},
     kProgressOption,
 };
 constexpr auto kLoadOptions =
@@ -422,22 +417,13 @@ constexpr CommandSpec kCommands[] = {
      "trifecta -C shop tags brand --tag category=Phones",
      1, 2, ArgumentKind::kNone, kTagsOptions, RunTags},
     {"load", "[FILE...|-]", "add or delete words or items in bulk",
-     "Input is a table (CSV, TSV or xlsx), JSON, or one word per line, optionally followed by a "
-     "tab "
-     "and a weight. It may be compressed or in a tar archive. Usual headers, such as query and "
-     "count, choose a table's columns. Other input is refused before anything is sent. Without "
-     "FILE, or with -, standard input is read. Rejected lines are reported with "
-     "their line number and the reason. An interrupted load prints the --start-line at which to "
-     "resume. Adding a word twice is harmless; with --increment, a repeated line is counted twice. "
-     "With --items, any input is items, and headers such as id, sku, tags and aliases are used "
-     "too. Without it, JSON objects with \"text\" are items. Items need -C, and create the "
-     "collection if it does not exist.",
-     "trifecta -C shop load --items products.csv\n"
+     "Input is a table (CSV, TSV or xlsx), JSON, or one word per line, optionally with a tab and a "
+     "weight. It may be compressed. Without FILE, standard input is read. A COLUMN is a header, a "
+     "number or a JSON member; without flags, headers such as query and count decide. See "
+     "trifecta(1) for the details.",
      "trifecta load words.txt.gz --rejects bad.txt\n"
-     "sort queries.log | uniq -c | trifecta load --format counts\n"
-     "trifecta load Queries.csv --weight-field Impressions\n"
-     "trifecta -C cities load --items --tag-field country cities.xlsx\n"
-     "trifecta -C shop load --items --sync products.csv",
+     "trifecta -C shop load --items products.csv\n"
+     "sort queries.log | uniq -c | trifecta load --format counts",
      0, kManyArguments, ArgumentKind::kFile, kLoadOptions, RunLoad},
     {"dump", "[PREFIX]", "print all words with a prefix, in byte order",
      "Items are printed as a JSON object per line, which load reads back. For them, PREFIX and the "

@@ -42,7 +42,6 @@ constexpr HelpGroup kOptionGroups[] = {
      "field,"
      "whole-record,search-all,hide-field,discard-field,no-records",
      "load"},
-    {"The form of the input", "format,rename,list-separator,sheet,encoding,null", "load"},
     {"Usual options", "type,half-life,ranking,clicks,fields,language,query-log,key-reach,max-loss",
      "collection create"},
     {"Usual options", "limit,all,fold,typos,tag,facet,sort,explain,ids,weights", "search"},
@@ -176,6 +175,15 @@ std::string OptionGroups(const CommandSpec& command, bool whole) {
              : StrCat(text, text.empty() ? "\nOptions:\n" : "\nOther options:\n", Rows(rest));
 }
 
+// Only their names, so that the help of a command is about that command.
+std::string GlobalOptionNames() {
+  std::vector<std::string> names;
+  for (const OptionSpec& option : GlobalOptions())
+    names.emplace_back(SplitNames(option.names).back());
+  return Wrap(StrCat("Global options, which 'trifecta --help' describes: ", StrJoin(names, ", ")),
+              kWidth);
+}
+
 std::string CommandHelp(const CommandSpec& command, bool whole) {
   constexpr size_t kShortExamplesMax = 2;
   std::string text = StrCat("Usage: trifecta ", command.name);
@@ -185,7 +193,7 @@ std::string CommandHelp(const CommandSpec& command, bool whole) {
                  Examples(command.examples, whole ? SIZE_MAX : kShortExamplesMax));
   if (whole && !command.details.empty()) text += StrCat("\n", Wrap(command.details, kWidth), "\n");
   text += OptionGroups(command, whole);
-  if (whole) text += StrCat("\nGlobal options:\n", Rows(GlobalOptions()));
+  if (whole) text += StrCat("\n", GlobalOptionNames(), "\n");
   return text;
 }
 

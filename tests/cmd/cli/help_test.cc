@@ -57,6 +57,20 @@ TEST_CASE("the whole help names every option of all commands, and every exit sta
   }
 }
 
+TEST_CASE("the whole help of load fits in 80 lines, and names every option") {
+  const std::string help = RunTool({"load", "--help"}).output;
+  CHECK(std::ranges::count(help, '\n') <= 80);
+  for (const OptionSpec& option : FindCommand("load")->options) {
+    INFO(option.names);
+    CHECK(help.find("--" + std::string(option.key())) != std::string::npos);
+  }
+  for (const OptionSpec& option : GlobalOptions()) {
+    INFO(option.names);
+    CHECK(help.find(SplitNames(option.names).back(), help.find("\nGlobal options")) !=
+          std::string::npos);
+  }
+}
+
 TEST_CASE("no line of any help is wider than 80 columns") {
   std::vector<std::string> helps = {RunTool({"-h"}).output, RunTool({"--help"}).output};
   for (const CommandSpec& command : Commands()) {
