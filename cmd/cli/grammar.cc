@@ -213,7 +213,8 @@ constexpr OptionSpec kDumpOptions[] = {
 };
 
 constexpr OptionSpec kKeyOptions[] = {
-    {"--key-file", "FILE", "sign with the first secret in this file (default: a node signs)", ""},
+    {"--key-file", "FILE", "sign with the first search secret in this file (default: a node signs)",
+     ""},
     {"--expires", "TIME", "lifetime of the key, such as 15m, 1h or 30d (default: unlimited)", ""},
     {"--tag", "TAG", "filter that applies to every search; may be repeated", ""},
     {"--id", "TEXT", "make the key differ from others with equal claims (needs --key-file)", ""},
@@ -410,7 +411,7 @@ constexpr CommandSpec kCommands[] = {
      "For items, PREFIX applies to their ids.", "trifecta count tri", 0, 1, ArgumentKind::kWord,
      kCountOptions, RunCount},
     {"tags", "NAME [TEXT]", "complete the values of a tag, commonest first",
-     "It needs -C and a collection of items. TEXT matches any word of a value, whatever its case "
+     "It needs -C and a collection of items. TEXT matches any term of a value, whatever its case "
      "and accents. Each line has a value, a tab and the number of its items. The exit status is 1 "
      "if nothing matches.",
      "trifecta -C shop tags brand sams\n"
@@ -495,11 +496,10 @@ constexpr CommandSpec kCommands[] = {
      "trifecta collection create cities", 1, 1, ArgumentKind::kNone, kCreateOptions,
      RunCollectionCreate},
     {"collection set", "NAME KEY VALUE", "change a setting of a collection",
-     "The settings are ranking (weight or relevance), tolerance (normal or wide), clicks (true or "
-     "false), fields (JSON), language (an ISO 639-1 code, such as de), query_log (a "
-     "collection) and max_loss (a share, such as 0.2). An empty VALUE removes the last four. No "
-     "reload is needed, and every node "
-     "obeys once the command succeeds.",
+     "KEY is an option of 'collection create' with underscores, such as ranking or max_loss. Only "
+     "the type and the half-life cannot change. An empty VALUE removes a setting such as fields, "
+     "language, query_log or max_loss. No reload is needed, and every node obeys once the command "
+     "succeeds.",
      "trifecta collection set shop ranking relevance\n"
      R"(trifecta collection set shop fields '{"id":"sku","text":"name"}')",
      3, 3, ArgumentKind::kCollection, kSetOptions, RunCollectionSet},
