@@ -20,11 +20,10 @@ import time
 from dataclasses import dataclass
 from pathlib import Path
 
-from report_tables import BLOCKS, NOT_MEASURED, NotMeasured, ReportError, Row, table
+from report_tables import BENCHMARKS, BLOCKS, NOT_MEASURED, NotMeasured, ReportError, Row, table
 
 ROOT = Path(__file__).resolve().parents[2]
-PAGES = (ROOT / "docs/reference/benchmarks.md", ROOT / "docs/internals/performance.md",
-         ROOT / "README.md")
+PAGES = (BENCHMARKS, ROOT / "docs/internals/performance.md", ROOT / "README.md")
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "trifecta-bench"
 RUN_TIMEOUT_SECONDS = 600
 # The programs to which each of these flags is passed on.

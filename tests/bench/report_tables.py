@@ -4,10 +4,12 @@ import re
 import textwrap
 from collections.abc import Callable, Iterable, Mapping
 from functools import partial
+from pathlib import Path
 
 Row = dict[str, str]  # cells by heading; the first is the row's title
 Outputs = Mapping[str, str]  # by the name of the run
 
+BENCHMARKS = Path(__file__).resolve().parents[2] / "docs/reference/benchmarks.md"
 NOT_MEASURED = "Not measured."
 RATE = ("Nodes", "Per second", "Range", "p50, ms", "p99, ms", "CPU, µs")
 RELEVANCE = "`ranking=relevance`"
@@ -268,51 +270,57 @@ def word_engine(run: str, noun: str, outputs: Outputs) -> str:
         "Random load, M/s", "Scan, M/s"))
 
 
-def headlines_of(data: str, typed: str, outputs: Outputs) -> list[Row]:
-    """Returns our figures and the peer's best. `typed` is the catalog's name in `keystrokes`."""
-    quality, sample = (sorted(transposed(read(outputs, "relevance", f"Relevance: {name}")),
-                              key=lambda row: title(row) != RELEVANCE)
-                       for name in (data, f"sample of {data}"))
-    costs = select(read(outputs, "keystrokes", "CPU per search"), {f"{typed}: (.*)": r"\1"})
-    sizes = item_sizes(data, outputs)
-    peer = next((title(row) for row in costs if PEER.search(title(row))), "Meilisearch")
-    ours, theirs = ({"": f"{data.capitalize()}: {server}"} for server in ("Trifecta", peer))
-    # Cities have no further columns.
-    columns = [] if data == "cities" else transposed(read(outputs, "relevance", f"Columns: {data}"))
-    for name, rows, measure, unit in (
-            ("Keystrokes until a random item is in the top 5", quality,
-             "Keystrokes to the top 5, uniformly", ""),
-            ("In the top 5 despite a misspelling", quality, "Real misspelling, in top 5, %", "%"),
-            ("In the top 5 despite an extra word", quality, "Extra word, in top 5, %", "%"),
-            ("In the top 5 by a misspelled author", columns,
-             "Misspelled surname, in top 5, %", "%"),
-            ("Results that lack the typed word, in a catalog of 300 items", sample,
-             "Present word, rows that lack it, %", "%"),
-            ("Server CPU per keystroke", costs, "Mean, µs", " µs"),
-            ("Server CPU for the costliest 1% of keystrokes", costs, "Costliest 1%, µs", " µs"),
-            ("Server CPU of a load, until indexed", sizes, "CPU until indexed, s", " s"),
-            ("Disk space", sizes, "Disk, MiB", " MiB")):
-        peers = sorted((row[measure] for row in rows if PEER.search(title(row))), key=number,
-                       reverse=bool(MORE_IS_BETTER.search(measure)))
-        ours[name] = rows[0][measure] + unit if rows else "-"
-        theirs[name] = peers[0] + unit if peers else "-"
-    return [ours, theirs]
+def headline(measure: str, ours: str, theirs: str = "") -> Row:
+    return {"": measure, "Trifecta": ours, "For comparison": theirs}
 
 
-def search_node_gain(outputs: Outputs) -> str:
-    ratios = read(outputs, "nodes", "Ratio")
+def word_headlines() -> list[Row]:
+    """Returns figures that the report does not measure, from their tables in the manual."""
+    run, phrases = BENCHMARKS.name, "2 million weighted phrases"
+    page = {run: BENCHMARKS.read_text(encoding="utf-8")}
     rows = []
-    for name, mode in (("Results up to 1 s old", "bounded"), ("Up-to-date results", "exact")):
-        found = select(ratios, {rf"Busiest node, (\d+ search nodes) / none: {mode}": r"With \1"})
-        rows.append({"": name} | {title(row): f"{1 / number(row['Measured']):.1f} times"
-                                  for row in found})
-    return table("Estimated search capacity, relative to three replicas alone", rows)
+    for measure, job in ((f"CPU to load {phrases}", "Load them"),
+                         ("CPU of one `add`, `search` or `del`, with the CLI", "One `add`.*")):
+        row = find(read(page, run, phrases), job)
+        peer = list(row)[-1]
+        rows.append(headline(measure, row["CPU time"], f"{peer}: {row[peer]} times as much"))
+    exact = find(read(page, run, "Ratio, on 3 and on 48 connections"), "CPU of an exact search")
+    ratios = sorted(exact["Words"].split("; "), key=number)
+    return [*rows, headline("Three nodes: CPU of an up-to-date search of words, relative to one "
+                            "that may be stale", " to ".join(ratios))]
+
+
+def item_headlines(outputs: Outputs) -> list[Row]:
+    """Returns our figures for the cities, each beside the peer's best."""
+    quality = sorted(transposed(read(outputs, "relevance", "Relevance: cities")),
+                     key=lambda row: title(row) != RELEVANCE)
+    costs = select(read(outputs, "keystrokes", "CPU per search"), {"cities: (.*)": r"\1"})
+    peer = next((title(row) for row in costs if PEER.search(title(row))), "Meilisearch")
+    rows = []
+    for name, servers, measure, unit in (
+            (f"Server CPU per keystroke in {items_of(outputs, 'relevance', 'cities')}", costs,
+             "Mean, µs", " µs"),
+            ("Misspelled cities that are found in the top 5", quality,
+             "Real misspelling, in top 5, %", "%")):
+        peers = sorted((row[measure] for row in servers if PEER.search(title(row))), key=number,
+                       reverse=bool(MORE_IS_BETTER.search(measure)))
+        rows.append(headline(name, servers[0][measure] + unit,
+                             f"{peer}: {peers[0]}{unit}" if peers else ""))
+    return rows
+
+
+def search_node_gain(outputs: Outputs) -> Row:
+    ratios = read(outputs, "nodes", "Ratio")
+    bounded, exact = (
+        1 / number(find(ratios, f"Busiest node, 6 search nodes / none: {mode}")["Measured"])
+        for mode in ("bounded", "exact"))
+    return headline("Estimated gain in capacity from adding six search nodes to three nodes",
+                    f"{exact:.1f} times, or {bounded:.1f} with results up to 1 s old")
 
 
 def headlines(outputs: Outputs) -> str:
-    columns = (headlines_of("cities", "cities", outputs)
-               + headlines_of("packages", "titles", outputs))
-    return table("One node", transposed(columns)) + "\n\n" + search_node_gain(outputs)
+    rows = [*word_headlines(), *item_headlines(outputs), search_node_gain(outputs)]
+    return table("Measure", rows, align="---")
 
 
 Block = Callable[[Outputs], str]

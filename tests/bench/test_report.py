@@ -48,8 +48,7 @@ class Comparisons(unittest.TestCase):
         gain = tables.search_node_gain({"nodes": tables.table("Ratio", [
             {"": f"Busiest node, 6 search nodes / none: {mode}", "Measured": ratio}
             for mode, ratio in (("bounded", "0.50"), ("exact", "0.67"))])})
-        self.assertIn("| Results up to 1 s old | 2.0 times |\n"
-                      "| Up-to-date results | 1.5 times |", gain)
+        self.assertEqual(gain["Trifecta"], "1.5 times, or 2.0 with results up to 1 s old")
 
 
 class Pages(unittest.TestCase):
@@ -58,6 +57,10 @@ class Pages(unittest.TestCase):
         for marker in ("begin", "end"):
             self.assertCountEqual(re.findall(rf"<!-- {marker} report: (\S+) -->", text),
                                   [*tables.BLOCKS, "setup", "runs"])
+
+    def test_the_readme_repeats_the_figures_of_words_from_the_benchmarks(self):
+        self.assertIn(tables.table("Measure", tables.word_headlines(), align="---"),
+                      (report.ROOT / "README.md").read_text(encoding="utf-8"))
 
     def test_only_the_text_between_markers_is_replaced(self):
         page = "a\n<!-- begin report: x -->\n{}\n\n<!-- end report: x -->\nb\n"
