@@ -113,10 +113,13 @@ TEST_CASE_METHOD(RecordsApi, "bulk adds, merges, increments and deletes records"
 }
 
 TEST_CASE_METHOD(RecordsApi, "a bulk array is read in any pieces, and a bad element is named") {
-  const std::string array =
-      StrCat(kByteOrderMark, " [\n", R"({"id":"1","text":"a\"],{\\"} , 7,")",
-             std::string(net::kBulkLineBytesMax, 'x'), R"(",{"text":"b","tags":["c","d"]} ] )");
-  PiecewiseBody body(array, GENERATE(1U, 7U, 100'000U));
+  // Each piece costs a look at the settings, so a million of them take minutes under a sanitizer.
+  const unsigned piece_bytes = GENERATE(1U, 13U, 100'000U);
+  const std::string bad =
+      piece_bytes == 1 ? "null" : StrCat('"', std::string(net::kBulkLineBytesMax, 'x'), '"');
+  const std::string array = StrCat(kByteOrderMark, " [\n", R"({"id":"1","text":"a\"],{\\"} , 7,)",
+                                   bad, R"(,{"text":"b","tags":["c","d"]} ] )");
+  PiecewiseBody body(array, piece_bytes);
   const JsonValue counters = Json(CallWith("POST", "/api/v1/collections/r/bulk", &body,
                                            {{"content-type", "application/json"}}));
   CHECK(counters["added"].number() == 2);
