@@ -63,8 +63,10 @@ class Side:
             time.sleep(pause)
 
     def cost(self, job: str, times: int) -> float:
-        job = re.sub(r"%<(\w+)>", lambda name: re.findall(
-            f'"{name[1]}":"(.*?)"', self.response.decode())[0], job).replace("%s", SECRET)
+        for name in re.findall(r"%<(\w+)>", job):
+            value = re.findall(f'"{name}":"(.*?)"', self.response.decode())[0]
+            job = job.replace(f"%<{name}>", value)
+        job = job.replace("%s", SECRET)
         lines = [job.replace("%i", str(i)).replace("%n", str(self.items)).replace("%w", word)
                  .replace("%p", word[:1 + i % 4]) for i, word in enumerate(self.words[:times])]
         before = self.cpu_seconds()

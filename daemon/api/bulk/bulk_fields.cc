@@ -102,7 +102,10 @@ Status BulkFields::TakeGivenFields() {
   mapping.revision = 0;
   fields_ = mapping.Parse();
   writer_.ExpectFields(fields_);
-  return Status::Ok();
+  if (!call_.is_dry_run) return Status::Ok();
+  const auto settings = net::WithImpliedSettings({{"fields", given_}}, scope.record.Shown());
+  if (settings.ok()) writer_.AssumeSettings(*settings);
+  return settings.status();
 }
 
 Result<Lookup> BulkFields::FindStored(std::string_view id) const {

@@ -89,7 +89,7 @@ void BulkWriter::Add(uint64_t line, std::string_view id, const ItemObject& recor
   // A batch of this size is part of a load. Growing step by step would touch twice the memory.
   if (next_.size() == 256) next_.Reserve(net::kBulkBatchWords, net::kBulkBatchBytes);
   next_.set_client(options_.client);
-  CompileWrite(id, record, write, scope_, protocol_, clock_, &next_);
+  CompileWrite(id, record, write, assumed_ ? *assumed_ : scope_, protocol_, clock_, &next_);
 }
 
 Status BulkWriter::AddDeletion(std::string_view id, size_t words_max) {
@@ -107,6 +107,14 @@ Status BulkWriter::Resolve(const CallOptions& options) {
   is_resolved_ = true;
   next_ = MutationBatch(scope_.lead, next_.all());
   return Status::Ok();
+}
+
+void BulkWriter::AssumeSettings(const net::SettingValues& settings) {
+  assert(dry_run_ != nullptr);
+  if (!is_resolved_) return;
+  CatalogRecord record = scope_.record;
+  record.ChangeForGeneration(settings, record.last_revision() + 1);
+  assumed_.emplace(scope_).SetRecord(record);
 }
 
 Status BulkWriter::AdoptSettings(const net::SettingValues& settings) {

@@ -67,6 +67,8 @@ class BulkWriter {
   void ExpectFields(std::shared_ptr<const RecordRules> fields) {
     given_fields_ = std::move(fields);
   }
+  // In a dry run, the items follow these settings, as those of a replacement would.
+  void AssumeSettings(const net::SettingValues& settings);
   // Gives the collection these settings if it has no fields, and waits until all nodes follow them.
   // Creates it if necessary.
   Status AdoptSettings(const net::SettingValues& settings);
@@ -116,7 +118,8 @@ class BulkWriter {
   DryRun* dry_run_ = nullptr;
   CollectionRef collection_;
   Scope scope_;
-  bool is_resolved_ = false;  // until then, the keys of `next_` lack their lead
+  std::optional<Scope> assumed_;  // see AssumeSettings
+  bool is_resolved_ = false;      // until then, the keys of `next_` lack their lead
   std::shared_ptr<const RecordRules> given_fields_;  // may be null
   bool may_meet_blocks_ = true, carries_over_ = false, is_sync_ = false;
   net::ProtocolVersion protocol_;  // when `next_` got its first line
