@@ -360,12 +360,16 @@ TEST_CASE("completion offers the ids of items, and their texts for search") {
   CHECK(node.Ok({"completion", "words", "--", "-C", "c", "search", "Yo"}) == "York\n");
 }
 
+// Under a sanitizer, a long page takes more than the default.
+constexpr const char* kLongPageTimeout = "--timeout=2m";
+
 TEST_CASE("search --all takes shorter pages if the items are large") {
   std::string lines;
   for (int id = 0; id < 400; ++id)
     StrAppend(&lines, R"({"id":)", id, R"(,"text":"deed","value":")", std::string(100'000, 'v'),
               "\"}\n");
-  CHECK(std::ranges::count(ItemsNode(lines).Out({"search", "deed", "--all", "--ids"}), '\n') ==
+  CHECK(std::ranges::count(
+            ItemsNode(lines).Out({"search", "deed", "--all", "--ids", kLongPageTimeout}), '\n') ==
         400);
 }
 
@@ -382,8 +386,8 @@ TEST_CASE("search --all lists each match once and in order, through long pages t
   ItemsNode node("");
   if (has_items) node.Ok({"collection", "create", "c", "--type=items"});
   node.Out({"load", "--format=ndjson"}, lines);
-  std::istringstream found(
-      node.Out({"search", has_items ? "deed" : "1", "--all", "--ids", "--values"}));
+  std::istringstream found(node.Out(
+      {"search", has_items ? "deed" : "1", "--all", "--ids", "--values", kLongPageTimeout}));
   std::string ids;
   for (std::string line; std::getline(found, line);) StrAppend(&ids, line.substr(0, 6), '\n');
   CHECK((ids == expected));
