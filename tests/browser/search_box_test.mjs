@@ -116,12 +116,12 @@ const phrases = readFileSync(file, 'utf8').trimEnd().split('\n').map(line => {
 });
 
 // The first ten for a correctly typed query without accents: the phrase itself, then those equal to it
-// apart from case, accents and marks, then those that begin so; each by count, then in file order.
+// apart from case, accents, punctuation and spaces, then those that begin so; each by count, then in file order.
 function bestFor(typed) {
-  const mark = "(?:[-'’‐–—]|(?<=[- ‐–—]) )*";
+  const mark = '[^\\p{L}\\p{N}+#]*';
   const pattern = '^' + [...fold(typed)].map(letter =>
-    mark + (/[ -]/.test(letter) ? '[- ‐–—]' : letter.replace(/\W/, '\\$&'))).join('');
-  const begins = new RegExp(pattern), equals = new RegExp(pattern + mark + '$');
+    mark + (/[ -]/.test(letter) ? '[\\p{P} ]' : letter.replace('+', '\\+'))).join('');
+  const begins = new RegExp(pattern, 'u'), equals = new RegExp(pattern + mark + '$', 'u');
   const farness = ({ phrase, folded }) => phrase === typed ? 0 : equals.test(folded) ? 1 : 2;
   return phrases.filter(entry => begins.test(entry.folded))
     .map(entry => ({ ...entry, far: farness(entry) }))
