@@ -4,53 +4,20 @@
 #include <cstddef>
 #include <string_view>
 
-#include "daemon/update/update.h"
-#include "storage/base/expiry.h"
-#include "storage/base/item.h"
+#include "daemon/collections/trial_write.h"
 #include "storage/base/key.h"
 
 namespace trifecta::daemon {
-namespace {
-
-// As in a sync of the CLI, it does not matter which client or revision has derived an item.
-Item ContentOf(const Value& body) {
-  Item item = ItemView({}, body.bytes()).ToItem();
-  for (const size_t field : {kOriginField, kInternalNumbersField}) item.set_field(field, "");
-  return item;
-}
-
-bool AreAlike(const Lookup& before, const Lookup& after) {
-  return before.weight == after.weight &&
-         (before.value.bytes() == after.value.bytes() ||
-          (IsItemBody(before.value.bytes()) && IsItemBody(after.value.bytes()) &&
-           ContentOf(before.value) == ContentOf(after.value)));
-}
-
-}  // namespace
 
 Result<std::vector<MutationResult>> DryRun::Try(KeySpace* keys, Mutations batch, uint64_t now,
                                                 const CallOptions& options) {
   constexpr size_t kExamplesMax = 5;
-  std::vector<MutationResult> results(batch.size());
-  replication::CarriedRules rules;
-  const auto apply = [&](size_t i, Lookup before) {
-    const Mutation& mutation = batch[i];
-    if (mutation.kind == MutationKind::kDerive) return Status::Ok();
-    ExpireIfDue(mutation.key, now, &before);
-    Lookup after = before;
-    replication::ApplyUpdate(mutation, now, &after, &results[i], &rules);
-    results[i].state = {};  // a batch of large items would fill the memory
-    results[i].state.blocked = after.blocked;
-    if (!after.live() || (before.live() && AreAlike(before, after))) return Status::Ok();
-    const std::string_view key = TextOf(mutation.key);
-    if (examples_.size() < kExamplesMax && std::ranges::count(examples_, key) == 0)
-      examples_.emplace_back(key);
-    return (before.live() ? changed_ : added_).Add(key);
-  };
-  if (keys != nullptr) TRIFECTA_RETURN_IF_ERROR(keys->VisitStates(KeysOf(batch), options, apply));
-  for (size_t i = 0; keys == nullptr && i < batch.size(); ++i)
-    TRIFECTA_RETURN_IF_ERROR(apply(i, {}));
-  return results;
+  return TryWrite(keys, batch, now, options, [this](std::string_view key, bool exists) {
+    const std::string_view id = TextOf(key);
+    if (examples_.size() < kExamplesMax && std::ranges::count(examples_, id) == 0)
+      examples_.emplace_back(id);
+    return (exists ? changed_ : added_).Add(id);
+  });
 }
 
 }  // namespace trifecta::daemon

@@ -1,5 +1,4 @@
-// What the batches of a bulk request with `dry_run` would do. They are applied to copies of the
-// stored entries, by the code that a leader uses.
+// Counts what the batches of a bulk request with `dry_run` would add and change.
 #pragma once
 
 #include <cstdint>
@@ -8,7 +7,6 @@
 
 #include "daemon/api/bulk/key_hashes.h"
 #include "daemon/collections/key_space.h"
-#include "daemon/replication/mutation.h"
 
 namespace trifecta::daemon {
 
@@ -17,12 +15,11 @@ class DryRun {
   // `request` must outlive this object.
   explicit DryRun(const net::Request& request) : added_(request), changed_(request) {}
 
-  // Returns the results that a write of the batch would have, had no earlier line been written.
-  // `keys` is null if the collection does not exist. `now` is in milliseconds.
+  // See TryWrite.
   Result<std::vector<MutationResult>> Try(KeySpace* keys, Mutations batch, uint64_t now,
                                           const CallOptions& options);
 
-  // The next three count a repeated key once.
+  // These count a repeated key once.
   uint64_t CountAdded() { return added_.Sort(); }
   uint64_t CountChanged() { return changed_.Sort(); }
   // The first few words or ids that would be added or changed.
