@@ -184,7 +184,7 @@ class ListDetector {
         (flagged * 5 > lines_.size() && (has_number || (flagged >= kJudgedLines && !is_dump_)))) {
       return OfFilter("words with dictionary affix flags",
                       StrCat("sed -E ", has_number ? "-e 1d " : "",
-                             R"(-e 's,([^\\])/.*,\1,; s,(\t| [a-z]{2}:).*,,; s,\\/,/,g')"));
+                             R"(-e 's,(^|[^\\])/.*,\1,; s,(\t| [a-z]{2}:).*,,; s,\\/,/,g')"));
     }
     const bool has_weights = Most(HasTab) && !Most(HasOddTab);
     if (!(is_dump_ && has_weights) &&

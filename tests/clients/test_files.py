@@ -32,7 +32,7 @@ def hunspell(path, encoding="utf-8"):
         word = re.split(r"(?<!\\)/|\t", line)[0].replace("\\/", "/")
         while re.search(r" [a-z][a-z]:", word):
             word = word[:re.search(r" [a-z][a-z]:", word).start()]
-        words.append(word)
+        words.append(word.strip(" "))
     return words
 
 

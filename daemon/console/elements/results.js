@@ -168,12 +168,12 @@ export class TrifectaResults extends HTMLElement {
     this.append(element('div', { class: 'trifecta-layout' }, this.#filters.element,
       element('div', {}, element('div', { class: 'trifecta-heading' }, this.#total, this.#retry, this.#sortLabel), this.#cards, this.#narrow, this.#pages)));
     this.#filters.element.hidden = true;
-    let wasWide = false;
-    new ResizeObserver(() => {
-      const isWide = this.clientWidth >= WIDE_EM * parseFloat(getComputedStyle(this).fontSize);
-      if (isWide !== wasWide) requestAnimationFrame(() => this.#filters.element.classList.toggle('trifecta-beside', this.#filters.element.open = isWide));
-      wasWide = isWide;
-    }).observe(this);
+    const fit = () => {
+      const { element: filters } = this.#filters, isWide = this.clientWidth >= WIDE_EM * parseFloat(getComputedStyle(this).fontSize);
+      if (isWide !== filters.classList.contains('trifecta-beside')) filters.classList.toggle('trifecta-beside', filters.open = isWide);
+    };
+    fit();
+    new ResizeObserver(() => requestAnimationFrame(fit)).observe(this);
 
     this.#input.addEventListener('input', () => { if (this.isConnected) this.#change({ query: this.#input.value }); });
     this.#input.addEventListener('keydown', ({ key }) => { if (key === 'Enter' && this.isConnected && !this.#retry.hidden) this.search(); });

@@ -95,7 +95,7 @@ TEST_CASE("what is not a list of words is refused, with the command or flags tha
   const std::string_view binary =
       "binary data, or text in UTF-16 without a byte order mark, whose encoding must be named";
   const std::string_view hunspell =
-      R"(sed -E -e 1d -e 's,([^\\])/.*,\1,; s,(\t| [a-z]{2}:).*,,; s,\\/,/,g')";
+      R"(sed -E -e 1d -e 's,(^|[^\\])/.*,\1,; s,(\t| [a-z]{2}:).*,,; s,\\/,/,g')";
   const std::string_view bullets = R"(sed -E 's/^([-*]|[0-9]+[.)]) +//')";
   struct {
     std::string_view sample, name, command;
@@ -179,7 +179,7 @@ TEST_CASE("lists stay lists unless most of their lines have another reading") {
   }
   CHECK(KindOf(ranked).flags == " --field 2 --format ranked");
   CHECK(KindOf(flagged).command ==
-        R"(sed -E -e 's,([^\\])/.*,\1,; s,(\t| [a-z]{2}:).*,,; s,\\/,/,g')");
+        R"(sed -E -e 's,(^|[^\\])/.*,\1,; s,(\t| [a-z]{2}:).*,,; s,\\/,/,g')");
   CHECK_FALSE(KindOf(paths).refused);
   CHECK(KindOf(paths).note.empty());
   CHECK_FALSE(KindOf("The Fellowship of the Ring, or the Hobbits\n").refused);
