@@ -5,6 +5,7 @@
 #include "daemon/update/update.h"
 #include "storage/base/expiry.h"
 #include "storage/base/item.h"
+#include "storage/base/origin.h"
 
 namespace trifecta::daemon {
 namespace {
