@@ -9,6 +9,7 @@
 
 #include "daemon/collections/block_list.h"
 #include "daemon/collections/local_read.h"
+#include "daemon/coordinator/time_slice.h"
 #include "daemon/replication/ballot.h"
 #include "daemon/replication/lookup_operation.h"
 #include "daemon/replication/shards_operation.h"
@@ -109,6 +110,7 @@ void Coordinator::CatchUpFor(std::span<std::string_view> requests,
 }
 
 void Coordinator::Search(storage::SearchPlan plan, const CallOptions& options, OnFound done) {
+  LengthenTimeSlice();
   plan.deadline.at = options.deadline;
   searches_.Search(std::move(plan), options, std::move(done));
 }
