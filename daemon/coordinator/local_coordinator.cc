@@ -74,7 +74,7 @@ Status LocalCoordinator::StampAndWrite(WriteBuffers* buffers, bool spares_blocks
     if (entry.weight_version != Version()) entry.weight_version = entry.version;
   }
   if (spares_blocks) replication::SpareBlocks(*store_, buffers->entries);
-  buffers->outcomes.assign(buffers->entries.size(), {});
+  buffers->outcomes.resize(buffers->entries.size());
   return store_->Write(buffers->entries, buffers->outcomes);
 }
 

@@ -7,6 +7,7 @@
 #include "daemon/replication/range_reader.h"
 #include "net/ring/stable_hash.h"
 #include "storage/base/uint128.h"
+#include "storage/base/word_head.h"
 
 namespace trifecta::replication {
 namespace {
@@ -32,9 +33,7 @@ uint64_t EntryHash(const Entry& entry) {
       std::memcpy(&chunk, at, 8);
       hash = fold(chunk ^ kSecond, hash ^ kFirst);
     }
-    chunk = 0;
-    std::memcpy(&chunk, at, left);
-    return fold(chunk ^ kSecond, hash ^ kFirst);
+    return fold(LoadAtMost8(at, left) ^ kSecond, hash ^ kFirst);
   };
   uint64_t hash = with_bytes(kFirst, entry.word);
   if (!entry.value.empty()) hash = with_bytes(hash, entry.value.bytes());

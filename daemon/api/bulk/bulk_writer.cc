@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "daemon/api/bulk/carry_over.h"
-#include "daemon/api/bulk/unchanged_items.h"
+#include "daemon/api/bulk/unchanged_entries.h"
 #include "daemon/api/metrics.h"
 #include "daemon/collections/block_list.h"
 #include "net/limits.h"
@@ -189,7 +189,7 @@ Status BulkWriter::SubmitNext(uint64_t last_line) {
     if (!read.ok()) return failure_ = read.WithNothingDone();
   }
   unchanged_ = carries_over_ && dry_run_ == nullptr
-                   ? RemoveUnchangedItems(coordinator_, options_.ForPart(batch_time_), &next_)
+                   ? RemoveUnchangedEntries(coordinator_, options_.ForPart(batch_time_), &next_)
                    : 0;
   std::swap(storing_, next_);
   next_.Clear();

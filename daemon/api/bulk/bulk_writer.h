@@ -130,7 +130,7 @@ class BulkWriter {
   std::vector<HeldBatch> held_;
   std::vector<uint64_t> next_lines_, storing_lines_;  // of patches, which a leader may reject
   uint64_t next_revision_ = 0;           // of the fields when `next_` got its first line
-  uint64_t unchanged_ = 0;               // items that `storing_` has lost to RemoveUnchangedItems
+  uint64_t unchanged_ = 0;               // what `storing_` has lost to RemoveUnchangedEntries
   bool is_stopped_ = false;              // by CallOptions::stops_at_rejection
   std::future<Result<Totals>> outcome_;  // of `storing_`; invalid if nothing is being stored
   Totals totals_;

@@ -314,6 +314,21 @@ TEST_CASE_METHOD(KeptApi,
   CHECK(load(lines)["existing"].number() == 300);
 }
 
+TEST_CASE_METHOD(KeptApi, "a load writes only the words that have changed") {
+  std::string lines;
+  for (int i = 0; i < 300; ++i) StrAppend(&lines, "w", i, "\t5\n");
+  const auto load = [this](const std::string& body) {
+    return Json(Post("list/bulk", body, "text/plain"));
+  };
+  CHECK(load(lines)["added"].number() == 300);
+  CHECK(load(lines + "w99\t6\nnew\n")["existing"].number() == 301);
+  CHECK(Get("list/words/w99") == R"({"word":"w99","weight":6})");
+  CHECK(load(lines + "w99\t6\nw99\t5\n")["existing"].number() == 302);
+  CHECK(Get("list/words/w99") == R"({"word":"w99","weight":5})");
+  store.FailWrites({StatusCode::kUnavailable, "no write is expected"});
+  CHECK(load(lines + "new\n")["existing"].number() == 301);
+}
+
 TEST_CASE_METHOD(KeptApi, "a derivation is not done while the index of blocks has a stale item") {
   const std::string record = R"({"sku":"1","name":"A","cost":77})";
   Post("team-a/bulk?records=true", record);
