@@ -107,6 +107,16 @@ class Parts:
     def one_of(self, *ways: Callable[[], object]) -> None:
         self.random.choice(ways)()
 
+    def try_bulk(self, query: str, lines: list[Json], is_sync: bool) -> None:
+        """A dry run counts what the request would do, and changes nothing."""
+        keys = {line.get(self.key, line.get("objectID")) for line in lines}
+        counts = self.send("POST", f"/bulk?dry_run=true{query}" + "&sync=true" * is_sync, lines)
+        expected = {"added": len(keys - set(self.entries) - self.blocked)}
+        if is_sync:
+            expected["unlisted"] = len(set(filter(self.is_live, self.entries)) - keys)
+        if not expected.items() <= counts.items():
+            raise Failure(f"dry run: {counts}, and not {expected}")
+
     def by_delete(self) -> None:
         key = self.random.choice(KEYS)
         self.one_of(partial(self.send, "DELETE", f"{self.route_of_one}/{in_path(key)}"),
@@ -276,6 +286,15 @@ class WordParts(Parts):
         self.write_lines(lines, lambda word: word not in self.blocked)
         self.delete_others([line["word"] for line in lines])
 
+    def by_bulk_sync(self) -> None:
+        lines = self.draw_lines()
+        self.send("POST", "/bulk?sync=true&force=true", lines)
+        self.write_lines(lines)
+        self.delete_others([line["word"] for line in lines])
+
+    def by_dry_run(self) -> None:
+        self.try_bulk("", self.draw_lines() + self.draw_lines(), self.random.random() < 0.5)
+
     def by_replace(self) -> None:
         lines = self.load("--replace", "--yes")
         self.write_lines(lines)
@@ -377,6 +396,9 @@ class ItemParts(Parts):
         records = self.draw_records()
         self.send("POST", "/bulk?records=true&sync=true&force=true", records)
         self.replace(records)
+
+    def by_dry_run(self) -> None:
+        self.try_bulk("&records=true", self.draw_records(), self.random.random() < 0.5)
 
     def by_replace(self) -> None:
         records = self.draw_records()
