@@ -88,7 +88,7 @@ class Page {
   void MoveUp(size_t from, size_t place);
 
   // Gives room for `bytes` bytes, into which the caller decodes a word. It gives the same room
-  // again until Keep or KeepAt is called.
+  // again until Keep is called.
   char* Room(size_t bytes) {
     if (used_ + bytes > room_) [[unlikely]]
       Grow(std::max(used_ + bytes, 2 * room_));
@@ -98,20 +98,15 @@ class Page {
   void Keep(size_t bytes, const WordState& state) {
     if (size_ == items_.size()) [[unlikely]]
       items_.resize(std::max(kFirstItems, 2 * size_));
-    KeepAt(size_++, bytes, state);
+    items_[size_++] = {state, static_cast<uint32_t>(used_), static_cast<uint32_t>(bytes)};
+    used_ += bytes;
   }
-  // For words that come in another order than their entries. Resize gives the page so many entries,
-  // and KeepAt has to fill each that is new. What KeepAt puts at place size() is no entry. A page
-  // that loses entries is no longer cut.
+  // Keeps only the first entries. A page that loses some is no longer cut.
   void Resize(size_t entries) {
-    is_cut_ = is_cut_ && entries >= size_;
-    if (entries >= items_.size()) items_.resize(entries + 1);
+    assert(entries <= size_);
+    is_cut_ = is_cut_ && entries == size_;
     if (entries < graded_.size()) graded_.resize(entries);
     size_ = entries;
-  }
-  void KeepAt(size_t place, size_t bytes, const WordState& state) {
-    items_[place] = {state, static_cast<uint32_t>(used_), static_cast<uint32_t>(bytes)};
-    used_ += bytes;
   }
 
   // Puts the entries in the order of `less`, which takes two of them. Drops their gradings.

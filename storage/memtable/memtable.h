@@ -192,7 +192,6 @@ class Memtable {
   void Bisect(const IsBehind& is_behind) const;
 
  private:
-  friend class HeavyRecords;
   friend class MemtableCursor;
   friend class MemtableRanking;
   static constexpr size_t kCacheLine = 64;

@@ -9,7 +9,6 @@
 #include "storage/base/key.h"
 #include "storage/base/word.h"
 #include "storage/memtable/memtable_walk.h"
-#include "storage/scan/first_page.h"
 #include "storage/tablet/base_walk.h"
 #include "storage/view/deleted_row.h"
 #include "storage/view/live_counts.h"
@@ -67,11 +66,6 @@ RankedWalk& WalkOfThread(bool lists_children) {
   // What a search allocates serves the next one: for ten words that would be half of the time.
   static thread_local RankedWalk walk, of_children;
   return lists_children ? of_children : walk;
-}
-
-FirstPage& FirstPageOfThread() {
-  static thread_local FirstPage page;
-  return page;
 }
 
 }  // namespace
@@ -146,9 +140,9 @@ Status RankedSearch::FillFirstPage(size_t limit, Page* page) {
   const bool is_plain = !plan_.has_scattered_matches();
   // A plain search is worth caching only if it is short, and so frequent, or slow because of newer
   // entries.
-  constexpr size_t kShortBytes = 3;
+  constexpr size_t kShortBytes = 3, kSlowSources = 16;
   const std::string_view typed = plan_.prefix;
-  bool keep = !is_plain || typed.size() <= lead_.size() + kShortBytes;
+  const bool keep = !is_plain || typed.size() <= lead_.size() + kShortBytes;
   const ResultCache::Key key{typed, words_.fold, words_.typos.allowed, view_.freezes};
   ResultCache::Ticket ticket;
   if (keep || view_.tablets.delta_files() != 0 || view_.frozen != nullptr ||
@@ -156,13 +150,9 @@ Status RankedSearch::FillFirstPage(size_t limit, Page* page) {
     if (cache_->Find(key, limit, page, &ticket)) return Status::Ok();
   }
   if (!is_plain && FillFromEarlierKeystroke(key, limit, page)) return Status::Ok();
-  if (FirstPage& first = FirstPageOfThread(); is_plain && first.Fill(view_, typed, limit, page)) {
-    keep = keep || first.took_long();
-  } else {
-    TRIFECTA_RETURN_IF_ERROR(is_plain ? WalkAsTyped(limit, page) : FillByQuery(limit, page));
-    keep = true;
-  }
-  if (keep) cache_->Keep(key, limit, ticket, *page, beginnings_ ? &*beginnings_ : nullptr);
+  TRIFECTA_RETURN_IF_ERROR(is_plain ? WalkAsTyped(limit, page) : FillByQuery(limit, page));
+  if (keep || walk_.opened() > kSlowSources)
+    cache_->Keep(key, limit, ticket, *page, beginnings_ ? &*beginnings_ : nullptr);
   return Status::Ok();
 }
 
@@ -300,17 +290,15 @@ Status RankedSearch::FillByQuery(size_t limit, Page* page) {
     if (level.closeness >= from) {
       const std::vector<std::string_view> views(beginnings.begin(), beginnings.end());
       const bool goes_on = !plan_.after.empty() && level.closeness == from;
-      if (!plan_.after.empty() || !FillSimply(views, limit, page)) {
-        walk_.Begin(&view_, views, goes_on ? &after : nullptr);
-        const size_t first = page->size();
-        // A beginning may be shared with closer words.
-        const auto is_answer = [&](std::string_view word) {
-          return query.ClosenessOf(word) == level.closeness;
-        };
-        TRIFECTA_RETURN_IF_ERROR(
-            FillFromWalk(views, goes_on ? &after : nullptr, is_answer, limit, page));
-        PutInOrder(first, page);
-      }
+      walk_.Begin(&view_, views, goes_on ? &after : nullptr);
+      const size_t first = page->size();
+      // A beginning may be shared with closer words.
+      const auto is_answer = [&](std::string_view word) {
+        return query.ClosenessOf(word) == level.closeness;
+      };
+      TRIFECTA_RETURN_IF_ERROR(
+          FillFromWalk(views, goes_on ? &after : nullptr, is_answer, limit, page));
+      PutInOrder(first, page);
     }
     if (&level == &query.levels().back()) break;
     closer.insert(closer.end(), std::make_move_iterator(beginnings.begin()),
@@ -318,39 +306,6 @@ Status RankedSearch::FillByQuery(size_t limit, Page* page) {
     KeepShortest(&closer);
   }
   return Status::Ok();
-}
-
-// Goes on with a first page, which has all words that are closer, by the best words behind each of
-// a few beginnings. False: it is not so simple here, and the page is as it was.
-bool RankedSearch::FillSimply(std::span<const std::string_view> beginnings, size_t limit,
-                              Page* page) const {
-  constexpr size_t kBeginningsMax = 4, kCloserMax = 16;
-  const size_t closer = page->size();
-  if (!weights_alone_ || children_ || beginnings.size() > kBeginningsMax || closer > kCloserMax) {
-    return false;
-  }
-  const auto is_closer = [&](std::string_view word) {
-    bool is_on_page = false;
-    for (size_t i = 0; i < closer; ++i) is_on_page |= page->word(i) == word;
-    return is_on_page;
-  };
-  static thread_local Page found;
-  found.Clear();
-  for (const std::string_view beginning : beginnings) {
-    const size_t first = found.size();
-    if (!FirstPageOfThread().Fill(view_, beginning, limit, &found)) return false;
-    // The beginning itself comes first there whatever it weighs. Where it is not closer, as "weiß"
-    // is not for "weis", it may have taken the place of a heavier word.
-    const bool is_full = found.size() == first + limit;
-    if (is_full && found.word(first) == beginning && !is_closer(beginning)) return false;
-  }
-  std::vector<SortKey> words;
-  words.reserve(found.size());
-  for (size_t i = 0; i < found.size(); ++i) {
-    if (!is_closer(found.word(i))) words.push_back(ByWeight(found.state(i).weight, found.word(i)));
-  }
-  AddBestWords(&words, limit, page);
-  return true;
 }
 
 // The words that are what was typed: a few at most.

@@ -56,7 +56,6 @@ class RankedSearch {
   Status WalkAsTyped(size_t limit, Page* page);
   bool FillFromEarlierKeystroke(const ResultCache::Key& key, size_t limit, Page* page) const;
   Status FillByQuery(size_t limit, Page* page);
-  bool FillSimply(std::span<const std::string_view> beginnings, size_t limit, Page* page) const;
   // `is_answer` says of a word of the walk whether it is one.
   template <typename IsAnswer>
   Status FillFromWalk(std::span<const std::string_view> beginnings, const RankedWalk::Place* after,

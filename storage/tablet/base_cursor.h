@@ -73,7 +73,6 @@ class BaseCursor {
   friend class BaseReverseCursor;
   friend class BaseSalvage;
   friend class BaseWalk;
-  friend class BestWords;
   friend class RankedBucket;
 
   // The bucket being read, decoded from its header.

@@ -125,7 +125,6 @@ class BaseFile {
   friend class BaseReverseCursor;
   friend class BaseSalvage;
   friend class BaseWalk;
-  friend class BestWords;
   friend class ExpiryCursor;
   friend class RankedBucket;
 

@@ -76,13 +76,7 @@ class BaseRanking {
     TrieValue value;
     uint32_t depth = 0;
   };
-  Locus Locate(std::string_view beginning) const {
-    return Locate(beginning, [] {});
-  }
-  // Calls step() at each step of the way: a caller who looks elsewhere, too, waits for both at
-  // once.
-  template <typename Step>
-  Locus Locate(std::string_view beginning, const Step& step) const;
+  Locus Locate(std::string_view beginning) const;
 
   // The node at a value that is no leaf, and the bytes on the way to it. False: damaged.
   bool NodeOf(TrieValue value, uint32_t* base, std::string_view* bytes) const {
@@ -109,20 +103,15 @@ class BaseRanking {
     }
   }
 
-  // Has the memory fetched that is looked at first behind the value, which need not be good: so
-  // many lines of the processor's caches. Four are most buckets.
-  void Fetch(TrieValue value, int lines = 2) const {
+  // Has the memory fetched that is looked at first behind the value, which need not be good.
+  void Fetch(TrieValue value) const {
     constexpr int kLineBytes = 64;
     if (!value.is_leaf()) return;
     const uint8_t* const bucket = file_.Section(kEntries) + value.payload();
-    for (int line = 0; line < lines; ++line) Prefetch(bucket + kLineBytes * line);
+    Prefetch(bucket);
+    Prefetch(bucket + kLineBytes);
   }
 
-  // The same for the children of a node.
-  void FetchChildren(uint32_t base) const { Prefetch(file_.Section(kLabels) + base); }
-
-  // Whether a word ends at the node; it may be deleted.
-  bool HasOwn(uint32_t base) const { return file_.array_.HasChild(base, 0); }
   // What the file holds of the word that ends at the node, `word`.
   Status FindOwn(uint32_t base, std::string_view word, Lookup* found) const;
 
@@ -146,8 +135,7 @@ class BaseRanking {
   const BaseFile& file_;
 };
 
-template <typename Step>
-BaseRanking::Locus BaseRanking::Locate(std::string_view beginning, const Step& step) const {
+inline BaseRanking::Locus BaseRanking::Locate(std::string_view beginning) const {
   using enum Locus::Kind;
   Locus locus{kNowhere, TrieValue(file_.header_.root), 0};
   if (beginning.size() > kKeyBytesMax) return locus;
@@ -158,7 +146,6 @@ BaseRanking::Locus BaseRanking::Locate(std::string_view beginning, const Step& s
   constexpr unsigned kNearNodes = 4;
   uint32_t fetched_block = UINT32_MAX;
   for (unsigned nodes = 0; locus.depth < beginning.size() && !locus.value.is_leaf(); ++nodes) {
-    step();
     if (locus.value.is_chain()) {
       BaseFile::Chain chain;
       if (!file_.ReadChain(locus.value, &chain)) return {kDamaged, {}, 0};

@@ -1,8 +1,5 @@
-// The quick ways of a search best first (storage/scan/first_page.h,
-// storage/search/result_cache.h), which searches without versions take: each answer is held against
-// a sort of all words.
-#include "storage/scan/first_page.h"
-
+// First pages of searches without versions, which storage/search/result_cache.h may serve: each
+// answer is held against a sort of all words.
 #include <atomic>
 #include <string>
 #include <thread>

@@ -47,13 +47,11 @@ TEST_CASE("a copy of a page has words of its own, and a page that was moved from
   CHECK(WordsOf(page) == Words{"again"});
 }
 
-TEST_CASE("words that are written into a page take the places that they are given") {
+TEST_CASE("words that are written into a page keep their order until it is sorted") {
   Page page;
-  page.Resize(2);
-  for (const auto& [word, place] :
-       {std::pair<std::string_view, size_t>{"trial", 1}, {"no entry", 2}, {"trip", 0}}) {
+  for (const std::string_view word : {"trip", "trial"}) {
     word.copy(page.Room(word.size()), word.size());
-    page.KeepAt(place, word.size(), Weighing(place));
+    page.Keep(word.size(), Weighing(word.size()));
   }
   CHECK(WordsOf(page) == Words{"trip", "trial"});
   page.Sort([](const Entry& a, const Entry& b) { return a.weight > b.weight; });
