@@ -38,7 +38,7 @@ struct NodeEntry {
 
 // The change of members under way.
 struct ChangeEntry {
-  std::string kind, node, address;
+  std::string node;
   uint64_t partitions_left = 0;
 };
 
@@ -48,7 +48,6 @@ struct ClusterDocument {
   // still fail, "" when something does not work already.
   std::string verdict, next_step, spare;
   uint64_t replication_factor = 0, read_quorum = 0, write_quorum = 0, ring_epoch = 0;
-  uint64_t protocol_version = 0;
   std::optional<uint64_t> words;  // nothing: not all can be counted now
   std::vector<std::string> notes;
   std::optional<ChangeEntry> change;

@@ -1,8 +1,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <string_view>
-#include <vector>
 
 #include "cmd/load/bulk_queue.h"
 #include "cmd/load/load_failure.h"

@@ -2,8 +2,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <string_view>
-#include <utility>
 
 #include "cmd/cli/command.h"
 #include "cmd/lifetime_options.h"

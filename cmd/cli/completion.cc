@@ -34,9 +34,7 @@ std::string ArgumentWords(const CommandSpec& command) {
   return command.kind == ArgumentKind::kCommand ? StrJoin(CommandNames(""), " ") : "";
 }
 
-bool TakesFiles(const CommandSpec& command) {
-  return command.kind == ArgumentKind::kFile || command.kind == ArgumentKind::kFolder;
-}
+bool TakesFiles(const CommandSpec& command) { return command.kind == ArgumentKind::kFile; }
 
 // What the cluster is asked for, since it alone knows the arguments: "words", "nodes" or
 // "collections"; "" for others.

@@ -668,7 +668,7 @@ constexpr CommandSpec kCommands[] = {
      "node cannot start, repeat --ndjson for each collection.",
      "trifecta check /var/lib/trifecta\n"
      "trifecta check --ndjson /var/lib/trifecta.bad | trifecta load -",
-     1, 1, ArgumentKind::kFolder, kCheckOptions, RunCheck, true},
+     1, 1, ArgumentKind::kFile, kCheckOptions, RunCheck, true},
     {"completion",
      "bash|zsh|fish",
      "print the completion script for a shell",

@@ -23,17 +23,7 @@ struct OptionSpec {
 };
 
 // What an argument is, for shell completion.
-enum class ArgumentKind {
-  kNone,
-  kWord,
-  kNode,
-  kFile,
-  kFolder,
-  kShell,
-  kCommand,
-  kSetting,
-  kCollection
-};
+enum class ArgumentKind { kNone, kWord, kNode, kFile, kShell, kCommand, kSetting, kCollection };
 
 struct CommandSpec {
   std::string_view name;       // "search", or "cluster nodes"

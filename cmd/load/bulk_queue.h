@@ -18,8 +18,6 @@ class BulkQueue {
 
   // `number` and `original` describe the line if a node rejects it. False once sending has ended.
   bool Add(std::string_view line, uint64_t number = 0, std::string_view original = {});
-  // Drops the lines that are not in a full batch yet.
-  void Discard() { *batch_ = {}; }
   // Sends the rest and waits for all responses. Returns why a batch failed, if one did.
   std::optional<net::Problem> Finish();
 

@@ -47,8 +47,6 @@ class LoadReport {
 
   LoadTotals& totals() { return totals_; }
   Rejects& rejects() { return rejects_; }
-  Progress* progress() { return &*progress_; }  // after Start
-  uint64_t words() const { return words_; }
   uint64_t rejected() const { return rejected_; }
 
  private:

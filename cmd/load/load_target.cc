@@ -2,7 +2,6 @@
 
 #include "cmd/load/load_job.h"
 #include "net/protocol_version.h"
-#include "storage/base/text.h"
 #include "storage/json/json_source.h"
 
 namespace trifecta::cmd {

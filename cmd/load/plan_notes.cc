@@ -1,7 +1,6 @@
 #include "cmd/load/plan_notes.h"
 
 #include <algorithm>
-#include <utility>
 
 #include "cmd/cli/output.h"
 #include "storage/base/text.h"

@@ -47,7 +47,6 @@ class Rejects {
   // Writes what is buffered. The first failure of writing, here or before.
   Status Finish();
 
-  uint64_t count() const { return count_; }
   const std::vector<Listed>& listed() const { return listed_; }
 
  private:

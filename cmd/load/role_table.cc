@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <utility>
 
 #include "cmd/cli/output.h"
 #include "cmd/cli/table.h"

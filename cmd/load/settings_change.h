@@ -10,7 +10,6 @@
 #include <string_view>
 #include <utility>
 
-#include "cmd/load/loss_guard.h"
 #include "net/client/client.h"
 
 namespace trifecta::cmd {

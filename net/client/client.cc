@@ -28,30 +28,6 @@ bool MayComeRight(const Problem& problem) {
   return problem.http_status == 429 || (problem.http_status >= 500 && problem.retryable);
 }
 
-StatusCode CodeFor(int http_status) {
-  switch (http_status) {
-    case 404:
-      return StatusCode::kNotFound;
-    case 413:
-      return StatusCode::kTooLarge;
-    case 422:
-      return StatusCode::kInvalidWord;
-    case 429:
-    case 503:
-      return StatusCode::kUnavailable;
-    case 408:
-    case 504:
-      return StatusCode::kTimeout;
-    case 507:
-      return StatusCode::kDiskFull;
-    case 401:
-    case 403:
-      return StatusCode::kPermissionDenied;
-    default:
-      return http_status < 500 ? StatusCode::kInvalidArgument : StatusCode::kInternal;
-  }
-}
-
 constexpr std::string_view kClusterHeader = "Trifecta-Cluster";
 // The status that nginx and Traefik use for a request that was abandoned while in progress.
 constexpr int kClosedByProxy = 499;
@@ -126,7 +102,6 @@ bool Problem::NeedsUpgrade() const {
 }
 
 Client::Client(ClientOptions options) : options_(std::move(options)) {}
-Client::~Client() = default;
 
 std::string Client::node() const { return http_ ? http_->endpoint().ToString() : ""; }
 
@@ -230,8 +205,7 @@ Result<JsonValue> Client::CallForJson(HttpCall call, const Attempts& attempts) {
 
 Status Client::Fail() const {
   if (problem_.code == "interrupted") return {StatusCode::kCancelled, problem_.detail};
-  if (problem_.http_status == 0) return {StatusCode::kUnavailable, problem_.detail};
-  return {CodeFor(problem_.http_status), problem_.detail};
+  return {StatusCode::kUnavailable, problem_.detail};
 }
 
 void Client::TraceFailure(std::string_view reason) const {
@@ -406,7 +380,7 @@ bool Client::AllRefused() const {
 
 Result<HttpReply> Client::Call(HttpCall call, const Attempts& attempts) {
   const auto begin = steady_clock::now();
-  end_ = begin + std::max(options_.timeout, attempts.patience);
+  const auto end = begin + std::max(options_.timeout, attempts.patience);
   repeated_ = arrived_ = unsure_ = false;
   call.once = attempts.once;
   for (int round = 0;; ++round) {
@@ -421,7 +395,7 @@ Result<HttpReply> Client::Call(HttpCall call, const Attempts& attempts) {
     const bool patient = attempts.patience > milliseconds(0) || starting;
     if (!patient && (problem_.http_status == 0 || round + 1 == kRoundsMax)) return Fail();
     const milliseconds pause = PauseAfter(round, problem_.retry_after);
-    if (steady_clock::now() + pause >= end_) return Fail();
+    if (steady_clock::now() + pause >= end) return Fail();
     if (round == 0 && attempts.on_retry) attempts.on_retry();
     if (!Pause(pause)) return Fail();
   }

@@ -74,7 +74,7 @@ struct ClientOptions {
   Scope scope{};
 };
 
-// Why a call failed, beyond its Status.
+// Why a call failed. Of the codes of its Status, only kCancelled, an interrupt, tells anything.
 struct Problem {
   int http_status = 0;  // 0: no node gave an answer
   // A code of the API ("invalid_word"), "unreachable", "tls" (the node, or its certificate, is not
@@ -218,7 +218,6 @@ struct BulkSummary {
 class Client {
  public:
   explicit Client(ClientOptions options);
-  ~Client();
 
   // Selects the collection of the following calls.
   void Use(Scope scope) { options_.scope = std::move(scope); }
@@ -420,10 +419,9 @@ class Client {
   static HttpCall WithJson(HttpCall call, std::string_view body);
 
   ClientOptions options_;
-  size_t current_ = 0;                         // index into options_.nodes
-  std::unique_ptr<HttpClient> http_;           // to the current node; null: not chosen yet
-  std::chrono::steady_clock::time_point end_;  // of the call under way
-  bool repeated_ = false;  // an earlier attempt of this call may have taken effect
+  size_t current_ = 0;                // index into options_.nodes
+  std::unique_ptr<HttpClient> http_;  // to the current node; null: not chosen yet
+  bool repeated_ = false;             // an earlier attempt of this call may have taken effect
   bool met_block_ = false;
   bool arrived_ = false;  // one that got no answer may have reached its node
   bool unsure_ = false;   // of a write: an attempt of this call may have taken effect
