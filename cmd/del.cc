@@ -27,8 +27,6 @@ std::optional<Error> DeleteSelected(Context& context, const std::string& prefix,
                                  ? "Some may have been deleted. Run the same command again."
                                  : "Nothing was deleted.");
   }
-  const SendOptions send{.op = net::BulkOp::kDelete,
-                         .patience = context.settings().timeout * kPatienceTimeouts};
   const auto count = [deleted](const Batch& batch, const net::BulkSummary& summary) {
     *deleted += DeletedBy(batch, summary);
   };
@@ -43,7 +41,7 @@ std::optional<Error> DeleteSelected(Context& context, const std::string& prefix,
       // In a replacement of the collection, these ids may have other tags.
       net::ClientOptions options = client.options();
       options.scope.generation = client.exported_generation();
-      queue.emplace(options, send, net::kBulkBatchWords, true, count);
+      queue.emplace(options, SendOptions{.op = net::BulkOp::kDelete}, net::kBulkBatchWords, count);
     }
     return queue->Add(ItemJson({{entry.word, {}}})) ? Status::Ok()
                                                     : Status(StatusCode::kCancelled, "");

@@ -78,7 +78,10 @@ class RestoreJob {
     }
 
     progress_ = std::make_unique<Progress>(&out_, options_.progress, [this] { return State(); });
-    StartSender();
+    sender_ = std::make_unique<BatchSender>(
+        client_.options(), SendOptions{.parallel = kRestoreSendersMax},
+        [this](Batch& batch, const net::BulkSummary& summary) { Done(batch, summary); });
+    NewBatch(1);
     const auto take = [&](const net::ExportedEntry* stored, bool is_blocked) {
       if (!Take(item, stored != nullptr || is_blocked)) return Status(StatusCode::kCancelled, "");
       more = backup.Next(&item);
@@ -255,21 +258,6 @@ class RestoreJob {
     if (!refusal_) return context_.FailCall();
     refusal_->hint.insert(0, "Nothing was sent. ");
     return out_.Fail(*refusal_);
-  }
-
-  void StartSender() {
-    SendOptions send;
-    send.parallel = kRestoreSendersMax;
-    send.patience = context_.settings().timeout * kPatienceTimeouts;
-    sender_ = std::make_unique<BatchSender>(
-        send,
-        [this](size_t worker) {
-          auto client = context_.MakeClient();
-          client->PreferNode(worker);
-          return client;
-        },
-        [this](Batch& batch, const net::BulkSummary& summary) { Done(batch, summary); });
-    NewBatch(1);
   }
 
   double Elapsed() const {

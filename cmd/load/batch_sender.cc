@@ -8,6 +8,12 @@
 namespace trifecta::cmd {
 namespace {
 
+// A batch that cannot be stored is repeated for this many times --timeout: long enough for a node
+// to restart, not much longer.
+constexpr int kPatienceTimeouts = 2;
+// A node that is slow, but has stored earlier requests, gets this many times as long.
+constexpr int kSlowNodeFactor = 6;
+
 // The line of the body that begins at `*at`, which is moved behind it.
 std::string_view NextLine(std::string_view body, size_t* at) {
   const size_t end = body.find('\n', *at);
@@ -85,11 +91,15 @@ void SortRejects(Batch* batch) {
 
 }  // namespace
 
-BatchSender::BatchSender(SendOptions options, const MakeClient& make_client, Done done)
-    : options_(options), done_(std::move(done)), parallelism_(options.stop ? 1 : options.parallel) {
+BatchSender::BatchSender(const net::ClientOptions& client, SendOptions options, Done done)
+    : options_(options),
+      patience_(client.timeout * kPatienceTimeouts),
+      done_(std::move(done)),
+      parallelism_(options.stop ? 1 : options.parallel) {
   const size_t count = parallelism_.allowed();
-  for (size_t i = 0; i < count; ++i) clients_.push_back(make_client(i));
-  for (auto& client : clients_) workers_.emplace_back([this, &client] { Work(client.get()); });
+  for (size_t i = 0; i < count; ++i)
+    clients_.emplace_back(std::make_unique<net::Client>(client))->PreferNode(i);
+  for (auto& own : clients_) workers_.emplace_back([this, &own] { Work(own.get()); });
 }
 
 BatchSender::~BatchSender() {
@@ -226,7 +236,7 @@ BatchSender::Sent BatchSender::SendInParts(net::Client* client, bool alone, Batc
     const uint64_t stored_before = stored_;
     const auto began = steady_clock::now();
     const auto answer = Bulk(client, body.substr(begin, end - begin), batch->ndjson, options_.stop,
-                             alone ? options_.patience : std::chrono::milliseconds(0));
+                             alone ? patience_ : std::chrono::milliseconds(0));
     if (answer.ok()) {
       ++stored_;
       progress_at = steady_clock::now();
@@ -240,7 +250,7 @@ BatchSender::Sent BatchSender::SendInParts(net::Client* client, bool alone, Batc
     if (SlowsDown(client, lines, steady_clock::now() - progress_at) && alone) continue;
     batch->begun |= sent > 0;
     const bool again = MayComeRight(client->problem()) && (!alone || stored_ != stored_before) &&
-                       client->AwaitRetryAfter(options_.patience);
+                       client->AwaitRetryAfter(patience_);
     return again ? Sent::kTurnedAway : Sent::kFailed;
   }
   return Sent::kStored;
@@ -262,7 +272,7 @@ bool BatchSender::SlowsDown(net::Client* client, uint64_t lines,
   if (!IsSlow(*client)) return false;
   // A load resumes at the beginning of a batch, so increments are counted by whole batches.
   const bool shrinks = options_.op < net::BulkOp::kIncrement && size_.TimedOut(lines);
-  return shrinks || (stored_ > 0 && stalled < kSlowNodeFactor * options_.patience);
+  return shrinks || (stored_ > 0 && stalled < kSlowNodeFactor * patience_);
 }
 
 // Sends what follows the last line that was named once more, in parts so small that every rejected
@@ -295,9 +305,9 @@ Result<net::BulkSummary> BatchSender::SendPart(net::Client* client, std::string_
                                                bool ndjson) {
   for (;;) {
     const uint64_t stored_before = stored_;
-    auto answer = Bulk(client, part, ndjson, false, options_.patience);
+    auto answer = Bulk(client, part, ndjson, false, patience_);
     if (answer.ok() || !MayComeRight(client->problem()) || stored_ == stored_before ||
-        !client->AwaitRetryAfter(options_.patience)) {
+        !client->AwaitRetryAfter(patience_)) {
       return answer;
     }
   }

@@ -21,12 +21,6 @@
 
 namespace trifecta::cmd {
 
-// A batch that cannot be stored is repeated for this many times --timeout: long enough for a node
-// to restart, not much longer.
-inline constexpr int kPatienceTimeouts = 2;
-// A node that is slow, but has stored earlier requests, gets this many times as long.
-inline constexpr int kSlowNodeFactor = 6;
-
 // Sets net::Scope::basis of a worker's client.
 using RenewBasis = std::function<void(net::Client* client)>;
 
@@ -35,8 +29,6 @@ struct SendOptions {
   bool stop = false;         // end at the first line that the node rejects; one batch at a time
   bool all_rejects = false;  // find every rejected line, not only those that an answer lists
   size_t parallel = 4;       // at most; fewer while a node turns some away
-  // For how long a batch that cannot be stored is repeated while no other one is stored.
-  std::chrono::milliseconds patience{0};
   // If set, it is called for a client without a basis, and when a node has refused the basis.
   RenewBasis renew_basis{};
 };
@@ -44,11 +36,11 @@ struct SendOptions {
 // One thread submits; `done` runs on any thread, one call at a time, in the order of submission.
 class BatchSender {
  public:
-  using MakeClient = std::function<std::unique_ptr<net::Client>(size_t worker)>;
   // `batch.rejected` includes the lines that the node rejected, in order.
   using Done = std::function<void(Batch& batch, const net::BulkSummary& summary)>;
 
-  BatchSender(SendOptions options, const MakeClient& make_client, Done done);
+  // Each worker has a client with these options, and begins at a node of its own.
+  BatchSender(const net::ClientOptions& client, SendOptions options, Done done);
   ~BatchSender();
 
   // Queues a batch; waits while enough others are queued or under way, or one that shares a key
@@ -98,6 +90,8 @@ class BatchSender {
   bool Ending() const TRIFECTA_REQUIRES(mutex_) { return problem_.has_value() || stopped_; }
 
   const SendOptions options_;
+  // For how long a batch that cannot be stored is repeated while no other one is stored.
+  const std::chrono::milliseconds patience_;
   const Done done_;
   std::vector<std::unique_ptr<net::Client>> clients_;  // one a worker
   std::vector<std::thread> workers_;

@@ -7,17 +7,8 @@
 namespace trifecta::cmd {
 
 BulkQueue::BulkQueue(const net::ClientOptions& client, const SendOptions& send,
-                     uint64_t batch_lines, bool ndjson, BatchSender::Done done)
-    : batch_lines_(batch_lines),
-      ndjson_(ndjson),
-      sender_(
-          send,
-          [&client](size_t worker) {
-            auto made = std::make_unique<net::Client>(client);
-            made->PreferNode(worker);
-            return made;
-          },
-          std::move(done)) {}
+                     uint64_t batch_lines, BatchSender::Done done)
+    : batch_lines_(batch_lines), sender_(client, send, std::move(done)) {}
 
 bool BulkQueue::Add(std::string_view line, uint64_t number, std::string_view original) {
   const size_t bytes = batch_->body.size() + batch_->rejected_bytes + line.size() + 1;
@@ -35,7 +26,7 @@ std::optional<net::Problem> BulkQueue::Finish() {
 }
 
 bool BulkQueue::Submit() {
-  batch_->ndjson = ndjson_;
+  batch_->ndjson = true;
   return batch_->words == 0 || sender_.Submit(std::exchange(batch_, std::make_unique<Batch>()));
 }
 

@@ -1,4 +1,4 @@
-// Sends lines that do not come straight from an input, such as deletions, in batches.
+// Sends JSON lines that do not come straight from an input, such as deletions, in batches.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@ namespace trifecta::cmd {
 class BulkQueue {
  public:
   BulkQueue(const net::ClientOptions& client, const SendOptions& send, uint64_t batch_lines,
-            bool ndjson, BatchSender::Done done);
+            BatchSender::Done done);
 
   // `number` and `original` describe the line if a node rejects it. False once sending has ended.
   bool Add(std::string_view line, uint64_t number = 0, std::string_view original = {});
@@ -25,7 +25,6 @@ class BulkQueue {
   bool Submit();
 
   const uint64_t batch_lines_;
-  const bool ndjson_;
   std::unique_ptr<Batch> batch_ = std::make_unique<Batch>();
   BatchSender sender_;
 };

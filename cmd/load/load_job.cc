@@ -83,11 +83,12 @@ class LoadJob {
     }
     if (options_.compares()) BeginSync();
     report_.Start([this](ProgressState* state) { Describe(state); });
-    sender_.emplace(
-        MakeSendOptions(options_.op), [this](size_t worker) { return MakeClient(worker); },
-        [this](Batch& batch, const net::BulkSummary& summary) {
-          report_.TakeResult(batch, summary);
-        });
+    net::ClientOptions client = context_.client().options();
+    if (publication_) client.scope = publication_->scope();
+    sender_.emplace(client, MakeSendOptions(options_.op),
+                    [this](Batch& batch, const net::BulkSummary& summary) {
+                      report_.TakeResult(batch, summary);
+                    });
     reader_.ReadAll(&*sender_, sync_.get(), fields_.InForce(), [this](std::string_view key) {
       if (publication_) publication_->Keep(key);
     });
@@ -147,7 +148,6 @@ class LoadJob {
                   " To delete this one and its words first, run:\n  ", options_.command_to_drop)});
     }
     totals_.of_items = found->has_items();
-    half_life_ = net::kHalfLifeSetting.In(found->settings);
     if (options_.fields.merges && !options_.target.keeps_records &&
         !(fields_.InForce() && fields_.InForce()->whole_record)) {
       return out_.Fail({kExitRefused, "conflict",
@@ -174,10 +174,8 @@ class LoadJob {
   }
 
   void BeginSync() {
-    const net::CollectionInfo collection{
-        "", {{"type", totals_.of_items ? "items" : "words"}, {"half_life", half_life_}}};
     sync_ = std::make_unique<Sync>(
-        &context_, options_, collection, fields_.KeepsStaleItems(),
+        &context_, options_, totals_.of_items, fields_.KeepsStaleItems(),
         [this](size_t input, const RejectedLine& line) { report_.RejectTaken(input, line); });
   }
 
@@ -191,16 +189,8 @@ class LoadJob {
     const bool counts = op >= net::BulkOp::kUpdate;
     send.all_rejects = !options_.rejects.empty() && !counts;
     send.parallel = options_.dry_run || counts ? 1 : options_.parallel;
-    send.patience = context_.settings().timeout * kPatienceTimeouts;
     send.renew_basis = fields_.BasisRenewal();
     return send;
-  }
-
-  std::unique_ptr<net::Client> MakeClient(size_t worker) {
-    auto client = context_.MakeClient();
-    client->PreferNode(worker);
-    if (publication_) client->Use(publication_->scope());
-    return client;
   }
 
   void Describe(ProgressState* state) const {
@@ -243,7 +233,6 @@ class LoadJob {
   std::optional<Error> not_replaced_;       // why other words are still there
   std::unique_ptr<Sync> sync_;
   bool sync_creates_ = false;  // the collection, once the guards have passed
-  std::string half_life_;
 
   std::optional<BatchSender> sender_;  // last: its threads end before what they use
 };

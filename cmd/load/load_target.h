@@ -23,6 +23,7 @@ struct LoadTarget {
   LoadHistory history;
   ValueShape values;  // with --update
 
+  uint32_t half_life() const { return collection ? net::HalfLifeSeconds(collection->settings) : 0; }
   std::string max_loss() const {
     return std::string(collection ? net::kMaxLossSetting.In(collection->settings) : "");
   }

@@ -19,16 +19,16 @@ constexpr uint64_t kRowsPerInterruptCheck = 4096;
 
 }  // namespace
 
-Sync::Sync(Context* context, const LoadOptions& options, const net::CollectionInfo& collection,
-           bool rewrites_all, Reject reject)
+Sync::Sync(Context* context, const LoadOptions& options, bool of_items, bool rewrites_all,
+           Reject reject)
     : context_(*context),
       options_(options),
-      of_items_(collection.has_items()),
+      of_items_(of_items),
       reject_(std::move(reject)),
       client_(OptionsForComparison(context->client().options(), of_items_)),
       plan_({options.sync.keep_weights, options.sync.tag, options.sync.expect, rewrites_all,
              options.replace},
-            net::HalfLifeSeconds(collection.settings), TemporaryDirectory(context->process())),
+            options.target.half_life(), TemporaryDirectory(context->process())),
       originals_(TemporaryDirectory(context->process())),
       phase_start_(std::chrono::steady_clock::now()) {}
 
@@ -129,7 +129,7 @@ Status Sync::Send(Spool* rows, SendOptions send, net::BulkOp op, uint64_t* count
   };
   send.op = op;
   send.all_rejects = true;
-  BulkQueue queue(client_.options(), send, options_.batch_lines, true, done);
+  BulkQueue queue(client_.options(), send, options_.batch_lines, done);
   Result<std::string_view> read = rows->Next();
   for (; read.ok() && !read->empty(); read = rows->Next()) {
     const SyncRow row = SyncRow::Decode(*read);

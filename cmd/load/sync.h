@@ -25,8 +25,8 @@ class Sync {
   using Reject = std::function<void(size_t input, const RejectedLine& line)>;
 
   // The first two outlive this.
-  Sync(Context* context, const LoadOptions& options, const net::CollectionInfo& collection,
-       bool rewrites_all, Reject reject);
+  Sync(Context* context, const LoadOptions& options, bool of_items, bool rewrites_all,
+       Reject reject);
 
   // `row` has a key, a weight and JSON.
   Status Add(size_t input, const Line& line, SyncRow row);
