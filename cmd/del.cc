@@ -31,9 +31,7 @@ std::optional<Error> DeleteSelected(Context& context, const std::string& prefix,
     *deleted += DeletedBy(batch, summary);
   };
   std::optional<BulkQueue> queue;
-  net::Scope scope = client.scope();
-  scope.repairs = "deletions";
-  client.Use(std::move(scope));
+  client.mutable_scope().repairs = "deletions";
   const Status read = client.ExportAll(prefix, false, [&](const net::ExportedEntry& entry) {
     // If a node or proxy ignored the filter, everything would be deleted.
     if (!entry.item || !PassesTagFilter(entry.item->tags, client.scope().tags)) return Status::Ok();

@@ -101,12 +101,11 @@ int RunDump(Context& context) {
         {kExitRefused, "invalid_word", StrCat(Quoted(prefix), ": ", valid.message()), ""});
   }
   if (const Status valid = SelectByTags(context); !valid.ok()) return context.FailUsage(valid);
-  context.ApplyRecordsOption();
-  net::Scope scope = context.client().scope();
+  net::Scope& scope = context.client().mutable_scope();
+  scope.records = context.arguments().Has("records");
   scope.names_hidden = true;
   // JSON lines are printed as they arrive, with any members that a later release has added.
   scope.unparsed_exports = !context.arguments().Has("values") && !context.out().json();
-  context.client().Use(std::move(scope));
   return Dump(&context, prefix).Run();
 }
 

@@ -68,7 +68,7 @@ int RunGet(Context& context) {
     return context.FailUsage(InvalidArgument("--delimiter needs --longest"));
   const Result<bool> reads_input = ReadsWordsFromInput(context.arguments());
   if (!reads_input.ok()) return context.FailUsage(reads_input.status());
-  context.ApplyRecordsOption();
+  context.client().mutable_scope().records = records;
   bool any = false, refused = false, items = false, has_failed = false;
   JsonWriter json;
   json.BeginArray();

@@ -49,9 +49,6 @@ class Context {
   // default collection; a failure is that of client().
   Result<bool> HoldsItems();
 
-  // With the option --records, makes client() read the records of items.
-  void ApplyRecordsOption();
-
   // For how long a drop or publish is repeated.
   std::chrono::milliseconds switch_patience() const { return settings_.timeout * 12; }
 

@@ -187,12 +187,6 @@ Result<bool> Context::HoldsItems() {
   return found->has_value() && (*found)->has_items();
 }
 
-void Context::ApplyRecordsOption() {
-  net::Scope scope = client().scope();
-  scope.records = arguments_.Has("records");
-  client().Use(std::move(scope));
-}
-
 bool Context::interrupted() const { return !Pause(std::chrono::milliseconds(0)); }
 
 bool Context::Pause(std::chrono::milliseconds time) const {

@@ -2,7 +2,6 @@
 
 #include <set>
 #include <string>
-#include <utility>
 
 namespace trifecta::cmd {
 
@@ -38,9 +37,7 @@ Status Comparison::Run(net::Client* client, std::optional<net::Problem>* problem
     if (!read.ok()) *problem = client->problem();
     TRIFECTA_RETURN_IF_ERROR(read);
     // The result is void if the collection is replaced, and nodes then refuse this generation.
-    net::Scope scope = client->scope();
-    scope.generation = client->exported_generation();
-    client->Use(std::move(scope));
+    client->mutable_scope().generation = client->exported_generation();
   }
   return take_new_before("");
 }

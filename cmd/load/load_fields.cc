@@ -133,7 +133,7 @@ RenewBasis LoadFields::BasisRenewal() const {
       options_.op == net::BulkOp::kDelete || options_.dry_run || options_.atomic)
     return nullptr;
   return [this](net::Client* client) {
-    net::Scope scope = client->scope();
+    net::Scope& scope = client->mutable_scope();
     const Result<net::CollectionInfo> shown = client->ShowCollection(scope.collection, true);
     // A count needs every partition, and the load may not.
     if (!shown.ok()) return;
@@ -143,7 +143,6 @@ RenewBasis LoadFields::BasisRenewal() const {
     const bool reads_less =
         !history.AllReads().empty() || history.LostBy(shown->fields()).revision != 0;
     scope.basis = reads_less ? "none" : shown->basis;  // which the node then refuses
-    client->Use(std::move(scope));
   };
 }
 

@@ -28,8 +28,8 @@ class LoadJob {
         options_(options),
         inputs_(options_, &context->process(),
                 [context](std::string_view word) {
-                  const auto weight = context->client().Find(word);
-                  return weight.ok() && weight->has_value();
+                  const auto entry = context->client().Get(word, true);
+                  return entry.ok() && entry->found;
                 }),
         report_(context, options_),
         fields_(context, options_, [this](std::string note) { report_.KeepNote(std::move(note)); }),

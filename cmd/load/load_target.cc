@@ -45,8 +45,8 @@ LoadTarget FindLoadTarget(net::Client& client, const std::string& name,
     target.splits_tags = net::kTagStringsSetting.In(target.collection->settings) == "split";
     target.keeps_records = net::kRecordsSetting.In(target.collection->settings) == "true";
     history.is_stored = [&client](std::string_view id) {
-      const auto weight = client.Find(id);
-      return !weight.ok() || weight->has_value();
+      const auto entry = client.Get(id, true);
+      return !entry.ok() || entry->found;
     };
     if (adds && (options.fields.items || options.syncs || options.fields.has_column_flags())) {
       const Result<net::CollectionInfo> counted = client.ShowCollection(name);

@@ -222,6 +222,7 @@ class Client {
   // Selects the collection of the following calls.
   void Use(Scope scope) { options_.scope = std::move(scope); }
   const Scope& scope() const { return options_.scope; }
+  Scope& mutable_scope() { return options_.scope; }
 
   // In a collection of items, `word` below is an id. Add and AddIfAbsent also take it as the text.
   //
@@ -250,8 +251,6 @@ class Client {
   Result<WordLookup> GetLongest(std::string_view word, std::string_view delimiter);
   // Adds the number of deleted entries to `*deleted`, also if it fails.
   Status DeletePrefix(std::string_view prefix, uint64_t* deleted);
-  // The word's exact weight; nothing where the word is not there.
-  Result<std::optional<uint64_t>> Find(std::string_view word);
   // Adds to the word's weight, and returns the new weight and the value. A blocked word is not
   // found, nor is an absent one with `existing`. An item is never created.
   // Never repeated once it may have been counted: then problem().code is "unknown".
@@ -384,6 +383,7 @@ class Client {
 
   Result<HttpReply> Call(HttpCall call, const Attempts& attempts);
   Result<JsonValue> CallForJson(HttpCall call, const Attempts& attempts);
+  Result<std::string> CallForBody(HttpCall call);
   // Sends the call that `make` builds for the scope, and once more if that turns out to hold items.
   Result<HttpReply> CallForEntry(const std::function<HttpCall()>& make, const Attempts& attempts);
   // Posts a word, or in a collection of items the item of that id; `prepare` may add to the call.
@@ -401,7 +401,9 @@ class Client {
   Status Reach(bool once);
   Status CheckLive(HttpClient* http, bool once);
   bool Pause(std::chrono::milliseconds time);  // false if interrupted
-  Result<std::string> Document(std::string_view path);
+  Result<std::string> Document(std::string_view path) {
+    return CallForBody(MakeCall("GET", path, {}));
+  }
   Status Fail() const;
   bool AllRefused() const;
   void TraceFailure(std::string_view reason) const;  // of the current node

@@ -309,12 +309,6 @@ Status Client::DeletePrefix(std::string_view prefix, uint64_t* deleted) {
   }
 }
 
-Result<std::optional<uint64_t>> Client::Find(std::string_view word) {
-  const Result<WordLookup> lookup = Get(word, true);
-  if (!lookup.ok()) return lookup.status();
-  return lookup->found ? std::optional(lookup->weight) : std::nullopt;
-}
-
 Result<WordLookup> Client::Increment(std::string_view word, uint64_t by, bool existing,
                                      Lifetime lifetime, WordParts removed) {
   // POST, because proxies retry PUT, which is idempotent (RFC 9110, 9.2.2).
@@ -499,8 +493,8 @@ Status Client::ExportAll(std::string_view prefix, bool weights, const ExportSink
   }
 }
 
-Result<std::string> Client::Document(std::string_view path) {
-  auto reply = Call(MakeCall("GET", path, {}), {});
+Result<std::string> Client::CallForBody(HttpCall call) {
+  auto reply = Call(std::move(call), {});
   if (!reply.ok()) return reply.status();
   return std::move(reply->body);
 }
@@ -543,9 +537,7 @@ Result<std::vector<std::string>> Client::Owners(std::string_view word) {
 }
 
 Result<std::string> Client::ChangeCluster(std::string_view what, std::string_view body) {
-  auto reply = Call(WithJson(MakeCall("POST", StrCat("/api/v1/cluster/", what), {}), body), {});
-  if (!reply.ok()) return reply.status();
-  return std::move(reply->body);
+  return CallForBody(WithJson(MakeCall("POST", StrCat("/api/v1/cluster/", what), {}), body));
 }
 
 Result<std::chrono::nanoseconds> Client::Ping() {

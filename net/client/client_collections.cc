@@ -172,20 +172,14 @@ Result<std::string> Client::Derivation(std::string_view name) {
 }
 
 Result<std::string> Client::Preview(std::string_view name, std::string_view fields) {
-  auto reply = Call(MakeCall("POST", CollectionPath(name) + "/preview", {{"fields", fields}}), {});
-  if (!reply.ok()) return reply.status();
-  return std::move(reply->body);
+  return CallForBody(MakeCall("POST", CollectionPath(name) + "/preview", {{"fields", fields}}));
 }
 
 Result<std::string> Client::CreateKey(std::string_view name, const std::vector<std::string>& tags,
                                       uint64_t ttl) {
   JsonWriter request;
   request.BeginObject();
-  if (!tags.empty()) {
-    request.Key("tags").BeginArray();
-    for (const std::string& tag : tags) request.String(tag);
-    request.EndArray();
-  }
+  if (!tags.empty()) request.Key("tags").Strings(tags);
   if (ttl != 0) request.Key("ttl").Number(ttl);
   const std::string body = request.EndObject().Take();
   const Result<JsonValue> json =

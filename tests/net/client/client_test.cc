@@ -87,7 +87,7 @@ TEST_CASE("an exact read names a quorum, unless the user has chosen a level") {
   SearchRequest search;
   search.limit = 1;
   search.exact = true;
-  CHECK(*client.Find("a") == 120);
+  CHECK(client.Get("a", true)->weight == 120);
   REQUIRE(client.Search(search).ok());
   CHECK(pair.server.requests()[0].target == "/api/v1/words?word=a" + level);
   CHECK(pair.server.requests()[1].target == "/api/v1/search?q=&limit=1" + level);
