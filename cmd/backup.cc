@@ -332,7 +332,7 @@ class Backup {
   }
 
   int FailRead(uint64_t words) {
-    Error error = ExplainProblem(context_.client().problem(), context_.settings().nodes_named);
+    Error error = context_.Explain(context_.client().problem());
     if (words > 0 && error.exit_status != kExitInterrupted) {
       error.exit_status = kExitServerError;
       error.code = "incomplete";

@@ -72,8 +72,8 @@ int TellEnd(Context& context, const Change& change) {
 }
 
 // How far the change is, by the cluster's document.
-ClusterProgress::Step StepOf(const Change& change, const ClusterDocument& cluster) {
-  using Step = ClusterProgress::Step;
+ClusterStep StepOf(const Change& change, const ClusterDocument& cluster) {
+  using Step = ClusterStep;
   if (cluster.ring_epoch < change.ring_epoch) return Step{};
   if (cluster.change && cluster.change->node == change.id) {
     return Step{.line = StrCat(Partitions(cluster.change->partitions_left), " left to move")};
@@ -85,9 +85,9 @@ ClusterProgress::Step StepOf(const Change& change, const ClusterDocument& cluste
 }
 
 int Follow(Context& context, const Change& change) {
-  const ClusterProgress::Step last = ClusterProgress(&context).Run(
-      [&](const ClusterDocument& cluster) { return StepOf(change, cluster); });
-  using End = ClusterProgress::Step::End;
+  const ClusterStep last = FollowCluster(
+      &context, [&](const ClusterDocument& cluster) { return StepOf(change, cluster); });
+  using End = ClusterStep::End;
   switch (last.end) {
     case End::kDone:
       return TellEnd(context, change);
@@ -104,7 +104,7 @@ int Follow(Context& context, const Change& change) {
     case End::kOpen:
       break;
   }
-  const Error why = ExplainProblem(context.client().problem(), context.settings().nodes_named);
+  const Error why = context.Explain(context.client().problem());
   return context.out().Fail(
       {why.exit_status, why.code,
        StrCat(why.message, "; the ", change.noun(), " of node ", change.address, " continues"),
@@ -116,10 +116,10 @@ int RunChange(Context& context, const std::string& verb, const std::string& node
   const bool dry_run = context.arguments().Has("dry-run");
   net::Problem refusal;
   const auto document = ChangeInTurn(&context, verb, NodeChangeBody(node, dry_run), &refusal);
-  if (!document) return out.Fail(ExplainProblem(refusal, context.settings().nodes_named));
+  if (!document) return context.Fail(refusal);
   const auto change = ParseChange(verb, *document);
   if (!change.ok()) {
-    return out.Fail({kExitServerError, "not_understood", change.status().message(), ""});
+    return context.FailResponse(change.status().message());
   }
   if (dry_run) {
     out.Data(out.json() ? *document + "\n" : change->plan);

@@ -44,11 +44,14 @@ NodeEntry ParseNode(const JsonValue& json) {
 
 }  // namespace
 
+std::vector<std::string> EscapedStrings(const JsonValue& array) {
+  std::vector<std::string> texts;
+  for (const JsonValue& one : array.array()) texts.push_back(Text(one));
+  return texts;
+}
+
 std::string MirrorPatternsOf(const JsonValue& node) {
-  std::vector<std::string> patterns;
-  for (const JsonValue& pattern : node["mirror"]["patterns"].array())
-    patterns.push_back(Text(pattern));
-  return StrJoin(patterns, ",");
+  return StrJoin(EscapedStrings(node["mirror"]["patterns"]), ",");
 }
 
 std::string NodeEntry::Lag() const {
@@ -86,7 +89,7 @@ Result<ClusterDocument> ParseCluster(std::string_view document) {
   if (const JsonValue& operation = (*json)["operation"]; !operation.is_null()) {
     cluster.change = {Text(operation["node"]), operation["partitions_left"].number()};
   }
-  for (const JsonValue& note : (*json)["notes"].array()) cluster.notes.push_back(Text(note));
+  cluster.notes = EscapedStrings((*json)["notes"]);
   for (const JsonValue& node : (*json)["nodes"].array()) cluster.nodes.push_back(ParseNode(node));
   return cluster;
 }

@@ -59,6 +59,9 @@ struct ClusterDocument {
   const NodeEntry* self() const;
 };
 
+// The strings of an array, Escaped.
+std::vector<std::string> EscapedStrings(const JsonValue& array);
+
 // The patterns of a node of this document or of GET /nodes, joined by commas; "" if it reports
 // none.
 std::string MirrorPatternsOf(const JsonValue& node);

@@ -49,8 +49,7 @@ std::optional<std::string> NodeOf(Context& context, int* failed) {
   }
   const auto cluster = ParseCluster(*document);
   if (const NodeEntry* self = cluster.ok() ? cluster->self() : nullptr) return self->id;
-  *failed = context.out().Fail({kExitServerError, "not_understood",
-                                "invalid response: the node does not identify itself", ""});
+  *failed = context.FailResponse("invalid response: the node does not identify itself");
   return std::nullopt;
 }
 
@@ -95,7 +94,7 @@ int Follow(Context& context, const Drained& node, bool self) {
         return kExitDone;
       }
     } else if (steady_clock::now() > give_up) {
-      return context.Fail(*client);
+      return context.Fail(client->problem());
     }
     if (!context.Pause(kDrainPause)) {
       return out.Fail({kExitInterrupted, "interrupted",
@@ -117,7 +116,7 @@ int RunClusterDrain(Context& context) {
   if (!document.ok()) return context.FailCall();
   const auto node = Parse(*document);
   if (!node.ok()) {
-    return out.Fail({kExitServerError, "not_understood", node.status().message(), ""});
+    return context.FailResponse(node.status().message());
   }
   if (dry_run) {
     std::string text = StrCat("node ", Escaped(node->address), " (", node->id,

@@ -17,8 +17,7 @@ int RunClusterNodes(Context& context) {
     return kExitDone;
   }
   auto json = ParseJson(*document);
-  if (!json.ok())
-    return out.Fail({kExitServerError, "not_understood", json.status().message(), ""});
+  if (!json.ok()) return context.FailResponse(json.status().message());
   const auto& nodes = (*json)["nodes"].array();
   const bool shows_roles = std::ranges::any_of(
       nodes, [](const JsonValue& node) { return node["role"].string() == "search"; });

@@ -20,22 +20,15 @@ int RunClusterOwners(Context& context) {
   json.BeginObject().Key("owners").BeginArray();
   for (const std::string& word : context.arguments().positional) {
     if (Status valid = ValidatePrefix(word); !valid.ok()) {
-      return out.Fail(
-          {kExitRefused, "invalid_word", StrCat(Quoted(word), ": ", valid.message()), ""});
+      return context.FailWord(word, valid);
     }
     auto owners = context.client().Owners(word);
     if (!owners.ok()) return context.FailCall();
-    std::string line;
-    json.BeginObject().Key("word").String(word).Key("nodes").BeginArray();
-    for (const std::string& owner : *owners) {
-      const std::string address = Escaped(WithoutScheme(owner));
-      line += StrCat(line.empty() ? "" : " ", address);
-      json.String(address);
-    }
-    json.EndArray().EndObject();
+    for (std::string& owner : *owners) owner = Escaped(WithoutScheme(owner));
+    json.BeginObject().Key("word").String(word).Key("nodes").Strings(*owners).EndObject();
     if (!out.json()) {
       out.Word(word, '\t');
-      out.Data(line + "\n");
+      out.Data(StrJoin(*owners, " ") + "\n");
     }
   }
   if (out.json()) out.Data(json.EndArray().EndObject().Take() + "\n");

@@ -18,44 +18,35 @@ constexpr std::chrono::seconds kPatience{30};
 
 }  // namespace
 
-ClusterProgress::Step ClusterProgress::Run(const Judge& judge) {
+ClusterStep FollowCluster(Context* context,
+                          const std::function<ClusterStep(const ClusterDocument&)>& judge) {
+  using End = ClusterStep::End;
+  Output& out = context->out();
   steady_clock::time_point give_up = steady_clock::now() + kPatience;
+  bool is_shown = false;
   while (true) {
-    Step step;
-    if (auto document = context_.client().Cluster(); document.ok()) {
-      auto cluster = ParseCluster(*document);
-      if (cluster.ok()) step = judge(*cluster);
+    ClusterStep step;
+    const Result<std::string> document = context->client().Cluster();
+    if (document.ok()) {
+      if (const auto cluster = ParseCluster(*document); cluster.ok()) step = judge(*cluster);
       give_up = steady_clock::now() + kPatience;
-    } else if (steady_clock::now() > give_up) {
-      Clear();
+    }
+    const bool is_lost = !document.ok() && steady_clock::now() > give_up;
+    if (!is_lost && step.end == End::kOpen && !context->Pause(kPause)) step.end = End::kInterrupted;
+    if (is_lost || step.end != End::kOpen) {
+      if (is_shown) out.RawError("\r\x1b[K");
       return step;
     }
-    if (step.end == Step::End::kOpen && !context_.Pause(kPause)) {
-      step.end = Step::End::kInterrupted;
-    }
-    if (step.end != Step::End::kOpen) {
-      Clear();
-      return step;
-    }
-    if (!step.line.empty()) Show(step.line);
+    if (step.line.empty() || !out.err_is_terminal() || out.quiet()) continue;
+    const auto columns = static_cast<size_t>(std::max(1, out.err_columns() - 1));
+    out.RawError(StrCat("\r\x1b[K", step.line.substr(0, columns)));
+    is_shown = true;
   }
-}
-
-void ClusterProgress::Show(const std::string& line) {
-  Output& out = context_.out();
-  if (!out.err_is_terminal() || out.quiet()) return;
-  const auto columns = static_cast<size_t>(std::max(1, out.err_columns() - 1));
-  out.RawError(StrCat("\r\x1b[K", line.substr(0, columns)));
-  shown_ = true;
-}
-
-void ClusterProgress::Clear() {
-  if (std::exchange(shown_, false)) context_.out().RawError("\r\x1b[K");
 }
 
 std::optional<std::string> ChangeInTurn(Context* context, std::string_view verb,
                                         const std::string& body, net::Problem* refusal) {
-  using Step = ClusterProgress::Step;
+  using Step = ClusterStep;
   bool told = false;
   do {
     Result<std::string> answer = context->client().ChangeCluster(verb, body);
@@ -66,7 +57,7 @@ std::optional<std::string> ChangeInTurn(Context* context, std::string_view verb,
     if (!std::exchange(told, true)) {
       context->out().Note("waiting for another cluster change to finish");
     }
-    const Step last = ClusterProgress(context).Run([](const ClusterDocument& now) {
+    const Step last = FollowCluster(context, [](const ClusterDocument& now) {
       if (!now.change) return Step{.end = Step::End::kDone};
       return Step{.line =
                       StrCat(Thousands(now.change->partitions_left), " partitions left to move")};

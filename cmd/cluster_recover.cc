@@ -47,8 +47,7 @@ int RunClusterRecover(Context& context) {
   if (!planned.ok()) return context.FailCall();
   const auto plan = ParseJson(*planned);
   if (!plan.ok() || (*plan)["lost"].array().empty()) {
-    return out.Fail(
-        {kExitServerError, "not_understood", "invalid response: no lost node is listed", ""});
+    return context.FailResponse("invalid response: no lost node is listed");
   }
   if (dry_run) {
     out.Data(out.json() ? *planned + "\n" : LossText(*plan));

@@ -30,8 +30,7 @@ class RepairCommand {
     if (!document.ok()) return context_.FailCall();
     auto cluster = ParseCluster(*document);
     if (!cluster.ok()) {
-      return context_.out().Fail(
-          {kExitServerError, "not_understood", cluster.status().message(), ""});
+      return context_.FailResponse(cluster.status().message());
     }
     for (const NodeEntry& node : cluster->nodes) {
       if (node.is_search_node) continue;
@@ -79,16 +78,12 @@ class RepairCommand {
     repair->peers = json["peers"].number();
     repair->fetched = json["fetched"].number();
     repair->sent = json["sent"].number();
-    repair->failures.clear();
-    for (const JsonValue& failure : json["failures"].array()) {
-      repair->failures.push_back(Escaped(failure.string()));
-    }
+    repair->failures = EscapedStrings(json["failures"]);
   }
 
   void Fail(const net::Client& client, NodeRepair* repair) {
     interrupted_ = client.problem().code == "interrupted";
-    repair->failures.push_back(
-        Escaped(ExplainProblem(client.problem(), context_.settings().nodes_named).message));
+    repair->failures.push_back(Escaped(context_.Explain(client.problem()).message));
   }
 
   void Tell(const NodeRepair& repair) {
@@ -134,9 +129,7 @@ class RepairCommand {
       json.BeginObject().Key("id").String(repair.node->id);
       json.Key("address").String(repair.node->address).Key("peers").Number(repair.peers);
       json.Key("fetched").Number(repair.fetched).Key("sent").Number(repair.sent);
-      json.Key("failures").BeginArray();
-      for (const std::string& failure : repair.failures) json.String(failure);
-      json.EndArray().EndObject();
+      json.Key("failures").Strings(repair.failures).EndObject();
     }
     context_.out().Data(json.EndArray().EndObject().Take() + "\n");
   }

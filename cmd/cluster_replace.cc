@@ -9,12 +9,10 @@ namespace trifecta::cmd {
 int RunClusterReplace(Context& context) {
   Output& out = context.out();
   const bool dry_run = context.arguments().Has("dry-run");
-  JsonWriter body;
-  body.BeginObject().Key("node").String(context.arguments().positional.at(0));
-  body.Key("dry_run").Bool(dry_run).EndObject();
+  const std::string body = NodeChangeBody(context.arguments().positional.at(0), dry_run);
   net::Problem refusal;
-  const auto answer = ChangeInTurn(&context, "replace", body.Take(), &refusal);
-  if (!answer) return out.Fail(ExplainProblem(refusal, context.settings().nodes_named));
+  const auto answer = ChangeInTurn(&context, "replace", body, &refusal);
+  if (!answer) return context.Fail(refusal);
   if (out.json()) {
     out.Data(*answer + "\n");
     return kExitDone;
@@ -22,8 +20,7 @@ int RunClusterReplace(Context& context) {
   const auto json = ParseJson(*answer);
   const std::string address = json.ok() ? Escaped((*json)["node"]["address"].string()) : "";
   if (address.empty()) {
-    return out.Fail(
-        {kExitServerError, "not_understood", "invalid response: no node is identified", ""});
+    return context.FailResponse("invalid response: no node is identified");
   }
   out.Data(dry_run ? StrCat("node ", address, " can be replaced\n")
                    : StrCat("the next node that joins will replace node ", address,

@@ -9,7 +9,7 @@ int RunClusterResumeExpiry(Context& context) {
   const auto response = context.client().ChangeCluster("resume-expiry", "{}");
   if (!response.ok()) return context.FailCall();
   const Result<JsonValue> json = ParseJson(*response);
-  if (!json.ok()) return out.Fail({kExitServerError, "not_understood", "invalid response", ""});
+  if (!json.ok()) return context.FailResponse("invalid response");
   const JsonValue::Array& unconfirmed = (*json)["notes"].array();
   if (out.json()) {
     out.Data(*response + "\n");

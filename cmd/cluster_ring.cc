@@ -1,17 +1,12 @@
 #include "cmd/cli/command.h"
+#include "cmd/cluster_document.h"
 #include "storage/base/text.h"
 #include "storage/json/json.h"
 
 namespace trifecta::cmd {
 namespace {
 
-std::string Joined(const JsonValue& addresses) {
-  std::string line;
-  for (const JsonValue& address : addresses.array()) {
-    line += StrCat(line.empty() ? "" : " ", Escaped(address.string()));
-  }
-  return line;
-}
+std::string Joined(const JsonValue& addresses) { return StrJoin(EscapedStrings(addresses), " "); }
 
 }  // namespace
 
@@ -27,7 +22,7 @@ int RunClusterRing(Context& context) {
   }
   auto json = ParseJson(*document);
   if (!json.ok()) {
-    return out.Fail({kExitServerError, "not_understood", json.status().message(), ""});
+    return context.FailResponse(json.status().message());
   }
   std::string text;
   for (const JsonValue& partition : (*json)["partitions"].array()) {

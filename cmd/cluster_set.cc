@@ -14,7 +14,7 @@ int RunClusterSet(Context& context) {
   body.BeginObject().Key("key").String(key).Key("value").String(value).EndObject();
   net::Problem refusal;
   const auto answer = ChangeInTurn(&context, "set", body.Take(), &refusal);
-  if (!answer) return out.Fail(ExplainProblem(refusal, context.settings().nodes_named));
+  if (!answer) return context.Fail(refusal);
   if (out.json()) {
     out.Data(*answer + "\n");
     return kExitDone;

@@ -80,7 +80,7 @@ int RunClusterStatus(Context& context) {
   if (!document.ok()) return context.FailCall();
   auto cluster = ParseCluster(*document);
   if (!cluster.ok()) {
-    return out.Fail({kExitServerError, "not_understood", cluster.status().message(), ""});
+    return context.FailResponse(cluster.status().message());
   }
   const int exit_status = cluster->healthy() ? kExitDone : kExitNo;
   if (out.json()) {

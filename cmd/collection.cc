@@ -170,7 +170,7 @@ int RunCollectionShow(Context& context) {
   Output& out = context.out();
   auto shown = context.client().ShowCollection(context.arguments().positional[0]);
   if (!shown.ok()) {
-    Error error = ExplainProblem(context.client().problem(), context.settings().nodes_named);
+    Error error = context.Explain(context.client().problem());
     if (error.code == "collection_not_found") {
       error.exit_status = kExitNo;
       error.message = StrCat("collection '", context.arguments().positional[0], "' does not exist");
@@ -220,7 +220,7 @@ int RunCollectionDrop(Context& context) {
     if (!out.json()) out.Note(RetryNote("drop", client.problem(), context.switch_patience()));
   });
   if (!existed.ok()) {
-    Error error = ExplainProblem(client.problem(), context.settings().nodes_named);
+    Error error = context.Explain(client.problem());
     if (client.unsure()) {
       error.hint += StrCat(error.hint.empty() ? "" : "\n",
                            "The drop may have taken effect; repeat the command until it succeeds.");

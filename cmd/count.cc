@@ -12,8 +12,7 @@ int RunCount(Context& context) {
   const std::string prefix = words.empty() ? "" : words[0];
   Output& out = context.out();
   if (Status valid = ValidatePrefix(prefix); !valid.ok()) {
-    return out.Fail(
-        {kExitRefused, "invalid_word", StrCat(Quoted(prefix), ": ", valid.message()), ""});
+    return context.FailWord(prefix, valid);
   }
   if (const Status valid = SelectByTags(context); !valid.ok()) return context.FailUsage(valid);
   auto count = context.client().Count(prefix);

@@ -104,8 +104,7 @@ int RunDel(Context& context) {
   if (arguments.Has("prefix") && (prefix.empty() || arguments.Values("prefix").size() > 1))
     return context.FailUsage(InvalidArgument("--prefix must be given once, and must not be empty"));
   if (const Status valid = ValidatePrefix(prefix); !valid.ok()) {
-    return context.out().Fail(
-        {kExitRefused, "invalid_word", StrCat(Quoted(prefix), ": ", valid.message()), ""});
+    return context.FailWord(prefix, valid);
   }
   return DeleteByFilter(context, prefix);
 }

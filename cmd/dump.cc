@@ -71,7 +71,7 @@ class Dump {
   int Fail() {
     const net::Problem& problem = context_.client().problem();
     if (count_ == 0 || problem.code == "interrupted") return context_.FailCall();
-    const Error reason = ExplainProblem(problem, context_.settings().nodes_named);
+    const Error reason = context_.Explain(problem);
     return out_.Fail(
         {kExitServerError, "incomplete",
          StrCat("the dump is incomplete after ", Thousands(count_), " words: ", reason.message),
@@ -97,8 +97,7 @@ int RunDump(Context& context) {
   const auto& words = context.arguments().positional;
   const std::string prefix = words.empty() ? "" : words[0];
   if (Status valid = ValidatePrefix(prefix); !valid.ok()) {
-    return context.out().Fail(
-        {kExitRefused, "invalid_word", StrCat(Quoted(prefix), ": ", valid.message()), ""});
+    return context.FailWord(prefix, valid);
   }
   if (const Status valid = SelectByTags(context); !valid.ok()) return context.FailUsage(valid);
   net::Scope& scope = context.client().mutable_scope();

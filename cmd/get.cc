@@ -74,7 +74,7 @@ int RunGet(Context& context) {
   json.BeginArray();
   const auto get = [&](const std::string& given) {
     if (Status valid = ValidateWord(given); !valid.ok()) {
-      out.Fail({kExitRefused, "invalid_word", StrCat(Quoted(given), ": ", valid.message()), ""});
+      context.FailWord(given, valid);
       refused = true;
       return true;
     }

@@ -14,8 +14,7 @@ int RunIncrement(Context& context) {
   const std::vector<std::string>& arguments = context.arguments().positional;
   const std::string& word = arguments[0];
   if (const Status valid = ValidateWord(word); !valid.ok()) {
-    return out.Fail(
-        {kExitRefused, "invalid_word", StrCat(Quoted(word), ": ", valid.message()), ""});
+    return context.FailWord(word, valid);
   }
   const Result<uint64_t> by = arguments.size() > 1 ? ParseWeight(arguments[1]) : uint64_t{1};
   if (!by.ok()) return context.FailUsage(by.status());

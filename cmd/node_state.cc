@@ -6,31 +6,17 @@
 namespace trifecta::cmd {
 namespace {
 
+constexpr std::chrono::milliseconds kWaitPause{100};
+
 std::vector<std::string> ReasonsOf(const std::string& body) {
   auto json = ParseJson(body);
-  std::vector<std::string> reasons;
-  if (!json.ok()) return reasons;
-  for (const JsonValue& reason : (*json)["reasons"].array()) {
-    reasons.push_back(Escaped(reason.string()));
-  }
+  if (!json.ok()) return {};
+  std::vector<std::string> reasons = EscapedStrings((*json)["reasons"]);
   if (reasons.empty() && !(*json)["detail"].string().empty()) {
     reasons.push_back(Escaped((*json)["detail"].string()));
   }
   return reasons;
 }
-
-}  // namespace
-
-std::string NodeState::Sentence() const {
-  if (!ready) return reasons.empty() ? "not ready" : StrCat("not ready: ", StrJoin(reasons, "; "));
-  if (cluster.healthy()) return "ready, cluster healthy";
-  return StrCat("ready, cluster ", cluster.verdict,
-                cluster.notes.empty() ? "" : StrCat(" (", cluster.notes[0], ")"));
-}
-
-namespace {
-
-constexpr std::chrono::milliseconds kWaitPause{100};
 
 Result<NodeState> AskOnce(Context& context) {
   NodeState state;
@@ -52,6 +38,13 @@ Result<NodeState> AskOnce(Context& context) {
 
 }  // namespace
 
+std::string NodeState::Sentence() const {
+  if (!ready) return reasons.empty() ? "not ready" : StrCat("not ready: ", StrJoin(reasons, "; "));
+  if (cluster.healthy()) return "ready, cluster healthy";
+  return StrCat("ready, cluster ", cluster.verdict,
+                cluster.notes.empty() ? "" : StrCat(" (", cluster.notes[0], ")"));
+}
+
 Result<NodeState> AskNodeState(Context& context, bool (*enough)(const NodeState& state)) {
   std::chrono::milliseconds wait{0};
   if (context.arguments().Has("wait")) {
@@ -72,7 +65,7 @@ Result<NodeState> AskNodeState(Context& context, bool (*enough)(const NodeState&
 int FailNodeState(Context& context, const Status& status) {
   if (!context.client().problem().code.empty()) return context.FailCall();
   if (status.code() == StatusCode::kInvalidArgument) return context.FailUsage(status);
-  return context.out().Fail({kExitServerError, "not_understood", status.message(), ""});
+  return context.FailResponse(status.message());
 }
 
 }  // namespace trifecta::cmd

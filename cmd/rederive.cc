@@ -144,9 +144,8 @@ int AwaitDerivation(Context& context, const std::string& name, bool withholds, J
   if (report.status().code() == StatusCode::kConflict)
     return out.Fail({kExitPartial, "conflict", report.status().message(), ""});
   if (!report.ok()) {
-    Error error = context.interrupted()
-                      ? Error{kExitInterrupted, "interrupted", "interrupted", ""}
-                      : ExplainProblem(context.client().problem(), context.settings().nodes_named);
+    Error error = context.interrupted() ? Error{kExitInterrupted, "interrupted", "interrupted", ""}
+                                        : context.Explain(context.client().problem());
     error.hint = "The fields are set, and the nodes go on. To wait again, repeat the command.";
     return out.Fail(error);
   }

@@ -30,7 +30,7 @@ int FailAtRuleLine(Context& context, const net::RuleList& list, std::string_view
     const std::string group = StrCat(list.group_noun, ' ', i + 1, ':');
     if (!problem.detail.starts_with(group)) continue;
     problem.detail.replace(0, group.size(), StrCat(file, ": line ", lines[i], ':'));
-    return context.out().Fail(ExplainProblem(problem, context.settings().nodes_named));
+    return context.Fail(problem);
   }
   return context.FailCall();
 }

@@ -126,8 +126,7 @@ class Search {
     }
     for (const std::string_view text : {std::string_view(request_.prefix), after}) {
       if (Status valid = ValidatePrefix(text); !valid.ok()) {
-        return out_.Fail(
-            {kExitRefused, "invalid_word", StrCat(Quoted(text), ": ", valid.message()), ""});
+        return context_.FailWord(text, valid);
       }
     }
     request_.tags = TagsAsStored(context_);

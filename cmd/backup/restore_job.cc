@@ -502,8 +502,7 @@ class RestoreJob {
     if (complete) return totals_.rejected > 0 ? kExitPartial : kExitDone;
     if (refusal_) return out_.Fail(*refusal_);
     // With hidden generations, no line number says what is restored.
-    Error error =
-        ExplainLoad({reading_, problem_, {}, {}}, options_, context_.settings().nodes_named);
+    Error error = ExplainLoad(context_, {reading_, problem_, {}, {}}, options_);
     if (error.code == "input" && stored_.line > 1) {
       error.hint = "Part of the backup may be stored; some of that may be corrupt.";
     }

@@ -62,9 +62,15 @@ class Context {
   // go on; else the exit status, where the answer is no or nobody can be asked.
   std::optional<int> Confirm(std::string_view act);
 
-  // Reports why a call of `client` failed, and returns the exit status.
-  int Fail(const net::Client& client);
-  int FailCall() { return Fail(*client_); }
+  // A failed call as message, hint and exit status.
+  Error Explain(const net::Problem& problem) const;
+  // These report why a call failed, and return the exit status. The second takes that of client().
+  int Fail(const net::Problem& problem) { return out_.Fail(Explain(problem)); }
+  int FailCall() { return Fail(client_->problem()); }
+  // The same for a response that is not what the route should give.
+  int FailResponse(std::string message);
+  // The same for a word or prefix that is refused before it is sent.
+  int FailWord(std::string_view word, const Status& reason);
   // Reports a usage error, with the command that explains the usage; returns the exit status.
   int FailUsage(const Status& status);
 
@@ -78,10 +84,6 @@ class Context {
   std::unique_ptr<net::Client> client_;
   bool finishes_calls_ = false;
 };
-
-// A failed call as message, hint and exit status. `nodes_named`: the user has said which nodes to
-// ask.
-Error ExplainProblem(const net::Problem& problem, bool nodes_named);
 
 // The note that `what`, such as "drop", has failed with `problem` and is repeated for `patience`.
 std::string RetryNote(std::string_view what, const net::Problem& problem,

@@ -124,8 +124,8 @@ bool SaysYes(const Process& process) {
 
 }  // namespace
 
-Error ExplainProblem(const net::Problem& problem, bool nodes_named) {
-  Error error = ExplainLastAttempt(problem, nodes_named);
+Error Context::Explain(const net::Problem& problem) const {
+  Error error = ExplainLastAttempt(problem, settings_.nodes_named);
   // The last answer may say "this attempt stored nothing".
   if (problem.earlier_unsure && error.exit_status != kExitInterrupted) {
     error.message +=
@@ -208,8 +208,13 @@ std::optional<int> Context::Confirm(std::string_view act) {
   return kExitNo;
 }
 
-int Context::Fail(const net::Client& client) {
-  return out_.Fail(ExplainProblem(client.problem(), settings_.nodes_named));
+int Context::FailResponse(std::string message) {
+  return out_.Fail({kExitServerError, "not_understood", std::move(message), ""});
+}
+
+int Context::FailWord(std::string_view word, const Status& reason) {
+  return out_.Fail(
+      {kExitRefused, "invalid_word", StrCat(Quoted(word), ": ", reason.message()), ""});
 }
 
 int Context::FailUsage(const Status& status) {

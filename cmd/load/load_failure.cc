@@ -61,7 +61,7 @@ std::string GoOnHint(const LoadOptions& options, const LoadPosition& position) {
 
 }  // namespace
 
-Error ExplainLoad(const LoadFailure& failure, const LoadOptions& options, bool nodes_named) {
+Error ExplainLoad(const Context& context, const LoadFailure& failure, const LoadOptions& options) {
   // Comes first: an interruption, too, can leave a batch whose answer is missing.
   if (failure.IsUnknown()) {
     const BatchSender::Lines& lines = failure.sent;
@@ -85,7 +85,7 @@ Error ExplainLoad(const LoadFailure& failure, const LoadOptions& options, bool n
     return {kExitInterrupted, "interrupted", "interrupted", hint};
   }
   if (failure.problem) {
-    Error error = ExplainProblem(*failure.problem, nodes_named);
+    Error error = context.Explain(*failure.problem);
     error.hint += StrCat(error.hint.empty() ? "" : "\n", hint);
     return error;
   }
@@ -103,7 +103,7 @@ Error ExplainIncomplete(const Context& context, const std::optional<net::Problem
   if (context.interrupted()) {
     error = {kExitInterrupted, "interrupted", "interrupted", ""};
   } else if (problem) {
-    error = ExplainProblem(*problem, context.settings().nodes_named);
+    error = context.Explain(*problem);
   }
   StrAppend(&error.hint, error.hint.empty() || consequence.empty() ? "" : "\n", consequence);
   return error;

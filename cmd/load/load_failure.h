@@ -36,8 +36,7 @@ struct LoadFailure {
 };
 
 // What is reported of it; where nothing of it is set, the load ended at its first rejected line.
-// `nodes_named`: as for ExplainProblem.
-Error ExplainLoad(const LoadFailure& failure, const LoadOptions& options, bool nodes_named);
+Error ExplainLoad(const Context& context, const LoadFailure& failure, const LoadOptions& options);
 
 // For work that ended early: by an interrupt, else by `problem`, else by `failure`. `consequence`
 // ends the hint.

@@ -39,7 +39,7 @@ class LoadJob {
     const std::optional<net::Problem>& problem = options_.target.problem;
     // The choice of columns depends on the collection, so advice on them could be wrong.
     if (problem && (problem->http_status == 401 || problem->http_status == 403))
-      return out_.Fail(ExplainProblem(*problem, context_.settings().nodes_named));
+      return context_.Fail(*problem);
     if (const auto refused = RefuseRenamedSecrets(options_)) return out_.Fail(*refused);
     if (const LoadHistory& history = options_.target.history; history.stored && !history.is_first) {
       if (const auto refused = RefuseNewRoles(options_.fields, false, *history.stored,
@@ -59,7 +59,7 @@ class LoadJob {
     if (problem) {
       const bool offline =
           options_.dry_run && !options_.deletes_unlisted() && problem->code == "unreachable";
-      if (!offline) return out_.Fail(ExplainProblem(*problem, context_.settings().nodes_named));
+      if (!offline) return context_.Fail(*problem);
     }
     if (!options_.dry_run || options_.deletes_unlisted()) {
       if (!context_.client().Ping().ok()) return context_.FailCall();
@@ -211,7 +211,7 @@ class LoadJob {
       report_.KeepNote("a real run needs --yes, because " + objection->message);
     if ((sync_->adds() || (options_.fields.has_policy() && !sync_creates_)) &&
         !(sync_creates_ ? CreateItems(context_.settings().collection) : fields_.Store())) {
-      return ExplainProblem(context_.client().problem(), context_.settings().nodes_named);
+      return context_.Explain(context_.client().problem());
     }
     std::optional<Error> error = sync_->Apply(MakeSendOptions(net::BulkOp::kAdd));
     totals_.synced = sync_->result();

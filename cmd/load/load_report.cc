@@ -14,9 +14,9 @@ constexpr size_t kShownWords = 10;
 }  // namespace
 
 LoadReport::LoadReport(Context* context, const LoadOptions& options)
-    : out_(context->out()),
+    : context_(*context),
+      out_(context->out()),
       options_(options),
-      nodes_named_(context->settings().nodes_named),
       position_{0, options.start_line},
       rejects_([this](std::string_view line) {
         if (!out_.json()) progress_->Print(StrCat("trifecta: ", line));
@@ -152,7 +152,7 @@ int LoadReport::Finish(std::optional<LoadFailure> failure,
     }
   }
   const Status written = rejects_.Finish();
-  if (failure) return out_.Fail(ExplainLoad(*failure, options_, nodes_named_));
+  if (failure) return out_.Fail(ExplainLoad(context_, *failure, options_));
   if (not_replaced) return out_.Fail(*not_replaced);
   if (!written.ok()) return out_.Fail({kExitPartial, "rejects", written.message(), ""});
   return ExitStatusOf();

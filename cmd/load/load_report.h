@@ -53,9 +53,9 @@ class LoadReport {
   double Elapsed() const;
   int ExitStatusOf() const;
 
+  const Context& context_;
   Output& out_;
   const LoadOptions& options_;
-  const bool nodes_named_;
   std::chrono::steady_clock::time_point start_;
   LoadTotals totals_;
   LoadPosition position_;

@@ -42,7 +42,7 @@ std::optional<Error> Publication::Publish(LoadTotals* totals,
   const auto patience = context_.switch_patience();
   const auto on_retry = [&] { note(RetryNote("publication", client.problem(), patience)); };
   if (!generation_.Publish(&client, options_.yes, patience, on_retry)) {
-    Error error = ExplainProblem(client.problem(), context_.settings().nodes_named);
+    Error error = context_.Explain(client.problem());
     error.hint += StrCat(error.hint.empty() ? "" : "\n",
                          client.unsure() ? "The list may or may not have been published."
                                          : "The list was not published.",
