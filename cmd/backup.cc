@@ -309,7 +309,7 @@ class Backup {
 
   bool is_output() const { return path_ == "-"; }
 
-  static std::string Now() { return UtcText(SystemClock()->WallMilliseconds()); }
+  static std::string Now() { return FormatUtcTime(SystemClock()->WallMilliseconds() / 1000); }
 
   Status Write(std::string_view bytes) {
     // While words keep coming the client does not look.
@@ -351,13 +351,12 @@ class Backup {
   }
 
   void Report(const BackupWriter& writer, double seconds) {
-    const BackupHead& head = head_;
     const uint64_t words = writer.words();
     const double rate = seconds > 0 ? static_cast<double>(words) / seconds : 0;
     if (out_.json()) {
       JsonWriter json;
-      json.BeginObject().Key("file").String(Escaped(path_)).Key("cluster").String(head.cluster);
-      json.Key("cluster_id").String(head.cluster_id).Key("started").String(head.started);
+      json.BeginObject().Key("file").String(Escaped(path_)).Key("cluster").String(head_.cluster);
+      json.Key("cluster_id").String(head_.cluster_id).Key("started").String(head_.started);
       json.Key("words").Number(words).Key("bytes").Number(writer.bytes());
       json.Key("blocks").Number(writer.blocks()).Key("collections").Number(writer.collections());
       json.Key("seconds").Number(seconds, 3).Key("words_per_second").Number(rate, 0);

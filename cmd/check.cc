@@ -93,10 +93,6 @@ std::string SummaryJson(const storage::CheckSummary& summary, JsonWriter* faults
   return json.EndArray().EndObject().Take() + "\n";
 }
 
-std::string CountedNoun(uint64_t count, std::string_view noun) {
-  return StrCat(Thousands(count), " ", noun, count == 1 ? "" : "s");
-}
-
 std::string SummaryText(const storage::CheckSummary& summary) {
   uint64_t items = 0;
   for (const storage::CollectionSummary& collection : summary.collections) {
@@ -106,9 +102,7 @@ std::string SummaryText(const storage::CheckSummary& summary) {
                 items > 0 ? CountedNoun(items, "item") + ", " : "", Thousands(summary.tombstones),
                 " deleted, in ", summary.files, summary.files == 1 ? " file" : " files", " of ",
                 Bytes(summary.bytes), ": ",
-                summary.faults == 0   ? "no fault"
-                : summary.faults == 1 ? "1 fault"
-                                      : StrCat(Thousands(summary.faults), " faults"));
+                summary.faults == 0 ? "no fault" : CountedNoun(summary.faults, "fault"));
 }
 
 // A line per collection; none if the summary line says it all.

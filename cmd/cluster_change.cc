@@ -20,18 +20,14 @@ struct Change {
   const char* noun() const { return verb == "remove" ? "removal" : "decommission"; }
 };
 
-std::string Partitions(uint64_t count) {
-  return StrCat(Thousands(count), count == 1 ? " partition" : " partitions");
-}
-
 // What moves where, and notes about it, a line each.
 std::string PlanText(const Change& change, const JsonValue& plan) {
   std::string text = StrCat("node ", change.address, " (", change.id, ") has replicas of ",
-                            Partitions(plan["partitions"].number()));
+                            CountedNoun(plan["partitions"].number(), "partition"));
   if (plan["moves"].array().empty()) text += "; no new replicas are needed";
   text.push_back('\n');
   for (const JsonValue& move : plan["moves"].array()) {
-    text += StrCat("  ", Partitions(move["partitions"].number()), " to ",
+    text += StrCat("  ", CountedNoun(move["partitions"].number(), "partition"), " to ",
                    Escaped(move["to"].string()), "\n");
   }
   for (const JsonValue& note : plan["notes"].array()) {
@@ -76,7 +72,8 @@ ClusterStep StepOf(const Change& change, const ClusterDocument& cluster) {
   using Step = ClusterStep;
   if (cluster.ring_epoch < change.ring_epoch) return Step{};
   if (cluster.change && cluster.change->node == change.id) {
-    return Step{.line = StrCat(Partitions(cluster.change->partitions_left), " left to move")};
+    return Step{
+        .line = StrCat(CountedNoun(cluster.change->partitions_left, "partition"), " left to move")};
   }
   for (const NodeEntry& node : cluster.nodes) {
     if (node.id == change.id) return Step{.end = Step::End::kGivenUp};

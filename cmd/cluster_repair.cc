@@ -96,8 +96,8 @@ class RepairCommand {
       out.Data(StrCat("node ", repair.node->address, " would be compared with ", repair.peers,
                       repair.peers == 1 ? " other node\n" : " other nodes\n"));
     } else if (repair.failures.empty()) {
-      out.Note(StrCat("node ", repair.node->address, ": ", Thousands(repair.fetched),
-                      repair.fetched == 1 ? " entry" : " entries", " fetched, ",
+      out.Note(StrCat("node ", repair.node->address, ": ",
+                      CountedNoun(repair.fetched, "entry", "entries"), " fetched, ",
                       Thousands(repair.sent), " sent"));
     }
   }
@@ -113,9 +113,8 @@ class RepairCommand {
     if (out.json()) {
       WriteJson(entries, whole);
     } else if (!dry_run_) {
-      out.Data(StrCat(Thousands(entries), entries == 1 ? " entry" : " entries",
-                      " sent between nodes; ", whole, " of ", done_.size(),
-                      " nodes match the other replicas\n"));
+      out.Data(StrCat(CountedNoun(entries, "entry", "entries"), " sent between nodes; ", whole,
+                      " of ", done_.size(), " nodes match the other replicas\n"));
     }
     return whole == done_.size() ? kExitDone : kExitPartial;
   }

@@ -1,5 +1,4 @@
 #include <cstdint>
-#include <cstdio>
 #include <utility>
 
 #include "cmd/cli/command.h"
@@ -13,12 +12,6 @@ namespace {
 // The first characters of a UUID are enough to tell nodes apart.
 constexpr size_t kShortIdBytes = 8;
 
-std::string Format(const char* format, double number) {
-  char text[32];
-  std::snprintf(text, sizeof text, format, number);
-  return text;
-}
-
 std::vector<std::string> Row(const NodeEntry& node) {
   const std::string none = "-";
   const bool known = node.answers();
@@ -30,14 +23,14 @@ std::vector<std::string> Row(const NodeEntry& node) {
           node.version.empty() ? none : node.version,
           known ? Thousands(node.words) : none,
           known ? Bytes(node.bytes) : none,
-          Format("%.1f%%", node.owns_ratio * 100),
+          Formatted("%.1f%%", node.owns_ratio * 100),
           known ? Thousands(node.requests_per_second) : none,
           known ? Thousands(node.shards) : none,
           known ? Thousands(node.hints) : none,
           node.self || !node.heartbeat_age_ms
               ? none
               : Seconds(static_cast<double>(*node.heartbeat_age_ms) / 1000),
-          node.self || !node.clock_offset_ms ? none : Format("%+.0f ms", *node.clock_offset_ms)};
+          node.self || !node.clock_offset_ms ? none : Formatted("%+.0f ms", *node.clock_offset_ms)};
 }
 
 std::string NodeTable(const ClusterDocument& cluster, size_t width) {

@@ -64,8 +64,7 @@ int DeleteByFilter(Context& context, const std::string& prefix) {
     if (!items.ok()) return context.FailCall();
     has_any = *count > 0;
     const std::string& name = context.settings().collection;
-    std::string action =
-        StrCat("delete ", Thousands(*count), *items ? " item" : " word", *count == 1 ? "" : "s");
+    std::string action = "delete " + CountedNoun(*count, *items ? "item" : "word");
     if (!prefix.empty()) StrAppend(&action, " with the prefix ", Quoted(prefix));
     if (!client.scope().tags.empty())
       StrAppend(&action, " tagged ", Escaped(StrJoin(client.scope().tags, ", ")));

@@ -1,5 +1,4 @@
 #include <algorithm>
-#include <cstdio>
 
 #include "cmd/cli/command.h"
 #include "cmd/node_state.h"
@@ -10,9 +9,7 @@ namespace trifecta::cmd {
 namespace {
 
 std::string Milliseconds(std::chrono::nanoseconds time) {
-  char text[32];
-  std::snprintf(text, sizeof text, "%.2f", static_cast<double>(time.count()) / 1e6);
-  return text;
+  return Formatted("%.2f", static_cast<double>(time.count()) / 1e6);
 }
 
 }  // namespace

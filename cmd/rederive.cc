@@ -19,10 +19,6 @@ namespace {
 
 constexpr size_t kShownFailures = 10;
 
-std::string CountOfItems(uint64_t count) {
-  return StrCat(Thousands(count), count == 1 ? " item" : " items");
-}
-
 void WarnOfFailures(const JsonValue& errors, Output* out) {
   for (size_t i = 0; i < std::min(errors.array().size(), kShownFailures); ++i) {
     const JsonValue& error = errors.array()[i];
@@ -156,14 +152,14 @@ int AwaitDerivation(Context& context, const std::string& name, bool withholds, J
   }
   WarnOfFailures((*report)["errors"], &out);
   if (bare > 0) {
-    out.Note(StrCat("note: ", CountOfItems(bare), " without a record stayed unchanged; ",
+    out.Note(StrCat("note: ", CountedNoun(bare, "item"), " without a record stayed unchanged; ",
                     withholds
                         ? "they may hold hidden paths, so search keys get them in part or not "
                           "at all, until you load the file again with --replace"
                         : "to supply records, load the file again with --sync --keep-weights"));
   }
   if (const uint64_t cut = (*report)["cut"].number(); cut > 0) {
-    out.Note(StrCat("note: ", CountOfItems(cut),
+    out.Note(StrCat("note: ", CountedNoun(cut, "item"),
                     " had no room for all searched words; search "
                     "fewer columns, or divide long texts among several records"));
   }
@@ -171,9 +167,10 @@ int AwaitDerivation(Context& context, const std::string& name, bool withholds, J
     out.Note("all items with a record follow the fields");
     return kExitDone;
   }
-  return out.Fail({kExitPartial, "failed",
-                   StrCat(CountOfItems(failed), " could not follow the fields in every part"),
-                   "Those parts are as they were. Correct the records or the fields."});
+  return out.Fail(
+      {kExitPartial, "failed",
+       StrCat(CountedNoun(failed, "item"), " could not follow the fields in every part"),
+       "Those parts are as they were. Correct the records or the fields."});
 }
 
 }  // namespace trifecta::cmd

@@ -1,5 +1,3 @@
-#include <sys/stat.h>
-
 #include <chrono>
 
 #include "cmd/backup/backup_reader.h"
@@ -47,7 +45,9 @@ class Restore {
     }
     if (!context_.client().Ping().ok()) return context_.FailCall();
     context_.client().LearnNodes();
-    if (IsPipe()) return RunRestoreJob(context_, options_, mode, std::nullopt);
+    // A missing file or a directory is left for Verify to report.
+    if (path() == "-" || IsPipe(path(), context_.process().in_fd))
+      return RunRestoreJob(context_, options_, mode, std::nullopt);
     if (auto refused = Verify()) {
       refused->hint = StrCat("Nothing was sent.", refused->hint.empty() ? "" : " ", refused->hint);
       return out_.Fail(*refused);
@@ -57,13 +57,6 @@ class Restore {
 
  private:
   const std::string& path() const { return options_.files[0]; }
-
-  // What cannot be read twice. A missing file or a directory is left for Verify to report.
-  bool IsPipe() const {
-    struct stat file = {};
-    return path() == "-" ||
-           (stat(path().c_str(), &file) == 0 && !S_ISREG(file.st_mode) && !S_ISDIR(file.st_mode));
-  }
 
   // Reads the whole backup. Why it is none, or not whole.
   std::optional<Error> Verify() {

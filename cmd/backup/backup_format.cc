@@ -159,8 +159,4 @@ Result<Item> ParseItemField(std::string_view id, std::string_view field) {
   return std::move(object->item);
 }
 
-std::string UtcText(uint64_t milliseconds_since_1970) {
-  return FormatUtcTime(milliseconds_since_1970 / 1000);
-}
-
 }  // namespace trifecta::cmd

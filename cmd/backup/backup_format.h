@@ -23,7 +23,7 @@ inline constexpr uint64_t kDetailsBackupFormat = 9;
 
 struct BackupHead {
   std::string cluster, cluster_id;
-  std::string started;  // UTC, as UtcText gives it
+  std::string started;  // UTC, as FormatUtcTime gives it
   // Format 1 holds only the words and weights of the default collection.
   uint64_t format = kBackupFormat;
 };
@@ -56,7 +56,7 @@ using RuleMemberCounts = net::PerRuleList<uint64_t>;
 
 struct BackupEnd {
   uint64_t words = 0;
-  std::string finished;                  // UTC, as UtcText gives it
+  std::string finished;                  // UTC, as FormatUtcTime gives it
   uint64_t blocks = 0, collections = 0;  // named ones
 };
 
@@ -82,8 +82,5 @@ Result<BackupEnd> ParseEndLine(std::string_view line, uint32_t crc);
 std::string ItemField(const Item& item);
 // kDataDamaged unless `field` is what ItemField makes of a valid item.
 Result<Item> ParseItemField(std::string_view id, std::string_view field);
-
-// "2026-12-23T16:30:00Z"
-std::string UtcText(uint64_t milliseconds_since_1970);
 
 }  // namespace trifecta::cmd

@@ -189,8 +189,7 @@ class RestoreJob {
     if (merge_ || words == 0 || (replace_ && !name.empty())) return true;
     const std::string_view noun = collection.has_items() ? "item" : "word";
     refusal_ = {
-        kExitRefused, "not_empty",
-        StrCat(subject, " already has ", Thousands(words), " ", noun, words == 1 ? "" : "s"),
+        kExitRefused, "not_empty", StrCat(subject, " already has ", CountedNoun(words, noun)),
         StrCat("Use --merge to add only the missing ", noun, "s; existing ", noun,
                "s stay unchanged.",
                !name.empty() ? " To replace them all, use --replace."

@@ -49,18 +49,13 @@ constexpr HelpGroup kOptionGroups[] = {
     {"Ranking", "order,desc,ranking,match,tolerance,near,boost", "search"},
 };
 
-std::string Pad(std::string text, size_t width) {
-  text.resize(std::max(text.size(), width), ' ');
-  return text;
-}
-
 // "  search PREFIX    words that begin with ...": the text on the next line where the left is wide.
 std::string Row(const std::string& left, std::string_view text, size_t column = kTextColumn) {
   std::string row = "  " + left;
   if (row.size() + 2 > column) {
     row += "\n" + std::string(column, ' ');
   } else {
-    row = Pad(row, column);
+    row.resize(column, ' ');
   }
   for (const char c : Wrap(text, kWidth - column)) {
     row += c;
@@ -208,9 +203,7 @@ std::string GroupHelp(std::string_view group) {
 void WriteOptions(JsonWriter* json, std::span<const OptionSpec> options) {
   json->Key("options").BeginArray();
   for (const OptionSpec& option : options) {
-    json->BeginObject().Key("names").BeginArray();
-    for (std::string_view name : SplitNames(option.names)) json->String(name);
-    json->EndArray();
+    json->BeginObject().Key("names").Strings(SplitNames(option.names));
     if (!option.value.empty()) json->Key("value").String(option.value);
     json->Key("help").String(option.help).EndObject();
   }

@@ -73,12 +73,6 @@ std::string WithoutC1Controls(std::string_view json) {
   return text.append(json);
 }
 
-std::string Format(const char* format, double number) {
-  char text[64];
-  std::snprintf(text, sizeof text, format, number);
-  return text;
-}
-
 // Whether a shell takes it as it is.
 bool IsPlain(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
@@ -218,24 +212,35 @@ std::string Thousands(uint64_t number) {
   return digits;
 }
 
+std::string CountedNoun(uint64_t count, std::string_view noun, std::string_view plural) {
+  if (count == 1) return StrCat("1 ", noun);
+  return StrCat(Thousands(count), ' ', plural.empty() ? StrCat(noun, 's') : plural);
+}
+
+std::string Formatted(const char* format, double number) {
+  char text[64];
+  std::snprintf(text, sizeof text, format, number);
+  return text;
+}
+
 std::string Bytes(uint64_t bytes) {
   constexpr const char* kUnits[] = {"B", "KiB", "MiB", "GiB", "TiB"};
   if (bytes < 1024) return StrCat(bytes, " B");
   auto number = static_cast<double>(bytes);
   size_t unit = 0;
   for (; number >= 1024 && unit + 1 < std::size(kUnits); ++unit) number /= 1024;
-  return StrCat(Format("%.1f ", number), kUnits[unit]);
+  return StrCat(Formatted("%.1f ", number), kUnits[unit]);
 }
 
 std::string Rounded(double number) {
-  if (number >= 1e6) return Format("%.2f M", number / 1e6);
-  if (number >= 1e4) return Format("%.1f k", number / 1e3);
-  return Format("%.0f", number);
+  if (number >= 1e6) return Formatted("%.2f M", number / 1e6);
+  if (number >= 1e4) return Formatted("%.1f k", number / 1e3);
+  return Formatted("%.0f", number);
 }
 
 std::string Seconds(double seconds) {
   const auto whole = static_cast<uint64_t>(seconds + 0.5);
-  if (seconds < 60) return Format(seconds < 10 ? "%.2f s" : "%.1f s", seconds);
+  if (seconds < 60) return Formatted(seconds < 10 ? "%.2f s" : "%.1f s", seconds);
   if (whole < 3600) return StrCat(whole / 60, " min ", whole % 60, " s");
   return StrCat(whole / 3600, " h ", whole % 3600 / 60, " min");
 }

@@ -87,6 +87,10 @@ std::string Quoted(std::string_view word);
 std::string ShellWord(const std::string& text);
 // 12,406,113
 std::string Thousands(uint64_t number);
+// "1 word", "1,200 words". `plural` is for a noun that does not just take an s.
+std::string CountedNoun(uint64_t count, std::string_view noun, std::string_view plural = {});
+// By a format of printf, such as "%.2f".
+std::string Formatted(const char* format, double number);
 // "1.1 GiB", "512 B"
 std::string Bytes(uint64_t bytes);
 // "1.21 M", "12.4 k", "950": for rates

@@ -66,14 +66,11 @@ class Sources {
   }
 
   std::optional<Value> FromCommand(const Name& name) const {
-    if (const auto given = arguments_.options.find(name.option);
-        given != arguments_.options.end()) {
-      std::string joined;
-      for (const std::string& value : given->second) {
-        joined += StrCat(joined.empty() ? "" : ",", value);
-      }
+    if (arguments_.Has(name.option)) {
       const bool repeatable = name.option == kNodes.option;
-      return Value{repeatable ? joined : given->second.back(), StrCat("option --", name.option)};
+      return Value{
+          repeatable ? StrJoin(arguments_.Values(name.option), ",") : arguments_.Value(name.option),
+          StrCat("option --", name.option)};
     }
     if (auto value = Environment(name.environment)) {
       return Value{*value, std::string(name.environment)};

@@ -105,8 +105,8 @@ bool BatchReader::ReadLines(uint64_t first) {
 // interrupted load that had stored everything says so.
 void BatchReader::NoteNothingThere(size_t input, uint64_t lines) {
   if (lines + 1 >= options_.start_line) return;
-  report_.Note(StrCat("note: ", Escaped(InputName(options_, input)), " has ", Thousands(lines),
-                      lines == 1 ? " line" : " lines", ": --start-line ", options_.start_line,
+  report_.Note(StrCat("note: ", Escaped(InputName(options_, input)), " has ",
+                      CountedNoun(lines, "line"), ": --start-line ", options_.start_line,
                       " is past its end"));
 }
 
@@ -219,7 +219,7 @@ void BatchReader::Reject(const Line& line, const Status& reason) {
     rejected.written = true;  // a part of a JSON value is of no use in the file
   } else if (line.overlong() && report_.rejects().has_file()) {
     // Its bytes are in the file already, and everything before it has been handed back.
-    report_.rejects().EndPieces();
+    report_.rejects().EndLine();
     rejected.written = true;
   } else if (!line.overlong()) {
     rejected.bytes = line.text;
@@ -238,7 +238,7 @@ void BatchReader::TakePiece(std::string_view piece) {
     if (!Submit()) return;
     sender_->Drain();
   }
-  report_.rejects().WritePiece(piece);
+  report_.rejects().Write(piece);
 }
 
 }  // namespace trifecta::cmd

@@ -10,10 +10,6 @@ bool SkipsMissing(const LoadOptions& options) {
   return options.op == net::BulkOp::kIncrementExisting || options.op == net::BulkOp::kUpdate;
 }
 
-std::string Plural(uint64_t count, std::string_view one, std::string_view many) {
-  return StrCat(Thousands(count), " ", count == 1 ? one : many);
-}
-
 std::string SyncOutcome(const LoadTotals& totals, const LoadOptions& options) {
   std::string text = "nothing was sent";
   if (const auto& synced = totals.synced) {
@@ -37,7 +33,7 @@ std::string Skipped(const LoadTotals& totals) {
   std::string text;
   if (totals.blocked > 0) text += StrCat(", ", Thousands(totals.blocked), " skipped as blocked");
   if (totals.rejected > 0) text += StrCat(", ", Thousands(totals.rejected), " rejected");
-  if (totals.empty > 0) text += StrCat(", ", Plural(totals.empty, "empty line", "empty lines"));
+  if (totals.empty > 0) text += StrCat(", ", CountedNoun(totals.empty, "empty line"));
   return text;
 }
 
@@ -75,11 +71,11 @@ std::string Outcome(const LoadTotals& totals, const LoadOptions& options) {
 
 std::string ContentsText(uint64_t words, uint64_t items, uint64_t blocks, uint64_t collections) {
   std::vector<std::string> parts;
-  if (words > items) parts.push_back(Plural(words - items, "word", "words"));
-  if (items > 0) parts.push_back(Plural(items, "item", "items"));
-  if (blocks > 0) parts.push_back(Plural(blocks, "block", "blocks"));
+  if (words > items) parts.push_back(CountedNoun(words - items, "word"));
+  if (items > 0) parts.push_back(CountedNoun(items, "item"));
+  if (blocks > 0) parts.push_back(CountedNoun(blocks, "block"));
   if (parts.empty()) parts.emplace_back("0 words");
-  if (collections > 0) parts.push_back(Plural(collections, "collection", "collections"));
+  if (collections > 0) parts.push_back(CountedNoun(collections, "collection"));
   const std::string last = parts.back();
   parts.pop_back();
   return parts.empty() ? last : StrCat(StrJoin(parts, ", "), " and ", last);
@@ -104,7 +100,7 @@ std::string SummaryText(const LoadTotals& totals, const LoadOptions& options, bo
 }
 
 std::string ReplacedText(uint64_t former) {
-  return "replaced " + Plural(former, "entry", "entries");
+  return "replaced " + CountedNoun(former, "entry", "entries");
 }
 
 std::string SummaryJson(const LoadTotals& totals, const LoadOptions& options,
@@ -153,11 +149,7 @@ std::string SummaryJson(const LoadTotals& totals, const LoadOptions& options,
     }
     json.EndArray();
   }
-  if (!totals.notes.empty()) {
-    json.Key("notes").BeginArray();
-    for (const std::string& note : totals.notes) json.String(note);
-    json.EndArray();
-  }
+  if (!totals.notes.empty()) json.Key("notes").Strings(totals.notes);
   json.Key("errors").BeginArray();
   for (const Rejects::Listed& line : rejects.listed()) {
     json.BeginObject().Key("file").String(Escaped(line.input)).Key("line").Number(line.line);

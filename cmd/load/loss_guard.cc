@@ -8,8 +8,8 @@ std::optional<Error> CheckExpectedRows(std::optional<uint64_t> expected, uint64_
                                        std::string_view consequence) {
   if (rows == expected.value_or(rows)) return std::nullopt;
   return Error{kExitUsage, "unexpected_rows",
-               StrCat("the input has ", Thousands(rows), rows == 1 ? " row" : " rows",
-                      ", but --expect is ", Thousands(expected.value_or(0))),
+               StrCat("the input has ", CountedNoun(rows, "row"), ", but --expect is ",
+                      Thousands(expected.value_or(0))),
                StrCat(consequence, " Check that the input is complete.")};
 }
 

@@ -185,8 +185,7 @@ std::string DescribeColumns(const TablePlan& plan, bool items, bool brief) {
   std::string text = brief ? "" : "; " + DescribeRoles(LabelsOf(plan), items);
   if (!shape.has_header) text += "; no header";
   if (shape.lines_above > 0) {
-    StrAppend(&text, "; skipped ", Thousands(shape.lines_above),
-              shape.lines_above == 1 ? " line" : " lines", " above the ",
+    StrAppend(&text, "; skipped ", CountedNoun(shape.lines_above, "line"), " above the ",
               shape.has_header ? "header" : "table");
   }
   std::vector<std::string> unused, discarded;

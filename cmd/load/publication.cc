@@ -28,8 +28,8 @@ std::optional<Error> Publication::Refusal(uint64_t rejected) {
   if (rejected > 0 && !options_.skip_named) {
     return Error{
         kExitPartial, "rejected",
-        StrCat("the collection is unchanged because ", Thousands(rejected),
-               rejected == 1 ? " line" : " lines", " of the list could not be stored"),
+        StrCat("the collection is unchanged because ", CountedNoun(rejected, "line"),
+               " of the list could not be stored"),
         "Fix the list and run the command again, or add --on-error skip to ignore such lines."};
   }
   return CheckMaxLoss(context_, generation_.Measure(&context_.client(), listed_blocks_),

@@ -65,11 +65,10 @@ void Rejects::Take(const std::string& input, const RejectedLine& line) {
   }
   if (line.written) return;
   Write(line.bytes);
-  Write(std::string_view(&terminator_, 1));
+  EndLine();
 }
 
-void Rejects::WritePiece(std::string_view piece) { Write(piece); }
-void Rejects::EndPieces() { Write(std::string_view(&terminator_, 1)); }
+void Rejects::EndLine() { Write(std::string_view(&terminator_, 1)); }
 
 void Rejects::Write(std::string_view bytes) {
   if (fd_ < 0) return;

@@ -40,9 +40,9 @@ class Rejects {
 
   // Lists a line, and writes it unless it has been written in pieces.
   void Take(const std::string& input, const RejectedLine& line);
-  // A piece of a line that is too long to be kept; EndPieces after the last one.
-  void WritePiece(std::string_view piece);
-  void EndPieces();
+  // A piece of a line that is too long to be kept; EndLine after the last one.
+  void Write(std::string_view bytes);
+  void EndLine();
 
   // Writes what is buffered. The first failure of writing, here or before.
   Status Finish();
@@ -50,7 +50,6 @@ class Rejects {
   const std::vector<Listed>& listed() const { return listed_; }
 
  private:
-  void Write(std::string_view bytes);
   void Flush();
 
   const std::function<void(std::string_view)> print_;

@@ -122,20 +122,14 @@ SearchKeys::SearchKeys(std::span<const std::string> secrets, RevokedKeys revoked
 std::string SearchKeys::Sign(std::optional<uint64_t> expires, const SearchScope& scope) const {
   JsonWriter json;
   json.BeginObject();
-  const auto list = [&json](std::string_view claim, const std::vector<std::string>& texts) {
-    if (texts.empty()) return;
-    json.Key(claim).BeginArray();
-    for (const std::string& text : texts) json.String(text);
-    json.EndArray();
-  };
   if (scope.collections.size() == 1) {  // the only form that release 0.2.0 accepts
     json.Key("collection").String(scope.collections.front());
-  } else {
-    list("collection", scope.collections);
+  } else if (!scope.collections.empty()) {
+    json.Key("collection").Strings(scope.collections);
   }
   if (expires) json.Key("exp").Number(*expires);
   if (!scope.id.empty()) json.Key("jti").String(scope.id);
-  list("tags", scope.tags);
+  if (!scope.tags.empty()) json.Key("tags").Strings(scope.tags);
   const std::string claims = json.EndObject().Take();
   const std::string message =
       StrCat(EncodeBase64Url(R"({"alg":"HS256","typ":"JWT"})"), ".", EncodeBase64Url(claims));
