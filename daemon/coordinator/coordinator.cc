@@ -12,7 +12,7 @@
 #include "daemon/coordinator/time_slice.h"
 #include "daemon/replication/ballot.h"
 #include "daemon/replication/lookup_operation.h"
-#include "daemon/replication/shards_operation.h"
+#include "daemon/replication/single_call.h"
 #include "daemon/replication/states_operation.h"
 #include "daemon/replication/write_operation.h"
 #include "daemon/search/count_operation.h"
@@ -466,10 +466,14 @@ Result<uint64_t> Coordinator::Count(std::string_view prefix, const CallOptions& 
 Result<std::vector<std::string>> Coordinator::ShardRootsOf(net::NodeNumber node,
                                                            const CallOptions& options) {
   if (const auto alone = parts_.EnterIfAlone()) return parts_.local->ShardRoots(options);
-  const auto shards =
-      std::make_shared<replication::ShardsOperation>(node, options.DeadlineMillis());
-  TRIFECTA_RETURN_IF_ERROR(Read(shards, options));
-  return shards->roots();
+  const auto call = std::make_shared<replication::SingleCall>(
+      node, net::ItemClass::kRead, replication::EncodeShardsRequest(), options.DeadlineMillis(),
+      "the node did not list its key prefixes in time");
+  TRIFECTA_RETURN_IF_ERROR(Read(call, options));
+  replication::ReplyHead head;
+  replication::ShardsReply reply;
+  TRIFECTA_RETURN_IF_ERROR(Decode(call->reply(), &head, &reply));
+  return std::move(reply.roots);
 }
 
 }  // namespace trifecta::daemon

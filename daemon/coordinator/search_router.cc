@@ -9,9 +9,9 @@
 #include "daemon/collections/local_read.h"
 #include "daemon/coordinator/merged_count.h"
 #include "daemon/coordinator/operation_runner.h"
-#include "daemon/replication/pause_operation.h"
 #include "daemon/replication/set_server.h"
 #include "daemon/replication/states_operation.h"
+#include "daemon/replication/timed_operation.h"
 #include "daemon/search/quorum_scan.h"
 #include "daemon/search/search_operation.h"
 #include "daemon/search/set_search.h"
@@ -401,7 +401,7 @@ void SearchRouter::AwaitCounter(const PendingPtr& search) {
   search->pinned.clear();
   search->result.page.Clear();
   parts_.start(
-      std::make_shared<replication::PauseOperation>(now + pause),
+      std::make_shared<replication::TimedOperation>(now + pause),
       [this, search] { Resume(search, &SearchRouter::Begin); }, nullptr);
 }
 

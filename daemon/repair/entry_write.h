@@ -31,14 +31,12 @@ class EntryWrite : public Operation {
   // Once done: ok, or kUnavailable with a sentence.
   const Status& status() const { return status_; }
 
+  // Requests go by the ring that it began with; owners that know a later one refuse them.
   void Start(ViewPtr view, Millis now, Actions* actions) override;
   void OnReply(uint32_t id, const Result<std::string_view>& reply, Millis now,
                Actions* actions) override;
-  // Requests under way go by the ring that it began with; owners that know a later one refuse them.
-  void OnView(ViewPtr, Millis, Actions*) override {}
   void OnTick(Millis now, Actions* actions) override;
   Millis next_due() const override { return done_ ? kNever : calls_.next_due(); }
-  bool answered() const override { return done_; }
   bool done() const override { return done_; }
 
  private:

@@ -109,10 +109,8 @@ class Exchange : public Operation {
   void Start(ViewPtr view, Millis now, Actions* actions) override;
   void OnReply(uint32_t id, const Result<std::string_view>& reply, Millis now,
                Actions* actions) override;
-  void OnView(ViewPtr, Millis, Actions*) override {}  // replies tell when the ring changed
   void OnTick(Millis now, Actions* actions) override;
   Millis next_due() const override;
-  bool answered() const override { return done_; }
   bool done() const override { return done_; }
 
  private:

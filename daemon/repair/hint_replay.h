@@ -57,7 +57,6 @@ class HintReplay : public Operation {
   void OnView(ViewPtr view, Millis now, Actions* actions) override;
   void OnTick(Millis now, Actions* actions) override;
   Millis next_due() const override;
-  bool answered() const override { return done_; }
   bool done() const override { return done_; }
 
  private:

@@ -65,7 +65,6 @@ class PartitionStream : public Operation {
   void OnView(ViewPtr view, Millis now, Actions* actions) override;
   void OnTick(Millis now, Actions* actions) override;
   Millis next_due() const override;
-  bool answered() const override { return done(); }
   bool done() const override { return phase_ == Phase::kEnded; }
 
  private:

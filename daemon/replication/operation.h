@@ -69,13 +69,13 @@ class Operation {
   virtual void OnReply(uint32_t id, const Result<std::string_view>& reply, Millis now,
                        Actions* actions) = 0;
   // The ring document that was asked for (Actions::pull_epoch) is in force, or a later one.
-  virtual void OnView(ViewPtr view, Millis now, Actions* actions) = 0;
+  virtual void OnView(ViewPtr /*view*/, Millis /*now*/, Actions* /*actions*/) {}
   // next_due() has come. Too early a call does nothing.
   virtual void OnTick(Millis now, Actions* actions) = 0;
 
   // When to call OnTick; kNever when only replies are waited for.
   virtual Millis next_due() const = 0;
-  virtual bool answered() const = 0;
+  virtual bool answered() const { return done(); }
   virtual bool done() const = 0;
 };
 

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "daemon/replication/message_fields.h"
-#include "daemon/replication/operation.h"
+#include "daemon/replication/timed_operation.h"
 #include "net/request_trace.h"
 
 namespace trifecta::replication {
@@ -18,47 +18,45 @@ using StartOperation =
     std::function<void(const std::shared_ptr<Operation>& operation, std::function<void()> answered,
                        net::RequestTrace* trace)>;
 
-class SingleCall : public Operation {
+// Its status is kTimeout if the node was silent. A refusal is kUnavailable.
+class SingleCall : public TimedOperation {
  public:
-  SingleCall(NodeNumber to, ItemClass item_class, std::string request, Millis deadline)
-      : to_(to), item_class_(item_class), deadline_(deadline), bytes_(std::move(request)) {}
+  // `timeout_message` is a literal.
+  SingleCall(NodeNumber to, ItemClass item_class, std::string request, Millis deadline,
+             const char* timeout_message = "no response in time")
+      : TimedOperation(deadline),
+        to_(to),
+        item_class_(item_class),
+        timeout_message_(timeout_message),
+        bytes_(std::move(request)) {}
 
-  // kTimeout if the node was silent. A refusal is kUnavailable.
-  const Status& status() const { return status_; }
   Refusal refusal() const { return head_.refusal; }
   // If the status is ok.
   std::string_view reply() const { return bytes_; }
 
   void Start(ViewPtr, Millis, Actions* actions) override {
-    actions->calls.push_back({1, to_, item_class_, std::exchange(bytes_, {}), deadline_});
+    actions->calls.push_back({1, to_, item_class_, std::exchange(bytes_, {}), end()});
   }
   void OnReply(uint32_t, const Result<std::string_view>& reply, Millis, Actions* actions) override {
-    if (std::exchange(answered_, true)) return;
-    status_ = reply.ok() ? ReadReplyHead(*reply, &head_).status() : reply.status();
-    if (!status_.ok()) return;
+    if (done()) return;
+    const Status status = reply.ok() ? ReadReplyHead(*reply, &head_).status() : reply.status();
+    if (!status.ok()) return Finish(status);
     bytes_ = *reply;
-    if (head_.refusal != Refusal::kNone) status_ = {StatusCode::kUnavailable, head_.text};
+    Finish(head_.refusal == Refusal::kNone ? status : Status(StatusCode::kUnavailable, head_.text));
     if (head_.refusal != Refusal::kStale) return;
     actions->pull_from = to_;
     actions->pull_epoch = head_.epoch;
   }
-  void OnView(ViewPtr, Millis, Actions*) override {}
-  void OnTick(Millis now, Actions* actions) override {
-    if (now >= deadline_)
-      OnReply(1, Status(StatusCode::kTimeout, "no response in time"), now, actions);
+  void OnTick(Millis now, Actions*) override {
+    if (now >= end()) Finish({StatusCode::kTimeout, timeout_message_});
   }
-  Millis next_due() const override { return answered_ ? kNever : deadline_; }
-  bool answered() const override { return answered_; }
-  bool done() const override { return answered_; }
 
  private:
   const NodeNumber to_;
   const ItemClass item_class_;
-  const Millis deadline_;
+  const char* const timeout_message_;
   std::string bytes_;  // the request, and then the reply
   ReplyHead head_;
-  Status status_{StatusCode::kCancelled, "no response"};
-  bool answered_ = false;
 };
 
 }  // namespace trifecta::replication

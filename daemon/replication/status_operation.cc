@@ -7,26 +7,21 @@ namespace trifecta::replication {
 void StatusOperation::Start(ViewPtr view, Millis, Actions* actions) {
   for (const NodeView& node : view->nodes) {
     if (!node.live) continue;
-    const auto id = static_cast<uint32_t>(asked_.size());
-    asked_.push_back(node.number);
-    actions->calls.push_back({id, node.number, ItemClass::kRead, request_, deadline_});
+    actions->calls.push_back({node.number, node.number, ItemClass::kRead, request_, end()});
+    ++waiting_;
   }
-  waiting_ = asked_.size();
+  if (waiting_ == 0) Finish(Status::Ok());
 }
 
 void StatusOperation::OnReply(uint32_t id, const Result<std::string_view>& reply, Millis,
                               Actions*) {
-  if (waiting_ == 0) return;
-  --waiting_;
+  if (done()) return;
+  if (--waiting_ == 0) Finish(Status::Ok());
   if (!reply.ok()) return;
   ReplyHead head;
   StatusReply status;
   if (!Decode(*reply, &head, &status).ok() || head.refusal != Refusal::kNone) return;
-  replies_[asked_.at(id)] = std::move(status);
-}
-
-void StatusOperation::OnTick(Millis now, Actions*) {
-  if (now >= deadline_) waiting_ = 0;
+  replies_[static_cast<NodeNumber>(id)] = std::move(status);
 }
 
 }  // namespace trifecta::replication

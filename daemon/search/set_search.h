@@ -43,10 +43,8 @@ class SetSearch : public Operation {
   void Start(ViewPtr view, Millis now, Actions* actions) override;
   void OnReply(uint32_t id, const Result<std::string_view>& reply, Millis now,
                Actions* actions) override;
-  void OnView(ViewPtr, Millis, Actions*) override {}
   void OnTick(Millis now, Actions* actions) override;
   Millis next_due() const override;
-  bool answered() const override { return answered_; }
   bool done() const override { return answered_; }
 
   // The rest is for an answered search.

@@ -16,14 +16,6 @@ void PullLaterRing(NodeNumber from, const ReplyHead& head, net::Epoch own, Actio
 
 }  // namespace
 
-void TimedOperation::OnTick(Millis now, Actions* /*actions*/) {
-  if (now >= end_) Finish({StatusCode::kUnavailable, "timed out waiting for other nodes"});
-}
-
-void TimedOperation::Finish(Status status) {
-  if (!std::exchange(done_, true)) status_ = std::move(status);
-}
-
 BallotOperation::BallotOperation(ViewPtr view, BallotRequest request, Millis deadline)
     : TimedOperation(deadline), view_(std::move(view)), request_(std::move(request)) {}
 

@@ -7,37 +7,10 @@
 #include <utility>
 #include <vector>
 
-#include "daemon/replication/operation.h"
+#include "daemon/replication/timed_operation.h"
 #include "daemon/update/update_messages.h"
 
 namespace trifecta::replication {
-
-// Ends at a given time, unless a subclass finishes earlier. By itself it is a pause.
-class TimedOperation : public Operation {
- public:
-  explicit TimedOperation(Millis end) : end_(end) {}
-
-  // kUnavailable if the time ran out.
-  const Status& status() const { return status_; }
-
-  void Start(ViewPtr, Millis, Actions*) override {}
-  void OnReply(uint32_t, const Result<std::string_view>&, Millis, Actions*) override {}
-  void OnView(ViewPtr, Millis, Actions*) final {}
-  void OnTick(Millis now, Actions* actions) override;
-  Millis next_due() const override { return done_ ? kNever : end_; }
-  bool answered() const final { return done_; }
-  bool done() const final { return done_; }
-
- protected:
-  Millis end() const { return end_; }
-  // Only the first call counts.
-  void Finish(Status status);
-
- private:
-  const Millis end_;
-  Status status_;
-  bool done_ = false;
-};
 
 // Sends a probe or a ballot to the replicas of a set. It needs enough of each list to intersect
 // every write quorum, and every other takeover.
