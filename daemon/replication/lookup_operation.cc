@@ -6,9 +6,8 @@
 
 namespace trifecta::replication {
 
-LookupOperation::LookupOperation(std::string_view word, Consistency consistency, Millis deadline,
-                                 Millis hedge)
-    : StatesOperation({&word, 1}, deadline, consistency, {}, hedge) {}
+LookupOperation::LookupOperation(std::string_view word, Consistency consistency, Millis deadline)
+    : StatesOperation({&word, 1}, deadline, consistency) {}
 
 void LookupOperation::Begin(Millis now, Actions* actions) {
   holders_.clear();
@@ -67,7 +66,7 @@ void LookupOperation::BeginRepair(Millis now, Actions* actions) {
   for (Holder& holder : holders_) {
     if (holder.also) WriteTo(&holder, actions);
   }
-  widen_at_ = now + context().options().hedge;
+  widen_at_ = now + kHedgeDefault;
 }
 
 void LookupOperation::WriteTo(Holder* holder, Actions* actions) {

@@ -14,9 +14,8 @@ namespace trifecta::replication {
 
 class LookupOperation : public StatesOperation {
  public:
-  // `word` is a valid one, and copied. `deadline` is absolute, `hedge` as in ReadOptions.
-  LookupOperation(std::string_view word, Consistency consistency, Millis deadline,
-                  Millis hedge = kHedgeDefault);
+  // `word` is a valid one, and copied. `deadline` is absolute.
+  LookupOperation(std::string_view word, Consistency consistency, Millis deadline);
 
   // Once answered with an ok status.
   const Lookup& lookup() const { return states().front(); }

@@ -22,7 +22,7 @@ void ReadContext::Ask(ReadCover* cover, size_t source, std::string request, Mill
   const uint32_t call = Send(cover->source(source).node, ItemClass::kRead, std::move(request),
                              options_.deadline, actions);
   const Millis hedge =
-      std::max(options_.hedge, 2 * view_->Find(cover->source(source).node)->round_trip);
+      std::max(kHedgeDefault, 2 * view_->Find(cover->source(source).node)->round_trip);
   cover->Asked(source, call, now + hedge, EndOfPatience(now, options_.deadline));
 }
 

@@ -32,7 +32,6 @@ Millis EndOfPatience(Millis now, Millis deadline);
 struct ReadOptions {
   Consistency consistency = Consistency::kQuorum;
   Millis deadline = kNever;
-  Millis hedge = kHedgeDefault;
 };
 
 class ReadContext {

@@ -14,8 +14,8 @@ bool IsComplete(const StatesReply& reply, size_t asked) {
 }
 
 StatesOperation::StatesOperation(std::span<const std::string_view> words, Millis deadline,
-                                 Consistency consistency, const Ballot& ballot, Millis hedge)
-    : ReadOperation({consistency, deadline, hedge}), ballot_(ballot) {
+                                 Consistency consistency, const Ballot& ballot)
+    : ReadOperation({consistency, deadline}), ballot_(ballot) {
   size_t bytes = 0;
   for (const std::string_view word : words) bytes += word.size();
   bytes_.reserve(bytes);

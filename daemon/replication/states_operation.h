@@ -15,8 +15,7 @@ class StatesOperation : public ReadOperation {
  public:
   // The words are valid and copied, at most kWriteEntriesMax. `deadline` is absolute.
   StatesOperation(std::span<const std::string_view> words, Millis deadline,
-                  Consistency consistency = Consistency::kQuorum, const Ballot& ballot = {},
-                  Millis hedge = kHedgeDefault);
+                  Consistency consistency = Consistency::kQuorum, const Ballot& ballot = {});
 
   // Once answered with an ok status: one for each word, in order. If the values exceed
   // kStatesValueBytesMax, only for the first words, but for at least one.

@@ -22,9 +22,8 @@ bool CountOperation::Scan::Take(const Entry& entry) {
 
 size_t CountOperation::Scan::wanted() const { return kPageEntriesMax; }
 
-CountOperation::CountOperation(std::string_view prefix, Consistency consistency, Millis deadline,
-                               Millis hedge)
-    : ReadOperation({consistency, deadline, hedge}), prefix_(prefix) {}
+CountOperation::CountOperation(std::string_view prefix, Consistency consistency, Millis deadline)
+    : ReadOperation({consistency, deadline}), prefix_(prefix) {}
 
 void CountOperation::Begin(Millis now, Actions* actions) {
   count_ = 0;

@@ -24,8 +24,7 @@ inline constexpr size_t kCountScansAtOnce = 8;
 class CountOperation : public ReadOperation {
  public:
   // `prefix` is copied; `deadline` is absolute.
-  CountOperation(std::string_view prefix, Consistency consistency, Millis deadline,
-                 Millis hedge = kHedgeDefault);
+  CountOperation(std::string_view prefix, Consistency consistency, Millis deadline);
 
   // Once answered with an ok status.
   uint64_t count() const { return count_; }

@@ -12,10 +12,8 @@
 namespace trifecta::replication {
 
 SearchOperation::SearchOperation(const storage::SearchPlan& plan, bool partial,
-                                 Consistency consistency, Millis deadline, Millis hedge)
-    : ReadOperation({consistency, deadline, hedge}),
-      plan_(InOwnKeySpace(plan)),
-      partial_(partial) {}
+                                 Consistency consistency, Millis deadline)
+    : ReadOperation({consistency, deadline}), plan_(InOwnKeySpace(plan)), partial_(partial) {}
 
 void SearchOperation::Begin(Millis now, Actions* actions) {
   page_.Clear();

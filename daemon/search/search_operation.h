@@ -34,7 +34,7 @@ class SearchOperation : public ReadOperation, private QuorumScanSink {
  public:
   // `partial`: goes on without partitions that cannot be read. `deadline` is absolute.
   SearchOperation(const storage::SearchPlan& plan, bool partial, Consistency consistency,
-                  Millis deadline, Millis hedge = kHedgeDefault);
+                  Millis deadline);
 
   // Makes it list all entries in which the replicas differ, and leave their repair to the caller.
   void LeaveRepairs() { leaves_repairs_ = true; }

@@ -36,7 +36,7 @@ void DeliverTo(MiniCluster* cluster, NodeNumber node) {
 
 LookupOperation LookupOf(std::string_view word, const MiniCluster& cluster,
                          Consistency consistency = Consistency::kQuorum) {
-  return {word, consistency, cluster.now() + 1'000, 20};
+  return {word, consistency, cluster.now() + 1'000};
 }
 
 }  // namespace
