@@ -290,23 +290,10 @@ void Exchange::SendPushes(Millis now, Actions* actions) {
     Job job;
     job.kind = JobKind::kPush;
     job.pushed = batch.size();
-    job.request = Encode(WriteOf(batch));
+    job.request = Encode(FencedWrite(*view_->ring, {batch.begin(), batch.end()}));
     Send(std::move(job), now, actions);
   }
   push_.Clear();
-}
-
-WriteRequest Exchange::WriteOf(std::span<const Entry> entries) const {
-  std::set<uint32_t> partitions;
-  for (const Entry& entry : entries) {
-    partitions.insert(view_->PartitionOfWord(entry.word));
-  }
-  WriteRequest request;
-  for (const uint32_t partition : partitions) {
-    request.fences.push_back({partition, view_->partition(partition).changed});
-  }
-  request.entries.assign(entries.begin(), entries.end());
-  return request;
 }
 
 void Exchange::End(Millis now, Actions* actions) {

@@ -12,7 +12,6 @@
 #include <cstdint>
 #include <deque>
 #include <memory>
-#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -152,7 +151,6 @@ class Exchange : public Operation {
   void ChooseFences();
 
   Status WritePulled();
-  WriteRequest WriteOf(std::span<const Entry> entries) const;
   void SendPushes(Millis now, Actions* actions);
   void End(Millis now, Actions* actions);
   void End(Status status);

@@ -35,14 +35,13 @@ void HintReplay::SendBatch(Millis now, Actions* actions) {
   due_ = kNever;
   wants_view_ = false;
   sent_at_ = now;
-  std::map<NodeNumber, Share> shares;
+  std::map<NodeNumber, WriteRequest> shares;
   if (!Divide(&shares)) {
     return End(
         {StatusCode::kUnavailable, StrCat("words hinted for node ", target_,
                                           " have moved to other replicas, all of which are down")});
   }
-  for (auto& [node, share] : shares) {
-    WriteRequest request{std::move(share.fences), 0, std::move(share.entries)};
+  for (const auto& [node, request] : shares) {
     calls_.Send(node, Encode(request), {}, now + kHintPatience, actions);
   }
 }
@@ -54,7 +53,7 @@ std::vector<NodeNumber> HintReplay::ReceiversOf(uint32_t partition) const {
   return owners;
 }
 
-bool HintReplay::Divide(std::map<NodeNumber, Share>* shares) const {
+bool HintReplay::Divide(std::map<NodeNumber, WriteRequest>* shares) const {
   std::map<uint32_t, std::vector<Entry>> by_partition;
   for (size_t i = 0; i < batch_.entries.size(); ++i) {
     const Entry entry = batch_.entries.entry(i);
@@ -64,7 +63,7 @@ bool HintReplay::Divide(std::map<NodeNumber, Share>* shares) const {
     const std::vector<NodeNumber> receivers = ReceiversOf(partition);
     if (receivers.empty()) return false;
     for (const NodeNumber node : receivers) {
-      Share& share = (*shares)[node];
+      WriteRequest& share = (*shares)[node];
       share.fences.push_back({partition, view_->partition(partition).changed});
       share.entries.insert(share.entries.end(), entries.begin(), entries.end());
     }

@@ -61,17 +61,12 @@ class HintReplay : public Operation {
 
  private:
   struct Nothing {};
-  // What one node gets of the batch.
-  struct Share {
-    std::vector<PartitionFence> fences;
-    std::vector<Entry> entries;
-  };
 
   // Takes the next batch, if it is time for it.
   void Next(Millis now, Actions* actions);
   void SendBatch(Millis now, Actions* actions);
   // Which node gets which hints, by the ring in force; false when a word has no owner that is up.
-  bool Divide(std::map<NodeNumber, Share>* shares) const;
+  bool Divide(std::map<NodeNumber, WriteRequest>* shares) const;
   std::vector<NodeNumber> ReceiversOf(uint32_t partition) const;
   // The batch is sent anew at `due`, or with a later view.
   void Retry(Millis due, Status why);

@@ -72,10 +72,7 @@ void LookupOperation::BeginRepair(Millis now, Actions* actions) {
 void LookupOperation::WriteTo(Holder* holder, Actions* actions) {
   if (holder->asked || !view().IsLive(holder->node)) return;
   holder->asked = true;
-  WriteRequest request;
-  request.fences = {
-      {cover().partitions().front(), view().partition(cover().partitions().front()).changed}};
-  request.entries = {{words().front(), lookup()}};
+  const WriteRequest request = FencedWrite(*view().ring, {Entry(words().front(), lookup())});
   holder->call = context().Send(holder->node, ItemClass::kWrite, Encode(request),
                                 context().options().deadline, actions);
 }

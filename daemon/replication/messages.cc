@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <set>
 
 #include "daemon/replication/message_fields.h"
 #include "daemon/replication/veil_mask.h"
@@ -246,6 +247,15 @@ Result<RequestKind> KindOf(std::string_view request) {
                   StrCat("unsupported request: version ", version, " and kind ", kind));
   }
   return static_cast<RequestKind>(kind);
+}
+
+WriteRequest FencedWrite(const net::Ring& ring, std::vector<Entry> entries) {
+  std::set<PartitionFence> fences;
+  for (const Entry& entry : entries) {
+    const uint32_t partition = ring.PartitionOf(entry.word);
+    fences.insert({partition, ring.partitions[partition].changed});
+  }
+  return {.fences = {fences.begin(), fences.end()}, .entries = std::move(entries)};
 }
 
 std::string Encode(const WriteRequest& request) {

@@ -71,6 +71,9 @@ struct WriteRequest {
   Ballot ballot{};  // if the entries are results of updates
 };
 
+// A request with the fences that the entries have in `ring`.
+WriteRequest FencedWrite(const net::Ring& ring, std::vector<Entry> entries);
+
 // What a replica did with an entry.
 struct EntryOutcome {
   bool existed = false;  // a live word was there

@@ -177,8 +177,7 @@ void MergedScan::NoteStale(std::span<const size_t> sources, const Entry& merged)
     if (has_all(source) || !scanned) continue;
     const size_t index = PartitionIndex(word);
     if (index == ReadCover::kNone || !cover_.AnswersFor(source, index)) continue;
-    stale_.push_back(
-        {cover_.source(source).node, cover_.partitions()[index], std::string(word), merged});
+    stale_.push_back({cover_.source(source).node, std::string(word), merged});
     noted = true;
   }
   if (noted) ++stale_words_;

@@ -32,7 +32,6 @@ class QuorumScanSink {
 // An owner that has answered without something that another one has of a word of its own.
 struct StaleOwner {
   NodeNumber node = net::kNoNodeNumber;
-  uint32_t partition = 0;
   std::string word;
   WordState state;  // what the replicas that were asked hold together
 };

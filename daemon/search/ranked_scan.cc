@@ -279,8 +279,7 @@ void RankedScan::NoteStale(Candidate* stale) {
   for (const auto& [source, held] : candidate.told) {
     if (held.known && !Adds(candidate.merged, held)) continue;
     if (!cover_.AnswersFor(source, candidate.index)) continue;
-    stale_.push_back({cover_.source(source).node, cover_.partitions()[candidate.index],
-                      std::string(candidate.word), candidate.merged});
+    stale_.push_back({cover_.source(source).node, std::string(candidate.word), candidate.merged});
   }
 }
 

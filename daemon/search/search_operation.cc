@@ -104,23 +104,13 @@ void SearchOperation::AnswerAndRepair(Millis now, Actions* actions) {
   std::sort(missing_.begin(), missing_.end());
   Answer(Status::Ok());
   if (leaves_repairs_) return;
-  struct Writes {
-    std::set<uint32_t> partitions;
-    WriteRequest request;
-  };
-  std::map<NodeNumber, Writes> by_node;
-  for (const StaleOwner& stale : stale_) {
-    Writes& writes = by_node[stale.node];
-    writes.partitions.insert(stale.partition);
-    writes.request.entries.emplace_back(stale.word, stale.state);
-  }
+  std::map<NodeNumber, std::vector<Entry>> by_node;
+  for (const StaleOwner& stale : stale_) by_node[stale.node].emplace_back(stale.word, stale.state);
   repairs_due_ = now + kSearchRepairPatience;
-  for (auto& [node, writes] : by_node) {
-    for (const uint32_t partition : writes.partitions) {
-      writes.request.fences.push_back({partition, view().partition(partition).changed});
-    }
-    repairs_.insert(context().Send(node, ItemClass::kBackground, Encode(writes.request),
-                                   repairs_due_, actions));
+  for (auto& [node, entries] : by_node) {
+    const WriteRequest request = FencedWrite(*view().ring, std::move(entries));
+    repairs_.insert(
+        context().Send(node, ItemClass::kBackground, Encode(request), repairs_due_, actions));
   }
 }
 
