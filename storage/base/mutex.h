@@ -23,8 +23,6 @@
 #define TRIFECTA_REQUIRES(...) TRIFECTA_THREAD_ANNOTATION(requires_capability(__VA_ARGS__))
 #define TRIFECTA_EXCLUDES(...) TRIFECTA_THREAD_ANNOTATION(locks_excluded(__VA_ARGS__))
 #define TRIFECTA_RETURN_CAPABILITY(x) TRIFECTA_THREAD_ANNOTATION(lock_returned(x))
-// For the few functions whose locking the analysis cannot follow; each says why.
-#define TRIFECTA_NO_THREAD_SAFETY_ANALYSIS TRIFECTA_THREAD_ANNOTATION(no_thread_safety_analysis)
 
 namespace trifecta {
 

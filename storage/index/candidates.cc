@@ -66,10 +66,6 @@ size_t Candidates::Mark(PostingCursor* list, Lanes* lanes) {
   return 2 + std::min(reading, seeking) / kRanksPerStep;
 }
 
-void Candidates::Mark(std::span<const uint32_t> list, Lanes* lanes) {
-  std::ranges::for_each(list, MarkerOf(lanes));
-}
-
 void Candidates::Keep(std::span<const Lanes> lanes) {
   size_t kept = 0;
   VisitBits(lanes, [&](uint32_t lane) { ranks_[kept++] = ranks_[lane]; });

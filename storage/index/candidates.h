@@ -45,10 +45,9 @@ class Candidates {
     return count < kLaneCount ? (Lanes{1} << count) - 1 : kAllLanes;
   }
 
-  // These add the candidates that a list has to `lanes`, which has words(). The batch is not empty.
-  // The first advances the list, and returns its work in the steps of Deadline.
+  // Adds the candidates that a list has to `lanes`, which has words(). The batch is not empty.
+  // Advances the list, and returns the work in the steps of Deadline.
   size_t Mark(PostingCursor* list, Lanes* lanes);
-  void Mark(std::span<const uint32_t> list, Lanes* lanes);
 
   // Removes the other candidates.
   void Keep(std::span<const Lanes> lanes);

@@ -10,13 +10,6 @@ void TabletsCursor::SkipEmpty() {
   }
 }
 
-void TabletsCursor::Seek(std::string_view key) {
-  BeginSeek(key);
-  while (StepSeek()) {
-  }
-  FinishSeek(key);
-}
-
 void TabletsCursor::BeginSeek(std::string_view key) {
   entered_ = true;
   probe_.reset();

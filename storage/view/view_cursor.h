@@ -21,8 +21,7 @@ namespace trifecta::storage {
 class TabletsCursor {
  public:
   explicit TabletsCursor(const TabletMap* tablets) : tablets_(tablets) {}
-  void Seek(std::string_view key);
-  // The same in steps (storage/tablet/base_probe.h), until StepSeek gives false.
+  // Seeks in steps (storage/tablet/base_probe.h), until StepSeek gives false.
   void BeginSeek(std::string_view key);
   bool StepSeek();
   void FinishSeek(std::string_view key);
@@ -40,7 +39,7 @@ class TabletsCursor {
   size_t index_ = 0;
   bool entered_ = true;  // the entry is the first that was read of its file
   std::optional<TabletCursor> cursor_;
-  std::optional<BaseProbe> probe_;  // of a Seek in steps
+  std::optional<BaseProbe> probe_;  // of the seek
 };
 
 // The same in descending order.
