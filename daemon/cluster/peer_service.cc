@@ -38,10 +38,7 @@ std::chrono::steady_clock::time_point StopTimeOf(const PeerCall& call,
   return call.deadline - std::min(kMarginMax, (call.deadline - now) / 3);
 }
 
-bool IsBehind(std::string_view reply) {
-  const Result<Refusal> refusal = replication::RefusalOf(reply);
-  return refusal.ok() && *refusal == Refusal::kBehind;
-}
+bool IsBehind(std::string_view reply) { return HasRefusal(reply, Refusal::kBehind); }
 
 }  // namespace
 

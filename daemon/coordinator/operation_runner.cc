@@ -56,8 +56,7 @@ Millis MillisOf(steady_clock::time_point time) {
 std::string_view ResultOf(const Result<std::string_view>& reply) {
   if (reply.status().code() == StatusCode::kTimeout) return "timeout";
   if (!reply.ok()) return "failed";
-  const Result<replication::Refusal> refusal = replication::RefusalOf(*reply);
-  return refusal.ok() && *refusal == replication::Refusal::kNone ? "ok" : "refused";
+  return HasRefusal(*reply, replication::Refusal::kNone) ? "ok" : "refused";
 }
 
 }  // namespace

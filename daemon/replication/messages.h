@@ -260,8 +260,8 @@ struct ReplyHead {
 };
 
 std::string EncodeRefusal(const ReplyHead& head);
-// What any reply refuses with. kDataDamaged for bytes that are not a reply.
-Result<Refusal> RefusalOf(std::string_view reply);
+// Whether the head of any reply has this refusal. False for bytes that are not a reply.
+bool HasRefusal(std::string_view reply, Refusal refusal);
 std::string Encode(const ReplyHead& head, const WriteReply& reply);
 std::string Encode(const ReplyHead& head, const StatesReply& reply);
 std::string Encode(const ReplyHead& head, const ScanReply& reply);

@@ -237,12 +237,9 @@ std::string EncodeRefusal(const ReplyHead& head) {
   return bytes;
 }
 
-Result<Refusal> RefusalOf(std::string_view reply) {
+bool HasRefusal(std::string_view reply, Refusal refusal) {
   ReplyHead head;
-  const FieldReader from = ReadReplyHead(reply, &head);
-  if (!from.ok())
-    return Status(StatusCode::kDataDamaged, "malformed replica reply: missing header");
-  return head.refusal;
+  return ReadReplyHead(reply, &head).ok() && head.refusal == refusal;
 }
 
 std::string Encode(const ReplyHead& head, const WriteReply& reply) {

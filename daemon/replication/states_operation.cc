@@ -69,9 +69,8 @@ void StatesOperation::TakeReply(uint32_t id, const Result<std::string_view>& rep
   if (source == ReadCover::kNone) return;
   const bool taken = context().Accept(reply, &cover_, source, now, actions, &replies_[source]);
   if (!taken && reply.ok()) {
-    const Result<Refusal> refusal = RefusalOf(*reply);
-    met_damage_ |= refusal.ok() && *refusal == Refusal::kDamaged;
-    if (refusal.ok() && *refusal == Refusal::kNotAdding) {
+    met_damage_ |= HasRefusal(*reply, Refusal::kDamaged);
+    if (HasRefusal(*reply, Refusal::kNotAdding)) {
       return Answer({StatusCode::kUnavailable, "a replica has promised a later ballot"});
     }
   }

@@ -50,8 +50,7 @@ std::vector<uint32_t> PartitionsToSearch(const net::Ring& ring, const storage::S
 
 bool QuorumScan::AcceptCharged(size_t source, const Result<std::string_view>& reply, Millis now,
                                Actions* actions, ScanReply* words) {
-  const Result<Refusal> refusal = reply.ok() ? RefusalOf(*reply) : reply.status();
-  if (refusal.ok() && *refusal == Refusal::kOverBudget) {
+  if (reply.ok() && HasRefusal(*reply, Refusal::kOverBudget)) {
     status_ = ExhaustBudget(spec_.plan);
   } else if (context_->Accept(reply, &cover_, source, now, actions, words)) {
     status_ = ChargeForPeer(spec_.plan, words->spent, words->page);
