@@ -16,12 +16,9 @@ namespace {
 constexpr uint64_t kShortTail = RecentItems::kShortTail;
 
 bool AsksOnlyForMarks(const ItemQuery& query) {
-  const auto is_mark = [](const Clause& one) {
-    return one.kind == Clause::kAnyMark || one.kind == Clause::kNoMark;
-  };
   const auto& clauses = query.clauses().list();
   return query.text().empty() && query.relevance() == nullptr && !clauses.empty() &&
-         std::ranges::all_of(clauses, is_mark);
+         std::ranges::all_of(clauses, &Clause::has_marks);
 }
 
 // Its checkpoint indexes it.

@@ -1,7 +1,6 @@
 #include "storage/base/location.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <cstdlib>
 
@@ -17,11 +16,9 @@ Result<int32_t> ParseCoordinate(std::string_view text, std::string_view name, in
   text = text.substr(0, text.find_last_not_of(' ') + 1);
   text.remove_prefix(std::min(text.size(), text.find_first_not_of(' ')));
   if (text.starts_with('+') && !text.starts_with("+-")) text.remove_prefix(1);
-  double degrees = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), degrees);
-  if (error == std::errc() && end == text.data() + text.size() &&
-      std::abs(degrees) <= static_cast<double>(most))
-    return static_cast<int32_t>(std::lround(degrees * Location::kDegree));
+  const std::optional<double> degrees = ParseDecimal<double>(text);
+  if (degrees && std::abs(*degrees) <= static_cast<double>(most))
+    return static_cast<int32_t>(std::lround(*degrees * Location::kDegree));
   return InvalidArgument(StrCat("the ", name, " must be a number from -", most, " to ", most));
 }
 

@@ -9,10 +9,8 @@ namespace trifecta {
 
 RangeIndex::RangeIndex(std::vector<std::string> lows) : lows_(std::move(lows)) {
   if (lows_.empty()) return;
-  const std::string_view first = lows_.front(), last = lows_.back();
-  size_t same = 0;
-  while (same < first.size() && same < last.size() && first[same] == last[same]) ++same;
-  shared_ = first.substr(0, same);
+  const size_t same = SharedLength(lows_.front(), lows_.back());
+  shared_ = lows_.front().substr(0, same);
   heads_.reserve(lows_.size());
   for (const std::string& low : lows_)
     heads_.push_back(WordHead(std::string_view(low).substr(same)));

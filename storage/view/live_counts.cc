@@ -2,23 +2,9 @@
 
 #include <algorithm>
 
+#include "storage/base/bisect.h"
+
 namespace trifecta::storage {
-namespace {
-
-// Asks `is_behind` of numbers between the two as a binary search does.
-template <typename IsBehind>
-void AskBetween(size_t begin, size_t end, IsBehind is_behind) {
-  while (begin < end) {
-    const size_t middle = begin + (end - begin) / 2;
-    if (is_behind(middle)) {
-      begin = middle + 1;
-    } else {
-      end = middle;
-    }
-  }
-}
-
-}  // namespace
 
 int64_t LiveCounts::ChangeBetween(std::string_view begin, std::string_view end) const {
   int64_t change = view_.active.LiveChange(begin, end);
@@ -75,8 +61,9 @@ bool LiveSearch::IsBehind(std::string_view key) {
 
 void LiveSearch::NarrowToTablet() {
   const TabletMap& tablets = view_.tablets;
-  AskBetween(1, tablets.size(),
-             [&](size_t i) { return IsBehind(tablets[i]->record.low, tablets.LiveBefore(i)); });
+  FirstNotBefore(static_cast<uint32_t>(tablets.size() - 1), [&](size_t i) {
+    return IsBehind(tablets[i + 1]->record.low, tablets.LiveBefore(i + 1));
+  });
 }
 
 void LiveSearch::NarrowToPage(size_t tablet, size_t layer) {
@@ -84,7 +71,7 @@ void LiveSearch::NarrowToPage(size_t tablet, size_t layer) {
   status_ = file->UseIndex();
   if (!status_.ok()) return;
   BaseCursor cursor(file);
-  AskBetween(0, file->samples(), [&](size_t i) {
+  FirstNotBefore(static_cast<uint32_t>(file->samples()), [&](size_t i) {
     if (!status_.ok()) return false;
     cursor.SeekSample(i);
     if (!cursor.valid()) {
@@ -98,7 +85,8 @@ void LiveSearch::NarrowToPage(size_t tablet, size_t layer) {
 
 void LiveSearch::NarrowInMemtables() {
   const auto is_behind = [this](std::string_view key) { return IsBehind(key); };
-  AskBetween(0, view_.active.size(), [&](size_t i) { return IsBehind(view_.active[i].low); });
+  FirstNotBefore(static_cast<uint32_t>(view_.active.size()),
+                 [&](size_t i) { return IsBehind(view_.active[i].low); });
   view_.active.For(low_)->Bisect(is_behind);
   if (view_.frozen != nullptr) view_.frozen->Bisect(is_behind);
 }

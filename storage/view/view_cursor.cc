@@ -46,19 +46,11 @@ void ReverseTabletsCursor::SkipEmpty() {
   }
 }
 
-void ReverseTabletsCursor::SeekBefore(std::string_view key) {
+void ReverseTabletsCursor::Seek(std::optional<std::string_view> key) {
   if (tablets_->empty()) return;
-  index_ = tablets_->IndexFor(key);
+  index_ = key.has_value() ? tablets_->IndexFor(*key) : tablets_->size() - 1;
   cursor_.emplace((*tablets_)[index_].get());
   cursor_->Seek(key);
-  SkipEmpty();
-}
-
-void ReverseTabletsCursor::SeekToLast() {
-  if (tablets_->empty()) return;
-  index_ = tablets_->size() - 1;
-  cursor_.emplace((*tablets_)[index_].get());
-  cursor_->Seek(std::nullopt);
   SkipEmpty();
 }
 

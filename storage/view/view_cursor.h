@@ -46,8 +46,8 @@ class TabletsCursor {
 class ReverseTabletsCursor {
  public:
   explicit ReverseTabletsCursor(const TabletMap* tablets) : tablets_(tablets) {}
-  void SeekBefore(std::string_view key);
-  void SeekToLast();
+  // To the last entry below `key`, or without a key, to the very last.
+  void Seek(std::optional<std::string_view> key);
   void Next();
   bool valid() const { return cursor_.has_value() && cursor_->valid(); }
   const BaseReverseCursor& entry() const { return cursor_->entry(); }
@@ -145,10 +145,7 @@ class MergingCursor {
     const size_t common = SharedLength(base, newer, shared_);
     common_ = common;
     if (common == base.size() && common == newer.size()) return;  // both have it
-    const bool less = common == newer.size() ||
-                      (common < base.size() &&
-                       static_cast<uint8_t>(newer[common]) < static_cast<uint8_t>(base[common]));
-    from_newer_ = Direction::Before(less ? -1 : 1);
+    from_newer_ = Direction::Before(IsBelow(newer, base, common) ? -1 : 1);
     from_base_ = !from_newer_;
   }
 
@@ -192,7 +189,7 @@ struct Descending {
                       ReverseTabletsCursor* tablets, std::optional<std::string_view> key) {
     if (active != nullptr) Seek(active, key);
     if (frozen != nullptr) Seek(frozen, key);
-    Seek(tablets, key);
+    tablets->Seek(key);
   }
   template <typename Cursor>
   static void Seek(Cursor* cursor, std::optional<std::string_view> key) {
