@@ -50,12 +50,7 @@ class FolderCheck {
     summary.collections = tally_.Summaries();
     for (const CollectionSummary& collection : summary.collections)
       summary.words += collection.words;
-    if (has_node_) TRIFECTA_RETURN_IF_ERROR(CheckNodeFile(report_));
-    if (has_clock_) TRIFECTA_RETURN_IF_ERROR(CheckClockFile(report_));
-    if (has_incarnation_) TRIFECTA_RETURN_IF_ERROR(CheckIncarnationFile(report_));
-    if (has_ring_) TRIFECTA_RETURN_IF_ERROR(CheckRingFile(report_));
-    if (has_marks_) TRIFECTA_RETURN_IF_ERROR(CheckMarksFile(report_));
-    return Status::Ok();
+    return CheckNodeFiles(report_, node_files_);
   }
 
  private:
@@ -79,12 +74,10 @@ class FolderCheck {
         continue;
       }
       any = true;
-      has_node_ |= name == kNodeFile;
-      has_clock_ |= name == kClockFile;
-      has_incarnation_ |= name == kIncarnationFile;
-      has_ring_ |= name == kRingFile;
-      has_marks_ |= name == kMarksFile;
-      if (!parsed) continue;
+      if (!parsed) {
+        node_files_.push_back(name);
+        continue;
+      }
       if (parsed->kind == FileKind::kLog) logs_.push_back(name);
       if (parsed->kind == FileKind::kManifest) manifests_.push_back(name);
       if (parsed->kind == FileKind::kBase) bases_.push_back(name);
@@ -323,9 +316,7 @@ class FolderCheck {
   const std::string words_lead_, blocks_lead_;
   std::map<std::string, WordState, std::less<>> remembered_;  // the block list, by text
   CollectionTally tally_;
-  std::vector<std::string> manifests_, logs_, bases_, segments_;  // names, sorted
-  bool has_node_ = false, has_clock_ = false, has_incarnation_ = false, has_ring_ = false,
-       has_marks_ = false;
+  std::vector<std::string> manifests_, logs_, bases_, segments_, node_files_;  // names, sorted
   bool has_manifest_ = false;
   Manifest manifest_;
   std::map<uint64_t, SharedFile> files_;  // by number

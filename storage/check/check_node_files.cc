@@ -1,7 +1,6 @@
 #include "storage/check/check_node_files.h"
 
 #include <algorithm>
-#include <iterator>
 #include <string>
 
 #include "storage/base/crc32c.h"
@@ -34,61 +33,54 @@ bool ClockSlotIsWhole(std::string_view bytes, size_t offset) {
   return slot.starts_with(kClockMagic) && EndsWithCrc32c(slot);
 }
 
-Status CheckWhole(CheckReport* report, std::string_view name, std::string_view fault,
-                  bool (*is_whole)(std::string_view bytes)) {
-  const std::string path = PathIn(report->folder(), name);
-  auto bytes = report->Read(path);
-  if (!bytes.ok()) return bytes.status();
-  if (bytes->has_value() && !is_whole(**bytes)) report->AddFault(path, 0, fault);
-  return Status::Ok();
-}
-
-}  // namespace
-
-bool IsNodeFile(std::string_view name) {
-  return std::find(std::begin(kNames), std::end(kNames), name) != std::end(kNames);
-}
-
-bool IsUnfinishedNodeFile(std::string_view name) {
-  if (!name.ends_with(kUnfinished)) return false;
-  name.remove_suffix(kUnfinished.size());
-  return std::find(std::begin(kNames), std::end(kNames), name) != std::end(kNames);
-}
-
-Status CheckNodeFile(CheckReport* report) {
-  return CheckWhole(report, kNodeFile, "the node identity is corrupt",
-                    [](std::string_view bytes) { return TextIsWhole(bytes, kNodeMagic); });
-}
-
-Status CheckIncarnationFile(CheckReport* report) {
-  return CheckWhole(report, kIncarnationFile, "the incarnation number is corrupt",
-                    [](std::string_view bytes) { return TextIsWhole(bytes, kIncarnationMagic); });
-}
-
-Status CheckRingFile(CheckReport* report) {
-  return CheckWhole(report, kRingFile, "the saved ring is corrupt", EndsWithCrc32c);
-}
-
-Status CheckMarksFile(CheckReport* report) {
-  return CheckWhole(report, kMarksFile, "the peers' high-water marks are corrupt", EndsWithCrc32c);
-}
-
-Status CheckClockFile(CheckReport* report) {
-  const std::string path = PathIn(report->folder(), kClockFile);
-  auto bytes = report->Read(path);
-  if (!bytes.ok()) return bytes.status();
-  if (!bytes->has_value()) return Status::Ok();
-  if ((*bytes)->size() < kClockSlotOffset + kClockRecordBytes) {
-    report->AddNote(path, "an incompletely created file; the next startup recreates it");
-    return Status::Ok();
+// The clock's ceiling has two slots, of which power loss may have torn one.
+void CheckClock(CheckReport* report, const std::string& path, std::string_view bytes) {
+  if (bytes.size() < kClockSlotOffset + kClockRecordBytes) {
+    return report->AddNote(path, "an incompletely created file; the next startup recreates it");
   }
-  const bool first = ClockSlotIsWhole(**bytes, 0);
-  const bool second = ClockSlotIsWhole(**bytes, kClockSlotOffset);
+  const bool first = ClockSlotIsWhole(bytes, 0);
+  const bool second = ClockSlotIsWhole(bytes, kClockSlotOffset);
   if (!first && !second) {
     report->AddFault(path, 0, "both slots of the clock ceiling are corrupt");
   } else if (!first || !second) {
     report->AddNote(path, StrCat("the slot at offset ", first ? kClockSlotOffset : 0,
                                  " is torn, which a power loss can cause; the other slot is used"));
+  }
+}
+
+// The other files end with their checksum; in those of text, it is the last line.
+void CheckContents(CheckReport* report, std::string_view name, const std::string& path,
+                   std::string_view bytes) {
+  if (name == kClockFile) {
+    CheckClock(report, path, bytes);
+  } else if (name == kNodeFile && !TextIsWhole(bytes, kNodeMagic)) {
+    report->AddFault(path, 0, "the node identity is corrupt");
+  } else if (name == kIncarnationFile && !TextIsWhole(bytes, kIncarnationMagic)) {
+    report->AddFault(path, 0, "the incarnation number is corrupt");
+  } else if (name == kRingFile && !EndsWithCrc32c(bytes)) {
+    report->AddFault(path, 0, "the saved ring is corrupt");
+  } else if (name == kMarksFile && !EndsWithCrc32c(bytes)) {
+    report->AddFault(path, 0, "the peers' high-water marks are corrupt");
+  }
+}
+
+}  // namespace
+
+bool IsNodeFile(std::string_view name) { return std::ranges::count(kNames, name) > 0; }
+
+bool IsUnfinishedNodeFile(std::string_view name) {
+  return name.ends_with(kUnfinished) &&
+         IsNodeFile(name.substr(0, name.size() - kUnfinished.size()));
+}
+
+Status CheckNodeFiles(CheckReport* report, std::span<const std::string> names) {
+  for (const std::string_view name :
+       {kNodeFile, kClockFile, kIncarnationFile, kRingFile, kMarksFile}) {
+    if (std::ranges::count(names, name) == 0) continue;
+    const std::string path = PathIn(report->folder(), name);
+    const auto bytes = report->Read(path);
+    if (!bytes.ok()) return bytes.status();
+    if (bytes->has_value()) CheckContents(report, name, path, **bytes);
   }
   return Status::Ok();
 }

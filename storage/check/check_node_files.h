@@ -3,6 +3,8 @@
 // The daemon writes them.
 #pragma once
 
+#include <span>
+#include <string>
 #include <string_view>
 
 #include "storage/base/status.h"
@@ -16,15 +18,7 @@ bool IsNodeFile(std::string_view name);
 // one whose writing was cut short.
 bool IsUnfinishedNodeFile(std::string_view name);
 
-// The node's identity: lines of text, the last one the checksum of those before it.
-Status CheckNodeFile(CheckReport* report);
-// The node's incarnation number: other lines of text, checksummed in the same way.
-Status CheckIncarnationFile(CheckReport* report);
-// The saved ring and the node's promises about it: bytes that end with their checksum.
-Status CheckRingFile(CheckReport* report);
-// How far the other members were on their disks: likewise.
-Status CheckMarksFile(CheckReport* report);
-// The clock's ceiling: two slots, of which power loss may have torn one.
-Status CheckClockFile(CheckReport* report);
+// Checks those of these files that are among `names`.
+Status CheckNodeFiles(CheckReport* report, std::span<const std::string> names);
 
 }  // namespace trifecta::storage
