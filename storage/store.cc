@@ -20,11 +20,6 @@
 namespace trifecta::storage {
 namespace {
 
-// The call changed nothing, and may go through later.
-bool FoundNoRoom(const Status& status) {
-  return status.code() == StatusCode::kDiskFull || status.code() == StatusCode::kUnavailable;
-}
-
 // Joins the parts of a store; storage/README.md names them.
 class StoreOnDisk : public Store {
  public:

@@ -204,7 +204,7 @@ Status StoreFiles::Publish(const TabletMap& tablets, uint64_t covered,
   // The names of new files first, then the manifest that names them.
   Status status = file_system_->SyncFolder(folder_);
   if (status.ok()) status = PublishManifest(std::move(next));
-  if (status.code() == StatusCode::kDiskFull || status.code() == StatusCode::kUnavailable) {
+  if (FoundNoRoom(status)) {
     // The manifest before this one still counts. The new files would only take up room until the
     // next attempt, which makes its own.
     RemoveNewFiles(file_system_, tablets.tablets(), tablets_);

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "storage/base/file_system.h"
 #include "storage/base/text.h"
 #include "storage/store.h"
 
@@ -24,15 +25,7 @@ void StoreHealth::ForgetDamage() {
 }
 
 Status StoreHealth::CheckWritten(Status status) {
-  switch (status.code()) {
-    case StatusCode::kOk:
-    case StatusCode::kDiskFull:
-    case StatusCode::kUnavailable:
-    case StatusCode::kTooLarge:
-      break;
-    default:
-      Fail(status);
-  }
+  if (!status.ok() && !FoundNoRoom(status) && status.code() != StatusCode::kTooLarge) Fail(status);
   return status;
 }
 

@@ -158,9 +158,7 @@ Status WritePath::Commit(Queue::Group group) {
     MutexLock lock(files_->mutex());
     const Status noted = files_->SetHasLog(true);
     has_log_.store(noted.ok());
-    if (noted.code() != StatusCode::kDiskFull && noted.code() != StatusCode::kUnavailable) {
-      status = noted;
-    }
+    if (!FoundNoRoom(noted)) status = noted;
   }
   const bool full = status.code() == StatusCode::kDiskFull;
   // A write that goes through does not mean that there is room again: the next segment does.

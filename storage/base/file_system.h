@@ -53,6 +53,12 @@ class FileSystem {
   virtual Result<uint64_t> FreeBytes(const std::string& folder) = 0;
 };
 
+// Whether a call lacked disk space or file descriptors. It changed nothing, and may go through
+// later.
+inline bool FoundNoRoom(const Status& status) {
+  return status.code() == StatusCode::kDiskFull || status.code() == StatusCode::kUnavailable;
+}
+
 // The directory that contains `path`.
 std::string ParentFolder(const std::string& path);
 

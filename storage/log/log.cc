@@ -18,11 +18,6 @@ namespace {
 // Segments kept to be used again: with the one prepared, what most checkpoints use up between them.
 constexpr size_t kSparesMax = 2;
 
-// After these the log is as it was before the call.
-bool NothingHappened(StatusCode code) {
-  return code == StatusCode::kDiskFull || code == StatusCode::kUnavailable;
-}
-
 // This part of a segment, a quarter, takes nothing but deletions until the next segment is there.
 constexpr uint64_t kDeletionShare = 4;
 
@@ -92,7 +87,7 @@ Status Log::Append(std::span<const std::span<const Entry>> groups, uint64_t* seq
       lock.Unlock();
       const bool deletes = std::ranges::all_of(groups, OnlyDeletions);
       if (Status status = Roll(bytes, deletes ? 0 : options_.reserve()); !status.ok()) {
-        return NothingHappened(status.code()) ? status : Die(status);
+        return FoundNoRoom(status) ? status : Die(status);
       }
       lock.Lock();
     }
@@ -102,7 +97,7 @@ Status Log::Append(std::span<const std::span<const Entry>> groups, uint64_t* seq
       lock.Unlock();
       const Status made = PrepareSegment();
       if (made.code() == StatusCode::kDiskFull) return made;
-      if (!made.ok() && !NothingHappened(made.code())) return Die(made);
+      if (!made.ok() && !FoundNoRoom(made)) return Die(made);
       lock.Lock();
     }
     file = active_->file.get();
@@ -218,7 +213,7 @@ Result<LogSegment> Log::NewSegment(uint64_t number, uint64_t bytes, uint64_t res
       return segment;
     }
     (void)options_.file_system->Remove(*spare);  // else the next start does
-    if (!NothingHappened(segment.status().code())) return segment.status();
+    if (!FoundNoRoom(segment.status())) return segment.status();
   }
   // Before the file is made: a segment is as large as the whole reserve, and would take it.
   if (reserved > 0) TRIFECTA_RETURN_IF_ERROR(CheckFree(bytes + reserved));
