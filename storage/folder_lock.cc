@@ -22,7 +22,10 @@ std::string Holder(int fd) {
   return id.empty() ? "" : " by process " + id;
 }
 
-Status InUse(const std::string& folder, int fd) {
+// `mode` is LOCK_EX or LOCK_SH.
+Status TryToLock(int fd, int mode, const std::string& folder, const std::string& path) {
+  if (::flock(fd, mode | LOCK_NB) == 0) return Status::Ok();
+  if (errno != EWOULDBLOCK) return ErrnoStatus(errno, StrCat("cannot lock ", path));
   return {StatusCode::kAlreadyInUse, StrCat("data directory ", folder, " is in use", Holder(fd),
                                             "; stop that process or choose another directory")};
 }
@@ -47,10 +50,7 @@ Result<std::unique_ptr<FolderLock>> FolderLock::Acquire(const std::string& folde
   }
   if (fd < 0) return ErrnoStatus(errno, StrCat("cannot open ", path));
   std::unique_ptr<FolderLock> lock(new FolderLock(fd, path));
-  if (::flock(fd, LOCK_EX | LOCK_NB) != 0) {
-    if (errno != EWOULDBLOCK) return ErrnoStatus(errno, StrCat("cannot lock ", path));
-    return InUse(folder, fd);
-  }
+  TRIFECTA_RETURN_IF_ERROR(TryToLock(fd, LOCK_EX, folder, path));
   WriteHolder(fd);
   return lock;
 }
@@ -61,14 +61,13 @@ Result<std::unique_ptr<FolderLock>> FolderLock::AcquireShared(const std::string&
   if (fd < 0 && errno == ENOENT) return std::unique_ptr<FolderLock>();
   if (fd < 0) return ErrnoStatus(errno, StrCat("cannot open ", path));
   std::unique_ptr<FolderLock> lock(new FolderLock(fd, path));
-  if (::flock(fd, LOCK_SH | LOCK_NB) == 0) return lock;
-  if (errno != EWOULDBLOCK) return ErrnoStatus(errno, StrCat("cannot lock ", path));
-  return InUse(folder, fd);
+  TRIFECTA_RETURN_IF_ERROR(TryToLock(fd, LOCK_SH, folder, path));
+  return lock;
 }
 
 FolderLock::FolderLock(int fd, std::string path) : fd_(fd), path_(std::move(path)) {
   struct stat ours {};
-  if (::fstat(fd_, &ours) != 0) return;  // no file has the number 0: Check fails
+  if (::fstat(fd, &ours) != 0) return;  // no file has the number 0: Check fails
   device_ = ours.st_dev;
   inode_ = ours.st_ino;
 }
@@ -90,7 +89,5 @@ Status FolderLock::Check() const {
                  " was removed or replaced, so another process may be using the data directory; ",
                  "make sure that none is, then restart")};
 }
-
-FolderLock::~FolderLock() { ::close(fd_); }
 
 }  // namespace trifecta::storage

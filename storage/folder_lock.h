@@ -7,6 +7,7 @@
 #include <memory>
 #include <string>
 
+#include "storage/base/descriptor.h"
 #include "storage/base/status.h"
 
 namespace trifecta::storage {
@@ -27,15 +28,10 @@ class FolderLock {
   // keeps nobody out. kAlreadyInUse says what to do. A microsecond; any thread.
   Status Check() const;
 
-  // Gives it up.
-  ~FolderLock();
-  FolderLock(const FolderLock&) = delete;
-  FolderLock& operator=(const FolderLock&) = delete;
-
  private:
   FolderLock(int fd, std::string path);
 
-  const int fd_;
+  const Descriptor fd_;  // closing it releases the lock
   const std::string path_;
   dev_t device_ = 0;  // of the file that is locked
   ino_t inode_ = 0;

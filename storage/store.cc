@@ -40,7 +40,8 @@ class StoreOnDisk : public Store {
   }
   void Observe(EntryObserver* observer) override { writes_->Observe(observer); }
   void BetweenWrites(const std::function<void()>& read) const override {
-    writes_->BetweenWrites(read);
+    MutexLock lock(layers_.mutex());
+    read();
   }
   Result<Lookup> Get(std::string_view word) const override { return reads_.Get(word); }
   Status Search(const SearchPlan& plan, Page* page) const override {

@@ -238,9 +238,4 @@ void WritePath::Observe(EntryObserver* observer) {
   observer_ = observer;
 }
 
-void WritePath::BetweenWrites(const std::function<void()>& read) const {
-  MutexLock lock(layers_->mutex());
-  read();
-}
-
 }  // namespace trifecta::storage

@@ -46,7 +46,6 @@ class WritePath {
   // As Store's.
   Status Write(std::span<const Entry> entries, std::span<WriteOutcome> outcomes);
   void Observe(EntryObserver* observer);
-  void BetweenWrites(const std::function<void()>& read) const;
 
   ItemIndexer& indexer() { return indexer_; }
 

@@ -30,14 +30,15 @@ class LogReader {
       log_.unfinished.push_back(segment.path);
       return Status::Ok();
     }
-    if (!header) return Damaged(segment.path, 0, "the log segment header is corrupt");
+    if (!header) return Damaged({segment.path, 0, "the log segment header is corrupt"});
     if (!IsKnownLogVersion(header->version)) {
-      return UnknownFormat(segment.path, 8,
-                           StrCat("log format version ", header->version,
-                                  "; this program reads versions 1 and 3 to ", kLogFormatVersion));
+      return Damaged({segment.path, 8,
+                      StrCat("log format version ", header->version,
+                             "; this program reads versions 1 and 3 to ", kLogFormatVersion),
+                      true});
     }
     if (header->number != segment.number) {
-      return Damaged(segment.path, 24, "the segment number does not match the file name");
+      return Damaged({segment.path, 24, "the segment number does not match the file name"});
     }
     segment.salt = header->salt;
     segment.version = header->version;
@@ -59,14 +60,9 @@ class LogReader {
  private:
   uint64_t next() const { return std::max(last_, covered_) + 1; }
 
-  Status Damaged(const std::string& path, uint64_t offset, std::string what) {
+  Status Damaged(const LogDamage& damage) {
     gap_reported_ = true;
-    return reporter_->Damaged({path, offset, std::move(what)});
-  }
-
-  Status UnknownFormat(const std::string& path, uint64_t offset, std::string what) {
-    gap_reported_ = true;
-    return reporter_->Damaged({path, offset, std::move(what), true});
+    return reporter_->Damaged(damage);
   }
 
   Status ReadFrames(std::string_view bytes, LogSegment* segment) {
@@ -82,8 +78,8 @@ class LogReader {
       segment->end = reader.end();
       const auto beyond = reader.FindBeyond(last_ + 1, next());
       if (!beyond) break;
-      TRIFECTA_RETURN_IF_ERROR(
-          Damaged(segment->path, segment->end, "a corrupt log frame is followed by valid frames"));
+      TRIFECTA_RETURN_IF_ERROR(Damaged(
+          {segment->path, segment->end, "a corrupt log frame is followed by valid frames"}));
       reader.GoOnAt(*beyond);
     }
     if (!segment->empty()) {

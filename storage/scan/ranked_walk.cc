@@ -202,12 +202,9 @@ bool RankedWalk::Next(Deadline* deadline) {
       case Kind::kChildren:
         if (!PushChildren(i, lists_[sources_[i].value].base)) return false;
         break;
-      case Kind::kBucket: {
-        const Taken taken = TakeFromBucket(i);
-        if (taken == Taken::kGiven) return true;
-        if (taken == Taken::kFailed) return false;
+      case Kind::kBucket:
+        if (TakeFromBucket(i)) return true;
         break;
-      }
       case Kind::kMemtable:
         TakeFromNode(i);
         break;
@@ -390,15 +387,13 @@ void RankedWalk::PushBucket(uint32_t i) {
   if (bucket.FindHeaviest()) Push(bucket.weight(bucket.heaviest()), i);
 }
 
-RankedWalk::Taken RankedWalk::TakeFromBucket(uint32_t i) {
+// Returns whether the heaviest word of the bucket has become the current one.
+bool RankedWalk::TakeFromBucket(uint32_t i) {
   RankedBucket& bucket = buckets_[sources_[i].value];
   const unsigned entry = bucket.heaviest();
   char* const to = text_.Room(kKeyBytesMax + 16);
   const char* const end = bucket.Write(entry, to);
-  if (end == nullptr) {
-    Fail(bucket.status());
-    return Taken::kFailed;
-  }
+  if (end == nullptr) return Fail(bucket.status());
   Source word(Kind::kBaseWord, sources_[i].file);
   word.least = text_.Keep(end);
   bucket.Drop(entry);
@@ -410,11 +405,11 @@ RankedWalk::Taken RankedWalk::TakeFromBucket(uint32_t i) {
                        (queue_.empty() || ComesLater(queue_.front(), item));
   if (is_next && Give(weight, added)) {
     GoOnWith(i);
-    return Taken::kGiven;
+    return true;
   }
   PushBucket(i);
   if (!is_next) Push(weight, added);
-  return Taken::kNot;
+  return false;
 }
 
 // Memtables -----------------------------------------------------------------------------------

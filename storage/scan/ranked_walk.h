@@ -160,8 +160,7 @@ class RankedWalk {
   bool PushChildren(uint32_t i, uint32_t base);
   bool PushList(uint32_t i);
   void PushBucket(uint32_t i);
-  enum class Taken : uint8_t { kNot, kGiven, kFailed };
-  Taken TakeFromBucket(uint32_t i);
+  bool TakeFromBucket(uint32_t i);
   void AddMemtable(const Memtable& memtable, bool newest, std::string_view begin,
                    std::string_view end);
   void PushNode(uint32_t i);
