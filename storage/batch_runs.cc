@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cassert>
 #include <chrono>
-#include <utility>
 
 #include "storage/base/item.h"
 #include "storage/base/key.h"

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cassert>
 #include <map>
-#include <utility>
 
 #include "storage/base/coding.h"
 #include "storage/base/text.h"

@@ -1,7 +1,5 @@
 #include "storage/base/memory_pool.h"
 
-#include <algorithm>
-
 namespace trifecta {
 
 MemoryPool::Stats MemoryPool::stats() const {

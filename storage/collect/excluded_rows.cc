@@ -1,7 +1,5 @@
 #include "storage/collect/excluded_rows.h"
 
-#include <string>
-
 #include "storage/base/key.h"
 #include "storage/base/text.h"
 #include "storage/collect/item_results.h"

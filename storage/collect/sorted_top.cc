@@ -4,7 +4,6 @@
 #include <bit>
 #include <cassert>
 #include <limits>
-#include <string>
 #include <utility>
 
 #include "storage/base/text.h"

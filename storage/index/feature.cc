@@ -1,7 +1,6 @@
 #include "storage/index/feature.h"
 
 #include <algorithm>
-#include <utility>
 
 namespace trifecta::storage {
 namespace {

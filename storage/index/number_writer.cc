@@ -1,7 +1,6 @@
 #include "storage/index/number_writer.h"
 
 #include <algorithm>
-#include <array>
 #include <cassert>
 #include <utility>
 #include <vector>

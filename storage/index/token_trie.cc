@@ -1,7 +1,6 @@
 #include "storage/index/token_trie.h"
 
 #include <algorithm>
-#include <utility>
 
 namespace trifecta::storage {
 

@@ -6,7 +6,6 @@
 // docs/internals/disk-format.md, "Word record", has the bytes.
 #pragma once
 
-#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <span>

@@ -1,6 +1,5 @@
 #include "storage/relevance/han_variants.h"
 
-#include <cstddef>
 #include <unordered_map>
 
 #include "storage/match/letter_kinds.h"

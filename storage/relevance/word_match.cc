@@ -4,7 +4,6 @@
 #include <bit>
 #include <cassert>
 #include <cstdint>
-#include <utility>
 
 #include "storage/base/word.h"
 #include "storage/match/letter_kinds.h"

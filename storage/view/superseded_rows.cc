@@ -4,7 +4,6 @@
 #include <atomic>
 #include <cassert>
 #include <optional>
-#include <utility>
 
 #include "storage/base/hash.h"
 #include "storage/base/item.h"
