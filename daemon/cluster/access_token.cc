@@ -1,9 +1,9 @@
 #include "daemon/cluster/access_token.h"
 
-#include <chrono>
 #include <stdexcept>
 #include <utility>
 
+#include "daemon/coordinator/operation_runner.h"
 #include "net/tls/hmac.h"
 #include "storage/base/ascii.h"
 
@@ -11,11 +11,6 @@ namespace trifecta::daemon {
 namespace {
 
 constexpr int64_t kMinute = 60'000;
-
-int64_t MonotonicMilliseconds() {
-  const auto now = std::chrono::steady_clock::now().time_since_epoch();
-  return std::chrono::duration_cast<std::chrono::milliseconds>(now).count();
-}
 
 // Compares with every token, whichever is right.
 bool IsAmong(const std::vector<std::string>& tokens, std::string_view shown) {
@@ -126,7 +121,7 @@ AccessToken::Verdict AccessToken::Judge(std::string_view authorization, Right ri
 }
 
 bool AccessToken::NoteRefusedPeer(std::string_view remote) const {
-  const int64_t now = MonotonicMilliseconds();
+  const auto now = static_cast<int64_t>(NowMillis());
   {
     MutexLock lock(&mutex_);
     refused_peer_ = remote.substr(0, remote.rfind(':'));
@@ -138,7 +133,7 @@ bool AccessToken::NoteRefusedPeer(std::string_view remote) const {
 
 std::string AccessToken::RefusedPeer() const {
   const int64_t at = refused_peer_at_;
-  if (at == 0 || MonotonicMilliseconds() - at >= kMinute) return "";
+  if (at == 0 || static_cast<int64_t>(NowMillis()) - at >= kMinute) return "";
   MutexLock lock(&mutex_);
   return refused_peer_;
 }

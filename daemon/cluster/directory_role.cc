@@ -1,8 +1,6 @@
 #include "daemon/cluster/directory_role.h"
 
 #include <algorithm>
-#include <filesystem>
-#include <system_error>
 #include <vector>
 
 #include "daemon/cluster/node_files.h"
@@ -25,11 +23,7 @@ bool BelongsToStore(std::string_view name) {
 Status RemoveMirrors(const std::string& data_dir, const std::vector<std::string>& names) {
   for (const std::string_view name : {kHintsFolder, kMarksFile, kIncarnationFile, kRingFile}) {
     for (const std::string_view suffix : {"", ".new"}) {
-      const std::string path = StrCat(PathIn(data_dir, name), suffix);
-      std::error_code error;
-      std::filesystem::remove_all(path, error);
-      if (error)
-        return {StatusCode::kIoError, StrCat("cannot remove ", path, ": ", error.message())};
+      TRIFECTA_RETURN_IF_ERROR(RemoveTree(StrCat(PathIn(data_dir, name), suffix)));
     }
   }
   FileSystem* const files = PosixFileSystem();

@@ -36,13 +36,6 @@ bool IsThere(const std::string& directory, std::string_view name) {
   return std::filesystem::exists(PathIn(directory, name), ignored);
 }
 
-Status RemoveTree(const std::string& path) {
-  std::error_code error;
-  std::filesystem::remove_all(path, error);
-  if (!error) return Status::Ok();
-  return {StatusCode::kIoError, StrCat("cannot remove ", path, ": ", error.message())};
-}
-
 // Calls `change` with the name of each of the node's files, and syncs the directory.
 Status ForEachNodeFile(const std::string& directory, const auto& change) {
   Result<std::vector<std::string>> names = PosixFileSystem()->List(directory);
@@ -87,6 +80,13 @@ Status UndoMerge(const std::string& data_dir) {
 }
 
 }  // namespace
+
+Status RemoveTree(const std::string& path) {
+  std::error_code error;
+  std::filesystem::remove_all(path, error);
+  if (!error) return Status::Ok();
+  return {StatusCode::kIoError, StrCat("cannot remove ", path, ": ", error.message())};
+}
 
 Status DiscardNodeFiles(const std::string& data_dir) {
   return WriteSmallFile(PathIn(data_dir, kDiscardName), "1\n");

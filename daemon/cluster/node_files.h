@@ -13,6 +13,9 @@ namespace trifecta::daemon {
 // Where releases up to 0.7.0 kept the data of a node while they merged it into a cluster.
 inline constexpr std::string_view kFormerFolderName = "former";
 
+// Removes a file, or a directory with its contents. It need not exist.
+Status RemoveTree(const std::string& path);
+
 // The next call of SettleNodeFiles removes the node's files.
 Status DiscardNodeFiles(const std::string& data_dir);
 

@@ -39,8 +39,8 @@ std::vector<WordRange> Rebuild::StillLost(const ClusterView& view,
   if (epoch_ != view.ring->epoch) return left;
   for (uint32_t i = 0; i < view.ring->partitions.size(); ++i) {
     const std::span<const NodeNumber> read = net::OwnersFor(view.ring->partitions[i]).read;
-    const bool is_read = std::find(read.begin(), read.end(), view.self) != read.end();
-    if (is_read && HasEnough(view, read)) SubtractRange(&left, view.ring->RangeOf(i));
+    if (net::Contains(read, view.self) && HasEnough(view, read))
+      SubtractRange(&left, view.ring->RangeOf(i));
   }
   return left;
 }
@@ -49,7 +49,7 @@ bool Rebuild::IsEnough(const ClusterView& view) const {
   const auto enough = [&](const net::Partition& partition) {
     if (!net::Holds(partition, view.self)) return true;
     const std::span<const NodeNumber> read = net::OwnersFor(partition).read;
-    if (std::find(read.begin(), read.end(), view.self) == read.end()) {
+    if (!net::Contains(read, view.self)) {
       // A target may have told before it lost words that it has fetched them: it is not read before
       // it has compared itself with the other targets. What an old owner lacks is not asked for.
       return partition.step >= net::MoveStep::kWriteBothReadNew;
@@ -65,8 +65,8 @@ bool Rebuild::MayLackWords(const ClusterView& view) const {
   return std::any_of(view.ring->partitions.begin(), view.ring->partitions.end(),
                      [&](const net::Partition& partition) {
                        const std::span<const NodeNumber> read = net::OwnersFor(partition).read;
-                       return std::find(read.begin(), read.end(), view.self) != read.end() &&
-                              read.size() > 1 && std::none_of(read.begin(), read.end(), whole);
+                       return net::Contains(read, view.self) && read.size() > 1 &&
+                              std::none_of(read.begin(), read.end(), whole);
                      });
 }
 

@@ -10,11 +10,6 @@
 namespace trifecta::replication {
 namespace {
 
-std::string Least(std::string_view a, std::string_view b) {
-  if (a.empty() || b.empty()) return std::string(a.empty() ? b : a);
-  return std::string(std::min(a, b));
-}
-
 LostRanges ListOf(std::vector<WordRange> ranges) {
   if (ranges.empty()) return nullptr;
   return std::make_shared<const std::vector<WordRange>>(std::move(ranges));
@@ -50,7 +45,7 @@ WordRange RangeOfScan(const ScanRequest& request, const ScanReply& reply) {
       range.low = std::max(range.low, Behind(request.plan.after.key));
     if (ends_early) range.end = Behind(last);
   } else {
-    range.end = Least(range.end, request.plan.after.key);
+    range = Intersection(range, {"", request.plan.after.key});
     if (ends_early) range.low = last;
   }
   return range;

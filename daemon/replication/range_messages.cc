@@ -4,6 +4,7 @@
 
 #include "daemon/replication/message_fields.h"
 #include "storage/base/limits.h"
+#include "storage/base/word_head.h"
 
 namespace trifecta::replication {
 namespace {
@@ -15,9 +16,7 @@ constexpr size_t kDigestBytesMin = 2 + 8;
 
 // Neighbouring bounds share most of their bytes.
 void PutBound(std::string* to, std::string_view before, std::string_view bound) {
-  const size_t limit = std::min(before.size(), bound.size());
-  size_t shared = 0;
-  while (shared < limit && before[shared] == bound[shared]) ++shared;
+  const size_t shared = SharedLength(before, bound);
   PutVarint(to, shared);
   PutBytes(to, bound.substr(shared));
 }
