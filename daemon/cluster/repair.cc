@@ -55,21 +55,15 @@ void Repair::Run(const ViewPtr& view, const std::string& prefix) {
   parts_.logger->Info(
       StrCat("starting repair", prefix.empty() ? "" : " of '", prefix, prefix.empty() ? "" : "'"));
   replication::FullRepair repair(*view, {parts_.store, parts_.digests}, prefix);
-  std::map<net::NodeNumber, Status> failures;
-  for (const net::NodeNumber peer : PeersOf(*view, false)) {
-    if (!view->IsLive(peer)) failures[peer] = Status(StatusCode::kUnavailable, "it is down");
-  }
   while (!stopping_) {
     const std::shared_ptr<replication::Exchange> exchange = repair.Next();
     if (exchange == nullptr) break;
     parts_.runner->RunToEnd(exchange);
     if (stopping_) break;
     repair.OnEnded(*exchange);
-    failures.erase(exchange->peer());
-    if (!exchange->status().ok()) failures[exchange->peer()] = exchange->status();
     Note(repair);
   }
-  End(*view, repair, failures);
+  End(*view, repair);
 }
 
 void Repair::Note(const replication::FullRepair& repair) {
@@ -79,11 +73,10 @@ void Repair::Note(const replication::FullRepair& repair) {
   state_.sent = repair.result().pushed;
 }
 
-void Repair::End(const replication::ClusterView& view, const replication::FullRepair& repair,
-                 const std::map<net::NodeNumber, Status>& failures) {
+void Repair::End(const replication::ClusterView& view, const replication::FullRepair& repair) {
   MutexLock lock(&mutex_);
   state_.running = false;
-  for (const auto& [peer, status] : failures) {
+  for (const auto& [peer, status] : repair.failures()) {
     const replication::NodeView* node = view.Find(peer);
     state_.failures.push_back(
         StrCat("node ", node == nullptr ? StrCat(peer) : node->address, ": ", status.message()));

@@ -4,7 +4,6 @@
 #pragma once
 
 #include <atomic>
-#include <map>
 #include <string>
 #include <thread>
 
@@ -34,8 +33,7 @@ class Repair : public RepairControl {
  private:
   void Run(const replication::ViewPtr& view, const std::string& prefix);
   void Note(const replication::FullRepair& repair);
-  void End(const replication::ClusterView& view, const replication::FullRepair& repair,
-           const std::map<net::NodeNumber, Status>& failures);
+  void End(const replication::ClusterView& view, const replication::FullRepair& repair);
 
   const MaintenanceParts parts_;
   std::atomic<bool> stopping_ = false;

@@ -2,8 +2,6 @@
 
 #include <utility>
 
-#include "storage/base/text.h"
-
 namespace trifecta::replication {
 
 FullRepair::FullRepair(const ClusterView& view, ExchangeParts parts, std::string prefix)
@@ -15,7 +13,7 @@ FullRepair::FullRepair(const ClusterView& view, ExchangeParts parts, std::string
     if (view.IsLive(peer)) {
       left_.insert(left_.begin(), {peer, false});
     } else {
-      status_ = {StatusCode::kUnavailable, StrCat("node ", peer, " is down")};
+      failures_[peer] = {StatusCode::kUnavailable, "it is down"};
       result_.whole = result_.settled = false;
     }
   }
@@ -40,10 +38,11 @@ void FullRepair::OnEnded(const Exchange& exchange) {
   result_.pulled += one.pulled;
   result_.pushed += one.pushed;
   const bool failed = !exchange.status().ok();
+  failures_.erase(turn_.peer);
+  if (failed) failures_[turn_.peer] = exchange.status();
   if (failed && !turn_.again) {
     left_.insert(left_.begin(), {turn_.peer, true});
   } else {
-    if (failed) status_ = exchange.status();
     if (!failed) ++peers_done_;
     result_.whole = result_.whole && one.whole;
     result_.settled = result_.settled && one.settled;

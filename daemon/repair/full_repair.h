@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstddef>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -30,8 +31,8 @@ class FullRepair {
   size_t peers_done() const { return peers_done_; }
   // The entries pulled and pushed in all exchanges; `whole` when every peer was compared wholly.
   const ExchangeResult& result() const { return result_; }
-  // Once done: ok, or why the last peer that failed did.
-  const Status& status() const { return status_; }
+  // The peers that are down, or whose latest exchange has failed.
+  const std::map<NodeNumber, Status>& failures() const { return failures_; }
 
  private:
   struct Turn {
@@ -47,7 +48,7 @@ class FullRepair {
   Turn turn_;               // of running_
   std::shared_ptr<Exchange> running_;
   ExchangeResult result_;
-  Status status_;
+  std::map<NodeNumber, Status> failures_;
 };
 
 }  // namespace trifecta::replication

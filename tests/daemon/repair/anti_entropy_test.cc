@@ -295,7 +295,7 @@ TEST_CASE(
   SECTION("all") {
     for (const NodeNumber node : kAll) {
       const auto run = repair(node, "");
-      CHECK(run->status().ok());
+      CHECK(run->failures().empty());
       CHECK(run->result().settled);
       CHECK(run->peers_done() == 2);
     }
@@ -313,11 +313,11 @@ TEST_CASE(
     cluster.fate_of = [&](const MiniCluster::Flight& flight) {
       return flight.call.to == 2 && failures-- > 25 ? Fate::kFail : Fate::kDeliver;
     };
-    CHECK(repair(1, "")->status().ok());
+    CHECK(repair(1, "")->failures().empty());
     cluster.fate_of = nullptr;
     cluster.node(3).live = false;
     const auto run = repair(1, "");
-    CHECK(run->status().code() == StatusCode::kUnavailable);
+    CHECK(run->failures().at(3).code() == StatusCode::kUnavailable);
     CHECK(run->peers_done() == 1);
     CHECK_FALSE(run->result().whole);
   }
