@@ -154,7 +154,8 @@ Status Cluster::Begin() {
 
 void Cluster::SayGoodbye() {
   // Afterwards no write is sent to this node, so each would wait for the end of its read leases.
-  if (ready()) std::this_thread::sleep_for(milliseconds(member_->coordinator()->StopLeasing()));
+  if (ready())
+    std::this_thread::sleep_for(milliseconds(member_->coordinator()->catch_up().StopLeasing()));
   // The others have to know all that this node has stored, should its folder be put back from an
   // older copy; the last round of gossip may not have told them.
   protocol_->Post([this](Topology* topology, Millis now) {

@@ -34,8 +34,6 @@ class Coordinator final : public KeySpace {
   void OnView(const replication::ViewPtr& view);
   // Ends the rounds, and their writes to the store. Stop the runner first.
   void Stop();
-  // See CatchUp::StopLeasing.
-  replication::Millis StopLeasing() { return catch_up_.StopLeasing(); }
 
   // Finds live words. Reads the local store on the calling thread, but never waits for another
   // node. Calls `done` once, on any thread, possibly before returning.

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <bit>
 #include <iterator>
-#include <string_view>
 #include <utility>
 
 #include "storage/base/limits.h"

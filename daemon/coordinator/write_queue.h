@@ -15,7 +15,6 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <string_view>
 #include <vector>
 
 #include "daemon/collections/requests.h"

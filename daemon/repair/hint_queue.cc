@@ -70,15 +70,11 @@ void HintQueue::Recover(uint64_t number) {
     while (const std::optional<Frame> frame = reader.Next()) {
       segment.size = frame->end;
       segment.hints += frame->count;
-      if (segment.oldest == 0) segment.oldest = frame->sequence;
       segment.newest = std::max(segment.newest, frame->sequence);
     }
   }
-  segments_.push_back(segment);
-  if (segment.hints == 0) {
-    segments_.pop_back();
-    static_cast<void>(file_system_->Remove(PathOf(number)).ok());  // the next start tries again
-  }
+  if (segment.hints != 0) return segments_.push_back(segment);
+  static_cast<void>(file_system_->Remove(PathOf(number)).ok());  // the next start tries again
 }
 
 Status HintQueue::BeginSegment(Random* salts) {
@@ -112,7 +108,6 @@ Status HintQueue::Append(std::span<const Entry> entries, uint64_t wall, Random* 
     TRIFECTA_RETURN_IF_ERROR(file_->WriteAt(segment.size, frame));
     segment.size += frame.size();
     segment.hints += some.size();
-    if (segment.oldest == 0) segment.oldest = wall;
     segment.newest = std::max(segment.newest, wall);
   }
   return Status::Ok();

@@ -71,8 +71,6 @@ class HintQueue {
   bool empty() const { return segments_.empty(); }
   uint64_t hints() const;
   uint64_t bytes() const;  // of the files
-  // When the oldest was added; 0 when there are none.
-  uint64_t oldest() const { return empty() ? 0 : segments_.front().oldest; }
 
  private:
   struct Segment {
@@ -82,7 +80,7 @@ class HintQueue {
     uint64_t size = storage::kSegmentHeaderBytes;  // where its frames end
     uint64_t read = storage::kSegmentHeaderBytes;  // up to here they are gone
     uint64_t hints = 0;                            // behind `read`
-    uint64_t oldest = 0, newest = 0;               // when they were added
+    uint64_t newest = 0;                           // when the last was added
   };
 
   std::string PathOf(uint64_t segment) const;

@@ -117,7 +117,7 @@ std::vector<HintCount> HintStore::Counts() const {
   const MutexLock lock(&mutex_);
   std::vector<HintCount> counts;
   for (const auto& [node, queue] : queues_) {
-    if (!queue.empty()) counts.push_back({node, queue.hints(), queue.bytes(), queue.oldest()});
+    if (!queue.empty()) counts.push_back({node, queue.hints(), queue.bytes()});
   }
   return counts;
 }

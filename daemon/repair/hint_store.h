@@ -46,8 +46,7 @@ struct HintStoreOptions {
 struct HintCount {
   NodeNumber node = net::kNoNodeNumber;
   uint64_t hints = 0;
-  uint64_t bytes = 0;   // of files
-  uint64_t oldest = 0;  // milliseconds since 1970
+  uint64_t bytes = 0;  // of files
 };
 
 class HintStore {

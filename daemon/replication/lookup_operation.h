@@ -4,7 +4,6 @@
 // else the write of an entry that had failed could be seen by one read and not by the next one.
 #pragma once
 
-#include <string>
 #include <string_view>
 #include <vector>
 

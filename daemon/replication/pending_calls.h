@@ -26,11 +26,10 @@ class PendingCalls {
   };
 
   // Appends the call to `actions`.
-  uint32_t Send(NodeNumber to, std::string request, Task task, Millis deadline, Actions* actions) {
+  void Send(NodeNumber to, std::string request, Task task, Millis deadline, Actions* actions) {
     const uint32_t id = next_id_++;
     actions->calls.push_back({id, to, ItemClass::kBackground, std::move(request), deadline});
     calls_.emplace(id, Pending{to, deadline, std::move(task)});
-    return id;
   }
 
   // The call that a reply is for; nothing when it is not waited for.

@@ -7,7 +7,6 @@
 #include "daemon/replication/message_fields.h"
 #include "daemon/replication/peer_budget.h"
 #include "daemon/replication/range_messages.h"
-#include "daemon/replication/range_reader.h"
 #include "daemon/replication/range_server.h"
 #include "daemon/replication/round_server.h"
 #include "daemon/replication/set_server.h"

@@ -65,7 +65,7 @@ void CountOperation::TakeReply(uint32_t id, const Result<std::string_view>& repl
                                Actions* actions) {
   if (compared_) {
     for (const std::unique_ptr<Scan>& scan : scans_) {
-      if ((*scan)->OnReply(id, reply, now, actions)) break;
+      if (scan->OnReply(id, reply, now, actions)) break;
     }
     if (!context().awaits_view()) Proceed(now, actions);
     return;
@@ -84,14 +84,14 @@ void CountOperation::Tick(Millis now, Actions* actions) {
     if (cover_.OnTick(now)) Go(now, actions);
     return;
   }
-  for (const std::unique_ptr<Scan>& scan : scans_) (*scan)->OnTick(now, actions);
+  for (const std::unique_ptr<Scan>& scan : scans_) scan->OnTick(now, actions);
   Proceed(now, actions);
 }
 
 Millis CountOperation::due() const {
   if (!compared_) return cover_.next_due();
   Millis due = kNever;
-  for (const std::unique_ptr<Scan>& scan : scans_) due = std::min(due, (*scan)->next_due());
+  for (const std::unique_ptr<Scan>& scan : scans_) due = std::min(due, scan->next_due());
   return due;
 }
 
@@ -141,18 +141,18 @@ bool CountOperation::Compare() {
 void CountOperation::Proceed(Millis now, Actions* actions) {
   for (;;) {
     for (const std::unique_ptr<Scan>& scan : scans_) {
-      if ((*scan)->running()) continue;
-      if (!(*scan)->status().ok()) return Answer((*scan)->status());
+      if (scan->running()) continue;
+      if (!scan->status().ok()) return Answer(scan->status());
       count_ += scan->live();
     }
-    std::erase_if(scans_, [](const std::unique_ptr<Scan>& scan) { return !(*scan)->running(); });
+    std::erase_if(scans_, [](const std::unique_ptr<Scan>& scan) { return !scan->running(); });
     if (to_scan_.empty() || scans_.size() >= kCountScansAtOnce) break;
     ScanSpec spec;
     spec.plan = InOwnKeySpace({.prefix = prefix_});
     spec.partitions = {to_scan_.back()};
     to_scan_.pop_back();
     scans_.push_back(std::make_unique<Scan>(std::move(spec), &context()));
-    (*scans_.back())->Begin(now, actions);
+    scans_.back()->Begin(now, actions);
   }
   if (scans_.empty()) Answer(Status::Ok());
 }

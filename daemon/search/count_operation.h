@@ -31,18 +31,15 @@ class CountOperation : public ReadOperation {
 
  private:
   // A scan that counts.
-  class Scan : private QuorumScanSink {
+  class Scan : private QuorumScanSink, public MergedScan {
    public:
-    Scan(ScanSpec spec, ReadContext* context) : scan_(std::move(spec), context, this) {}
-    MergedScan* operator->() { return &scan_; }
-    const MergedScan* operator->() const { return &scan_; }
+    Scan(ScanSpec spec, ReadContext* context) : MergedScan(std::move(spec), context, this) {}
     uint64_t live() const { return live_; }
 
    private:
     bool Take(const Entry& entry) override;
     size_t wanted() const override;
 
-    MergedScan scan_;
     uint64_t live_ = 0;
   };
 

@@ -217,8 +217,7 @@ UpdateReply Updater::Send(const ClusterView& view, UpdateRequest& request, Attem
 UpdateReply Updater::Forward(NodeNumber leader, UpdateRequest& request, Attempts* attempts) {
   const Millis began = runtime_.now(), void_at = began + attempts->lifetime;
   request.valid_until = links_.ClockAt(leader, void_at);
-  const bool is_guarded = request.valid_until && attempts->refusals < kOvertakingsMax;
-  request.lifetime = is_guarded ? attempts->lifetime : 0;
+  request.lifetime = attempts->refusals < kOvertakingsMax ? attempts->lifetime : 0;
   // After `began`, so that no pause fits between the two.
   if (const Status waited = CheckClientsWait(request.updates); !waited.ok())
     return {waited, leader};
@@ -238,7 +237,7 @@ UpdateReply Updater::Forward(NodeNumber leader, UpdateRequest& request, Attempts
   }
   if (status.nothing_done() || request.valid_until == 0U) return {status.WithNothingDone()};
   attempts->ballot_min = request.ballot_max + 1;
-  if (request.valid_until) attempts->void_at = void_at;
+  attempts->void_at = void_at;
   return {status};
 }
 

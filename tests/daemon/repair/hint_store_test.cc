@@ -89,7 +89,7 @@ TEST_CASE("Hints are given for their node, oldest first, until they are done") {
   CHECK(files.List("hints")->empty());
 }
 
-TEST_CASE("Hints are counted by node, with the time of the oldest") {
+TEST_CASE("Hints are counted by node") {
   MemoryFileSystem files;
   const auto store = MustOpen(&files);
   Add(store.get(), {HintOf(9, "b")}, kNow + 10);
@@ -100,7 +100,6 @@ TEST_CASE("Hints are counted by node, with the time of the oldest") {
   CHECK(counts[0].node == 3);
   CHECK(counts[1].node == 9);
   CHECK(counts[1].hints == 2);
-  CHECK(counts[1].oldest == kNow + 10);
   CHECK(counts[1].bytes > 64);
 }
 
@@ -158,7 +157,6 @@ TEST_CASE("Hints survive a restart; what was done in a segment comes once more")
   }
   const auto store = MustOpen(&files, 2);
   Add(store.get(), {HintOf(3, "c")}, kNow + 2);
-  CHECK(store->Counts().at(0).oldest == kNow);
   CHECK(store->hints() == 3);
   CHECK(TakeAll(store.get(), 3) == Words{"a", "b", "c"});
 }
