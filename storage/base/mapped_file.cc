@@ -21,9 +21,8 @@ struct MappedFile::Mapping {
   ipc::mapped_region region;
 };
 
-MappedFile::MappedFile(std::string path, std::unique_ptr<Mapping> mapping)
-    : path_(std::move(path)),
-      mapping_(std::move(mapping)),
+MappedFile::MappedFile(std::unique_ptr<Mapping> mapping)
+    : mapping_(std::move(mapping)),
       bytes_(static_cast<const char*>(mapping_->region.get_address()),
              mapping_->region.get_size()) {}
 
@@ -48,7 +47,7 @@ Result<std::unique_ptr<MappedFile>> MappedFile::Open(const std::string& path) {
   if (error) return ErrnoStatus(error.value(), "cannot map " + path);
   if (size == 0) return Status(StatusCode::kDataDamaged, path + ": offset 0: the file is empty");
   try {
-    return std::unique_ptr<MappedFile>(new MappedFile(path, std::make_unique<Mapping>(path)));
+    return std::unique_ptr<MappedFile>(new MappedFile(std::make_unique<Mapping>(path)));
   } catch (const ipc::interprocess_exception& failure) {
     return ErrnoStatus(failure.get_native_error(), "cannot map " + path);
   } catch (const std::exception& failure) {

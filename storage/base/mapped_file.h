@@ -28,7 +28,6 @@ class MappedFile {
 
   // Valid as long as this object.
   std::string_view bytes() const { return bytes_; }
-  const std::string& path() const { return path_; }
 
   // Turns off the kernel's read-ahead, which would read hundreds of KiB around each page.
   void ExpectRandomReads() const;
@@ -38,9 +37,8 @@ class MappedFile {
  private:
   struct Mapping;
 
-  MappedFile(std::string path, std::unique_ptr<Mapping> mapping);
+  explicit MappedFile(std::unique_ptr<Mapping> mapping);
 
-  const std::string path_;
   const std::unique_ptr<Mapping> mapping_;
   std::string_view bytes_;
 };

@@ -31,13 +31,6 @@ class SeenHashes {
       return true;
     }
   }
-  bool Contains(uint64_t hash) const {
-    hash = std::max<uint64_t>(hash, 1);
-    for (size_t i = hash; !slots_.empty() && slots_[i & (slots_.size() - 1)] != 0; ++i) {
-      if (slots_[i & (slots_.size() - 1)] == hash) return true;
-    }
-    return false;
-  }
 
  private:
   std::vector<uint64_t> slots_;  // 0: free

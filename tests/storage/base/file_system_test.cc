@@ -109,7 +109,6 @@ TEST_CASE("A mapped file shows the bytes of the file, even after its name is gon
   REQUIRE(mapped.ok());
   CHECK(PosixFileSystem()->Remove(dir.File("a")).ok());
   CHECK((*mapped)->bytes() == text);
-  CHECK((*mapped)->path() == dir.File("a"));
 }
 
 TEST_CASE("A missing file, an empty one and a folder cannot be mapped") {
