@@ -33,7 +33,7 @@ class Cluster {
   Cluster(const Cluster&) = delete;
   Cluster& operator=(const Cluster&) = delete;
 
-  // A member, and the cluster has what this node had before it joined.
+  // Whether this node is a member.
   bool ready() const { return ready_.load(std::memory_order_acquire); }
   // Why it is not: a sentence.
   std::string Waiting();
