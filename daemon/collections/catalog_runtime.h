@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 
 #include "daemon/catalog/catalog.h"
 #include "daemon/search/catch_up.h"
@@ -31,6 +32,18 @@ class CatalogRuntime : public Clock {
 
   // Calls `start`, and returns once `wake` has been called, by it or by a posted task.
   virtual void Wait(const std::function<void(Task wake)>& start) = 0;
+  // The same for a callback that takes an outcome, which this returns.
+  template <typename Outcome>
+  Outcome Await(const auto& start) {
+    std::optional<Outcome> outcome;
+    Wait([&](Task wake) {
+      start([&outcome, wake = std::move(wake)](Outcome given) {
+        outcome = std::move(given);
+        wake();
+      });
+    });
+    return std::move(*outcome);
+  }
   virtual Result<std::vector<replication::CatalogRecord>> ReadRecords(
       Reader read, std::span<const std::string_view> names, replication::Millis deadline) = 0;
   virtual Status WriteRecords(std::span<const replication::NamedRecord> records,

@@ -6,7 +6,6 @@
 #include "daemon/collections/catalog_client.h"
 #include "daemon/replication/range_reader.h"
 #include "storage/base/key.h"
-#include "storage/base/text.h"
 
 namespace trifecta::daemon {
 namespace {

@@ -3,7 +3,6 @@
 #include <chrono>
 #include <exception>
 #include <utility>
-#include <variant>
 
 #include "daemon/catalog/unpublished.h"
 #include "daemon/collections/collections.h"
@@ -119,15 +118,9 @@ std::optional<Result<Scope>> Collections::LastKnownScope(const CollectionRef& co
 
 Result<Scope> Collections::ResolveAndWait(const CollectionRef& collection, Access access,
                                           const CallOptions& options) {
-  Result<Scope> scope = Scope();
-  if (collection.name.empty()) return scope;
-  runtime_->Wait([&](CatalogRuntime::Task wake) {
-    Resolve(collection, access, options, [&scope, wake = std::move(wake)](Result<Scope> resolved) {
-      scope = std::move(resolved);
-      wake();
-    });
-  });
-  return scope;
+  if (collection.name.empty()) return Scope();
+  return runtime_->Await<Result<Scope>>(
+      [&](OnScope done) { Resolve(collection, access, options, std::move(done)); });
 }
 
 Status Collections::Confirm(Scope* scope, const CallOptions& options) {
@@ -261,18 +254,11 @@ void Collections::LookForStaleItems(const std::shared_ptr<StaleWait>& wait, uint
 
 Status Collections::AwaitNewRoles(const Scope& scope, const storage::SearchPlan& plan,
                                   const CallOptions& options) {
-  Status outcome;
   const auto role =
       scope.schema->MayBeDeriving(scope.generation) ? NewRoleIn(scope, plan) : std::nullopt;
-  if (!role) return outcome;
-  runtime_->Wait([&](CatalogRuntime::Task wake) {
-    const auto done = [&outcome, wake = std::move(wake)](const Status& status) {
-      outcome = status;
-      wake();
-    };
-    LookForStaleItems(BeginWait(scope, role, true, options, done), 0);
-  });
-  return outcome;
+  if (!role) return Status::Ok();
+  return runtime_->Await<Status>(
+      [&](const auto& done) { LookForStaleItems(BeginWait(scope, role, true, options, done), 0); });
 }
 
 void Collections::RunPlan(const std::shared_ptr<PendingSearch>& search, const Scope& scope,

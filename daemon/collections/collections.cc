@@ -220,7 +220,7 @@ Result<CatalogRecord> Collections::ChangeBy(const std::string& name, const Value
   later.client = nullptr;
   if (later.deadline != std::chrono::steady_clock::time_point::max())
     later.deadline += std::chrono::milliseconds(replication::kCatalogLeaseWait);
-  runtime_->Wait([this](CatalogRuntime::Task wake) { AfterLeases(std::move(wake)); });
+  AwaitLeases();
   const auto second_step = [&](const CatalogRecord& record) -> Result<net::SettingValues> {
     // The precautions must not pass for another's change.
     Result<net::SettingValues> values =
@@ -325,33 +325,22 @@ Result<RulesPtr> Collections::ReadRules(const std::string& name, const net::Rule
 
 Result<RulesPtr> Collections::AwaitRules(const std::string& name, const CatalogRecord& record,
                                          const net::RuleList& list, const CallOptions& options) {
-  Result<RulesPtr> rules = RulesPtr();
-  runtime_->Wait([&](CatalogRuntime::Task wake) {
+  return runtime_->Await<Result<RulesPtr>>([&](RuleStore::OnRules done) {
     rules_[list.index].Get(name, record.Get(OptionOf(list)), options.DeadlineMillis(),
-                           [&rules, wake = std::move(wake)](const Result<RulesPtr>& read) {
-                             rules = read;
-                             wake();
-                           });
+                           std::move(done));
   });
-  return rules;
 }
 
 Status Collections::ReadOptions(std::span<replication::NamedRecord> records,
                                 const CallOptions& options) {
-  const auto has_options = [](const CatalogRecord& record) {
-    return std::ranges::any_of(kOptionSettings, [&](const auto& one) { return record.Takes(one); });
-  };
+  if (records.empty()) return Status::Ok();
   std::vector<std::string> keys;
-  for (const auto& [name, record] : records) {
-    if (has_options(record)) replication::AppendCatalogKeys(name, &keys);
-  }
-  if (keys.empty()) return Status::Ok();
+  for (const auto& [name, record] : records) replication::AppendCatalogKeys(name, &keys);
   const auto states =
       coordinator_->States(std::vector<std::string_view>(keys.begin(), keys.end()), options);
   if (!states.ok()) return states.status();
   std::span<const Lookup> rest = *states;
   for (auto& [name, record] : records) {
-    if (!has_options(record)) continue;
     const auto whole = replication::DecodeRecord(rest.first(1 + replication::kOptionCount));
     if (!whole.ok()) return whole.status();
     record.options = whole->options;

@@ -127,10 +127,7 @@ Status BulkWriter::AdoptSettings(const net::SettingValues& settings) {
                                            : net::SettingValues();
   };
   TRIFECTA_RETURN_IF_ERROR(collections.ChangeBy(scope_.name, values_for, QuorumOptions()).status());
-  // Shared, because set_value may still be running when this thread returns.
-  const auto ended = std::make_shared<std::promise<void>>();
-  collections.AfterLeases([ended] { ended->set_value(); });
-  ended->get_future().wait();
+  collections.AwaitLeases();
   RereadSettings();
   return Status::Ok();
 }
