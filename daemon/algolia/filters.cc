@@ -245,6 +245,8 @@ class ExpressionParser {
   size_t operands_ = 0;
 };
 
+enum class FilterList { kFacets, kTags, kNumbers };
+
 Status AddListed(std::string_view filter, FilterList kind, Clauses* clauses) {
   std::string_view attribute = kTagsAttribute, value = filter;
   if (value.empty()) return InvalidArgument("expected a list of strings, or of lists of strings");
@@ -299,6 +301,25 @@ Status AddListedClause(const JsonValue& any, FilterList kind, Clauses* clauses) 
   return AddAlternatives(std::move(alternatives), clauses);
 }
 
+Status ParseFilterList(const JsonValue& list, FilterList kind, Clauses* clauses) {
+  if (const auto* const text = std::get_if<std::string>(&list.value_)) {
+    if (text->empty()) return Status::Ok();
+    if (text->starts_with('[')) {
+      const Result<JsonValue> parsed = ParseJson(*text);
+      return parsed.ok() ? ParseFilterList(*parsed, kind, clauses) : parsed.status();
+    }
+    if (text->starts_with('(') || text->find(',') != std::string::npos) {
+      return InvalidArgument("comma-separated filters are not supported; use a list");
+    }
+  }
+  if (const size_t written = FiltersIn(list).size(); written > kWrittenFiltersMax)
+    return CheckFilterValues(written);
+  if (list.array().empty()) return AddListedClause(list, kind, clauses);
+  for (const JsonValue& any : list.array())
+    TRIFECTA_RETURN_IF_ERROR(AddListedClause(any, kind, clauses));
+  return Status::Ok();
+}
+
 // Tags by falling score, which is -1 for a negation.
 using ScoredTags = std::multimap<int64_t, std::string, std::greater<>>;
 
@@ -346,29 +367,6 @@ Status ParseSignedFilter(std::string_view name, const std::string& text, Clauses
 
 }  // namespace
 
-Status ParseFilterExpression(std::string_view text, Clauses* clauses) {
-  return ExpressionParser(text).Parse(clauses);
-}
-
-Status ParseFilterList(const JsonValue& list, FilterList kind, Clauses* clauses) {
-  if (const auto* const text = std::get_if<std::string>(&list.value_)) {
-    if (text->empty()) return Status::Ok();
-    if (text->starts_with('[')) {
-      const Result<JsonValue> parsed = ParseJson(*text);
-      return parsed.ok() ? ParseFilterList(*parsed, kind, clauses) : parsed.status();
-    }
-    if (text->starts_with('(') || text->find(',') != std::string::npos) {
-      return InvalidArgument("comma-separated filters are not supported; use a list");
-    }
-  }
-  if (const size_t written = FiltersIn(list).size(); written > kWrittenFiltersMax)
-    return CheckFilterValues(written);
-  if (list.array().empty()) return AddListedClause(list, kind, clauses);
-  for (const JsonValue& any : list.array())
-    TRIFECTA_RETURN_IF_ERROR(AddListedClause(any, kind, clauses));
-  return Status::Ok();
-}
-
 Status ParseFilter(std::string_view name, const JsonValue& value, Clauses* clauses) {
   using enum FilterList;
   if (name != "filters") {
@@ -380,7 +378,7 @@ Status ParseFilter(std::string_view name, const JsonValue& value, Clauses* claus
   }
   if (!std::holds_alternative<std::string>(value.value_))
     return InvalidArgument("expected a string");
-  return ParseFilterExpression(value.string(), clauses);
+  return ExpressionParser(value.string()).Parse(clauses);
 }
 
 Result<Clauses> ParseSignedFilters(const net::QueryParameters& filters) {

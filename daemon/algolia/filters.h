@@ -32,15 +32,9 @@ struct Clause {
 };
 using Clauses = std::vector<Clause>;
 
-// `filters`: an expression such as (vendor:acme OR vendor:"Big Co") AND NOT sale.
-Status ParseFilterExpression(std::string_view text, Clauses* clauses);
-
-enum class FilterList { kFacets, kTags, kNumbers };
-// `facetFilters`, `tagFilters` or `numericFilters`: a list whose inner lists, however deep, mean
-// OR, its JSON text, or one filter.
-Status ParseFilterList(const JsonValue& list, FilterList kind, Clauses* clauses);
-
-// One of net::kFilterParameters.
+// One of net::kFilterParameters. `filters` is an expression such as
+// (vendor:acme OR vendor:"Big Co") AND NOT sale. The others are a list whose inner lists, however
+// deep, mean OR, its JSON text, or one filter.
 Status ParseFilter(std::string_view name, const JsonValue& value, Clauses* clauses);
 // All those of a secured key, where whatever might widen the key by mistake is an error.
 Result<Clauses> ParseSignedFilters(const net::QueryParameters& filters);

@@ -19,21 +19,15 @@ std::string OpenGeoloc(const Location& location) {
                 FormatDegrees(location.lon));
 }
 
-std::vector<std::string> SearchedPathsOf(const Fields* fields) {
-  if (fields == nullptr) return {};
-  std::vector<std::string> paths = fields->search;
-  if (!fields->word.empty()) paths.push_back(fields->word);
-  for (const std::vector<std::string>* more :
-       {&fields->joined, &fields->members[kAliasesMember], &fields->members[kDetailsMember]})
-    paths.insert(paths.end(), more->begin(), more->end());
-  return paths;
-}
-
 }  // namespace
 
-bool NarrowsHighlights(const Query& query) {
-  return (query.retrieved.has_paths() || query.retrieved.empty()) &&
-         std::ranges::count(query.given, "attributesToHighlight") == 0;
+std::vector<std::string> SearchedPathsOf(const Fields& fields) {
+  std::vector<std::string> paths = fields.search;
+  if (!fields.word.empty()) paths.push_back(fields.word);
+  for (const std::vector<std::string>* more :
+       {&fields.joined, &fields.members[kAliasesMember], &fields.members[kDetailsMember]})
+    paths.insert(paths.end(), more->begin(), more->end());
+  return paths;
 }
 
 HitWriter::HitWriter(const Query& query, const VisibleResult& result,
@@ -43,7 +37,8 @@ HitWriter::HitWriter(const Query& query, const VisibleResult& result,
       hides_weights_(result.hides_weights()),
       has_ranking_info_(query.has_ranking_info),
       has_relevance_(terms.parsed->relevance() != nullptr),
-      narrows_highlights_(NarrowsHighlights(query)),
+      narrows_highlights_((query.retrieved.has_paths() || query.retrieved.empty()) &&
+                          std::ranges::count(query.given, "attributesToHighlight") == 0),
       clauses_(terms.parsed->clauses()),
       json_(*json),
       highlighter_(query, terms, meter),
@@ -51,7 +46,8 @@ HitWriter::HitWriter(const Query& query, const VisibleResult& result,
       highlighted_(&query.highlighted, &highlighter_, json),
       snippeted_(&query.snippeted, &highlighter_, json),
       narrowed_(&query.retrieved, &highlighter_, json,
-                SearchedPathsOf(narrows_highlights_ ? query.schema->rules.get() : nullptr)) {}
+                narrows_highlights_ ? SearchedPathsOf(*query.schema->rules)
+                                    : std::vector<std::string>()) {}
 
 size_t HitWriter::TakeSteps() {
   return highlighter_.TakeSteps() + retrieved_.TakeSteps() + highlighted_.TakeSteps() +

@@ -13,9 +13,7 @@
 
 namespace trifecta::daemon::algolia {
 
-// Whether the query names no attributes to highlight, and retrieves only some. The retrieved and
-// the searched ones are highlighted then.
-bool NarrowsHighlights(const Query& query);
+std::vector<std::string> SearchedPathsOf(const Fields& fields);
 
 class HitWriter {
  public:
@@ -49,7 +47,9 @@ class HitWriter {
   std::string& json_;
   Highlighter highlighter_;
   Projection retrieved_, highlighted_, snippeted_;
-  Projection narrowed_;  // see NarrowsHighlights
+  // For a query that names no attributes to highlight, and retrieves only some: those and the
+  // searched ones.
+  Projection narrowed_;
   std::vector<Member> members_;
   std::string id_, text_, weight_, tags_, location_;  // of the entry, as JSON
 };

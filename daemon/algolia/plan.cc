@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "daemon/algolia/comparisons.h"
-#include "daemon/api/authorization.h"
+#include "daemon/algolia/hit_writer.h"
 #include "daemon/api/search/number_parameters.h"
 #include "net/api/algolia_name.h"
 #include "storage/base/ascii.h"
@@ -149,11 +149,7 @@ Result<storage::SearchPlan> CompileWithHiddenWords(Query* query, const Scope& sc
 
 Status CheckSearchesAll(const Query& query, const RecordRules& fields) {
   if (query.searched.empty() || Trim(query.search.text).empty()) return Status::Ok();
-  std::vector<std::string> paths = fields.search;
-  for (const auto* more :
-       {&fields.joined, &fields.members[kAliasesMember], &fields.members[kDetailsMember]})
-    paths.insert(paths.end(), more->begin(), more->end());
-  if (!fields.word.empty()) paths.push_back(fields.word);
+  const std::vector<std::string> paths = SearchedPathsOf(fields);
   if (std::ranges::all_of(paths, [&](auto& path) { return AnyCovers(query.searched, path); }))
     return Status::Ok();
   return InvalidArgument(

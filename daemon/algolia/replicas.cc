@@ -1,6 +1,5 @@
 #include "daemon/algolia/replicas.h"
 
-#include <algorithm>
 #include <cassert>
 #include <utility>
 
@@ -30,7 +29,6 @@ Status NoReplica(const Index& index, std::string_view cause) {
   return InvalidArgument(StrCat(Shown(index.name), " cannot be a replica: ", cause));
 }
 
-constexpr std::string_view kHasRecords = "it has records; delete that index, or use another name";
 constexpr std::string_view kHasPrimary =
     "it belongs to another index; remove it there, or delete it";
 
@@ -48,16 +46,24 @@ Status SetPrimary(const IndexCall& call, const Index& replica, const std::string
   });
 }
 
+// The latest record of an index that is to become a replica. Fails if the index has records.
+Result<CatalogRecord> ReadEmpty(const IndexCall& call, const Index& replica) {
+  Result<CatalogRecord> record = call.collections().ReadRecord(replica.collection, call.Part());
+  const Result<bool> has_records =
+      record.ok() ? HasRecords(call, replica, *record) : record.status();
+  if (!has_records.ok()) return has_records.status();
+  if (*has_records)
+    return NoReplica(replica, "it has records; delete that index, or use another name");
+  return record;
+}
+
 // Returns its present primary, or "".
 Result<std::string> CheckCanBeReplica(const IndexCall& call, const Index& replica) {
   if (replica.collection == call.index.collection)
     return NoReplica(replica, "it is the index itself");
   TRIFECTA_RETURN_IF_ERROR(call.FindWritable(replica).status());
-  const auto record = call.collections().ReadRecord(replica.collection, call.Part());
-  const Result<bool> has_records =
-      record.ok() ? HasRecords(call, replica, *record) : record.status();
-  if (!has_records.ok()) return has_records.status();
-  if (*has_records) return NoReplica(replica, kHasRecords);
+  const Result<CatalogRecord> record = ReadEmpty(call, replica);
+  if (!record.ok()) return record.status();
   const net::IndexSetting index = IndexSettingOf(*record);
   if (!index.Replicas().empty()) return NoReplica(replica, "it has replicas of its own");
   const std::optional<Index> other = PrimaryOf(index);
@@ -67,14 +73,6 @@ Result<std::string> CheckCanBeReplica(const IndexCall& call, const Index& replic
   if (!primary.ok()) return primary.status();
   if (primary->exists) return NoReplica(replica, kHasPrimary);
   return index.primary;
-}
-
-// Other nodes have taken writes until they saw the change.
-Status CheckStayedEmpty(const IndexCall& call, const Index& replica) {
-  const auto record = call.collections().ReadRecord(replica.collection, call.Part());
-  const Result<bool> has_records =
-      record.ok() ? HasRecords(call, replica, *record) : record.status();
-  return has_records.ok() && *has_records ? NoReplica(replica, kHasRecords) : has_records.status();
 }
 
 }  // namespace
@@ -101,8 +99,9 @@ Status AdoptReplicas(IndexCall& call, const net::IndexSetting& after) {
     if (status.ok()) status = SetPrimary(call, replica, former, call.index.name);
   }
   if (status.ok()) call.collections().AwaitLeases();
+  // Other nodes have taken writes until they saw the change.
   for (const auto& [replica, former] : adopted) {
-    if (status.ok()) status = CheckStayedEmpty(call, replica);
+    if (status.ok()) status = ReadEmpty(call, replica).status();
   }
   // After any other failure, a retry goes on.
   for (const auto& [replica, former] : adopted) {
