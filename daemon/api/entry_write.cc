@@ -6,7 +6,6 @@
 
 #include "daemon/api/metrics.h"
 #include "daemon/api/parameters.h"
-#include "storage/base/clock.h"
 #include "storage/base/text.h"
 #include "storage/record/json_fields.h"
 #include "storage/record/member_merge.h"
@@ -18,9 +17,7 @@ Result<WriteCall> WriteCallOf(const net::Request& request, const SingleWrite& wr
   WriteCall call{request.method == "DELETE" ? WriteCall::kDelete : WriteCall::kAdd};
   if (write.record.patch) call.operation = WriteCall::kPatch;
   if (call.operation == WriteCall::kAdd) {
-    const Result<size_t> existing = ChoiceParameter(request, "existing", {"false", "true"});
-    if (!existing.ok()) return existing.status();
-    call.existing = *existing == 1;
+    TRIFECTA_RETURN_IF_ERROR(ParseFlagParameter(request, "existing", &call.existing));
     call.if_absent = !request.Header("if-none-match").empty();
   }
   return call;

@@ -11,6 +11,7 @@
 #include "daemon/api/parameters.h"
 #include "daemon/api/routes.h"
 #include "daemon/collections/block_list.h"
+#include "storage/base/ascii.h"
 #include "storage/base/clock.h"
 #include "storage/base/remembered.h"
 #include "storage/base/text.h"
@@ -38,11 +39,7 @@ double QualityOf(std::string_view accept, std::string_view type,
     return name == family ? 2 : name == "*/*" ? 1 : 0;
   };
   std::pair<int, double> best{0, 0};  // specificity and quality
-  while (!accept.empty()) {
-    const size_t comma = accept.find(',');
-    const std::string_view range = accept.substr(0, comma);
-    accept.remove_prefix(comma == std::string_view::npos ? accept.size() : comma + 1);
-
+  for (const std::string& range : SplitAtCommas(accept)) {
     const int specificity = specificity_of(MediaType(range));
     if (specificity == 0) continue;
     double quality = 1;
@@ -64,36 +61,36 @@ std::optional<ExportFormat> Negotiate(std::string_view accept) {
   return ndjson > lines ? ExportFormat::kNdjson : ExportFormat::kLines;
 }
 
+// What an export lists.
+struct ExportParts {
+  bool weights = false, raw_weights = false, records = false;
+  bool blocked = false;    // the blocks instead of the words
+  bool hidden_by = false;  // that member of each item, if the collection hides anything
+};
+
 // Goes through the words a page at a time. Holds nothing of the store between two pages.
 class Export {
  public:
-  // `blocked` lists the blocks instead of the words.
   Export(const ApiContext& context, Scope scope, EntryFilter filter, std::string_view after,
-         bool weights, bool raw_weights, bool blocked, bool records, const CallOptions& options,
-         ExportFormat format)
+         ExportParts parts, const CallOptions& options, ExportFormat format)
       : context_(context),
         scope_(std::move(scope)),
         filter_(std::move(filter)),
-        weights_(weights),
-        raw_weights_(raw_weights),
-        blocked_(blocked),
-        records_(records),
+        parts_(parts),
         options_(options),
         format_(format),
         after_(after),
         pager_(context.coordinator, scope_, filter_, after) {}
 
-  // Each item then has the member "hidden_by", if the collection hides anything.
-  void NameWhatIsHidden() { names_hidden_ = true; }
-
   Status ReadPage() {
     const CallOptions options = options_.ForPart(kPageTime);
-    Result<storage::Page> page =
-        blocked_ ? ReadBlocks(options) : pager_.Next(format_ == ExportFormat::kNdjson, options);
+    Result<storage::Page> page = parts_.blocked
+                                     ? ReadBlocks(options)
+                                     : pager_.Next(format_ == ExportFormat::kNdjson, options);
     if (!page.ok()) return page.status();
     TRIFECTA_RETURN_IF_ERROR(context_.coordinator->collections().Confirm(&scope_, options));
     page_ = std::move(*page);
-    if (names_hidden_) hidden_by_ = HiddenByOf(scope_.record);
+    if (parts_.hidden_by) hidden_by_ = HiddenByOf(scope_.record);
     if (!page_.empty()) after_ = TextOf(page_.word(page_.size() - 1));
     return Status::Ok();
   }
@@ -129,18 +126,18 @@ class Export {
 
   void AppendMembers(const Entry& entry, uint64_t now, std::string* to) const {
     const std::string_view name = TextOf(entry.word);
-    const bool is_absent = blocked_ && IsRememberedAbsence(entry.value);
+    const bool is_absent = parts_.blocked && IsRememberedAbsence(entry.value);
     if (scope_.settings.type == CollectionType::kWords) {
       AppendJsonString(&to->append(R"("word":)"), name);
       if (is_absent) return;
-      if (weights_) StrAppend(to, R"(,"weight":)", entry.weight);
+      if (parts_.weights) StrAppend(to, R"(,"weight":)", entry.weight);
       AppendWordMembers(to, entry.value);
-    } else if (is_absent || (blocked_ && entry.value.empty())) {
+    } else if (is_absent || (parts_.blocked && entry.value.empty())) {
       AppendJsonString(&to->append(R"("id":)"), name);
     } else {
       const ItemView item(name, entry.value.bytes());
-      AppendItemMembers(to, item, raw_weights_ ? entry.weight : CurrentWeight(entry, now));
-      records_ ? AppendRecordMembers(to, item) : AppendSearchedOrigin(to, item);
+      AppendItemMembers(to, item, parts_.raw_weights ? entry.weight : CurrentWeight(entry, now));
+      parts_.records ? AppendRecordMembers(to, item) : AppendSearchedOrigin(to, item);
       if (!hidden_by_.empty()) StrAppend(to, ",\"", kHiddenByName, "\":", hidden_by_);
     }
   }
@@ -148,11 +145,11 @@ class Export {
   void AppendLine(const Entry& entry, uint64_t now, std::string* to) const {
     if (format_ == ExportFormat::kLines) {
       to->append(TextOf(entry.word));
-      if (weights_) to->append(StrCat("\t", entry.weight));
+      if (parts_.weights) to->append(StrCat("\t", entry.weight));
     } else {
       to->push_back('{');
       AppendMembers(entry, now, to);
-      if (blocked_) to->append(R"(,"blocked":true)");
+      if (parts_.blocked) to->append(R"(,"blocked":true)");
       to->push_back('}');
     }
     to->push_back('\n');
@@ -161,12 +158,11 @@ class Export {
   const ApiContext& context_;
   Scope scope_;
   const EntryFilter filter_;
-  const bool weights_, raw_weights_, blocked_, records_;
+  const ExportParts parts_;
   const CallOptions options_;  // the deadline is that of the whole export
   const ExportFormat format_;
   std::string after_, hidden_by_;
-  bool names_hidden_ = false;
-  EntryPager pager_;    // unless `blocked_`
+  EntryPager pager_;    // unless it lists blocks
   uint64_t count_ = 0;  // words written
   storage::Page page_;
 };
@@ -175,13 +171,13 @@ void RunExport(const ApiContext& context, const Request& request, Response& resp
   const Result<EntryFilter> filter = EntryFilter::Of(request);
   Result<CallOptions> options = CallOptionsOf(request);
   const Result<std::string_view> after = PrefixParameter(request, "after");
-  const Result<size_t> weights = ChoiceParameter(request, "weights", {"false", "true"});
-  const Result<size_t> raw = ChoiceParameter(request, "raw_weights", {"false", "true"});
-  const Result<size_t> blocked = ChoiceParameter(request, "blocked", {"false", "true"});
-  const Result<size_t> records = ChoiceParameter(request, "records", {"false", "true"});
   const Result<CollectionRef> collection = CollectionOf(request);
-  if (Refuses(&response, collection.status(), filter.status(), after.status(), weights.status(),
-              raw.status(), blocked.status(), records.status(), options.status())) {
+  ExportParts parts;
+  if (Refuses(&response, collection.status(), filter.status(), after.status(),
+              ParseFlagParameter(request, "weights", &parts.weights),
+              ParseFlagParameter(request, "raw_weights", &parts.raw_weights),
+              ParseFlagParameter(request, "blocked", &parts.blocked),
+              ParseFlagParameter(request, "records", &parts.records), options.status())) {
     return;
   }
   Result<Scope> scope = context.coordinator->collections().ResolveAndWait(
@@ -204,16 +200,12 @@ void RunExport(const ApiContext& context, const Request& request, Response& resp
   }
   const std::string generation =
       scope->name.empty() ? "" : replication::GenerationToken(scope->name, scope->generation);
-  auto words = std::make_shared<Export>(context, std::move(*scope), *filter, *after, *weights == 1,
-                                        *raw == 1, *blocked == 1, *records == 1, *options, *format);
-  if (context.coordinator->protocol() > net::kProtocolFloor &&
-      request.Header("prefer") != "return=minimal")
-    words->NameWhatIsHidden();
+  parts.hidden_by = context.coordinator->protocol() > net::kProtocolFloor &&
+                    request.Header("prefer") != "return=minimal";
+  auto words = std::make_shared<Export>(context, std::move(*scope), *filter, *after, parts,
+                                        *options, *format);
   // The first page before the answer begins: what cannot be read at all gets a status that says so.
-  if (const Status read = words->ReadPage(); !read.ok()) {
-    response = net::ResponseFor(read);
-    return;
-  }
+  if (Refuses(&response, words->ReadPage())) return;
   response.headers.emplace_back("Vary", "Accept");
   // Lets a client resume an export that was cut without mixing two generations.
   if (!generation.empty()) response.headers.emplace_back("Trifecta-Generation", generation);

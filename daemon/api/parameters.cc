@@ -117,6 +117,12 @@ Result<size_t> ChoiceParameter(const net::Request& request, std::string_view nam
   return BadParameter(name, *text, Joined(all) + DidYouMean(*text, all));
 }
 
+Status ParseFlagParameter(const net::Request& request, std::string_view name, bool* flag) {
+  const Result<size_t> choice = ChoiceParameter(request, name, {"false", "true"});
+  *flag = choice.ok() && *choice == 1;
+  return choice.status();
+}
+
 Result<std::string_view> PrefixParameter(const net::Request& request, std::string_view name) {
   const std::string_view prefix = request.Query(name).value_or(std::string_view());
   TRIFECTA_RETURN_IF_ERROR(ValidatePrefix(prefix).WithContext(name));

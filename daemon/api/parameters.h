@@ -48,6 +48,8 @@ Result<std::optional<uint64_t>> WeightParameter(const net::Request& request, std
 Result<size_t> ChoiceParameter(const net::Request& request, std::string_view name,
                                std::initializer_list<std::string_view> choices);
 
+// "true" or "false"; the second if it is absent.
+Status ParseFlagParameter(const net::Request& request, std::string_view name, bool* flag);
 // A valid prefix; "" where it is absent.
 Result<std::string_view> PrefixParameter(const net::Request& request, std::string_view name);
 

@@ -28,25 +28,18 @@ Result<BulkCall> ParseBulkCall(const net::Request& request) {
   const Result<size_t> operation =
       ChoiceParameter(request, "op", {"add", "delete", "increment", "update"});
   if (!operation.ok()) return operation.status();
-  const Result<size_t> existing = ChoiceParameter(request, "existing", {"false", "true"});
-  if (!existing.ok()) return existing.status();
+  BulkCall call{{static_cast<WriteCall::Operation>(*operation)}, false, {}, *collection};
+  TRIFECTA_RETURN_IF_ERROR(ParseFlagParameter(request, "existing", &call.existing));
   const Result<size_t> on_error = ChoiceParameter(request, "on_error", {"skip", "stop"});
   if (!on_error.ok()) return on_error.status();
-  const Result<size_t> raw = ChoiceParameter(request, "raw_weights", {"false", "true"});
-  if (!raw.ok()) return raw.status();
-  const Result<size_t> records = ChoiceParameter(request, "records", {"false", "true"});
-  if (!records.ok()) return records.status();
-  const Result<size_t> whole = ChoiceParameter(request, "whole", {"false", "true"});
-  if (!whole.ok()) return whole.status();
-  const Result<size_t> dry_run = ChoiceParameter(request, "dry_run", {"false", "true"});
-  if (!dry_run.ok()) return dry_run.status();
+  call.stop_on_error = *on_error == 1;
+  TRIFECTA_RETURN_IF_ERROR(ParseFlagParameter(request, "raw_weights", &call.raw_weights));
+  TRIFECTA_RETURN_IF_ERROR(ParseFlagParameter(request, "records", &call.records));
+  TRIFECTA_RETURN_IF_ERROR(ParseFlagParameter(request, "whole", &call.is_whole));
+  TRIFECTA_RETURN_IF_ERROR(ParseFlagParameter(request, "dry_run", &call.is_dry_run));
   const Result<CallOptions> options = CallOptionsOf(request);
   if (!options.ok()) return options.status();
-  BulkCall call{
-      {static_cast<WriteCall::Operation>(*operation)}, *on_error == 1, *options, *collection};
-  call.existing = *existing == 1 && call.operation == WriteCall::kIncrement;
-  call.records = *records == 1;
-  call.is_dry_run = *dry_run == 1;
+  call.options = *options;
   if (call.is_dry_run && call.operation == WriteCall::kDelete)
     return InvalidArgument("dry_run cannot be combined with op=delete");
   const Result<size_t> on_repeat = ChoiceParameter(request, "on_repeat", {"reject", "last"});
@@ -62,9 +55,8 @@ Result<BulkCall> ParseBulkCall(const net::Request& request) {
                                 call.operation == WriteCall::kAdd))
     return InvalidArgument("fields requires records=true, op=add, and a generation or dry_run");
   TRIFECTA_RETURN_IF_ERROR(ParseSync(request, &call));
-  call.existing |= call.records && call.patches();
-  call.raw_weights = *raw == 1;
-  call.is_whole = *whole == 1;
+  call.existing =
+      call.patches() ? call.records : call.existing && call.operation == WriteCall::kIncrement;
   // Whether a patch is valid shows only when it is applied.
   call.options.stops_at_rejection = call.stop_on_error && call.patches();
   return call;

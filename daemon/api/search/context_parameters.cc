@@ -1,7 +1,6 @@
 #include "daemon/api/search/context_parameters.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <cstdint>
 #include <utility>
@@ -18,10 +17,8 @@ using storage::Clause;
 
 // Negative unless it is a finite number.
 double AmountIn(std::string_view text) {
-  double number = -1;
-  const char* const end = text.data() + text.size();
-  return std::from_chars(text.data(), end, number).ptr == end && std::isfinite(number) ? number
-                                                                                       : -1;
+  const std::optional<double> number = ParseDecimal<double>(text);
+  return number && std::isfinite(*number) ? *number : -1;
 }
 
 Status AddNear(const std::string& value, SearchRequest* to) {

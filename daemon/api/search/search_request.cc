@@ -16,12 +16,6 @@
 namespace trifecta::daemon {
 namespace {
 
-Status ParseSearchFlag(const net::Request& from, std::string_view name, bool* flag) {
-  const Result<size_t> choice = ChoiceParameter(from, name, {"false", "true"});
-  *flag = choice.ok() && *choice == 1;
-  return choice.status();
-}
-
 // An empty value, as a form sends it for no choice, leaves `*to` as it is.
 template <typename T>
 Status ParseEither(const net::Request& from, std::string_view name,
@@ -82,19 +76,19 @@ constexpr SearchParameter kSearchParameters[] = {
      }},
     {{"weights", kFlag, "Include the weights in the response."},
      [](auto& from, auto name, auto* to) {
-       return ParseSearchFlag(from, name, &to->format.weights);
+       return ParseFlagParameter(from, name, &to->format.weights);
      }},
     {{"values", kFlag, "Include the values in the response."},
      [](auto& from, auto name, auto* to) {
-       return ParseSearchFlag(from, name, &to->format.values);
+       return ParseFlagParameter(from, name, &to->format.values);
      }},
     {{"fold", kFlag, "Ignore case and accents."},
-     [](auto& from, auto name, auto* to) { return ParseSearchFlag(from, name, &to->fold); }},
+     [](auto& from, auto name, auto* to) { return ParseFlagParameter(from, name, &to->fold); }},
     {{"typos", R"({"type":"string","enum":["0","1","2","auto"]})",
       "Maximum number of typos in the prefix (default 0), or per term for items (default auto)."},
      ParseSearchTypos},
     {{"partial", kFlag, "Skip unavailable partitions instead of failing."},
-     [](auto& from, auto name, auto* to) { return ParseSearchFlag(from, name, &to->partial); }},
+     [](auto& from, auto name, auto* to) { return ParseFlagParameter(from, name, &to->partial); }},
     {{"ranking", R"({"type":"string","enum":["weight","relevance"]})",
       "For items: overrides the collection's ranking."},
      [](auto& from, auto name, auto* to) {
@@ -123,7 +117,7 @@ constexpr SearchParameter kSearchParameters[] = {
     {{"log", R"({"type":"boolean","default":true})",
       "Whether the collection's query log may count this search."},
      [](auto& from, auto name, auto* to) {
-       return ParseSearchFlag(from, name, &to->may_be_logged);
+       return ParseFlagParameter(from, name, &to->may_be_logged);
      }},
     {{"visitor", kString,
       "With a token: who is searching, for the query log. The default is the client address."},
