@@ -120,8 +120,7 @@ bool PassesGate(const ApiContext& context, const ApiRoute& route, const net::Req
   if (allowed.ok() && route.gated)
     allowed = CheckParameterNames(request, route.parameters, route.ignores);
   if (allowed.ok() && route.gated) allowed = CheckGivenOnce(request, route.parameters);
-  if (!allowed.ok()) *response = net::ResponseFor(allowed);
-  return allowed.ok();
+  return !Refuses(response, allowed);
 }
 
 // Calls the handler with no more time than the request asks for, `timeout=200ms`, and has the
@@ -133,10 +132,7 @@ void Handle(const ApiContext& context, const ApiRoute& route, const net::Request
   }
   const auto timeout = TimeParameter(request, "timeout");
   const auto timing = ChoiceParameter(request, "timing", {"false", "true"});
-  if (!timeout.ok() || !timing.ok()) {
-    *response = net::ResponseFor(timeout.ok() ? timing.status() : timeout.status());
-    return;
-  }
+  if (Refuses(response, timeout.status(), timing.status())) return;
   if (request.trace != nullptr) request.trace->wanted = *timing == 1;
   if (!*timeout) return route.handler(context, request, *response);
   net::Request bounded = request;

@@ -23,10 +23,6 @@ using net::Response;
 // For status requests to the other nodes: health checks wait no longer.
 constexpr std::chrono::seconds kSnapshotTime{1};
 
-std::chrono::steady_clock::time_point SnapshotDeadline(const Request& request) {
-  return std::min(request.deadline, std::chrono::steady_clock::now() + kSnapshotTime);
-}
-
 void WriteMirror(const replication::StatusReply& status, JsonWriter* json) {
   const auto& mirrors = status.mirrors;
   if (!mirrors) {
@@ -35,9 +31,8 @@ void WriteMirror(const replication::StatusReply& status, JsonWriter* json) {
   }
   json->BeginObject().Key("partitions").Number(uint64_t{mirrors->partitions});
   json->Key("partitions_behind").Number(uint64_t{mirrors->behind});
-  json->Key("age_ms").Number(mirrors->age_ms).Key("patterns").BeginArray();
-  for (const std::string& pattern : status.mirror_patterns) json->String(pattern);
-  json->EndArray().EndObject();
+  json->Key("age_ms").Number(mirrors->age_ms);
+  json->Key("patterns").Strings(status.mirror_patterns).EndObject();
 }
 
 void WriteNode(const net::Ring& ring, const NodeSnapshot& node, JsonWriter* json) {
@@ -173,9 +168,7 @@ void Cluster(const ApiContext& context, const Request& request, Response& respon
   json.Key("verdict").String(verdict.state).Key("next_step");
   verdict.next_step.empty() ? json.Null() : json.String(verdict.next_step);
   json.Key("may_fail").BeginObject().Key("nodes").Number(uint64_t{health.nodes_may_fail});
-  json.Key("zones").BeginArray();
-  for (const net::Zone& zone : health.zones_may_fail) json.String(zone);
-  json.EndArray().Key("detail").String(verdict.spare).EndObject();
+  json.Key("zones").Strings(health.zones_may_fail).Key("detail").String(verdict.spare).EndObject();
   json.Key("replication_factor").Number(uint64_t{ring.replication_factor});
   json.Key("copies").Number(uint64_t{health.copies});
   const net::Quorums quorums = net::QuorumsOf(ring, health.copies);
@@ -189,9 +182,7 @@ void Cluster(const ApiContext& context, const Request& request, Response& respon
   json.Key("lexicon").String(ring.lexicon);
   WriteCount(context, request, &json);
   WriteOperation(cluster, &json);
-  json.Key("notes").BeginArray();
-  for (const std::string& note : health.notes) json.String(note);
-  json.EndArray();
+  json.Key("notes").Strings(health.notes);
   WriteNodes(cluster, &json);
   response.body = json.EndObject().Take();
 }
@@ -296,23 +287,16 @@ void Ranges(const ApiContext& context, const Request& request, Response& respons
           ? std::vector<std::string>()
           : context.coordinator->ShardRootsOf(node->member.number,
                                               CallOptionsOf(request, Consistency::kOne));
-  if (!roots.ok()) {
-    response = net::ResponseFor(roots.status());
-    return;
-  }
-  JsonWriter json;
-  json.BeginObject().Key("ranges").BeginArray();
-  for (const std::string& root : *roots) json.String(root);
-  response.body = json.EndArray().EndObject().Take();
+  if (Refuses(&response, roots.status())) return;
+  response.body = JsonWriter().BeginObject().Key("ranges").Strings(*roots).EndObject().Take();
 }
 
 void Owners(const ApiContext& context, const Request& request, Response& response) {
   const Result<std::string_view> prefix = PrefixParameter(request, "q");
-  if (!prefix.ok() || !request.Query("q")) {
-    response = prefix.ok()
-                   ? net::ProblemResponse(400, "bad_request",
-                                          "the query parameter q is missing; give a word or prefix")
-                   : net::ResponseFor(prefix.status());
+  if (Refuses(&response, prefix.status())) return;
+  if (!request.Query("q")) {
+    response = net::ProblemResponse(400, "bad_request",
+                                    "the query parameter q is missing; give a word or prefix");
     return;
   }
   const Result<CollectionRef> collection = CollectionOf(request);
@@ -338,7 +322,8 @@ void Owners(const ApiContext& context, const Request& request, Response& respons
 }  // namespace
 
 ClusterSnapshot SnapshotOf(const ApiContext& context, const Request& request) {
-  return context.members->Snapshot(SnapshotDeadline(request));
+  return context.members->Snapshot(
+      std::min(request.deadline, std::chrono::steady_clock::now() + kSnapshotTime));
 }
 
 Response NodeNotFound(std::string_view name) {

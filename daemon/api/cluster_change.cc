@@ -10,7 +10,6 @@
 #include <utility>
 
 #include "daemon/admin/cluster_admin.h"
-#include "daemon/admin/cluster_setting.h"
 #include "daemon/admin/cluster_snapshot.h"
 #include "daemon/admin/leave_plan.h"
 #include "daemon/admin/recover_plan.h"
@@ -303,9 +302,8 @@ Response RepairAnswer(const RepairState& state, int status) {
   json.Key("peers").Number(uint64_t{state.peers});
   json.Key("peers_done").Number(uint64_t{state.peers_done});
   json.Key("fetched").Number(state.fetched).Key("sent").Number(state.sent);
-  json.Key("whole").Bool(state.whole).Key("failures").BeginArray();
-  for (const std::string& failure : state.failures) json.String(failure);
-  return ObjectResponse(status, &json.EndArray());
+  json.Key("whole").Bool(state.whole).Key("failures").Strings(state.failures);
+  return ObjectResponse(status, &json);
 }
 
 Response BeginRepair(const ApiContext& context, const Request&, const AdminRequest& wanted) {

@@ -105,6 +105,12 @@ std::optional<net::SettingValues> ReadSettings(const Request& request, bool is_n
   return SettingsIn(ReadObject(request, WithSettingNames(), response), request, is_new, response);
 }
 
+// Like Refuses, for a write whose outcome may be unknown.
+bool ReportsFailedWrite(Response* response, const Status& status) {
+  if (!status.ok()) *response = WriteProblem(status, false);
+  return !status.ok();
+}
+
 // It is stored with a publish, so it must be short. An empty header matches nothing.
 std::string IfMatchOf(const Request& request) {
   constexpr size_t kBytesMax = 512;
@@ -123,10 +129,7 @@ void CreateCollection(const ApiContext& context, const Request& request,
   if (!values || Refuses(&response, CheckTakesWords(context))) return;
   const auto created = context.coordinator->collections().Create(
       collection.name, replication::FixedSettings(*values), *values, options);
-  if (!created.ok()) {
-    response = WriteProblem(created.status(), false);
-    return;
-  }
+  if (ReportsFailedWrite(&response, created.status())) return;
   JsonWriter json;
   BeginCollection(collection.name, created->record, json).Key("created").Bool(created->created);
   WriteNotes(*values, created->record, json);
@@ -140,10 +143,7 @@ void ChangeCollection(const ApiContext& context, const Request& request,
   if (!values || Refuses(&response, CheckTakesWords(context))) return;
   const auto record = context.coordinator->collections().Change(
       collection.name, {*values, IfMatchOf(request)}, options);
-  if (!record.ok()) {
-    response = WriteProblem(record.status(), false);
-    return;
-  }
+  if (ReportsFailedWrite(&response, record.status())) return;
   JsonWriter json;
   BeginCollection(collection.name, *record, json);
   WriteNotes(*values, *record, json);
@@ -162,10 +162,7 @@ void ReplaceRules(const ApiContext& context, const Request& request,
   if (Refuses(&response, rules.status(), CheckTakesWords(context))) return;
   const Status replaced =
       context.coordinator->collections().ReplaceRules(collection.name, list, **rules, options);
-  if (!replaced.ok()) {
-    response = WriteProblem(replaced, false);
-    return;
-  }
+  if (ReportsFailedWrite(&response, replaced)) return;
   RespondAfterLeases(context, list.Json(*groups), response);
 }
 
@@ -206,10 +203,7 @@ void DropCollection(const ApiContext& context, const Request& /*request*/,
                     Response& response) {
   if (Refuses(&response, CheckTakesWords(context))) return;
   const Result<bool> existed = context.coordinator->collections().Drop(collection.name, options);
-  if (!existed.ok()) {
-    response = WriteProblem(existed.status(), false);
-    return;
-  }
+  if (ReportsFailedWrite(&response, existed.status())) return;
   JsonWriter json;
   json.BeginObject().Key("name").String(collection.name).Key("existed").Bool(*existed);
   RespondAfterLeases(context, json.EndObject().Take(), response);
@@ -229,9 +223,8 @@ void BeginGeneration(const ApiContext& context, const Request& request,
   const auto begun = values ? collections.BeginReplacement(collection.name, *values, options)
                             : collections.BeginGeneration(collection.name, options);
   if (!values && Refuses(&response, begun.status())) return;
-  if (!begun.ok()) {
-    response = WriteProblem(begun.status(), false);
-  } else if (begun->awaits_leases) {
+  if (ReportsFailedWrite(&response, begun.status())) return;
+  if (begun->awaits_leases) {
     RespondAfterLeases(context, GenerationBody(collection.name, begun->generation), response);
   } else {
     response.body = GenerationBody(collection.name, begun->generation);
@@ -246,10 +239,7 @@ void AbandonGeneration(const ApiContext& context, const Request& request,
   if (Refuses(&response, generation.status(), CheckTakesWords(context))) return;
   const Status abandoned =
       context.coordinator->collections().Abandon(collection.name, *generation, options);
-  if (!abandoned.ok()) {
-    response = WriteProblem(abandoned, false);
-    return;
-  }
+  if (ReportsFailedWrite(&response, abandoned)) return;
   response.body = GenerationBody(collection.name, *generation);
 }
 
@@ -288,10 +278,7 @@ void PublishGeneration(const ApiContext& context, const Request& request,
                           expect.is_null() ? std::nullopt : std::optional(expect.number()), options,
                           {*values, IfMatchOf(request)})
                     : replaced.status();
-  if (!published.ok()) {
-    response = WriteProblem(published, false);
-    return;
-  }
+  if (ReportsFailedWrite(&response, published)) return;
   RespondAfterLeases(context, GenerationBody(collection.name, *generation, *replaced), response);
 }
 

@@ -31,7 +31,7 @@ void Live(const ApiContext&, const Request&, Response& response) { response.body
 std::vector<std::string> ReasonsAgainst(const ApiContext& context) {
   std::vector<std::string> reasons = context.readiness->Reasons();
   if (!reasons.empty()) return reasons;
-  const auto mirrors = context.members == nullptr ? std::nullopt : context.members->Mirrors();
+  const auto mirrors = context.members->Mirrors();
   if (mirrors && !mirrors->was_complete) {
     reasons.push_back(StrCat("this search node is filling its mirrors: ", mirrors->behind, " of ",
                              mirrors->partitions, " partitions are behind"));
@@ -42,13 +42,10 @@ std::vector<std::string> ReasonsAgainst(const ApiContext& context) {
     reasons.emplace_back(
         "the data directory is stale: this node is fetching missing data from other replicas");
   }
-  std::string given_up = context.members == nullptr ? "" : context.members->GivenUp();
+  std::string given_up = context.members->GivenUp();
   if (!given_up.empty()) reasons.push_back(std::move(given_up));
-  if (context.members != nullptr && context.members->IsSwitching()) {
-    reasons.emplace_back(replication::kSwitchingProtocols);
-  }
-  if (reasons.empty() && context.members != nullptr && context.members->IsWarmingUp())
-    reasons.emplace_back(kCatchingUp);
+  if (context.members->IsSwitching()) reasons.emplace_back(replication::kSwitchingProtocols);
+  if (reasons.empty() && context.members->IsWarmingUp()) reasons.emplace_back(kCatchingUp);
   return reasons;
 }
 
@@ -58,17 +55,10 @@ void Ready(const ApiContext& context, const Request&, Response& response) {
     response.body = R"({"status":"ready"})";
     return;
   }
-  std::string detail;
-  JsonWriter json;
-  json.BeginArray();
-  for (const std::string& reason : reasons) {
-    if (!detail.empty()) detail.append("; ");
-    detail.append(reason);
-    json.String(reason);
-  }
-  std::string extra = R"("reasons":)" + json.EndArray().Take();
+  std::string extra = R"("reasons":)" + JsonWriter().Strings(reasons).Take();
   if (context.readiness->phase() == Phase::kDrained) extra += R"(,"drained":true)";
-  response = net::ProblemResponse(503, "unavailable", "not ready: " + detail, extra);
+  response =
+      net::ProblemResponse(503, "unavailable", "not ready: " + StrJoin(reasons, "; "), extra);
 }
 
 // The name of a collection may be that of a customer, so it needs a token that may read the
@@ -96,13 +86,13 @@ void MetricsText(const ApiContext& context, const Request& request, Response& re
   const bool serves = context.readiness->serves();
   std::optional<storage::StoreStats> stats;
   std::optional<ClusterStats> cluster;
-  if (serves) stats = context.coordinator->LocalStats();
-  if (serves && context.members != nullptr) cluster = context.members->LocalStats();
-  if (stats && cluster) stats->disk_full |= cluster->disk_full;
   NodeStats node{serves ? context.node_id : "", context.address, context.zone, {}, {}, {}};
-  if (serves) node.searches = context.coordinator->search_counts();
-  if (serves) node.cached_collections = context.coordinator->collections().cached();
   if (serves) {
+    stats = context.coordinator->LocalStats();
+    cluster = context.members->LocalStats();
+    stats->disk_full |= cluster->disk_full;
+    node.searches = context.coordinator->search_counts();
+    node.cached_collections = context.coordinator->collections().cached();
     node.collections = ReadableCollections(context, grant.get());
     node.rederived_items = context.coordinator->rederived_items();
     const replication::ExpiryStats& expiry = context.coordinator->expiry_stats();

@@ -77,10 +77,7 @@ void Messages(const ApiContext& context, const Request& request, Response& respo
   }
   // A peer route's body is always buffered.
   const Result<net::PeerRequest> message = net::DecodePeerRequest(request.body->Whole().value());
-  if (!message.ok()) {
-    response = net::ResponseFor(message.status());
-    return;
-  }
+  if (Refuses(&response, message.status())) return;
   // One-way messages name their cluster themselves. A node that has not heard yet that its cluster
   // goes on with another id, after a majority was lost, has to reach those that have.
   const bool for_words = std::any_of(message->items.begin(), message->items.end(),

@@ -20,6 +20,9 @@ Status AwaitIndexes(const ApiContext& context, const PublishRequest& publish,
   // Algolia's clients wait 30 s for a move.
   constexpr steady_clock::duration kPatience = std::chrono::seconds(20);
   constexpr steady_clock::duration kPauseMin = std::chrono::milliseconds(20);
+  // A wait holds a worker, so only few may wait at a time. Searches need the other workers.
+  const BulkWindow::Slot slot = context.index_window->Enter(1, steady_clock::now());
+  if (slot == nullptr) return Status::Ok();
   const auto began = steady_clock::now();
   const auto end = began + std::min(kPatience, (options.deadline - began) / 2);
   for (auto now = began; now < end && IndexLag(context, end) > now - began;
@@ -29,13 +32,6 @@ Status AwaitIndexes(const ApiContext& context, const PublishRequest& publish,
     std::this_thread::sleep_until(std::min(end, now + std::max(kPauseMin, (now - began) / 10)));
   }
   return Status::Ok();
-}
-
-// A wait holds a worker, so only few may wait at a time. Searches need the other workers.
-Status AwaitIndexesIfRoom(const ApiContext& context, const PublishRequest& publish,
-                          const CallOptions& options) {
-  const BulkWindow::Slot slot = context.index_window->Enter(1, std::chrono::steady_clock::now());
-  return slot == nullptr ? Status::Ok() : AwaitIndexes(context, publish, options);
 }
 
 // Returns the present number of entries.
@@ -84,7 +80,7 @@ Result<std::optional<uint64_t>> PreparePublish(const ApiContext& context,
     return std::optional<uint64_t>();
   if (record->has_items() &&
       TryCount(context, publish.name, publish.generation, part()).value_or(UINT64_MAX) > kFewItems)
-    TRIFECTA_RETURN_IF_ERROR(AwaitIndexesIfRoom(context, publish, options));
+    TRIFECTA_RETURN_IF_ERROR(AwaitIndexes(context, publish, options));
   if (!record->exists) return std::optional<uint64_t>(0);
   if (publish.is_forced || !net::LimitsLoss(record->Get(net::kMaxLossSetting)))
     return TryCount(context, publish.name, record->generation, part());

@@ -11,11 +11,9 @@
 #include "daemon/api/routes.h"
 #include "daemon/api/search/search_budget.h"
 #include "daemon/api/search/search_call.h"
-#include "daemon/api/search/search_cursor.h"
 #include "daemon/api/search/search_response.h"
 #include "net/api/search_parameters.h"
 #include "storage/base/text.h"
-#include "storage/base/word.h"
 #include "storage/json/json.h"
 #include "storage/record/column_roles.h"
 
@@ -109,11 +107,8 @@ void StartSearch(const ApiContext& context, const Request& request, Result<Searc
 }
 
 void Search(const ApiContext& context, const Request& request, Response& response) {
-  StartSearch(context, request, ParseSearch(request, false), response);
-}
-
-void SearchNamed(const ApiContext& context, const Request& request, Response& response) {
-  StartSearch(context, request, ParseSearch(request, true), response);
+  const bool is_named = request.path.starts_with(kCollectionsPath);
+  StartSearch(context, request, ParseSearch(request, is_named), response);
 }
 
 void SearchTags(const ApiContext& context, const Request& request, Response& response) {
@@ -129,10 +124,7 @@ void Count(const ApiContext& context, const Request& request, Response& response
       *collection, Access::kInspect, *options, [&](const Scope& scope) {
         return CountEntries(context.coordinator, scope, *filter, *options);
       });
-  if (!count.ok()) {
-    response = net::ResponseFor(count.status());
-    return;
-  }
+  if (Refuses(&response, count.status())) return;
   JsonWriter json;
   json.BeginObject().Key("prefix").String(filter->prefix).Key("count").Number(*count).EndObject();
   response.body = json.Take();
@@ -155,7 +147,6 @@ ApiRoute RouteForPages() {
 
 ApiRoute NamedRoute() {
   ApiRoute route = InCollection(RouteForPages(), "/api/v1/collections/*/search");
-  route.handler = SearchNamed;
   route.parameters.emplace_back("tag");
   for (const net::ContextParameter& parameter : net::kContextParameters)
     route.parameters.push_back(parameter.name);
