@@ -13,7 +13,6 @@
 #include "daemon/api/visitors/visitor_limits.h"
 #include "net/api/algolia_key.h"
 #include "net/api/algolia_name.h"
-#include "storage/base/ascii.h"
 #include "storage/base/clock.h"
 #include "storage/base/text.h"
 #include "storage/json/json.h"

@@ -1,7 +1,6 @@
 // The write of one word or item: from a parsed request to the coordinator, and back.
 #pragma once
 
-#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>

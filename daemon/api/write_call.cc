@@ -1,6 +1,5 @@
 #include "daemon/api/write_call.h"
 
-#include <algorithm>
 #include <cassert>
 #include <utility>
 

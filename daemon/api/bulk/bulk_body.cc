@@ -1,6 +1,5 @@
 #include "daemon/api/bulk/bulk_body.h"
 
-#include <algorithm>
 #include <utility>
 #include <vector>
 

@@ -6,7 +6,6 @@
 #include <future>
 #include <optional>
 #include <span>
-#include <string>
 #include <string_view>
 #include <vector>
 

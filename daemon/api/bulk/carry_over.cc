@@ -9,7 +9,6 @@
 #include "daemon/api/write_call.h"
 #include "daemon/collections/block_list.h"
 #include "storage/base/expiry.h"
-#include "storage/base/text.h"
 #include "storage/record/internal_numbers.h"
 #include "storage/record/rederive.h"
 #include "storage/record/stale_parts.h"

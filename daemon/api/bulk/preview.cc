@@ -1,6 +1,5 @@
 // POST /api/v1/collections/NAME/preview: what fields would make of a file, or of the stored
 // records. It writes nothing.
-#include <algorithm>
 #include <memory>
 #include <optional>
 #include <string>
@@ -19,7 +18,6 @@
 #include "net/limits.h"
 #include "storage/base/decay.h"
 #include "storage/base/text.h"
-#include "storage/base/word.h"
 #include "storage/import/finding_log.h"
 #include "storage/import/json_choice.h"
 #include "storage/import/number_choice.h"

@@ -7,7 +7,6 @@
 #include <cstdint>
 #include <string_view>
 #include <utility>
-#include <vector>
 
 #include "daemon/api/current_weight.h"
 #include "daemon/api/search/search_cursor.h"

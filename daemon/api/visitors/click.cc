@@ -9,7 +9,6 @@
 #include <variant>
 #include <vector>
 
-#include "daemon/api/authorization.h"
 #include "daemon/api/collection_request.h"
 #include "daemon/api/entry_write.h"
 #include "daemon/api/parameters.h"
