@@ -16,15 +16,11 @@ constexpr char kGzipFirstByte = '\x1f';
 
 }  // namespace
 
-struct Inflater::Stream {
-  z_stream z{};
-};
-
-Inflater::Inflater() : stream_(std::make_unique<Stream>()) {
-  if (inflateInit2(&stream_->z, kGzipWindowBits) != Z_OK) throw std::bad_alloc();
+Inflater::Inflater() : stream_(std::make_unique<z_stream>()) {
+  if (inflateInit2(stream_.get(), kGzipWindowBits) != Z_OK) throw std::bad_alloc();
 }
 
-Inflater::~Inflater() { inflateEnd(&stream_->z); }
+Inflater::~Inflater() { inflateEnd(stream_.get()); }
 
 Status Inflater::BeginMember(std::string_view* compressed) {
   if (members_ > 0) {
@@ -38,14 +34,14 @@ Status Inflater::BeginMember(std::string_view* compressed) {
   if (members_ > 0 && (padded_ || compressed->front() != kGzipFirstByte)) {
     return {StatusCode::kDataDamaged, "unexpected data after the gzip stream"};
   }
-  inflateReset(&stream_->z);
+  inflateReset(stream_.get());
   in_member_ = true;
   ++members_;
   return Status::Ok();
 }
 
 Result<size_t> Inflater::Decompress(std::string_view* compressed, std::span<char> output) {
-  z_stream& z = stream_->z;
+  z_stream& z = *stream_;
   size_t written = 0;
   // Headers, trailers and empty members give no output: go on to what does. An empty `compressed`
   // goes round once, for output that zlib still holds.

@@ -10,6 +10,8 @@
 #include "storage/base/status.h"
 #include "storage/format/decompressor.h"
 
+struct z_stream_s;
+
 namespace trifecta {
 
 // Takes one or more members, one after the other, and checks the checksum and length of each. Zeros
@@ -24,12 +26,10 @@ class Inflater : public Decompressor {
   Status CheckEnd() const override;
 
  private:
-  struct Stream;
-
   // Skips padding; begins a member when there is a byte more. kDataDamaged for what may not follow.
   Status BeginMember(std::string_view* compressed);
 
-  const std::unique_ptr<Stream> stream_;
+  const std::unique_ptr<z_stream_s> stream_;
   uint64_t members_ = 0;  // begun
   bool in_member_ = false;
   bool padded_ = false;  // nothing but zeros may follow

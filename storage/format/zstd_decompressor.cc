@@ -26,16 +26,10 @@ Status Failure(size_t result) {
 
 }  // namespace
 
-struct ZstdDecompressor::Stream {
-  ZSTD_DCtx* context = ZSTD_createDCtx();
-};
-
-ZstdDecompressor::ZstdDecompressor() : stream_(std::make_unique<Stream>()) {
-  if (stream_->context == nullptr) throw std::bad_alloc();
-  ZSTD_DCtx_setParameter(stream_->context, ZSTD_d_windowLogMax, kZstdWindowLogMax);
+ZstdDecompressor::ZstdDecompressor() : context_(ZSTD_createDCtx(), ZSTD_freeDCtx) {
+  if (context_ == nullptr) throw std::bad_alloc();
+  ZSTD_DCtx_setParameter(context_.get(), ZSTD_d_windowLogMax, kZstdWindowLogMax);
 }
-
-ZstdDecompressor::~ZstdDecompressor() { ZSTD_freeDCtx(stream_->context); }
 
 Result<size_t> ZstdDecompressor::Decompress(std::string_view* compressed, std::span<char> output) {
   ZSTD_outBuffer out{output.data(), output.size(), 0};
@@ -45,7 +39,7 @@ Result<size_t> ZstdDecompressor::Decompress(std::string_view* compressed, std::s
     if (!failure_.ok()) return failure_;
     if (complete_ && compressed->empty()) break;  // a call would begin another frame
     ZSTD_inBuffer in{compressed->data(), compressed->size(), 0};
-    const size_t result = ZSTD_decompressStream(stream_->context, &out, &in);
+    const size_t result = ZSTD_decompressStream(context_.get(), &out, &in);
     compressed->remove_prefix(in.pos);
     if (ZSTD_isError(result) != 0) {
       failure_ = Failure(result);

@@ -5,6 +5,8 @@
 
 #include "storage/format/decompressor.h"
 
+struct ZSTD_DCtx_s;
+
 namespace trifecta {
 
 // The window is what a decoder has to keep in memory. RFC 9659 lets a receiver of Content-Encoding:
@@ -17,15 +19,12 @@ inline constexpr int kZstdWindowLogMax = 23;  // 8 MiB
 class ZstdDecompressor : public Decompressor {
  public:
   ZstdDecompressor();
-  ~ZstdDecompressor() override;
 
   Result<size_t> Decompress(std::string_view* compressed, std::span<char> output) override;
   Status CheckEnd() const override;
 
  private:
-  struct Stream;
-
-  const std::unique_ptr<Stream> stream_;
+  const std::unique_ptr<ZSTD_DCtx_s, size_t (*)(ZSTD_DCtx_s*)> context_;
   bool complete_ = false;  // the last frame begun; false before the first
   Status failure_;         // for good
 };
