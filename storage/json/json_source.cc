@@ -1,6 +1,5 @@
 #include "storage/json/json_source.h"
 
-#include <algorithm>
 #include <cstddef>
 #include <string>
 

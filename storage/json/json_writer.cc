@@ -27,28 +27,11 @@ size_t PlainLength(std::string_view text) {
 }
 
 void AppendEscaped(std::string* to, char c) {
-  constexpr char kHex[] = "0123456789abcdef";
-  switch (c) {
-    case '"':
-      to->append("\\\"");
-      break;
-    case '\\':
-      to->append("\\\\");
-      break;
-    case '\n':
-      to->append("\\n");
-      break;
-    case '\r':
-      to->append("\\r");
-      break;
-    case '\t':
-      to->append("\\t");
-      break;
-    default:
-      to->append("\\u00");
-      to->push_back(kHex[static_cast<uint8_t>(c) >> 4]);
-      to->push_back(kHex[c & 0xf]);
-  }
+  constexpr std::string_view kNamed = "\"\\\n\r\t", kLetters = "\"\\nrt";
+  const size_t at = kNamed.find(c);
+  if (at == std::string_view::npos) return StrAppend(to, "\\u", ToHex(static_cast<uint8_t>(c), 4));
+  to->push_back('\\');
+  to->push_back(kLetters[at]);
 }
 
 }  // namespace
