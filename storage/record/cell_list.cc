@@ -1,12 +1,11 @@
 #include "storage/record/cell_list.h"
 
 #include <algorithm>
-#include <array>
-#include <ctime>
 #include <utility>
 
 #include "storage/base/ascii.h"
 #include "storage/base/text.h"
+#include "storage/base/utc_time.h"
 #include "storage/json/json.h"
 #include "storage/json/json_source.h"
 
@@ -52,12 +51,10 @@ std::string RelaxedMongoDate(std::string text) {
   constexpr uint64_t kYear10000 = 253'402'300'800'000;
   const uint64_t millis = ParseDecimal<uint64_t>(text).value_or(kYear10000);
   if (millis >= kYear10000) return text;
-  const auto seconds = static_cast<time_t>(millis / 1000);
-  tm parts{};
-  std::array<char, 32> room{};
-  text.assign(room.data(), strftime(room.data(), room.size(), "%FT%T", gmtime_r(&seconds, &parts)));
-  if (millis % 1000 != 0) StrAppend(&text, '.', StrCat(1000 + millis % 1000).substr(1));
-  return text + 'Z';
+  text = FormatUtcTime(millis / 1000);
+  if (millis % 1000 != 0)
+    text.insert(text.size() - 1, StrCat('.', StrCat(1000 + millis % 1000).substr(1)));
+  return text;
 }
 
 // The text between the quotes that enclose `element`, in which a backslash escapes any character.

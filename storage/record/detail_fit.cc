@@ -11,7 +11,6 @@
 #include "storage/base/ascii.h"
 #include "storage/base/origin.h"
 #include "storage/base/text.h"
-#include "storage/base/word.h"
 #include "storage/record/cell_list.h"
 
 namespace trifecta {
@@ -50,9 +49,7 @@ class DetailRoom {
 std::string NewWordsOf(std::string_view text, std::unordered_set<std::string>* seen) {
   std::string kept;
   for (const std::string& word : SplitCell(text, " ")) {
-    std::string small = word;
-    for (char& byte : small) byte = LowerCase(byte);
-    if (seen->insert(std::move(small)).second) StrAppend(&kept, kept.empty() ? "" : " ", word);
+    if (seen->insert(LowerCase(word)).second) StrAppend(&kept, kept.empty() ? "" : " ", word);
   }
   return kept;
 }

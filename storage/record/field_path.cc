@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cassert>
-#include <vector>
 
 #include "storage/json/json.h"
 #include "storage/json/json_source.h"

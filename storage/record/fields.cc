@@ -30,6 +30,12 @@ bool Fields::has_optional_flags() const {
   return rest.has_column_flags();
 }
 
+bool Fields::Replaces(const ItemMember& member) const {
+  const auto replaces = [&](const auto& field) { return member != kTagsMember || !IsExact(field); };
+  return only_named[member] || (member == kValueMember && whole_record) ||
+         std::ranges::any_of(members[member], replaces);
+}
+
 bool IsLeafTag(std::string_view tag, std::string_view name) {
   return NameOfTag(tag).size() > name.size() && tag.starts_with(name) && tag[name.size()] == '.';
 }
@@ -150,16 +156,11 @@ Fields FieldsOfSetting(std::string_view json) {
 
 std::string SettingOfFields(const Fields& fields) {
   JsonWriter json;
-  const auto list = [&json](std::string_view role, const std::vector<std::string>& names) {
-    json.Key(role).BeginArray();
-    for (const std::string& name : names) json.String(name);
-    json.EndArray();
-  };
   const auto parts = [&](std::string_view role, const std::string& first,
                          std::vector<std::string> rest) {
     if (first.empty()) return;
     rest.insert(rest.begin(), first);
-    rest.size() == 1 ? void(json.Key(role).String(first)) : list(role, rest);
+    rest.size() == 1 ? json.Key(role).String(first) : json.Key(role).Strings(rest);
   };
   json.BeginObject();
   parts("id", fields.id, fields.id_parts);
@@ -171,14 +172,14 @@ std::string SettingOfFields(const Fields& fields) {
     } else if (member == kNumbersMember && fields.all_numbers && fields.whole_record) {
       std::vector<std::string> names = fields.members[member];
       names.emplace_back(kEveryPath);
-      list(member.name, names);
+      json.Key(member.name).Strings(names);
     } else if (!fields.members[member].empty() ||
                (fields.only_named[member] && member != kNumbersMember)) {
-      list(member.name, fields.members[member]);
+      json.Key(member.name).Strings(fields.members[member]);
     }
   }
   if (!fields.list_separator.empty()) json.Key("separator").String(fields.list_separator);
-  if (!fields.exact.empty() || fields.clears_exact) list("exact", fields.exact);
+  if (!fields.exact.empty() || fields.clears_exact) json.Key("exact").Strings(fields.exact);
   for (const auto& [role, paths] : {std::pair("split", &fields.split),
                                     {"search", &fields.search},
                                     {"hidden", &fields.hidden},
@@ -187,7 +188,7 @@ std::string SettingOfFields(const Fields& fields) {
     if (paths->size() == 1 && paths->front() == kEveryPath) {
       json.Key(role).String(kEveryPath);
     } else if (!paths->empty()) {
-      list(role, *paths);
+      json.Key(role).Strings(*paths);
     }
   }
   if (fields.decimal != '.') json.Key("decimal").String({&fields.decimal, 1});

@@ -70,6 +70,8 @@ struct Fields {
   bool has_column_flags() const;
   // The same, apart from the id, the text and exact tags.
   bool has_optional_flags() const;
+  // Whether these flags replace the member's stored fields. Exact tags only add to them.
+  bool Replaces(const ItemMember& member) const;
   // Whether no field is named.
   bool empty() const {
     return word.empty() && weight.empty() && !has_word_members() && !has_item_parts();

@@ -84,6 +84,9 @@ struct Finding {
     return {std::move(sentence), kind, kOption, option, "", std::move(value)};
   }
 
+  static Finding OfRole(std::string sentence, std::string_view role, Kind kind = kRemark) {
+    return {std::move(sentence), kind, kGeneral, role};
+  }
   // In the API, it is called the kind.
   std::string_view name() const {
     return topic == kGeneral ? kKindNames[kind] : kTopicNames[topic];

@@ -122,6 +122,7 @@ Result<ItemObject> ParseItemPatch(std::string_view text, std::string_view known_
   patch->text = text;
   ItemObject record{.item{}, .patch = patch};
   Item& item = record.item;
+  bool names_sources = false;
   const auto read = [&](dom::element root) -> Status {
     if (!root.is_object()) return InvalidArgument(R"(not an object: expected {"value": {...}})");
     TRIFECTA_RETURN_IF_ERROR(CheckPatchNames(root, text));
@@ -131,9 +132,9 @@ Result<ItemObject> ParseItemPatch(std::string_view text, std::string_view known_
     const auto has = [&root](std::string_view name) {
       return root[name].error() == simdjson::SUCCESS;
     };
-    patch->names_sources = root["origin"]["sources"].error() == simdjson::SUCCESS;
+    names_sources = root["origin"]["sources"].error() == simdjson::SUCCESS;
     if (!root["record"].is_object() &&
-        (has("record") || (has("origin") && !has(kNamedDetailsName) && !patch->names_sources)))
+        (has("record") || (has("origin") && !has(kNamedDetailsName) && !names_sources)))
       return {StatusCode::kInvalidItem,
               R"(in a patch, "record" must be an object, and "origin" needs it)"};
     size_t index = 0;
@@ -158,8 +159,7 @@ Result<ItemObject> ParseItemPatch(std::string_view text, std::string_view known_
   patch->has_only_record = !patch->record.empty() && item.text.empty() && !record.weight &&
                            std::ranges::count(patch->names, true) == 0 && patch->add_tags.empty() &&
                            patch->remove_tags.empty();
-  if (!patch->names_sources && (patch->record.empty() || patch->has_only_record))
-    patch->sources.emplace();
+  if (!names_sources && (patch->record.empty() || patch->has_only_record)) patch->sources.emplace();
   patch->ttl = record.ttl;
   patch->parts = std::exchange(item, {item.id, item.text});
   return record;

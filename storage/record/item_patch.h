@@ -34,7 +34,6 @@ struct ItemPatch {
   // Those of its parts, as in Origin. Without that member, a patch is a direct write unless it is a
   // load's row.
   std::optional<std::vector<std::string>> sources{};
-  bool names_sources = false;
 };
 
 // Checks all that does not depend on the stored item. The record has the ID, the patch, and

@@ -94,7 +94,8 @@ MaybeLocation LocationOfArray(std::string_view field, std::string_view json, boo
   if (parts.empty()) return std::optional<Location>();
   if (parts[0].starts_with('{')) {
     if (parts.size() > 1)
-      note({"an item has one location; further ones are skipped", Finding::kLoss, {}, "location"});
+      note(Finding::OfRole("an item has one location; further ones are skipped", "location",
+                           Finding::kLoss));
     return LocationOfObject(parts[0], note);
   }
   const bool is_geojson = is_lon_first || field.ends_with("coordinates");

@@ -1,6 +1,5 @@
 #include "storage/record/member_merge.h"
 
-#include <algorithm>
 #include <cassert>
 #include <map>
 #include <span>

@@ -45,13 +45,7 @@ class RecordConverter {
  public:
   RecordConverter(const Record& record, const RecordRules& fields, const NoteSink& note,
                   ItemObject* entry)
-      : record_(record),
-        fields_(fields),
-        note_(note),
-        entry_(*entry),
-        item_(entry->item),
-        faults_(entry->faults),
-        unfitted_details_(entry->unfitted_details) {}
+      : record_(record), fields_(fields), note_(note), entry_(*entry), item_(entry->item) {}
 
   Status Convert() {
     TRIFECTA_RETURN_IF_ERROR(Excuse("weight", Leniency::kOptional, record_.weight_problem));
@@ -77,7 +71,7 @@ class RecordConverter {
   Status Excuse(std::string_view part, Leniency needed, Status status,
                 std::string_view tag_name = {}) {
     if (status.ok() || record_.leniency < needed) return status;
-    faults_.push_back({part, std::move(status), false, std::string(tag_name)});
+    entry_.faults.push_back({part, std::move(status), false, std::string(tag_name)});
     return Status::Ok();
   }
 
@@ -260,8 +254,9 @@ class RecordConverter {
     if (parts.size() > 1) StrAppend(&problem, " and \"", parts[1].name, '"');
     StrAppend(&problem, " is invalid: ", read.status().message());
     if (!fields_.skips_bad_locations) return {StatusCode::kInvalidItem, std::move(problem)};
-    note_({problem + "; such locations are skipped", Finding::kLoss, {}, kLocationMember.name});
-    faults_.push_back({member.name, {StatusCode::kInvalidItem, problem}, true});
+    note_(Finding::OfRole(problem + "; such locations are skipped", kLocationMember.name,
+                          Finding::kLoss));
+    entry_.faults.push_back({member.name, {StatusCode::kInvalidItem, problem}, true});
     return Status::Ok();
   }
 
@@ -309,15 +304,13 @@ class RecordConverter {
       }
     }
     const size_t room = RoomForDetails(item_, details);
-    if (!DetailsFit(details, room)) unfitted_details_ = details;
+    if (!DetailsFit(details, room)) entry_.unfitted_details = details;
     const bool is_cut = FitDetails(room, &details);
     SetDetails(std::move(details), &item_);
     if (is_cut) {
-      note_({StrCat('"', kDetailsMember.name, "\" has at most ", kDetailsMember.bytes_max,
-                    " bytes; longer texts are cut"),
-             Finding::kLoss,
-             {},
-             kDetailsMember.name});
+      note_(Finding::OfRole(StrCat('"', kDetailsMember.name, "\" has at most ",
+                                   kDetailsMember.bytes_max, " bytes; longer texts are cut"),
+                            kDetailsMember.name, Finding::kLoss));
     }
     return Status::Ok();
   }
@@ -351,7 +344,8 @@ class RecordConverter {
       if (tags.ok()) all.push_back({field.name, std::move(*tags)});
     }
     const NoteSink on_surplus = [this](const Finding& surplus) {
-      faults_.push_back({kTagsMember.name, {StatusCode::kInvalidItem, surplus.sentence}, true});
+      entry_.faults.push_back(
+          {kTagsMember.name, {StatusCode::kInvalidItem, surplus.sentence}, true});
       note_(surplus);
     };
     // The API's own tags are not repaired.
@@ -390,8 +384,8 @@ class RecordConverter {
       if (fields_.items) tag = InNfc(std::move(tag));
       if (record_.leniency != Leniency::kNone && tag.size() <= kTagBytesMax &&
           !ValidateTag(tag).ok()) {
-        faults_.push_back({kTagsMember.name, Invalid(field, ValidateTag(tag).message()), false,
-                           std::string(field.tag_name.value_or(""))});
+        entry_.faults.push_back({kTagsMember.name, Invalid(field, ValidateTag(tag).message()),
+                                 false, std::string(field.tag_name.value_or(""))});
         tag.clear();
         continue;
       }
@@ -399,11 +393,9 @@ class RecordConverter {
         note_({StrCat("a tag in '", field.name,
                       "' ends with a space, which a filter must have too")});
       if (!fields_.IsExact(tag) && (is_named || !HasMappedName(tag))) continue;
-      note_({StrCat("tags named '", NameOfTag(tag), "' in '", field.name,
-                    "' are skipped, because another field gives that name"),
-             Finding::kLoss,
-             {},
-             kTagsMember.name});
+      note_(Finding::OfRole(StrCat("tags named '", NameOfTag(tag), "' in '", field.name,
+                                   "' are skipped, because another field gives that name"),
+                            kTagsMember.name, Finding::kLoss));
       tag.clear();
     }
     std::erase(*tags, "");
@@ -428,11 +420,10 @@ class RecordConverter {
       if (prunes && (alias == item_.text || std::ranges::count(*aliases, alias) > 0)) continue;
       bytes += alias.size();
       if (prunes && (aliases->size() == kItemAliasesMax || bytes > kItemTextBytesMax)) {
-        note_({StrCat("an item has at most ", kItemAliasesMax, " aliases and ", kItemTextBytesMax,
-                      " bytes of text; further aliases are skipped"),
-               Finding::kLoss,
-               {},
-               kAliasesMember.name});
+        note_(Finding::OfRole(
+            StrCat("an item has at most ", kItemAliasesMax, " aliases and ", kItemTextBytesMax,
+                   " bytes of text; further aliases are skipped"),
+            kAliasesMember.name, Finding::kLoss));
         break;
       }
       aliases->push_back(std::move(alias));
@@ -474,8 +465,6 @@ class RecordConverter {
   const NoteSink& note_;
   ItemObject& entry_;
   Item& item_;
-  std::vector<RecordFault>& faults_;
-  std::vector<Detail>& unfitted_details_;
 };
 
 }  // namespace

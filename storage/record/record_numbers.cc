@@ -145,10 +145,8 @@ class RecordNumbers {
 
   // Nobody has asked for the number of an index's facet, so its loss must not fail a write.
   void NoteLoss(std::string sentence) const {
-    note_({std::move(sentence),
-           fields_.IsExact(name_) ? Finding::kRemark : Finding::kLoss,
-           {},
-           kNumbersMember.name});
+    note_(Finding::OfRole(std::move(sentence), kNumbersMember.name,
+                          fields_.IsExact(name_) ? Finding::kRemark : Finding::kLoss));
   }
 
   void NoteDoubt(std::string_view text, const ReadNumber& read) {

@@ -145,11 +145,10 @@ void SkipSurplusTags(const NoteSink& note, std::vector<std::string>* tags,
   }
   if (count == tags->size()) return;
   tags->resize(count);
-  note({StrCat("an item has at most ", kItemTagsMax, " tags, of ", kTagBytesMax, " bytes each and ",
-               kItemTagBytesMax, " together; further tags are skipped"),
-        Finding::kLoss,
-        {},
-        kTagsMember.name});
+  note(Finding::OfRole(
+      StrCat("an item has at most ", kItemTagsMax, " tags, of ", kTagBytesMax, " bytes each and ",
+             kItemTagBytesMax, " together; further tags are skipped"),
+      kTagsMember.name, Finding::kLoss));
 }
 
 }  // namespace trifecta

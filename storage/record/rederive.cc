@@ -11,7 +11,6 @@
 #include "storage/base/entry.h"
 #include "storage/base/tags.h"
 #include "storage/base/text.h"
-#include "storage/record/column_names.h"
 #include "storage/record/edit_sources.h"
 #include "storage/record/entry_member.h"
 #include "storage/record/json_fields.h"

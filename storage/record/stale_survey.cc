@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cctype>
 #include <utility>
-#include <vector>
 
 #include "storage/base/tags.h"
 #include "storage/base/text.h"

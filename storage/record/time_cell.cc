@@ -1,9 +1,9 @@
 #include "storage/record/time_cell.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 
+#include "storage/base/text.h"
 #include "storage/base/utc_time.h"
 #include "storage/record/date_text.h"
 
@@ -12,10 +12,8 @@ namespace {
 
 // A number of another size may be a duration, a year or a spreadsheet's day.
 std::optional<uint64_t> UnixTimeOf(std::string_view cell) {
-  double number = 0;
-  const char* const end = cell.data() + cell.size();
-  if (cell.starts_with('0') || std::from_chars(cell.data(), end, number).ptr != end)
-    return std::nullopt;
+  if (cell.starts_with('0')) return std::nullopt;
+  double number = ParseDecimal<double>(cell).value_or(0);
   if (number >= 1e12) number /= 1000;
   if (number >= 1e9 && number < 1e10) return static_cast<uint64_t>(std::ceil(number));
   return std::nullopt;

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string_view>
 
-#include "storage/record/record.h"
+#include "storage/record/finding.h"
 
 namespace trifecta {
 
