@@ -39,6 +39,9 @@ ImportPlan DetectList(const FileSample& sample);
 // For a file that is said to be NDJSON.
 ImportPlan PlanNdjson(const FileSample& sample);
 
+// For a table of items. Gives `whole` its sample and its choice, whose doubt comes after the
+// problem of the result.
+TablePlan ChooseTable(TableShape shape, const FileSample& file, ImportPlan* whole);
 // For a page of results that also has what JsonReader::found_beside names.
 Finding FindingOnResults(std::string_view beside);
 

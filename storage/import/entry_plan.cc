@@ -1,7 +1,6 @@
 // Finds the members that JSON words and the API's own items are read from.
 #include <algorithm>
 #include <map>
-#include <utility>
 
 #include "storage/base/text.h"
 #include "storage/import/item_line.h"
@@ -112,14 +111,8 @@ void CheckMembers(std::span<const std::string> values, const MemberUses& uses,
   }
 }
 
-}  // namespace
-
-void NameAsItems(ImportPlan* plan) {
-  constexpr std::string_view kObjects = "objects";
-  if (const size_t at = plan->name.find(kObjects); at != std::string::npos)
-    plan->name.replace(at, kObjects.size(), "items");
-}
-
+// Gives the plan its shape if the values are words, the API's items or patches, or items whose
+// members the user has named without asking for a load of items.
 void PlanEntries(std::span<const std::string> values, const ImportOptions& options,
                  ImportPlan* plan) {
   const RecordRules& given = options.given;
@@ -169,6 +162,14 @@ void PlanEntries(std::span<const std::string> values, const ImportOptions& optio
                                          fields.weight == given.weight ? "" : fields.weight};
   CheckMembers(values, uses, fields, plan);
   if (is_native && !plan->is_refused()) plan->members.clear();  // no other reading is offered
+}
+
+}  // namespace
+
+void NameAsItems(ImportPlan* plan) {
+  constexpr std::string_view kObjects = "objects";
+  if (const size_t at = plan->name.find(kObjects); at != std::string::npos)
+    plan->name.replace(at, kObjects.size(), "items");
 }
 
 ImportPlan PlanJsonValues(std::vector<std::string> values, const FileSample& sample,

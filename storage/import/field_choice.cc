@@ -139,7 +139,7 @@ class FieldChooser : FieldDraft {
     if (!history_.starts_over) fields_.reserved = stored_->tags();
     if (follows_ || history_.replaces) {
       RecallOptionalRoles();
-    } else if (adds() && !history_.starts_over && !IsGiven(kExpiresMember)) {
+    } else if (adds() && !history_.starts_over && !given_.Replaces(kExpiresMember)) {
       RecallMember(kExpiresMember);  // or what has expired would come back
     }
     if (!given_.clears_exact) RecallExactTags();
@@ -154,7 +154,7 @@ class FieldChooser : FieldDraft {
 
   // The node derives the rest from the merged record.
   FieldChoice ChooseMergedId() {
-    if (fields_.id.empty()) GuessId(*this);
+    if (fields_.id.empty()) GuessId();
     FieldChoice choice{RecordRules::Of({.id = fields_.id, .id_parts = fields_.id_parts})};
     choice.fields.patches = choice.fields.merges = true;
     choice.fields.keeps_records = choice.is_recalled = true;
@@ -168,26 +168,17 @@ class FieldChooser : FieldDraft {
     return choice;
   }
 
-  // Whether flags replace its stored fields. Exact tags only add to them.
-  bool IsGiven(const ItemMember& member) const {
-    const auto replaces = [&](const auto& field) {
-      return member != kTagsMember || !given_.IsExact(field);
-    };
-    return given_.only_named[member] || (member == kValueMember && given_.whole_record) ||
-           std::ranges::any_of(given_.members[member], replaces);
-  }
-
   void RecallOptionalRoles() {
     if (fields_.word.empty() && follows_) NotePartialText();
     if (fields_.list_separator.empty()) fields_.list_separator = stored_->list_separator;
-    if (!IsGiven(kValueMember) && follows_) fields_.whole_record = stored_->whole_record;
+    if (!given_.Replaces(kValueMember) && follows_) fields_.whole_record = stored_->whole_record;
     if (given_.weight.empty()) fields_.weight = stored_->weight;
     if (given_.weight.empty() && fields_.has_weight() && sample_.Find(fields_.weight) == nullptr) {
       if (adds()) NoteLack(fields_.weight, "the stored weights stay", "weight");
       if (!MayComeLater()) fields_.weight = kNoWeightField;
     }
     for (const ItemMember& member : kItemMembers) {
-      if (!IsGiven(member)) RecallMember(member);
+      if (!given_.Replaces(member)) RecallMember(member);
     }
   }
 
@@ -214,7 +205,8 @@ class FieldChooser : FieldDraft {
                          name};
       }
       const bool is_read = !given_.patches || !tags.empty();
-      if (!is_read || (follows_ && !IsGiven(kTagsMember)) || std::ranges::count(tags, field) > 0)
+      if (!is_read || (follows_ && !given_.Replaces(kTagsMember)) ||
+          std::ranges::count(tags, field) > 0)
         continue;
       if (may_be_there) tags.push_back(field);
     }
@@ -279,12 +271,10 @@ class FieldChooser : FieldDraft {
 
   void NoteLack(std::string_view field, std::string_view effect, std::string_view role = "") {
     choice_.notes.push_back(
-        {StrCat(sample_.is_json() && sample_.is_partial ? "the first records lack '"
-                                                        : "the input lacks '",
-                field, "', so ", effect),
-         Finding::kRemark,
-         {},
-         role});
+        Finding::OfRole(StrCat(sample_.is_json() && sample_.is_partial ? "the first records lack '"
+                                                                       : "the input lacks '",
+                               field, "', so ", effect),
+                        role));
   }
 
   bool IsSettled() const { return follows_ && history_.adds_no_roles; }
@@ -297,18 +287,18 @@ class FieldChooser : FieldDraft {
     }
     const bool guesses_id = fields_.id.empty() && !follows_;
     if (!IsSettled()) GuessMembers();
-    if (guesses_id) GuessId(*this);
-    if (fields_.weight.empty() && use_ != TableUse::kDelete && !IsSettled()) GuessWeight(*this);
+    if (guesses_id) GuessId();
+    if (fields_.weight.empty() && use_ != TableUse::kDelete && !IsSettled()) GuessWeight();
     if (fields_.word.empty() && !follows_ && (adds() || given_.patches || fields_.id.empty()))
-      GuessText(*this);
-    if (follows_ && IsGiven(kDetailsMember)) GuessDetails();
+      GuessText();
+    if (follows_ && given_.Replaces(kDetailsMember)) GuessDetails();
     if (!adds() || follows_) return;
     const Column* const text = sample_.Find(fields_.word);
     const bool has_stored_ids =
         stored_ != nullptr && stored_->id.empty() && fields_.word == stored_->word;
     if (guesses_id && text != nullptr && !has_stored_ids) {
-      if (fields_.id.empty() && !choice_.doubt.empty()) SuggestId(*this, *text);
-      if (!history_.keeps_ids) id_doubt_ = CheckId(*this, *text);
+      if (fields_.id.empty() && !choice_.doubt.empty()) SuggestId(*text);
+      if (!history_.keeps_ids) id_doubt_ = CheckId(*text);
     }
     if (history_.replaces && !id_doubt_.empty()) ChooseListedId(sample_, &fields_);
     GuessDetails();
@@ -355,13 +345,12 @@ class FieldChooser : FieldDraft {
       fields_.id = fields_.word;
       fields_.id_parts = fields_.joined;
     }
-    choice_.notes.push_back({StrCat(sample_.is_partial ? "at least " : "", merged,
-                                    merged == 1 ? " record has" : " records have",
-                                    " the id of an earlier one, so such ids end in |2, |3 and so "
-                                    "on; later loads must sync or replace the whole file"),
-                             Finding::kRemark,
-                             {},
-                             "id"});
+    choice_.notes.push_back(
+        Finding::OfRole(StrCat(sample_.is_partial ? "at least " : "", merged,
+                               merged == 1 ? " record has" : " records have",
+                               " the id of an earlier one, so such ids end in |2, |3 and so "
+                               "on; later loads must sync or replace the whole file"),
+                        "id"));
     fields_.numbers_repeats = true;
   }
 
@@ -380,7 +369,7 @@ class FieldChooser : FieldDraft {
       names.push_back(column.is_concealed ? "" : column.field);
     const Fields usual = fields_.WithUsualItemParts(names);
     for (const ItemMember& member : kItemMembers) {
-      if (!follows_ || IsGiven(member) || stored_->members[member].empty())
+      if (!follows_ || given_.Replaces(member) || stored_->members[member].empty())
         fields_.members[member] = usual.members[member];
     }
     const Column* const value = sample_.is_json() ? sample_.Find("value") : nullptr;
@@ -449,13 +438,11 @@ FieldChoice ChooseFields(const RecordSample& sample, const RecordRules& given,
                          const LoadHistory& history, TableUse use) {
   if (history.stored && history.must_fit && !FitsStoredFields(sample, given, *history.stored))
     return RefuseUnfit(sample, given, history);
-  FieldChoice choice{given};
   if (history.stored && history.must_fit && !history.starts_over && !sample.is_json()) {
-    choice.doubt = FindAbsentRole(sample, given, *history.stored);
-    choice.is_unfit = !choice.doubt.empty();
-    if (choice.is_unfit) return choice;
+    Finding absent = FindAbsentRole(sample, given, *history.stored);
+    if (!absent.empty()) return {.fields = given, .doubt = std::move(absent), .is_unfit = true};
   }
-  return FieldChooser(sample, given, history, use, &choice).Choose();
+  return FieldChooser(sample, given, history, use).Choose();
 }
 
 }  // namespace trifecta

@@ -3,20 +3,17 @@
 #include <algorithm>
 #include <utility>
 
-#include "storage/base/ascii.h"
-
 namespace trifecta {
 
 FieldDraft::FieldDraft(const RecordSample& sample, const RecordRules& given,
-                       const LoadHistory& history, TableUse use, FieldChoice* choice)
+                       const LoadHistory& history, TableUse use)
     : sample_(sample),
       given_(given),
       history_(history),
       use_(use),
       follows_((adds() || given.patches) && FollowsStoredFields(sample, given, history, use)),
       picks_public_(history.LeavesAllOpen(given) && adds() && sample.has_names()),
-      choice_(*choice),
-      fields_(choice->fields) {}
+      choice_{given} {}
 
 const SampledColumn* FieldDraft::FindUsual(std::initializer_list<std::string_view> names) const {
   for (const std::string_view name : names) {

@@ -12,11 +12,11 @@
 
 namespace trifecta {
 
-// A view: its copies change the same choice. The arguments outlive them all.
+// The arguments must outlive this object.
 class FieldDraft {
  public:
   FieldDraft(const RecordSample& sample, const RecordRules& given, const LoadHistory& history,
-             TableUse use, FieldChoice* choice);
+             TableUse use);
 
  protected:
   using Column = SampledColumn;
@@ -59,24 +59,32 @@ class FieldDraft {
   // Whether the column is in grams or pounds.
   bool IsMass(const Column& column) const;
 
+  // By its name alone.
+  void GuessId();
+  // For a load that is refused anyway.
+  void SuggestId(const Column& text);
+  // Replaces or doubts an id that does not tell the records apart. If no column does, returns why.
+  Finding CheckId(const Column& text);
+  void GuessWeight();
+  void GuessText();
+
   const RecordSample& sample_;
   const RecordRules& given_;
   const LoadHistory& history_;
   const TableUse use_;
   const bool follows_;       // the stored fields apply as a whole
   const bool picks_public_;  // see public_columns.h
-  FieldChoice& choice_;
-  RecordRules& fields_;  // of the choice
+  FieldChoice choice_;
+  RecordRules& fields_ = choice_.fields;
+
+ private:
+  const Column* FindUniqueId(const Column& text, NameMatch least, bool suggests = false) const;
+  RecordSample::KeyFaults CheckKey(const SampledColumns& key, const Column& text) const;
+  const Column* LikeliestText(const SampledColumns& columns) const;
+  void DoubtText(const Column* one, const Column* other, SampledColumns candidates);
+  bool SuggestFullName(const SampledColumns& found);
+  void CheckPartlyNamedText(const Column& text);
+  void GuessUnnamedText();
 };
-
-// By its name alone.
-void GuessId(const FieldDraft& draft);
-// For a load that is refused anyway.
-void SuggestId(const FieldDraft& draft, const SampledColumn& text);
-// Replaces or doubts an id that does not tell the records apart. If no column does, returns why.
-Finding CheckId(const FieldDraft& draft, const SampledColumn& text);
-
-void GuessWeight(const FieldDraft& draft);
-void GuessText(const FieldDraft& draft);
 
 }  // namespace trifecta

@@ -111,11 +111,9 @@ bool Importer::Begin(ByteSource text, size_t bytes_max) {
   // One more for the carriage return of a line that is just as long as allowed.
   reader_.emplace(
       std::move(text),
-      ReaderPlan{
-          records != nullptr ? *records : Records{fields != nullptr ? *fields : options_.given},
-          plan_.layout, options_.use(), of_items_,
-          bytes_max_ + (plan_.layout.form == Layout::kLines ? 1 : 0),
-          options_.name.empty() ? "the file" : options_.name});
+      ReaderPlan{records != nullptr ? *records : Records{rules()}, plan_.layout, options_.use(),
+                 of_items_, bytes_max_ + (plan_.layout.form == Layout::kLines ? 1 : 0),
+                 options_.name.empty() ? "the file" : options_.name});
   reader_->on_finding = note_;
   if (on_overlong) reader_->OnOverlong(on_overlong);
   return plan_.layout.form != Layout::kJsonArray || reader_->OpenArray();
@@ -207,8 +205,7 @@ Status Importer::Convert() {
   const auto* const records = std::get_if<Records>(&plan_.shape);
   if (records == nullptr && options_.is_declared) return ConvertDeclared();
   if (is_table_ || options_.followed) return ConvertRecord(*plan_.fields());
-  const RecordRules& fields = plan_.fields() != nullptr ? *plan_.fields() : options_.given;
-  return of_items_ ? ConvertItem(fields) : ConvertWord(fields);
+  return of_items_ ? ConvertItem(rules()) : ConvertWord(rules());
 }
 
 Status Importer::ConvertLine(WordLines* shape) {

@@ -107,6 +107,7 @@ class Importer {
   Status CheckRepeat();
   void Note(Finding finding);
 
+  const RecordRules& rules() const { return plan_.fields() ? *plan_.fields() : options_.given; }
   bool adds() const { return options_.use() == TableUse::kAdd; }
   bool is_json() const { return !is_table_ && !std::holds_alternative<WordLines>(plan_.shape); }
   bool has_own_fields() const { return !options_.is_declared && !options_.followed; }

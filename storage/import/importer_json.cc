@@ -1,6 +1,5 @@
 // The importer's converters for JSON values and rows.
 #include <algorithm>
-#include <cassert>
 #include <utility>
 
 #include "storage/base/text.h"
@@ -11,21 +10,18 @@
 #include "storage/record/edit_sources.h"
 #include "storage/record/entry_member.h"
 #include "storage/record/item_patch.h"
-#include "storage/record/json_fields.h"
 #include "storage/record/record_tags.h"
 #include "storage/record/rederive.h"
 
 namespace trifecta {
 namespace {
 
-Status Assign(Result<ItemObject> read, ItemObject* entry) {
-  if (read.ok()) *entry = std::move(*read);
-  return read.status();
-}
-
 void NoteFaults(const ItemObject& entry, const NoteSink& note) {
   for (const RecordFault& fault : entry.faults) {
-    if (!fault.is_noted) note({DescribeFault(fault), Finding::kLoss, Finding::kInvalidPart});
+    if (fault.is_noted) continue;
+    const std::string part = fault.part == kTagsMember.name ? "a tag" : StrCat("its ", fault.part);
+    note({StrCat("the item is stored without ", part, ": ", fault.cause.message()), Finding::kLoss,
+          Finding::kInvalidPart});
   }
 }
 
@@ -54,7 +50,7 @@ Status Importer::ConvertDeclared() {
       of_items_ && collection_ && std::holds_alternative<ApiEntries>(plan_.shape);
   if (const std::optional<RecordText> record =
           has_records ? NamedRecordOf(text_, &id) : std::nullopt) {
-    TRIFECTA_RETURN_IF_ERROR(Assign(
+    TRIFECTA_RETURN_IF_ERROR(TakeEntry(
         ReadWholeRecord(*record, *collection_, true, note_, options_.given.leniency), &entry_));
     NoteFaults(entry_, note_);
     key_ = entry_.item.id;
@@ -62,10 +58,10 @@ Status Importer::ConvertDeclared() {
   }
   if (std::holds_alternative<Patches>(plan_.shape)) {
     TRIFECTA_RETURN_IF_ERROR(
-        Assign(of_items_ ? ParseItemPatch(text_) : ParseWordPatch(text_), &entry_));
+        TakeEntry(of_items_ ? ParseItemPatch(text_) : ParseWordPatch(text_), &entry_));
   } else {
     TRIFECTA_RETURN_IF_ERROR(
-        Assign(of_items_ ? ParseItemObject(text_, {}, true) : ParseWordRecord(text_), &entry_));
+        TakeEntry(of_items_ ? ParseItemObject(text_, {}, true) : ParseWordRecord(text_), &entry_));
   }
   if (!entry_.patch && entry_.item.text.empty() && !entry_.item.field(kRecordField).empty()) {
     if (collection_ == nullptr) {
@@ -81,7 +77,7 @@ Status Importer::ConvertDeclared() {
 
 Status Importer::ConvertWord(const RecordRules& fields) {
   if (!fields.empty() || fields.weight_scale) {
-    TRIFECTA_RETURN_IF_ERROR(Assign(EntryOfJson(text_, fields), &entry_));
+    TRIFECTA_RETURN_IF_ERROR(TakeEntry(EntryOfJson(text_, fields), &entry_));
     return TakeWord(fields);
   }
   // Only an object that a bulk request could hold has a value or a block. Of any other, the word
@@ -159,7 +155,7 @@ Status Importer::ConvertItem(const RecordRules& fields) {
 }
 
 Status Importer::ConvertPatch(std::string_view json) {
-  TRIFECTA_RETURN_IF_ERROR(Assign(ParseItemPatch(json), &entry_));
+  TRIFECTA_RETURN_IF_ERROR(TakeEntry(ParseItemPatch(json), &entry_));
   key_ = entry_.item.id;
   json_ = json;
   std::ranges::replace(json_, '\n', ' ');  // in valid JSON, only between tokens
@@ -187,8 +183,8 @@ Status Importer::ConvertRecord(const RecordRules& fields) {
   const bool follows = options_.followed && plan_.has_items;
   if (follows && !adds() && (!is_table_ || options_.op == ImportOp::kUpdate))
     return ConvertNamingRecord();
-  const Result<bool> is_taken = leaves_derivation_ && of_items_ ? reader_->Name(&entry_, &record_)
-                                                                : reader_->Convert(&entry_);
+  const Result<bool> is_taken =
+      reader_->Convert(&entry_, leaves_derivation_ && of_items_ ? &record_ : nullptr);
   if (!is_taken.ok() || !*is_taken) return is_taken.ok() ? Omit() : is_taken.status();
   if (!of_items_) return TakeWord(fields);
   key_ = entry_.item.id;
@@ -207,17 +203,17 @@ Status Importer::ConvertNamingRecord() {
   if (!json.ok()) return json.status();
   const RecordText record{*json, is_table_};
   const RecordRules& fields = collection_ ? *collection_ : *options_.followed;
-  TRIFECTA_RETURN_IF_ERROR(Assign(options_.op == ImportOp::kUpdate
-                                      ? ReadPartialRecord(record, fields, note_)
-                                      : ReadWholeRecord(record, fields, false, note_),
-                                  &entry_));
+  TRIFECTA_RETURN_IF_ERROR(TakeEntry(options_.op == ImportOp::kUpdate
+                                         ? ReadPartialRecord(record, fields, note_)
+                                         : ReadWholeRecord(record, fields, false, note_),
+                                     &entry_));
   key_ = entry_.item.id;
   return Status::Ok();
 }
 
 // For an item that the fields of the load have given, and not those of the collection.
 Status Importer::TakeItem() {
-  const RecordRules& fields = plan_.fields() != nullptr ? *plan_.fields() : options_.given;
+  const RecordRules& fields = rules();
   Item& item = entry_.item;
   if (fields.patches) return TakeUpdate();
   if (options_.op == ImportOp::kAdd && !is_verbatim_ && !entry_.blocked && item.text.empty()) {
@@ -281,9 +277,7 @@ Status Importer::FitToOperation() {
 Status Importer::TakeUpdate() {
   const RecordRules& given = options_.given;
   Item& item = entry_.item;
-  const bool is_object_value =
-      plan_.fields() != nullptr ? plan_.fields()->is_object_value : given.is_object_value;
-  if (given.values().empty() && is_object_value && !item.value.empty() &&
+  if (given.values().empty() && rules().is_object_value && !item.value.empty() &&
       options_.values.has_plain_values()) {
     return InvalidArgument(
         "the stored values are not objects, so further columns would replace them; remove those "

@@ -10,7 +10,6 @@
 #include "storage/base/origin.h"
 #include "storage/base/text.h"
 #include "storage/json/json_source.h"
-#include "storage/record/column_names.h"
 #include "storage/record/json_fields.h"
 #include "storage/record/named_details.h"
 

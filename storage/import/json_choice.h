@@ -1,4 +1,4 @@
-// Chooses the fields of JSON objects, as table_choice.h does for a table.
+// Chooses the fields of JSON objects, as table_choice.cc does for a table.
 #pragma once
 
 #include <functional>

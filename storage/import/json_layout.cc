@@ -1,7 +1,6 @@
 #include "storage/import/json_layout.h"
 
 #include <algorithm>
-#include <utility>
 
 #include "storage/format/json_reader.h"
 #include "storage/import/table_shape.h"

@@ -14,11 +14,7 @@ namespace trifecta {
 ImportPlan PlanJsonValues(std::vector<std::string> values, const FileSample& sample,
                           ImportPlan plan);
 
-// Gives the plan its shape if the values are words, the API's items or patches, or items whose
-// members the user has named without asking for a load of items.
-void PlanEntries(std::span<const std::string> values, const ImportOptions& options,
-                 ImportPlan* plan);
-// The same for records. False if the values are not read so.
+// Gives the plan its shape if the values are records. False if they are not read so.
 bool PlanRecords(std::span<const std::string> values, const FileSample& sample, ImportPlan* plan);
 
 // Whether `predicate` holds for the first value, or for half of all.

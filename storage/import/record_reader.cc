@@ -14,11 +14,6 @@
 namespace trifecta {
 namespace {
 
-Status TakeEntry(Result<ItemObject> converted, ItemObject* entry) {
-  if (converted.ok()) *entry = std::move(*converted);
-  return converted.status();
-}
-
 // Different codes would become one id.
 Status CheckIsNotRounded(std::string_view id, const Fields& fields) {
   if (id.find("E+") == std::string_view::npos) return Status::Ok();
@@ -99,7 +94,7 @@ const RecordRules& RecordReader::rules() const {
   return later_rules_ ? *later_rules_ : plan_.rules();
 }
 
-Result<bool> RecordReader::Read(ItemObject* entry, std::string* record) {
+Result<bool> RecordReader::Convert(ItemObject* entry, std::string* record) {
   if (!table_) TRIFECTA_RETURN_IF_ERROR(CheckJson(text()));
   if (adds_items() &&
       (table_ ? shop_.OmitsRow(*row(), rules(), note_) : shop_.OmitsObject(text(), rules(), note_)))

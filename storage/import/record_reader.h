@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "storage/format/json_reader.h"
@@ -41,6 +42,11 @@ struct ReaderPlan : Records {
   size_t bytes_max = kLineBytesMax;  // of a line or a JSON value
   std::string name = "the file";     // for errors
 };
+
+inline Status TakeEntry(Result<ItemObject> read, ItemObject* entry) {
+  if (read.ok()) *entry = std::move(*read);
+  return read.status();
+}
 
 // One thread.
 class RecordReader {
@@ -80,10 +86,9 @@ class RecordReader {
 
   // For a record that is neither blank nor overlong. Returns false if it is omitted, which a
   // finding explains. The item of a record without a text has only an id.
-  Result<bool> Convert(ItemObject* entry) { return Read(entry, nullptr); }
-  // The same for a caller that leaves the derivation to a node, if the record alone gives the same
-  // item. The entry then has only the id and the text, and `record` is set.
-  Result<bool> Name(ItemObject* entry, std::string* record) { return Read(entry, record); }
+  // A caller that leaves the derivation to a node passes `record`. If the record alone gives the
+  // same item, that is set, and the entry has only the id and the text.
+  Result<bool> Convert(ItemObject* entry, std::string* record = nullptr);
   // For a record that an earlier load has stored, so that later ones get the same ids as in that.
   void Skip();
   // For a caller that has converted a record itself: whether Convert would have omitted the item.
@@ -94,7 +99,6 @@ class RecordReader {
  private:
   const RecordRules& rules() const;
   bool adds_items() const { return plan_.of_items && plan_.use == TableUse::kAdd; }
-  Result<bool> Read(ItemObject* entry, std::string* record);
   Status ConvertRow(ItemObject* entry, std::string* record);
   Status ConvertValue(ItemObject* entry, std::string* record);
   void NoteUnsampledMembers(const std::vector<MemberText>& members);

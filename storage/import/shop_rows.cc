@@ -5,7 +5,7 @@
 
 #include "storage/base/ascii.h"
 #include "storage/base/text.h"
-#include "storage/record/json_fields.h"
+#include "storage/json/json_source.h"
 
 namespace trifecta {
 namespace {

@@ -8,7 +8,6 @@
 #include <set>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "storage/format/csv_reader.h"
 #include "storage/import/record_sample.h"

@@ -70,12 +70,7 @@ Finding FindAbsentRole(const RecordSample& sample, const RecordRules& given, con
                       Finding::kAmbiguity, Finding::kAbsentRole, role, std::string(entry)});
   };
   for (const ItemMember& member : kItemMembers) {
-    const auto is_given = [&](const auto& field) {
-      return member != kTagsMember || !given.IsExact(field);
-    };
-    if (given.only_named[member] || (member == kValueMember && given.whole_record) ||
-        std::ranges::any_of(given.members[member], is_given))
-      continue;
+    if (given.Replaces(member)) continue;
     // Exact tags have a check of their own.
     for (const std::string& field : stored.members[member]) {
       if (member != kTagsMember || !stored.IsExact(field))

@@ -1,4 +1,4 @@
-#include "storage/import/table_choice.h"
+// Plans a table of items.
 
 #include <algorithm>
 #include <string>
@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "storage/base/text.h"
+#include "storage/import/detection.h"
 #include "storage/import/shop_rows.h"
 
 namespace trifecta {
@@ -32,20 +33,22 @@ bool HasWholeIds(const TablePlan& plan, std::string_view lines, const LoadHistor
 
 }  // namespace
 
-ChosenTable ChooseTable(TableShape shape, const TableText& text, const RecordRules& given,
-                        const LoadHistory& history, TableUse use) {
-  RecordSample sample(shape, text.source ? text.source : SourceOf(text.lines),
-                      text.sheet != nullptr);
+TablePlan ChooseTable(TableShape shape, const FileSample& file, ImportPlan* whole) {
+  const RecordRules& given = file.options.given;
+  const LoadHistory& history = file.options.history;
+  const TableUse use = file.options.use();
+  const std::optional<OpenedSheet>& sheet = file.text.sheet();
+  // A write does not read ahead, since its fields are known.
+  RecordSample& sample = whole->sample.emplace(
+      shape, file.options.followed ? SourceOf(file.lines) : file.text.Reread(), sheet.has_value());
   // Stored items keep the columns that they have.
-  const bool is_new = history.is_first && !history.stored && !history.keeps_ids;
-  for (size_t i = 0; text.sheet != nullptr && is_new &&
-                     i < std::min(shape.columns.size(), text.sheet->hidden_columns.size());
-       ++i) {
-    if (text.sheet->hidden_columns[i]) sample.Conceal(i);
+  if (sheet && history.is_first && !history.stored && !history.keeps_ids) {
+    for (size_t i = 0; i < std::min(shape.columns.size(), sheet->hidden_columns.size()); ++i) {
+      if (sheet->hidden_columns[i]) sample.Conceal(i);
+    }
   }
-  FieldChoice choice = ChooseFields(sample, given, history, use);
-  TablePlan plan =
-      PlanTable(std::move(shape), text.lines, choice.fields, use, text.sheet != nullptr);
+  FieldChoice& choice = whole->choice = ChooseFields(sample, given, history, use);
+  TablePlan plan = PlanTable(std::move(shape), file.lines, choice.fields, use, sheet.has_value());
   plan.source = choice.source;
   plan.checks_short_rows = use == TableUse::kAdd;
   if (plan.source == nullptr && FindTranslatedExport(&plan)) {
@@ -53,7 +56,7 @@ ChosenTable ChooseTable(TableShape shape, const TableText& text, const RecordRul
                   [](const Finding& note) { return note.topic == Finding::kUnpublished; });
     if (choice.doubt.topic == Finding::kUnpublished) choice.doubt = {};
   }
-  if (!plan.problem.empty()) return {std::move(sample), std::move(choice), std::move(plan)};
+  if (!plan.problem.empty()) return plan;
   if (given.has_records() && history.is_first && !choice.is_recalled)
     plan.fields.decimal = choice.fields.decimal =
         plan.weight ? plan.weights.DecimalMark() : sample.usual_mark;
@@ -66,8 +69,8 @@ ChosenTable ChooseTable(TableShape shape, const TableText& text, const RecordRul
     plan.has_variants =
         plan.source != nullptr || sample.columns()[*plan.word].filled < sample.size();
   plan.has_whole_ids = plan.id && plan.id != plan.word && plan.id_parts.empty() &&
-                       HasWholeIds(plan, text.lines, history);
-  return {std::move(sample), std::move(choice), std::move(plan)};
+                       HasWholeIds(plan, file.lines, history);
+  return plan;
 }
 
 }  // namespace trifecta

@@ -6,7 +6,6 @@
 #include "storage/base/text.h"
 #include "storage/format/failed_cell.h"
 #include "storage/import/detection.h"
-#include "storage/import/table_choice.h"
 #include "storage/record/column_names.h"
 
 namespace trifecta {
@@ -154,15 +153,7 @@ std::optional<ImportPlan> DetectColumns(const FileSample& sample) {
   ImportPlan plan{.layout = {Layout::kTable}, .name = NameOfTable(shape->separator, sheet)};
   TablePlan table;
   if (chooses) {
-    // A write does not read ahead, since its fields are known.
-    ChosenTable chosen =
-        ChooseTable(std::move(*shape),
-                    {sample.lines, options.followed ? nullptr : sample.text.Reread(),
-                     sheet ? &*sheet : nullptr},
-                    given, history, use);
-    plan.choice = std::move(chosen.choice);
-    plan.sample = std::move(chosen.sample);
-    table = std::move(chosen.plan);
+    table = ChooseTable(std::move(*shape), sample, &plan);
   } else {
     RecordRules of_words = given;
     of_words.keeps_records = false;

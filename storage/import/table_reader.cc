@@ -116,9 +116,9 @@ void TableReader::GatherVariants() {
   // An item can do without its record, unless that is its value.
   const size_t most = kItemValueBytesMax, room = most - std::min(bytes, most),
                read_room = plan_.fields.whole_record ? room : std::max(room, most / 2);
-  Note({"the rows of this product's variants are gathered into its item, like any others"});
+  on_note({"the rows of this product's variants are gathered into its item, like any others"});
   if (!variants_.Fit(room, read_room, keys_)) {
-    Note(
+    on_note(
         {"this product has no room for some cells of its variants; they are skipped, like any "
          "others",
          Finding::kLoss});
@@ -185,14 +185,14 @@ Status TableReader::ResolveQuotes() {
   const Quoting quoting = JudgeQuoting(row(), plan_);
   if (quoting == Quoting::kReal) return Status::Ok();
   if (quoting == Quoting::kLikelyReal) {
-    Note(
+    on_note(
         {"a quoted cell has lines that resemble rows; they are read as one cell, like any others"});
     return Status::Ok();
   }
   // The plan was made from the header as it is, so only a row below it can be read again.
   if (quoting == Quoting::kStray && row().line >= plan_.shape.first_line) {
     csv_.RereadFirstLine();
-    Note({"a quote in this row would join cells or rows; it is read as text, like any others"});
+    on_note({"a quote in this row would join cells or rows; it is read as text, like any others"});
     return Status::Ok();
   }
   return InvalidArgument(StrCat("quotes join lines ", row().line, " to ", row().last_line,
@@ -237,20 +237,20 @@ bool TableReader::IsSkipped() {
   if (is_blank) return in_another_table_;
   if (is_filler) return true;
   if (is_comment) {
-    Note({"this comment is skipped, like any others"});
+    on_note({"this comment is skipped, like any others"});
     return true;
   }
   if (RepeatsHeader()) {
-    Note({"the header is repeated here; the rows below it are loaded too"});
+    on_note({"the header is repeated here; the rows below it are loaded too"});
     in_another_table_ = false;
     return true;
   }
   if (IsTotal()) {
-    Note({"this row is a total, and is skipped"});
+    on_note({"this row is a total, and is skipped"});
     return true;
   }
   if (follows_gap && BeginsAnotherTable()) {
-    Note({"a table with other columns begins here, and is skipped"});
+    on_note({"a table with other columns begins here, and is skipped"});
     in_another_table_ = true;
   }
   return in_another_table_;
@@ -383,7 +383,7 @@ Status TableReader::ReadWeight(Record* record) {
   record->weight = *weight;
   sum_ += *weight;
   ++weighted_rows_;
-  if (const auto note = plan_.weights.TakeNote()) Note({std::string(*note)});
+  if (const auto note = plan_.weights.TakeNote()) on_note({std::string(*note)});
   return Status::Ok();
 }
 
@@ -429,8 +429,7 @@ bool TableReader::Name(ItemObject* entry, std::string* record) {
       (plan_.weight && !Cell(*plan_.weight).empty() && !IsDigits(Cell(*plan_.weight))))
     return false;
   Record names;
-  const NoteSink note = [this](const Finding& finding) { Note(finding); };
-  if (!ReadNames(true, &names).ok() || !ConvertRecord(names, plan_.fields, note, entry).ok())
+  if (!ReadNames(true, &names).ok() || !ConvertRecord(names, plan_.fields, on_note, entry).ok())
     return false;
   entry->faults.clear();  // the node reports them
   *record = RowJson();
@@ -452,15 +451,14 @@ Status TableReader::Convert(ItemObject* entry, bool is_item) {
     }
   }
   if (variants() > 0) AddVariantFields(&record);
-  const NoteSink note = [this](const Finding& finding) { Note(finding); };
-  TRIFECTA_RETURN_IF_ERROR(ConvertRecord(record, fields, note, entry));
+  TRIFECTA_RETURN_IF_ERROR(ConvertRecord(record, fields, on_note, entry));
   if (is_item && !fields.patches &&
       (fields.has_records() || fields.reads_any_member() || !entry->unfitted_details.empty()))
-    KeepRow(note, entry);
+    KeepRow(entry);
   return Status::Ok();
 }
 
-void TableReader::KeepRow(const NoteSink& note, ItemObject* entry) const {
+void TableReader::KeepRow(ItemObject* entry) const {
   const RecordRules& fields = plan_.fields;
   const std::optional<uint64_t> weight = entry->weight;
   // A row alone may not tell what its column has told of the weight's marks.
@@ -469,8 +467,8 @@ void TableReader::KeepRow(const NoteSink& note, ItemObject* entry) const {
         WeightColumn::ParseAlone(Trim(Cell(*plan_.weight)), fields.decimal, fields.WeightScale());
     entry->weight = alone.ok() ? *alone : 0;
   }
-  KeepRecord({fields.whole_record ? std::string(entry->item.value) : RowJson(), true}, fields, note,
-             entry);
+  KeepRecord({fields.whole_record ? std::string(entry->item.value) : RowJson(), true}, fields,
+             on_note, entry);
   if (fields.order.empty() && std::exchange(entry->weight, weight) != weight)
     NoteGivenWeight(*weight, &entry->item);
 }
@@ -499,10 +497,6 @@ Result<std::string> TableReader::ToRecord() const {
     return Status(StatusCode::kInvalidItem, StrCat(plan_.Label(i), " is not valid UTF-8"));
   }
   return RowJson();
-}
-
-void TableReader::Note(const Finding& finding) {
-  if (on_note) on_note(finding);
 }
 
 }  // namespace trifecta

@@ -50,15 +50,15 @@ class TableReader {
 
   // Converts the row, which is not blank, with ConvertRecord. An item keeps it as its record if the
   // fields say so.
-  Status Convert(ItemObject* entry, bool is_item = false);
-  // See RecordReader::Name. False if the row needs Convert.
+  Status Convert(ItemObject* entry, bool is_item);
+  // For the `record` of RecordReader::Convert. False if the row needs Convert.
   bool Name(ItemObject* entry, std::string* record);
   // The row as a JSON object of its filled cells.
   Result<std::string> ToRecord() const;
 
   CsvReader& csv() { return csv_; }
-  // If set, receives the findings about the current row.
-  NoteSink on_note;
+  // Receives the findings about the current row.
+  NoteSink on_note = IgnoreNote;
 
  private:
   // A row behind which the reader has gone on.
@@ -81,7 +81,7 @@ class TableReader {
   RecordField FieldAt(const NamedColumn& column) const;
   bool IsFraction(size_t index) const;
   Status ReadWeight(Record* record);
-  void KeepRow(const NoteSink& note, ItemObject* entry) const;
+  void KeepRow(ItemObject* entry) const;
   std::string RowJson() const;
   bool IsSkipped();
   bool RepeatsHeader() const;
@@ -90,7 +90,6 @@ class TableReader {
   Status CheckWidth() const;
   std::string_view Cell(size_t index) const;
   std::string_view UntrimmedCell(size_t index) const;
-  void Note(const Finding& finding);
 
   TablePlan plan_;
   CsvReader csv_;

@@ -502,22 +502,13 @@ bool HasTightSeparator(std::string_view line) {
   return separator < line.size() - 1 && line[separator + 1] != ' ';
 }
 
-std::string_view NextFilledLine(std::string_view* text) {
-  while (!text->empty()) {
-    std::string_view line = text->substr(0, text->find('\n'));
-    text->remove_prefix(std::min(text->size(), line.size() + 1));
-    if (line.ends_with('\r')) line.remove_suffix(1);
-    if (!line.empty()) return line;
-  }
-  return {};
-}
-
 std::vector<std::string_view> FilledLines(std::string_view text, size_t count) {
   std::vector<std::string_view> lines;
-  while (lines.size() < count) {
-    const std::string_view line = NextFilledLine(&text);
-    if (line.empty()) break;
-    lines.push_back(line);
+  while (!text.empty() && lines.size() < count) {
+    std::string_view line = text.substr(0, text.find('\n'));
+    text.remove_prefix(std::min(text.size(), line.size() + 1));
+    if (line.ends_with('\r')) line.remove_suffix(1);
+    if (!line.empty()) lines.push_back(line);
   }
   return lines;
 }

@@ -19,8 +19,6 @@ bool HasFigureAfterTab(std::string_view line);
 // Whether text directly follows the first of `,;|`. Prose has a space there: "Paris, TX".
 bool HasTightSeparator(std::string_view line);
 
-// Takes the next line that is not empty, without its line end; "" if there is none.
-std::string_view NextFilledLine(std::string_view* text);
 // The lines of `text` that are not empty, without their line ends; at most `count`.
 std::vector<std::string_view> FilledLines(std::string_view text, size_t count = SIZE_MAX);
 

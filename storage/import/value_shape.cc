@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <vector>
 
+#include "storage/base/letter_case.h"
 #include "storage/json/json.h"
 #include "storage/json/json_source.h"
-#include "storage/record/column_names.h"
 
 namespace trifecta {
 namespace {

@@ -198,11 +198,6 @@ Status DeriveLine(const RecordRules& fields, const NoteSink& note, Leniency leni
   return Status::Ok();
 }
 
-std::string DescribeFault(const RecordFault& fault) {
-  return StrCat("the item is stored without ", fault.part == kTagsMember.name ? "a tag" : "its ",
-                fault.part == kTagsMember.name ? "" : fault.part, ": ", fault.cause.message());
-}
-
 Result<ItemObject> ReadPartialRecord(RecordText members, const RecordRules& fields,
                                      const NoteSink& note, std::string_view known_id) {
   if (fields.numbers_repeats && known_id.empty())

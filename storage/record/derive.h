@@ -25,7 +25,7 @@ struct RecordText {
   std::string_view json;
   bool is_row = false;
 
-  static RecordText Of(const Item& item) {
+  static RecordText Of(const auto& item) {
     return {RecordOf(item), Origin::Of(item).Has(Origin::kRow)};
   }
 };
@@ -53,9 +53,6 @@ Result<ItemObject> ReadWholeRecord(RecordText record, const RecordRules& fields,
 // takes precedence.
 Status DeriveLine(const RecordRules& fields, const NoteSink& note, Leniency leniency,
                   ItemObject* line);
-
-// Says which part of its record an item lacks, and why.
-std::string DescribeFault(const RecordFault& fault);
 
 // Checks all that does not depend on the stored record. The result has the id, the weight and text
 // if the members set them, and a patch whose text is for MergeRecord. A `known_id` replaces theirs.
