@@ -22,6 +22,12 @@ size_t DerivationStepsOf(const ItemView& item) {
   return kDerivationSteps + kRecordByteSteps * RecordOf(item).size();
 }
 
+// What the fields make of the item's record; empty if that fails.
+ItemObject DerivedFrom(const ItemView& item, const RecordRules& fields) {
+  Result<ItemObject> derived = Derive(RecordText::Of(item), fields, Leniency::kAll, IgnoreNote);
+  return derived.ok() ? std::move(*derived) : ItemObject();
+}
+
 }  // namespace
 
 std::vector<std::string> DetailsOnceConcealedBy(std::string_view fields) {
@@ -177,7 +183,7 @@ bool Veil::MasksOnlyStaleItems() const {
          !WasRead(kAliasesMember.name) && !WasRead(kDetailsMember.name);
 }
 
-bool Veil::HasPresentText(const ItemView& item, const Origin& origin, size_t* steps) const {
+bool Veil::HasPresentText(const ItemView& item, size_t* steps) const {
   // Most texts are one of these members, which is far quicker to see.
   for (const std::string_view usual : {"name", "title", "label"}) {
     const std::string_view json = JsonMember(RecordOf(item), usual);
@@ -186,7 +192,7 @@ bool Veil::HasPresentText(const ItemView& item, const Origin& origin, size_t* st
       return true;
   }
   *steps += DerivationStepsOf(item);
-  return PresentTextOf(item, origin) == item.text();
+  return PresentTextOf(item) == item.text();
 }
 
 std::optional<Item> Veil::Mask(const ItemView& item, size_t* steps) const {
@@ -198,7 +204,7 @@ std::optional<Item> Veil::Mask(const ItemView& item, size_t* steps) const {
   };
   const bool is_stale = may_hold("search");
   const bool masks_text = may_hold("text") || (is_stale && origin.Has(Origin::kSearchedText) &&
-                                               !HasPresentText(item, origin, steps));
+                                               !HasPresentText(item, steps));
   const bool masks_aliases =
       !item.aliases().empty() &&
       (may_hold(kAliasesMember.name) || (is_stale && origin.Has(Origin::kSearchedAliases)));
@@ -246,36 +252,31 @@ void Veil::CoverFormerReads(const ItemView& item, const Origin& origin, Item* sh
   }
 }
 
-std::string Veil::PresentTextOf(const ItemView& item, const Origin& origin) const {
-  if (RecordOf(item).empty()) return std::string(item.id());
-  Result<ItemObject> derived =
-      Derive({RecordOf(item), origin.Has(Origin::kRow)}, *fields_, Leniency::kAll, IgnoreNote);
-  return derived.ok() && !derived->item.text.empty() ? std::move(derived->item.text)
-                                                     : std::string(item.id());
+std::string Veil::PresentTextOf(const ItemView& item) const {
+  const std::string text = RecordOf(item).empty() ? "" : DerivedFrom(item, *fields_).item.text;
+  return text.empty() ? std::string(item.id()) : text;
 }
 
 bool Veil::CoverDifferences(const ItemView& item, const Origin& origin, Item* shown) const {
-  Result<ItemObject> derived =
-      Derive({RecordOf(item), origin.Has(Origin::kRow)}, *fields_, Leniency::kAll, IgnoreNote);
-  if (!derived.ok()) derived = ItemObject();
+  const ItemObject derived = DerivedFrom(item, *fields_);
   const Item stored = item.ToItem();
   // No fields give a text or an alias that they hide.
   const bool keeps_names = IsAhead(origin);
-  if (stored.text != derived->item.text && !origin.IsEdited("text") && !keeps_names)
+  if (stored.text != derived.item.text && !origin.IsEdited("text") && !keeps_names)
     shown->text = shown->id;
   for (const ItemMember& member : kItemMembers) {
     if (member == kTagsMember) {
       std::erase_if(shown->tags, [&](const std::string& tag) {
-        return std::ranges::count(derived->item.tags, tag) == 0 && !origin.IsEdited('+' + tag);
+        return std::ranges::count(derived.item.tags, tag) == 0 && !origin.IsEdited('+' + tag);
       });
     } else if (member != kExpiresMember && member != kNumbersMember &&
                !(member == kAliasesMember && keeps_names) && !origin.IsEdited(member.name) &&
                !(member == kValueMember && origin.Has(Origin::kValueIsRecord)) &&
-               stored.Get(member) != derived->item.Get(member)) {
+               stored.Get(member) != derived.item.Get(member)) {
       shown->Set(member, {});
     }
   }
-  return origin.weight != derived->weight.value_or(0) && origin.weight != 0 &&
+  return origin.weight != derived.weight.value_or(0) && origin.weight != 0 &&
          !origin.IsEdited("weight");
 }
 
@@ -363,9 +364,7 @@ std::optional<Item> Veil::Cover(const ItemView& item, bool* hides_weight) const 
     if (hides_weight != nullptr) *hides_weight |= stricter->hides_weights();
     if (!cuts_values_) return shown;
     if (!shown) SetOrigin({}, "", &shown.emplace(item.ToItem()));
-    const Result<ItemObject> derived = Derive({RecordOf(item), Origin::Of(item).Has(Origin::kRow)},
-                                              *fields_, Leniency::kAll, IgnoreNote);
-    shown->value = derived.ok() ? stricter->ShownValue(derived->item.value) : "";
+    shown->value = stricter->ShownValue(DerivedFrom(item, *fields_).item.value);
     return shown;
   }
   if (!hides_any() && !ConcealsDetails(item)) return std::nullopt;
@@ -390,7 +389,7 @@ std::optional<Item> Veil::Cover(const ItemView& item, bool* hides_weight) const 
   const Origin origin = Origin::Of(item);
   const bool is_current = IsCurrent(item, origin);
   if (origin.Has(Origin::kSearchedText) && (!is_current || origin.IsEdited("text")))
-    shown.text = PresentTextOf(item, origin);
+    shown.text = PresentTextOf(item);
   if (origin.Has(Origin::kSearchedAliases) && (!is_current || origin.IsEdited(kAliasesMember.name)))
     shown.aliases.clear();
   if (former_ != nullptr) CoverFormerReads(item, origin, &shown);

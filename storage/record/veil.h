@@ -128,9 +128,9 @@ class Veil {
   bool WasDetailRead(std::string_view name) const;
   // Whether an edit of unknown source may have put such a path under this name.
   bool IsCopiedDetail(const Origin& origin, std::string_view name) const;
-  bool HasPresentText(const ItemView& item, const Origin& origin, size_t* steps) const;
+  bool HasPresentText(const ItemView& item, size_t* steps) const;
   // The text that the fields make of the item's record, or else its id.
-  std::string PresentTextOf(const ItemView& item, const Origin& origin) const;
+  std::string PresentTextOf(const ItemView& item) const;
   // Removes from `shown` what earlier fields may have made of a path that is hidden now.
   void CoverFormerReads(const ItemView& item, const Origin& origin, Item* shown) const;
   // The same where no history tells, by comparing the item with what the fields make of its record.
