@@ -49,19 +49,15 @@ uint32_t EventsFor(const ServerConnection& connection, ServerConnection::State s
 
 }  // namespace
 
-HttpAcceptor::HttpAcceptor(Socket listener, Options options, Delegate* delegate)
+HttpAcceptor::HttpAcceptor(Socket listener, HttpServerOptions options, Delegate* delegate)
     : options_(std::move(options)),
       delegate_(delegate),
       listener_(std::move(listener)),
       reserve_(OpenReserve()),
       scratch_(kReadBytes) {}
 
-HttpAcceptor::~HttpAcceptor() {
-  if (epoll_ >= 0) close(epoll_);
-  if (wake_ >= 0) close(wake_);
-}
-
-Result<std::unique_ptr<HttpAcceptor>> HttpAcceptor::Create(Socket listener, Options options,
+Result<std::unique_ptr<HttpAcceptor>> HttpAcceptor::Create(Socket listener,
+                                                           HttpServerOptions options,
                                                            Delegate* delegate) {
   std::unique_ptr<HttpAcceptor> acceptor(
       new HttpAcceptor(std::move(listener), std::move(options), delegate));
@@ -70,16 +66,16 @@ Result<std::unique_ptr<HttpAcceptor>> HttpAcceptor::Create(Socket listener, Opti
 }
 
 Status HttpAcceptor::Open() {
-  epoll_ = epoll_create1(EPOLL_CLOEXEC);
-  if (epoll_ < 0) return ErrnoStatus(errno, "cannot create the event loop");
-  wake_ = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-  if (wake_ < 0) return ErrnoStatus(errno, "cannot create the event loop");
+  epoll_ = Socket(epoll_create1(EPOLL_CLOEXEC));
+  if (!epoll_.open()) return ErrnoStatus(errno, "cannot create the event loop");
+  wake_ = Socket(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
+  if (!wake_.open()) return ErrnoStatus(errno, "cannot create the event loop");
   epoll_event event{.events = EPOLLIN, .data = {.ptr = &wake_}};
-  if (epoll_ctl(epoll_, EPOLL_CTL_ADD, wake_, &event) != 0) {
+  if (epoll_ctl(epoll_.fd(), EPOLL_CTL_ADD, wake_.fd(), &event) != 0) {
     return ErrnoStatus(errno, "cannot watch the event descriptor");
   }
   event.data.ptr = &listener_;
-  if (epoll_ctl(epoll_, EPOLL_CTL_ADD, listener_.fd(), &event) != 0) {
+  if (epoll_ctl(epoll_.fd(), EPOLL_CTL_ADD, listener_.fd(), &event) != 0) {
     return ErrnoStatus(errno, "cannot watch the listening socket");
   }
   return Status::Ok();
@@ -92,7 +88,7 @@ void HttpAcceptor::Run() {
   while (true) {
     const auto patience = stopping() ? kStopInterval : kSweepInterval;
     const int count =
-        epoll_wait(epoll_, events, kEventsPerTurn, static_cast<int>(patience.count()));
+        epoll_wait(epoll_.fd(), events, kEventsPerTurn, static_cast<int>(patience.count()));
     for (int i = 0; i < count; ++i) Handle(events[i].data.ptr);
     const auto now = Clock::now();
     stalls_.Note(now);
@@ -106,7 +102,7 @@ void HttpAcceptor::Run() {
 void HttpAcceptor::Handle(void* tag) {
   if (tag == &wake_) {
     uint64_t count;
-    while (read(wake_, &count, sizeof count) > 0) {
+    while (read(wake_.fd(), &count, sizeof count) > 0) {
     }
     TakeAdopted();
   } else if (tag == &listener_) {
@@ -155,8 +151,8 @@ void HttpAcceptor::Read(ServerConnection* connection) {
 void HttpAcceptor::Consider(ServerConnection* connection) {
   if (delegate_->OnInput(connection) == Delegate::Next::kTaken) return;
   const bool fits = Account(connection, connection->held());
-  if (loop_bytes_ > options_.bytes_max - options_.bytes_spare()) MakeMemory();
-  if (!fits && loop_bytes_ > options_.bytes_max) return delegate_->OnOverload(connection);
+  if (loop_bytes_ > bytes_max_ - bytes_spare_) MakeMemory();
+  if (!fits && loop_bytes_ > bytes_max_) return delegate_->OnOverload(connection);
   ParkForInput(connection);
 }
 
@@ -286,8 +282,8 @@ void HttpAcceptor::MakeMemory() {
       Account(connection.get(), 0);
     }
   }
-  if (loop_bytes_ <= options_.bytes_max - options_.bytes_spare()) return;
-  const auto chosen = ChooseEvicted(waiting, options_.bytes_spare());
+  if (loop_bytes_ <= bytes_max_ - bytes_spare_) return;
+  const auto chosen = ChooseEvicted(waiting, bytes_spare_);
   Evict(chosen, "too many incomplete requests");
   if (chosen.size() == waiting.size()) search_at_ = now + connections_.size() * kVainSearchPause;
 }
@@ -305,7 +301,7 @@ void HttpAcceptor::Evict(const std::vector<WaitingConnection>& chosen, std::stri
 void HttpAcceptor::WatchListener(bool on) {
   if (listening_ == on || !listener_.open()) return;
   epoll_event event{.events = on ? uint32_t{EPOLLIN} : 0, .data = {.ptr = &listener_}};
-  if (epoll_ctl(epoll_, EPOLL_CTL_MOD, listener_.fd(), &event) == 0) listening_ = on;
+  if (epoll_ctl(epoll_.fd(), EPOLL_CTL_MOD, listener_.fd(), &event) == 0) listening_ = on;
 }
 
 void HttpAcceptor::Complain(std::string_view text) {
@@ -390,7 +386,7 @@ void HttpAcceptor::Park(ServerConnection* connection, State state, Clock::time_p
   const int operation = connection->watched ? EPOLL_CTL_MOD : EPOLL_CTL_ADD;
   connection->watched = true;
   // Fails only for want of kernel memory, for a new connection: its timeout will then close it.
-  epoll_ctl(epoll_, operation, connection->socket.fd(), &event);
+  epoll_ctl(epoll_.fd(), operation, connection->socket.fd(), &event);
 }
 
 // Counts `bytes` for the connection from now on. False when all connections together hold too much.
@@ -398,7 +394,7 @@ bool HttpAcceptor::Account(ServerConnection* connection, size_t bytes) {
   const auto change = static_cast<int64_t>(bytes) - static_cast<int64_t>(connection->accounted);
   if (change == 0) return true;
   connection->accounted = bytes;
-  return loop_bytes_.fetch_add(change) + change <= options_.bytes_max || change < 0;
+  return loop_bytes_.fetch_add(change) + change <= bytes_max_ || change < 0;
 }
 
 void HttpAcceptor::Close(ServerConnection* connection, bool reset) {
@@ -409,7 +405,7 @@ void HttpAcceptor::Close(ServerConnection* connection, bool reset) {
     MutexLock lock(&connection->mutex);
     connection->state = State::kClosed;
     // Closing would do, but for a child between fork and exec that holds a copy.
-    epoll_ctl(epoll_, EPOLL_CTL_DEL, connection->socket.fd(), nullptr);
+    epoll_ctl(epoll_.fd(), EPOLL_CTL_DEL, connection->socket.fd(), nullptr);
     if (reset) {
       connection->socket.Reset();
     } else {
@@ -448,7 +444,7 @@ void HttpAcceptor::Sweep(Clock::time_point now) {
   sweep_at_ = now + kSweepInterval;
   WatchListener(true);
   waiting_clients_.clear();
-  if (loop_bytes_ > options_.bytes_max - options_.bytes_spare()) MakeMemory();
+  if (loop_bytes_ > bytes_max_ - bytes_spare_) MakeMemory();
   const uint64_t refusals = options_.memory == nullptr ? 0 : options_.memory->stats().refusals;
   const bool is_pool_short = std::exchange(pool_refusals_, refusals) != refusals;
   for (size_t i = 0; i < connections_.size(); ++i)
@@ -501,7 +497,7 @@ void HttpAcceptor::Stop(Clock::time_point cut_at) {
 
 void HttpAcceptor::StopStep(Clock::time_point now) {
   if (listener_.open()) {
-    epoll_ctl(epoll_, EPOLL_CTL_DEL, listener_.fd(), nullptr);
+    epoll_ctl(epoll_.fd(), EPOLL_CTL_DEL, listener_.fd(), nullptr);
     listener_.Close();
   }
   if (!cut() && now.time_since_epoch().count() >= cut_at_.load()) CutAll();
@@ -519,7 +515,7 @@ void HttpAcceptor::CutAll() {
 void HttpAcceptor::Wake() {
   const uint64_t one = 1;
   // A full counter means that the loop is awake anyway.
-  [[maybe_unused]] const ssize_t written = write(wake_, &one, sizeof one);
+  [[maybe_unused]] const ssize_t written = write(wake_.fd(), &one, sizeof one);
 }
 
 }  // namespace trifecta::net

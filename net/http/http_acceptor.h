@@ -14,19 +14,17 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <memory>
 #include <string>
 #include <unordered_set>
 #include <vector>
 
 #include "net/http/eviction.h"
+#include "net/http/http_server.h"
 #include "net/http/server_connection.h"
 #include "net/http/stall_watch.h"
 #include "net/limits.h"
 #include "net/socket.h"
-#include "net/tls/tls_context.h"
-#include "storage/base/logger.h"
 #include "storage/base/mutex.h"
 #include "storage/base/status.h"
 
@@ -35,23 +33,6 @@ namespace trifecta::net {
 class HttpAcceptor {
  public:
   using Clock = std::chrono::steady_clock;
-
-  struct Options {
-    size_t connections_max;
-    std::chrono::milliseconds idle_timeout;
-    size_t least_rate;  // bytes a second, for answers that the loop finishes
-    std::chrono::milliseconds rate_window;
-    std::chrono::milliseconds handshake_timeout;
-    std::function<TlsContextPtr()> tls;  // empty: without TLS
-    Logger* logger;
-    int64_t bytes_max = kLoopBytesMax;
-    size_t handshakes_max = kHandshakesMax;
-    MemoryPool* memory = nullptr;
-    std::function<TlsContextPtr()> peer_tls = nullptr;  // these two as in HttpServerOptions
-    std::function<void(std::string_view remote)> on_unknown_key = nullptr;
-
-    int64_t bytes_spare() const { return bytes_max / kLoopSpareShare; }
-  };
 
   // All calls come with the connection owned by the caller, and do not block. They come from the
   // loop's thread.
@@ -71,15 +52,14 @@ class HttpAcceptor {
     virtual void OnHandshake(ServerConnection* connection) = 0;
     // The input deadline of a request that has begun is over; the delegate answers.
     virtual void OnInputTimeout(ServerConnection* connection) = 0;
-    // All connections together hold more than `bytes_max`, and none of them can be closed for
-    // this one; the delegate answers.
+    // All connections together hold more than `buffer_bytes_max`, and none of them can be closed
+    // for this one; the delegate answers.
     virtual void OnOverload(ServerConnection* connection) = 0;
   };
 
   // kIoError when the system has no epoll or event descriptor left.
-  static Result<std::unique_ptr<HttpAcceptor>> Create(Socket listener, Options options,
+  static Result<std::unique_ptr<HttpAcceptor>> Create(Socket listener, HttpServerOptions options,
                                                       Delegate* delegate);
-  ~HttpAcceptor();
 
   // The loop. Returns after Stop, when no connection is left.
   void Run();
@@ -107,7 +87,7 @@ class HttpAcceptor {
   using State = ServerConnection::State;
   using After = ServerConnection::After;
 
-  HttpAcceptor(Socket listener, Options options, Delegate* delegate);
+  HttpAcceptor(Socket listener, HttpServerOptions options, Delegate* delegate);
   Status Open();
 
   void Handle(void* tag);
@@ -150,12 +130,14 @@ class HttpAcceptor {
   void FreeClosed();
   void Wake();
 
-  const Options options_;
+  const HttpServerOptions options_;
+  const int64_t bytes_max_ = static_cast<int64_t>(options_.buffer_bytes_max);
+  const int64_t bytes_spare_ = bytes_max_ / kLoopSpareShare;
   Delegate* const delegate_;
   Socket listener_;
   Socket reserve_;  // given up to accept and refuse a connection when descriptors run out
-  int epoll_ = -1;
-  int wake_ = -1;
+  Socket epoll_;
+  Socket wake_;
 
   // The loop's own.
   std::vector<std::unique_ptr<ServerConnection>> connections_;

@@ -50,17 +50,18 @@ class ScopedCount {
 
 }  // namespace
 
-class HttpServer::Impl : private HttpAcceptor::Delegate {
+class HttpServer::Impl final : public HttpServer, private HttpAcceptor::Delegate {
  public:
   Impl(HttpServerOptions options, Router router, std::vector<Route> routes);
+  ~Impl() override { Stop(std::chrono::milliseconds(0)); }
 
-  Status Listen();
-  void Serve();
-  void Stop(std::chrono::milliseconds grace);
-  void EndUploads() { uploads_ended_.store(true); }
-  uint16_t port() const { return port_; }
-  Result<Socket> Connect();
-  std::vector<LaneStats> Lanes() const;
+  Status Open();
+  void Serve() override;
+  void Stop(std::chrono::milliseconds grace) override;
+  void EndUploads() override { uploads_ended_.store(true); }
+  uint16_t port() const override { return port_; }
+  Result<Socket> Connect() override;
+  std::vector<LaneStats> Lanes() const override;
 
  private:
   Next OnInput(ServerConnection* connection) override;
@@ -98,7 +99,7 @@ class HttpServer::Impl : private HttpAcceptor::Delegate {
             any ? RateGuard::Duration::max() : RateGuard::Duration(options_.rate_window)};
   }
   void Record(const ServerConnection& connection, int status) const;
-  std::unique_ptr<WorkerLane> NewLane(const char* name, const LaneOptions& options);
+  WorkerLane* AddLane(std::string_view name, const LaneOptions& options);
 
   const HttpServerOptions options_;
   const Router router_;
@@ -107,8 +108,9 @@ class HttpServer::Impl : private HttpAcceptor::Delegate {
   uint16_t port_ = 0;
   std::atomic<bool> uploads_ended_ = false;
   std::unique_ptr<HttpAcceptor> acceptor_;
+  std::vector<std::pair<std::string_view, std::unique_ptr<WorkerLane>>> lanes_;  // with their names
   // Uploads and downloads have slots of their own: stalled exports must not keep words out.
-  std::unique_ptr<WorkerLane> health_, peer_, protocol_, client_, upload_, download_;
+  WorkerLane *health_, *peer_, *protocol_, *client_, *upload_, *download_;
   std::unique_ptr<WorkerLane> handshake_;  // null without TLS
   bool has_handshakes_ = false;            // the loop starts that lane with the first
   Mutex run_mutex_;                        // held while the server starts or stops
@@ -120,17 +122,14 @@ class HttpServer::Impl : private HttpAcceptor::Delegate {
 HttpServer::Impl::Impl(HttpServerOptions options, Router router, std::vector<Route> routes)
     : options_(std::move(options)),
       router_(std::move(router)),
-      intake_(&router_,
-              {options_.head_timeout, options_.body_timeout, options_.request_deadline,
-               options_.admit_unrouted, options_.routed_path},
-              [this](const Route& route) { return LaneFor(route)->Full(); }),
+      intake_(&router_, options_, [this](const Route& route) { return LaneFor(route)->Full(); }),
       peer_server_(std::move(routes)),
-      health_(NewLane("health", options_.health)),
-      peer_(NewLane("peer", options_.peer)),
-      protocol_(NewLane("protocol", options_.protocol)),
-      client_(NewLane("client", options_.client)),
-      upload_(NewLane("upload", options_.stream)),
-      download_(NewLane("download", options_.stream)) {
+      health_(AddLane("health", options_.health)),
+      peer_(AddLane("peer", options_.peer)),
+      protocol_(AddLane("protocol", options_.protocol)),
+      client_(AddLane("client", options_.client)),
+      upload_(AddLane("upload", options_.stream)),
+      download_(AddLane("download", options_.stream)) {
   if (!options_.tls && !options_.peer_tls) return;
   const LaneOptions& lane = options_.handshake;
   handshake_ = std::make_unique<WorkerLane>("http-tls", lane.workers, lane.queue, lane.look,
@@ -140,24 +139,19 @@ HttpServer::Impl::Impl(HttpServerOptions options, Router router, std::vector<Rou
                                             });
 }
 
-std::unique_ptr<WorkerLane> HttpServer::Impl::NewLane(const char* name,
-                                                      const LaneOptions& options) {
-  return std::make_unique<WorkerLane>(
+WorkerLane* HttpServer::Impl::AddLane(std::string_view name, const LaneOptions& options) {
+  auto added = std::make_unique<WorkerLane>(
       StrCat("http-", name), options.workers, options.queue, options.look,
       [this](WorkerLane* lane, ServerConnection* connection) { Respond(lane, connection); });
+  return lanes_.emplace_back(name, std::move(added)).second.get();
 }
 
-Status HttpServer::Impl::Listen() {
+Status HttpServer::Impl::Open() {
   Result<Socket> listener = ListenOn(options_.host, options_.port);
   if (!listener.ok()) return listener.status();
   port_ = BoundPort(*listener);
-  Result<std::unique_ptr<HttpAcceptor>> acceptor = HttpAcceptor::Create(
-      std::move(*listener),
-      {options_.connections_max, options_.idle_timeout, options_.least_rate, options_.rate_window,
-       options_.handshake_timeout, options_.tls, options_.logger,
-       static_cast<int64_t>(options_.buffer_bytes_max), options_.handshakes_max, options_.memory,
-       options_.peer_tls, options_.on_unknown_key},
-      this);
+  Result<std::unique_ptr<HttpAcceptor>> acceptor =
+      HttpAcceptor::Create(std::move(*listener), options_, this);
   if (!acceptor.ok()) return acceptor.status();
   acceptor_ = std::move(*acceptor);
   return Status::Ok();
@@ -174,13 +168,7 @@ Result<Socket> HttpServer::Impl::Connect() {
 
 std::vector<LaneStats> HttpServer::Impl::Lanes() const {
   std::vector<LaneStats> all;
-  for (const auto& [name, lane] :
-       {std::pair<std::string_view, WorkerLane*>{"health", health_.get()},
-        {"peer", peer_.get()},
-        {"protocol", protocol_.get()},
-        {"client", client_.get()},
-        {"upload", upload_.get()},
-        {"download", download_.get()}}) {
+  for (const auto& [name, lane] : lanes_) {
     const WorkerLane::Load load = lane->load();
     all.push_back({name, load.waiting, load.working, load.workers});
   }
@@ -189,10 +177,7 @@ std::vector<LaneStats> HttpServer::Impl::Lanes() const {
 
 void HttpServer::Impl::Serve() {
   MutexLock lock(&run_mutex_);
-  for (WorkerLane* lane : {health_.get(), peer_.get(), protocol_.get(), client_.get(),
-                           upload_.get(), download_.get()}) {
-    lane->Start();
-  }
+  for (const auto& [name, lane] : lanes_) lane->Start();
   loop_ = std::thread([this] { acceptor_->Run(); });
 }
 
@@ -201,10 +186,7 @@ void HttpServer::Impl::Stop(std::chrono::milliseconds grace) {
   if (!loop_.joinable()) return;
   acceptor_->Stop(Clock::now() + grace);
   loop_.join();
-  for (WorkerLane* lane : {health_.get(), peer_.get(), protocol_.get(), client_.get(),
-                           upload_.get(), download_.get()}) {
-    lane->Stop();
-  }
+  for (const auto& [name, lane] : lanes_) lane->Stop();
   if (handshake_) handshake_->Stop();
   // The loop has ended, so every response is sent; its thread may still be returning from that.
   while (responding_ > 0) std::this_thread::yield();
@@ -259,17 +241,17 @@ void HttpServer::Impl::OnOverload(ServerConnection* connection) {
 WorkerLane* HttpServer::Impl::LaneFor(const Route& route) {
   switch (route.lane) {
     case Lane::kHealth:
-      return health_.get();
+      return health_;
     case Lane::kPeer:
-      return peer_.get();
+      return peer_;
     case Lane::kProtocol:
-      return protocol_.get();
+      return protocol_;
     case Lane::kClient:
-      return client_.get();
+      return client_;
     case Lane::kStream:
-      return route.streams_body ? upload_.get() : download_.get();
+      return route.streams_body ? upload_ : download_;
   }
-  return client_.get();
+  return client_;
 }
 
 void HttpServer::Impl::Dispatch(ServerConnection* connection) {
@@ -277,8 +259,8 @@ void HttpServer::Impl::Dispatch(ServerConnection* connection) {
   WorkerLane* const lane = LaneFor(*request.route);
   if (request.route->is_quick && request.route->is_quick(request.body)) {
     if (lane->Enter()) return Respond(lane, connection);
-  } else if (lane == health_.get() ? lane->PushInTurn(connection, request.gives_way)
-                                   : lane->Push(connection, request.gives_way)) {
+  } else if (lane == health_ ? lane->PushInTurn(connection, request.gives_way)
+                             : lane->Push(connection, request.gives_way)) {
     return;
   }
   Response refusal = ProblemResponse(503, "unavailable", "the request queue is full; retry later");
@@ -448,31 +430,13 @@ void HttpServer::Impl::Record(const ServerConnection& connection, int status) co
   options_.on_request(record);
 }
 
-// --- the face
-
-HttpServer::HttpServer(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
-
-HttpServer::~HttpServer() { Stop(std::chrono::milliseconds(0)); }
-
 Result<std::unique_ptr<HttpServer>> HttpServer::Listen(HttpServerOptions options,
                                                        std::vector<Route> routes) {
   Result<Router> router = Router::Build(routes);
   if (!router.ok()) return router.status();
   auto impl = std::make_unique<Impl>(std::move(options), std::move(*router), std::move(routes));
-  if (Status status = impl->Listen(); !status.ok()) return status;
-  return std::unique_ptr<HttpServer>(new HttpServer(std::move(impl)));
+  TRIFECTA_RETURN_IF_ERROR(impl->Open());
+  return std::unique_ptr<HttpServer>(std::move(impl));
 }
-
-void HttpServer::Serve() { impl_->Serve(); }
-
-uint16_t HttpServer::port() const { return impl_->port(); }
-
-Result<Socket> HttpServer::Connect() { return impl_->Connect(); }
-
-std::vector<LaneStats> HttpServer::Lanes() const { return impl_->Lanes(); }
-
-void HttpServer::EndUploads() { impl_->EndUploads(); }
-
-void HttpServer::Stop(std::chrono::milliseconds grace) { impl_->Stop(grace); }
 
 }  // namespace trifecta::net

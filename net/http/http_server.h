@@ -131,39 +131,34 @@ class HttpServer {
   static Result<std::unique_ptr<HttpServer>> Listen(HttpServerOptions options,
                                                     std::vector<Route> routes);
   // Stop(0).
-  ~HttpServer();
-
-  HttpServer(const HttpServer&) = delete;
-  HttpServer& operator=(const HttpServer&) = delete;
+  virtual ~HttpServer() = default;
 
   // Starts the event loop and the workers, and returns. Once.
-  void Serve();
+  virtual void Serve() = 0;
 
   // The port that is bound.
-  uint16_t port() const;
+  virtual uint16_t port() const = 0;
 
   // A new connection to this server from its own process. It speaks plain HTTP, also where clients
   // need TLS, and finds room however many connections there are: it tells whether the server works.
   // After Serve(); any thread. kIoError when the system has no descriptor left.
-  Result<Socket> Connect();
+  virtual Result<Socket> Connect() = 0;
 
   // One for each lane, in an order that stays. Any thread.
-  std::vector<LaneStats> Lanes() const;
+  virtual std::vector<LaneStats> Lanes() const = 0;
 
   // From now on a streamed body ends with kUnavailable for its handler, within 100 ms: so that this
   // can still answer how far it has come, which it cannot once Stop has cut it. Any thread.
-  void EndUploads();
+  virtual void EndUploads() = 0;
 
   // Stops accepting and closes idle connections at once, lets requests under way finish with
   // "Connection: close" for `grace`, then cuts what is left; returns when no thread of the server
   // is left. A streamed answer that is cut ends without its closing chunk. A handler that never
   // returns is waited for. Any thread but a handler's; further calls do nothing.
-  void Stop(std::chrono::milliseconds grace);
+  virtual void Stop(std::chrono::milliseconds grace) = 0;
 
  private:
   class Impl;
-  explicit HttpServer(std::unique_ptr<Impl> impl);
-  std::unique_ptr<Impl> impl_;
 };
 
 }  // namespace trifecta::net

@@ -2,10 +2,10 @@
 // to the refusal that it deserves. Touches no socket and never blocks.
 #pragma once
 
-#include <chrono>
 #include <functional>
 
 #include "net/http/http.h"
+#include "net/http/http_server.h"
 #include "net/http/router.h"
 #include "net/http/server_connection.h"
 
@@ -17,16 +17,9 @@ Status FillRequest(const ServerConnection& connection, BodyReader* body, Request
 
 class RequestIntake {
  public:
-  struct Options {
-    std::chrono::milliseconds head_timeout;
-    std::chrono::milliseconds body_timeout;
-    std::chrono::milliseconds request_deadline;
-    Admission admit_unrouted;
-    std::string_view (*routed_path)(std::string_view path) = nullptr;
-  };
-
   // `full`: whether a streaming route could not be served now; asked before its body is read.
-  RequestIntake(const Router* router, Options options, std::function<bool(const Route&)> full)
+  RequestIntake(const Router* router, HttpServerOptions options,
+                std::function<bool(const Route&)> full)
       : router_(router), options_(std::move(options)), full_(std::move(full)) {}
 
   enum class Verdict {
@@ -46,7 +39,7 @@ class RequestIntake {
                    Response* refusal) const;
 
   const Router* const router_;
-  const Options options_;
+  const HttpServerOptions options_;
   const std::function<bool(const Route&)> full_;
 };
 
