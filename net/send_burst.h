@@ -2,7 +2,6 @@
 // bytes. Otherwise the first message to each peer finds an idle connection, and travels alone.
 #pragma once
 
-#include <cstddef>
 #include <functional>
 #include <utility>
 #include <vector>

@@ -1,7 +1,6 @@
 #include "net/peer/peer_channel.h"
 
 #include <algorithm>
-#include <iterator>
 
 #include "net/peer/peer.h"
 #include "net/peer/peer_refusal.h"

@@ -1,7 +1,6 @@
 #include "net/peer/peer_queue.h"
 
 #include <algorithm>
-#include <iterator>
 #include <map>
 #include <utility>
 
@@ -63,16 +62,6 @@ void PeerQueue::TakeExpired(Items* from, TimePoint now, std::vector<PendingItem>
     to->push_back(std::move(*item));
   }
   from->erase(first, from->end());
-}
-
-std::vector<PendingItem> PeerQueue::TakeAll() {
-  std::vector<PendingItem> all(std::make_move_iterator(small_.begin()),
-                               std::make_move_iterator(small_.end()));
-  std::move(large_.begin(), large_.end(), std::back_inserter(all));
-  small_.clear();
-  large_.clear();
-  bytes_ = 0;
-  return all;
 }
 
 PeerQueue::TimePoint PeerQueue::NextDeadline() const {

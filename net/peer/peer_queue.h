@@ -55,7 +55,7 @@ class PeerQueue {
   // `large_allowed`, and then those that came first.
   std::vector<PendingItem> TakeBatch(bool large_allowed);
   std::vector<PendingItem> TakeExpired(TimePoint now);
-  std::vector<PendingItem> TakeAll();
+  std::vector<PendingItem> TakeAll() { return TakeExpired(TimePoint::max()); }
 
   bool empty() const { return small_.empty() && large_.empty(); }
   size_t items() const { return small_.size() + large_.size(); }

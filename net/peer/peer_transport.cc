@@ -37,18 +37,21 @@ constexpr size_t kPeersMax = 16'384;
 
 }  // namespace
 
-class PeerTransport::Loop final : public PeerHost {
+class PeerTransport::Loop final : public PeerTransport, public PeerHost {
  public:
+  using TimePoint = PeerTransport::TimePoint;
+
   explicit Loop(PeerTransportOptions options)
       : options_(std::move(options)), resolver_([this] { OnLookup(); }), scratch_(kReadBytes) {}
-  ~Loop() { Stop(); }
+  ~Loop() override { Stop(); }
 
   Status Open();
-  void Stop();
-
-  void Submit(ItemClass item_class, const PeerAddress& to, PendingItem item);
-  void SetCluster(const NodeId& cluster);
-  std::vector<PeerStats> Stats() const;
+  void Post(ItemKind kind, const PeerAddress& to, std::string bytes) override;
+  void Call(ItemKind kind, ItemClass item_class, const PeerAddress& to, std::string bytes,
+            TimePoint deadline, PeerReply done, std::string request_id, bool once) override;
+  void SetCluster(const NodeId& cluster) override;
+  std::vector<PeerStats> Stats() const override;
+  void Stop() override;
 
   const PeerTransportOptions& options() const override { return options_; }
   NodeId cluster() const override;
@@ -91,6 +94,7 @@ class PeerTransport::Loop final : public PeerHost {
     bool empty() const { return connects.empty() && events.empty() && !lookup; }
   };
 
+  void Submit(ItemClass item_class, const PeerAddress& to, PendingItem item);
   Result<PeerPtr> FindOrAdd(const PeerAddress& address);
   PeerPtr Find(const PeerAddress& address) const TRIFECTA_REQUIRES(peers_mutex_);
   // All that are known now. Channels are worked on without the lock, since they may take long.
@@ -160,6 +164,37 @@ void PeerTransport::Loop::Stop() {
 }
 
 // --- any thread
+
+void PeerTransport::Loop::Post(ItemKind kind, const PeerAddress& to, std::string bytes) {
+  if (bytes.size() > kPeerItemBytesMax) return;
+  PendingItem item;
+  item.kind = kind;
+  item.bytes = std::move(bytes);
+  item.deadline = Clock::now() + options_.one_way_patience;
+  Submit(ItemClass::kProtocol, to, std::move(item));
+}
+
+void PeerTransport::Loop::Call(ItemKind kind, ItemClass item_class, const PeerAddress& to,
+                               std::string bytes, TimePoint deadline, PeerReply done,
+                               std::string request_id, bool once) {
+  if (bytes.size() > kPeerItemBytesMax) {
+    return done(
+        Status(StatusCode::kTooLarge, StrCat("message of ", bytes.size(), " bytes for ", to.address,
+                                             "; the limit is ", kPeerItemBytesMax, " bytes")));
+  }
+  if (deadline <= std::chrono::steady_clock::now()) {
+    return done(Status(StatusCode::kTimeout,
+                       StrCat(to.address, ": the deadline passed before the request was sent")));
+  }
+  PendingItem item;
+  item.kind = kind;
+  item.bytes = std::move(bytes);
+  item.deadline = deadline;
+  item.done = std::move(done);
+  item.request_id = std::move(request_id);
+  item.once = once;
+  Submit(item_class, to, std::move(item));
+}
 
 PeerTransport::Loop::PeerPtr PeerTransport::Loop::Find(const PeerAddress& address) const {
   const auto known = peers_.find(address.id);
@@ -414,53 +449,10 @@ void PeerTransport::Loop::CloseAll() {
   FreeRetired();
 }
 
-// --- the face
-
-PeerTransport::PeerTransport(std::unique_ptr<Loop> loop) : loop_(std::move(loop)) {}
-
-PeerTransport::~PeerTransport() { Stop(); }
-
 Result<std::unique_ptr<PeerTransport>> PeerTransport::Start(PeerTransportOptions options) {
   auto loop = std::make_unique<Loop>(std::move(options));
   if (Status status = loop->Open(); !status.ok()) return status;
-  return std::unique_ptr<PeerTransport>(new PeerTransport(std::move(loop)));
+  return std::unique_ptr<PeerTransport>(std::move(loop));
 }
-
-void PeerTransport::Post(ItemKind kind, const PeerAddress& to, std::string bytes) {
-  if (bytes.size() > kPeerItemBytesMax) return;
-  PendingItem item;
-  item.kind = kind;
-  item.bytes = std::move(bytes);
-  item.deadline = Clock::now() + loop_->options().one_way_patience;
-  loop_->Submit(ItemClass::kProtocol, to, std::move(item));
-}
-
-void PeerTransport::Call(ItemKind kind, ItemClass item_class, const PeerAddress& to,
-                         std::string bytes, TimePoint deadline, PeerReply done,
-                         std::string request_id, bool once) {
-  if (bytes.size() > kPeerItemBytesMax) {
-    return done(
-        Status(StatusCode::kTooLarge, StrCat("message of ", bytes.size(), " bytes for ", to.address,
-                                             "; the limit is ", kPeerItemBytesMax, " bytes")));
-  }
-  if (deadline <= std::chrono::steady_clock::now()) {
-    return done(Status(StatusCode::kTimeout,
-                       StrCat(to.address, ": the deadline passed before the request was sent")));
-  }
-  PendingItem item;
-  item.kind = kind;
-  item.bytes = std::move(bytes);
-  item.deadline = deadline;
-  item.done = std::move(done);
-  item.request_id = std::move(request_id);
-  item.once = once;
-  loop_->Submit(item_class, to, std::move(item));
-}
-
-void PeerTransport::SetCluster(const NodeId& cluster) { loop_->SetCluster(cluster); }
-
-std::vector<PeerStats> PeerTransport::Stats() const { return loop_->Stats(); }
-
-void PeerTransport::Stop() { loop_->Stop(); }
 
 }  // namespace trifecta::net

@@ -109,13 +109,11 @@ class PeerTransport {
   // kIoError when the system has no descriptor left.
   static Result<std::unique_ptr<PeerTransport>> Start(PeerTransportOptions options);
   // Stop().
-  ~PeerTransport();
-  PeerTransport(const PeerTransport&) = delete;
-  PeerTransport& operator=(const PeerTransport&) = delete;
+  virtual ~PeerTransport() = default;
 
   // Sends a one-way item (net/peer/peer_envelope.h) in class kProtocol, at most twice and perhaps
   // never; nobody is told.
-  void Post(ItemKind kind, const PeerAddress& to, std::string bytes);
+  virtual void Post(ItemKind kind, const PeerAddress& to, std::string bytes) = 0;
 
   // Sends an answered item. `done` gets the answer's bytes, or:
   // - kUnreachable: no connection to the peer, or it refuses whatever we send, and the item was not
@@ -129,24 +127,23 @@ class PeerTransport {
   // The peer learns how much time is left, and does not look at items whose time is over. It also
   // gets the id of the client's request that this is for, if it is for one, for its own log. An
   // item is sent again where a kept connection proves to be closed, unless it is to be sent `once`.
-  void Call(ItemKind kind, ItemClass item_class, const PeerAddress& to, std::string bytes,
-            TimePoint deadline, PeerReply done, std::string request_id = {}, bool once = false);
+  virtual void Call(ItemKind kind, ItemClass item_class, const PeerAddress& to, std::string bytes,
+                    TimePoint deadline, PeerReply done, std::string request_id = {},
+                    bool once = false) = 0;
 
   // What requests say our cluster is, from now on. Zero at first: none yet.
-  void SetCluster(const NodeId& cluster);
+  virtual void SetCluster(const NodeId& cluster) = 0;
 
   // One entry a peer, in the order of ids and addresses. A peer that was sent nothing for ten
   // minutes is forgotten.
-  std::vector<PeerStats> Stats() const;
+  virtual std::vector<PeerStats> Stats() const = 0;
 
   // Calls back what is under way with kCancelled and ends the thread; no callback runs afterwards.
   // Not from a callback. Calls from now on fail at once; further Stops do nothing.
-  void Stop();
+  virtual void Stop() = 0;
 
  private:
   class Loop;
-  explicit PeerTransport(std::unique_ptr<Loop> loop);
-  const std::unique_ptr<Loop> loop_;
 };
 
 }  // namespace trifecta::net
