@@ -24,26 +24,28 @@ std::string LookupFailure(int error) {
   return StrCat("name not known (", gai_strerror(error), ")");
 }
 
-// `*list` is to be freed where the answer is 0.
-int AskResolver(const Endpoint& endpoint, int flags, addrinfo** list) {
+// Appends the addresses to `found`, and returns 0 or the error of getaddrinfo.
+int AskResolver(const Endpoint& endpoint, int flags, std::vector<SocketAddress>* found) {
   addrinfo hints{};
   hints.ai_socktype = SOCK_STREAM;
   hints.ai_flags = flags | AI_NUMERICSERV;
   const std::string port = std::to_string(endpoint.port);
-  return getaddrinfo(endpoint.host.c_str(), port.c_str(), &hints, list);
-}
-
-Result<std::vector<SocketAddress>> LookUp(const Endpoint& endpoint, int flags) {
   addrinfo* list = nullptr;
-  const int error = AskResolver(endpoint, flags, &list);
-  if (error != 0) return Status(StatusCode::kUnavailable, LookupFailure(error));
-  std::vector<SocketAddress> found;
+  const int error = getaddrinfo(endpoint.host.c_str(), port.c_str(), &hints, &list);
+  if (error != 0) return error;
   for (const addrinfo* at = list; at != nullptr; at = at->ai_next) {
     SocketAddress address{{}, at->ai_addrlen};
     std::memcpy(&address.storage, at->ai_addr, at->ai_addrlen);
-    found.push_back(address);
+    found->push_back(address);
   }
   freeaddrinfo(list);
+  return 0;
+}
+
+Result<std::vector<SocketAddress>> LookUp(const Endpoint& endpoint, int flags) {
+  std::vector<SocketAddress> found;
+  const int error = AskResolver(endpoint, flags, &found);
+  if (error != 0) return Status(StatusCode::kUnavailable, LookupFailure(error));
   return found;
 }
 
@@ -69,12 +71,23 @@ Result<std::vector<SocketAddress>> LookUpName(const Endpoint& endpoint, bool any
   return LookUp(endpoint, any_family ? 0 : AI_ADDRCONFIG);
 }
 
+Result<SocketAddress> LookUpListener(const Endpoint& endpoint) {
+  std::vector<SocketAddress> found;
+  if (const int error = AskResolver(endpoint, AI_PASSIVE, &found); error != 0) {
+    return InvalidArgument(StrCat("cannot listen on ", endpoint.host, ": ", gai_strerror(error),
+                                  "; specify an address of this machine"));
+  }
+  // IPv4 where a name has both: "localhost" then is what clients that name 127.0.0.1 reach.
+  for (const SocketAddress& address : found) {
+    if (address.storage.ss_family == AF_INET) return address;
+  }
+  return found.front();
+}
+
 // Without AI_ADDRCONFIG, by which a host without a network knows no names at all.
 bool IsUnknownName(const Endpoint& endpoint) {
-  addrinfo* list = nullptr;
-  const int error = AskResolver(endpoint, 0, &list);
-  if (error == 0) freeaddrinfo(list);
-  return IsNoSuchName(error);
+  std::vector<SocketAddress> found;
+  return IsNoSuchName(AskResolver(endpoint, 0, &found));
 }
 
 std::string ConnectionFailure(int error) {

@@ -29,6 +29,9 @@ Result<std::vector<SocketAddress>> ReadAddress(const Endpoint& endpoint);
 // families in which this host has only a loopback address.
 Result<std::vector<SocketAddress>> LookUpName(const Endpoint& endpoint, bool any_family = false);
 
+// The address to bind in order to listen at `endpoint`. kInvalidArgument if there is none.
+Result<SocketAddress> LookUpListener(const Endpoint& endpoint);
+
 // The numeric host and the port of an address.
 Result<Endpoint> NumericEndpoint(const SocketAddress& address);
 

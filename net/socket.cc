@@ -1,7 +1,6 @@
 #include "net/socket.h"
 
 #include <linux/sockios.h>
-#include <netdb.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <poll.h>
@@ -31,31 +30,6 @@ void SetOption(int fd, int level, int name, int value) {
   setsockopt(fd, level, name, &value, sizeof value);
 }
 
-using Addresses = std::unique_ptr<addrinfo, decltype(&freeaddrinfo)>;
-
-Result<Addresses> Resolve(const std::string& host, uint16_t port) {
-  addrinfo hints{};
-  hints.ai_family = AF_UNSPEC;
-  hints.ai_socktype = SOCK_STREAM;
-  hints.ai_flags = AI_PASSIVE | AI_NUMERICSERV;
-  addrinfo* found = nullptr;
-  const int error = getaddrinfo(host.c_str(), std::to_string(port).c_str(), &hints, &found);
-  if (error != 0) {
-    return Status(StatusCode::kInvalidArgument,
-                  StrCat("cannot listen on ", host, ": ", gai_strerror(error),
-                         "; specify an address of this machine"));
-  }
-  return Addresses(found, &freeaddrinfo);
-}
-
-// IPv4 where a name has both: "localhost" then is what clients that name 127.0.0.1 reach.
-const addrinfo* Preferred(const addrinfo* first) {
-  for (const addrinfo* address = first; address != nullptr; address = address->ai_next) {
-    if (address->ai_family == AF_INET) return address;
-  }
-  return first;
-}
-
 Status ListenError(int error, const std::string& host, uint16_t port) {
   const std::string where = StrCat("cannot listen on ", host, ":", port);
   if (error == EADDRINUSE) {
@@ -66,16 +40,6 @@ Status ListenError(int error, const std::string& host, uint16_t port) {
     return {StatusCode::kInvalidArgument, StrCat(where, ": this machine has no such address")};
   }
   return ErrnoStatus(error, where);
-}
-
-std::string AddressText(const sockaddr* address, socklen_t length) {
-  char host[INET6_ADDRSTRLEN + 16];
-  char port[8];
-  if (getnameinfo(address, length, host, sizeof host, port, sizeof port,
-                  NI_NUMERICHOST | NI_NUMERICSERV) != 0) {
-    return "unknown";
-  }
-  return address->sa_family == AF_INET6 ? StrCat("[", host, "]:", port) : StrCat(host, ":", port);
 }
 
 }  // namespace
@@ -177,13 +141,13 @@ void Socket::SetResetOnClose(bool resets) {
 }
 
 Result<Socket> ListenOn(const std::string& host, uint16_t port) {
-  Result<Addresses> addresses = Resolve(host, port);
-  if (!addresses.ok()) return addresses.status();
-  const addrinfo* address = Preferred(addresses->get());
-  Socket listener(socket(address->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+  const Result<SocketAddress> address = LookUpListener({host, port});
+  if (!address.ok()) return address.status();
+  Socket listener(
+      socket(address->storage.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
   if (!listener.open()) return ListenError(errno, host, port);
   SetOption(listener.fd(), SOL_SOCKET, SO_REUSEADDR, 1);
-  if (bind(listener.fd(), address->ai_addr, address->ai_addrlen) != 0 ||
+  if (bind(listener.fd(), address->get(), address->length) != 0 ||
       listen(listener.fd(), kListenBacklog) != 0) {
     return ListenError(errno, host, port);
   }
@@ -191,16 +155,10 @@ Result<Socket> ListenOn(const std::string& host, uint16_t port) {
 }
 
 Result<std::string> AddressToListenOn(const std::string& host) {
-  const Result<Addresses> addresses = Resolve(host, 0);
-  if (!addresses.ok()) return addresses.status();
-  const addrinfo* address = Preferred(addresses->get());
-  char text[INET6_ADDRSTRLEN + 16];
-  if (getnameinfo(address->ai_addr, address->ai_addrlen, text, sizeof text, nullptr, 0,
-                  NI_NUMERICHOST) != 0) {
-    return Status(StatusCode::kInvalidArgument,
-                  StrCat(host, " has an address of an unknown family"));
-  }
-  return std::string(text);
+  const Result<SocketAddress> address = LookUpListener({host, 0});
+  const Result<Endpoint> numeric = address.ok() ? NumericEndpoint(*address) : address.status();
+  if (!numeric.ok()) return numeric.status();
+  return numeric->host;
 }
 
 uint16_t BoundPort(const Socket& socket) {
@@ -213,15 +171,15 @@ uint16_t BoundPort(const Socket& socket) {
 }
 
 Socket AcceptFrom(const Socket& listener, std::string* remote) {
-  sockaddr_storage address{};
-  socklen_t length = sizeof address;
+  SocketAddress address{{}, sizeof(sockaddr_storage)};
   Socket accepted(static_cast<int>(Uninterrupted([&] {
-    return accept4(listener.fd(), reinterpret_cast<sockaddr*>(&address), &length,
+    return accept4(listener.fd(), reinterpret_cast<sockaddr*>(&address.storage), &address.length,
                    SOCK_NONBLOCK | SOCK_CLOEXEC);
   })));
   if (accepted.open()) {
     SetOption(accepted.fd(), IPPROTO_TCP, TCP_NODELAY, 1);
-    *remote = AddressText(reinterpret_cast<const sockaddr*>(&address), length);
+    const Result<Endpoint> numeric = NumericEndpoint(address);
+    *remote = numeric.ok() ? numeric->HostAndPort() : "unknown";
   }
   return accepted;
 }
