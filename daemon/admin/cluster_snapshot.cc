@@ -62,23 +62,6 @@ ptrdiff_t SpareWriters(const net::Ring& ring, const Partition& partition, const 
                                    : std::min(spare(owners.write), spare(owners.also_write));
 }
 
-std::string_view Doing(net::RingChangeKind kind) {
-  switch (kind) {
-    case net::RingChangeKind::kJoin:
-      return "joins";
-    case net::RingChangeKind::kLeave:
-      return "leaves";
-    case net::RingChangeKind::kReplace:
-      return "replaces a dead node";
-    case net::RingChangeKind::kRemove:
-      return "is being removed";
-    case net::RingChangeKind::kBalance:
-    case net::RingChangeKind::kRecover:
-      break;
-  }
-  return "changes";
-}
-
 // The addresses of the members that `concerns` names; "" where there are none.
 template <typename Concerns>
 std::string NodesThat(const ClusterSnapshot& cluster, const Concerns& concerns) {
@@ -364,14 +347,9 @@ std::optional<net::Millis> TimeLeft(const ClusterSnapshot& cluster) {
 std::string OperationNote(const ClusterSnapshot& cluster) {
   const net::Ring& ring = *cluster.ring;
   const net::Member* member = ring.Find(ring.change->node);
-  const bool recovers = ring.change->kind == net::RingChangeKind::kRecover;
-  std::string note =
-      StrCat(recovers              ? "replicas are being rebuilt after a recovery or an upgrade"
-             : net::EvensOut(ring) ? "replicas are being rebalanced"
-             : member == nullptr   ? "the replication factor is changing"
-                                 : StrCat("node ", member->address, " ", Doing(ring.change->kind)),
-             ": ", PartitionsToMove(ring), " of ", ring.partitions.size(),
-             " partitions remain to be moved");
+  std::string note = StrCat(
+      net::DescribeChange(ring, member == nullptr ? "" : member->address, "a dead node"), ": ",
+      PartitionsToMove(ring), " of ", ring.partitions.size(), " partitions remain to be moved");
   if (const auto left = TimeLeft(cluster)) note += StrCat(", ", Roughly(*left), " left");
   if (const std::string full = NodesWithoutRoom(cluster); !full.empty()) {
     note += StrCat("; waiting for free disk space on ", full);

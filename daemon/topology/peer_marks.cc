@@ -55,7 +55,7 @@ std::string PeerMarks::Encode() const {
   if (successor) {
     bytes.append(successor->cluster.bytes());
     bytes.append(successor->member.bytes());
-    net::PutBytes(&bytes, successor->address);
+    PutBytes(&bytes, successor->address);
   }
   PutFixed(&bytes, Crc32c(bytes));
   return bytes;

@@ -296,29 +296,7 @@ std::string RingChangeDriver::Describe() const {
   if (!under_way()) return "";
   std::map<MoveStep, size_t> counts;
   for (const Partition& partition : ring_->partitions) ++counts[partition.step];
-  const net::RingChange& change = *ring_->change;
-  std::string text = StrCat("node ", change.node.ToString(), " ");
-  switch (change.kind) {
-    case net::RingChangeKind::kJoin:
-      text += "joins";
-      break;
-    case net::RingChangeKind::kLeave:
-      text += "leaves";
-      break;
-    case net::RingChangeKind::kReplace:
-      text += "replaces another node";
-      break;
-    case net::RingChangeKind::kRemove:
-      text += "is being removed";
-      break;
-    case net::RingChangeKind::kBalance:
-      text = net::EvensOut(*ring_) ? "replicas are being rebalanced"
-                                   : "the replication factor is changing";
-      break;
-    case net::RingChangeKind::kRecover:
-      text = "replicas are being rebuilt after a recovery or an upgrade";
-      break;
-  }
+  std::string text = DescribeChange(*ring_, ring_->change->node.ToString(), "another node");
   for (const auto& [step, count] : counts) {
     if (step != MoveStep::kNone) {
       text += StrCat(", ", count, count == 1 ? " partition " : " partitions ", StepName(step));

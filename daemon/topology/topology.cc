@@ -34,9 +34,9 @@ Topology::Topology(TopologyOptions options, uint64_t seed, net::Outbox* outbox)
     : options_(std::move(options)),
       outbox_(outbox),
       random_(seed),
-      detector_({options_.self, options_.address, options_.zone, options_.version,
-                 options_.protocol, NodeId()},
-                options_.detector, random_.Next(), outbox_),
+      detector_(
+          {options_.self, options_.address, options_.zone, options_.version, options_.protocol},
+          options_.detector, random_.Next(), outbox_),
       directory_(&options_, &detector_.members()),
       register_(options_.self, options_.constants.cluster_name, random_.Next(), outbox_,
                 {.protocol = options_.protocol,

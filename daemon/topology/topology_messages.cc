@@ -13,7 +13,7 @@ namespace {
 constexpr uint8_t kFormatVersion = 1;
 
 void PutText(std::string* to, std::string_view text, size_t most) {
-  net::PutBytes(to, text.substr(0, most));
+  PutBytes(to, text.substr(0, most));
 }
 
 // A field that is not what it must be makes ok() false for good.

@@ -43,9 +43,7 @@ FailureDetector::FailureDetector(const LocalMember& self, const DetectorOptions&
       view_(RecordOf(self), &options_, outbox),
       sender_(&options_, &view_, &random_, outbox),
       prober_(&options_, &view_, &sender_, &random_),
-      sync_(&view_, &sender_, &random_) {
-  sender_.SetCluster(self.cluster);
-}
+      sync_(&view_, &sender_, &random_) {}
 
 Status FailureDetector::Start(std::string_view saved, uint64_t unix_seconds, Millis now) {
   sender_.SetNow(now);

@@ -44,7 +44,6 @@ struct LocalMember {
   Zone zone;
   std::string version;
   ProtocolVersion protocol = kProtocolVersion;
-  NodeId cluster;  // zero while it is of none: then that of the first node it hears from
 };
 
 // Messages that were not taken, since the start.
@@ -88,6 +87,7 @@ class FailureDetector {
   void Invite(const NodeId& id);
   // Nobody listens at `address`: a suspect that did is dead, and is not waited for.
   void OnRefused(const Address& address, Millis now);
+  // Until this is called, the cluster is that of the first node that this one hears from.
   void SetCluster(const NodeId& cluster) { sender_.SetCluster(cluster); }
   const NodeId& cluster() const { return sender_.cluster(); }
   // What the others are to know of this node's condition; the detector sets vitals.sequence. A new
@@ -135,7 +135,6 @@ class FailureDetector {
   enum class Phase : uint8_t { kNew, kStarting, kRunning, kLeaving, kLeft };
 
   Millis Begin(Millis now);
-  void Run(Millis now);
   bool Admits(const NodeId& from, const GossipMessage& message);
   bool AdmitsSender(const GossipMessage& message, Millis now);
   void DropStrangers(GossipMessage* message, Millis now);

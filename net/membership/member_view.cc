@@ -162,14 +162,10 @@ void MemberView::Merge(const NodeRecord& record, bool pass_on, Millis now) {
   const bool was_alive = known != nullptr && known->record.liveness == Liveness::kAlive;
   if (members_.Merge(record, now) != Membership::News::kLife) return;
   if (IsLive(record.liveness) && !was_live) events_.arrived.push_back(record.id);
-  Track(record, now);
-  if (pass_on) PassOn(record);
-  if (!was_alive || record.liveness != Liveness::kAlive) LogChange(record);
-}
-
-void MemberView::Track(const NodeRecord& record, Millis now) {
   StopSuspicion(record.id);
   if (record.liveness == Liveness::kSuspect) StartSuspicion(record, now);
+  if (pass_on) PassOn(record);
+  if (!was_alive || record.liveness != Liveness::kAlive) LogChange(record);
 }
 
 void MemberView::StartSuspicion(const NodeRecord& record, Millis now) {

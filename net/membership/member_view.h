@@ -84,7 +84,6 @@ class MemberView {
   bool IsConfirmation(const NodeRecord& record) const;
   void Confirm(const NodeRecord& record, Millis now);
   void Merge(const NodeRecord& record, bool pass_on, Millis now);
-  void Track(const NodeRecord& record, Millis now);
   void StartSuspicion(const NodeRecord& record, Millis now);
   void StopSuspicion(const NodeId& id);
   void PassOn(const NodeRecord& record);

@@ -466,6 +466,24 @@ bool EvensOut(const Ring& ring) {
   });
 }
 
+std::string DescribeChange(const Ring& ring, std::string_view node, std::string_view replaced) {
+  switch (ring.change->kind) {
+    case RingChangeKind::kJoin:
+      return StrCat("node ", node, " joins");
+    case RingChangeKind::kLeave:
+      return StrCat("node ", node, " leaves");
+    case RingChangeKind::kReplace:
+      return StrCat("node ", node, " replaces ", replaced);
+    case RingChangeKind::kRemove:
+      return StrCat("node ", node, " is being removed");
+    case RingChangeKind::kRecover:
+      return "replicas are being rebuilt after a recovery or an upgrade";
+    case RingChangeKind::kBalance:
+      break;
+  }
+  return EvensOut(ring) ? "replicas are being rebalanced" : "the replication factor is changing";
+}
+
 Result<Ring> AdvanceMoves(const Ring& ring, std::span<const uint32_t> partitions, MoveStep to) {
   if (to == MoveStep::kPlanned)
     return InvalidArgument("a move can only be planned as part of a topology change");

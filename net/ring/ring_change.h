@@ -10,6 +10,8 @@
 
 #include <cstdint>
 #include <span>
+#include <string>
+#include <string_view>
 
 #include "net/node.h"
 #include "net/ring/ring.h"
@@ -105,6 +107,9 @@ Result<Ring> BeginBalance(const Ring& ring, Away away = {});
 // Whether the change under way does only that: such a one makes way for any other. A change of the
 // number of copies, which has the same kind, does not.
 bool EvensOut(const Ring& ring);
+
+// What the change under way does, such as "node NODE joins" or "node NODE replaces REPLACED".
+std::string DescribeChange(const Ring& ring, std::string_view node, std::string_view replaced);
 
 // What operators can change while the cluster serves.
 enum class RingSetting { kReplicationFactor, kReadQuorum, kWriteQuorum, kTombstoneGrace, kLexicon };

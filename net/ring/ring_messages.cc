@@ -173,8 +173,7 @@ std::string EncodeRingMessage(const RingMessage& message, const RingDifference* 
   if (message.kind == RingMessageKind::kPull) PutFixed(&bytes, message.checksum);
   if (difference != nullptr) {
     PutVarint(&bytes, difference->base);
-    PutVarint(&bytes, difference->bytes.size());
-    bytes += difference->bytes;
+    PutBytes(&bytes, difference->bytes);
   } else if (HasDocument(message.kind)) {
     PutDocument(&bytes, message.document);
   }

@@ -36,19 +36,12 @@ std::vector<NodeId> VotersOf(const Ring& ring) {
   return voters;
 }
 
-RingProposal::RingProposal(RingPtr base, RingPtr mine)
-    : recovers_(false),
-      base_(std::move(base)),
-      mine_(std::move(mine)),
-      value_(mine_),
-      voters_(VotersOf(*base_)) {}
-
 RingProposal::RingProposal(RingPtr base, RingPtr mine, std::vector<NodeId> survivors)
-    : recovers_(true),
+    : recovers_(!survivors.empty()),
       base_(std::move(base)),
       mine_(std::move(mine)),
       value_(mine_),
-      voters_(std::move(survivors)) {}
+      voters_(recovers_ ? std::move(survivors) : VotersOf(*base_)) {}
 
 void RingProposal::BeginAttempt(const Ballot& ballot) {
   // One ballot for two documents could have both of them agreed on.

@@ -29,11 +29,11 @@ class RingProposal {
   };
 
   // To have `mine` agreed on by the voters of `base`, whose successor it is.
-  RingProposal(RingPtr base, RingPtr mine);
-  // To have the members of `base` that are left go on with `mine`, which Recover has made
-  // (net/ring/ring_change.h). All of `survivors` have to promise and to accept. What they have
+  //
+  // With `survivors`: to have these members of `base` go on with `mine`, which Recover has made
+  // (net/ring/ring_change.h). All of them have to promise and to accept. What they have
   // accepted before is not gone on with, but taken into the document.
-  RingProposal(RingPtr base, RingPtr mine, std::vector<NodeId> survivors);
+  RingProposal(RingPtr base, RingPtr mine, std::vector<NodeId> survivors = {});
 
   // A new attempt, with a ballot that this node has on disk and never used.
   void BeginAttempt(const Ballot& ballot);
