@@ -18,34 +18,8 @@
 namespace trifecta::daemon {
 namespace {
 
-std::string_view LevelName(LogLevel level) {
-  switch (level) {
-    case LogLevel::kDebug:
-      return "debug";
-    case LogLevel::kInfo:
-      return "info";
-    case LogLevel::kWarning:
-      return "warning";
-    case LogLevel::kError:
-      return "error";
-  }
-  return "error";
-}
-
-// The priorities of syslog.
-char JournalPriority(LogLevel level) {
-  switch (level) {
-    case LogLevel::kDebug:
-      return '7';
-    case LogLevel::kInfo:
-      return '6';
-    case LogLevel::kWarning:
-      return '4';
-    case LogLevel::kError:
-      return '3';
-  }
-  return '3';
-}
+// The priorities of syslog, by LogLevel.
+constexpr char kJournalPriorities[] = {'7', '6', '4', '3'};
 
 std::string TimeStamp(uint64_t since_1970_ms, bool local) {
   const auto whole_seconds = static_cast<time_t>(since_1970_ms / 1000);
@@ -208,20 +182,20 @@ void LogWriter::WriteLines(const std::shared_ptr<Queue>& queue, int fd) {
 
 std::string LogWriter::Line(LogLevel level, std::string_view text) const {
   const uint64_t now = clock_->WallMilliseconds();
+  std::string name(kLogLevelNames[static_cast<size_t>(level)]);
   switch (format_.load(std::memory_order_relaxed)) {
     case LogFormat::kJournal:
-      return StrCat("<", JournalPriority(level), ">", text, "\n");
+      return StrCat("<", kJournalPriorities[static_cast<size_t>(level)], ">", text, "\n");
     case LogFormat::kJson:
-      return StrCat("{\"time\":\"", TimeStamp(now, false), "\",\"level\":\"", LevelName(level),
+      return StrCat("{\"time\":\"", TimeStamp(now, false), "\",\"level\":\"", name,
                     "\",\"message\":", Quoted(text), "}\n");
     case LogFormat::kLogfmt:
-      return StrCat("time=", TimeStamp(now, false), " level=", LevelName(level),
-                    " message=", Quoted(text), "\n");
+      return StrCat("time=", TimeStamp(now, false), " level=", name, " message=", Quoted(text),
+                    "\n");
     case LogFormat::kAuto:
     case LogFormat::kText:
       break;
   }
-  std::string name(LevelName(level));
   name.resize(8, ' ');  // the sentences begin in one column
   return StrCat(TimeStamp(now, terminal_), " ", name, " ", text, "\n");
 }

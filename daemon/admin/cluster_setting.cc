@@ -1,6 +1,5 @@
 #include "daemon/admin/cluster_setting.h"
 
-#include <chrono>
 #include <vector>
 
 #include "daemon/config/values.h"
@@ -15,45 +14,28 @@ using net::RingSetting;
 struct NamedSetting {
   std::string_view name;
   RingSetting setting;
+  uint64_t (*number)(const Config& config);  // for SettingChange
 };
 constexpr NamedSetting kSettings[] = {
-    {"replication_factor", RingSetting::kReplicationFactor},
-    {"read_quorum", RingSetting::kReadQuorum},
-    {"write_quorum", RingSetting::kWriteQuorum},
-    {"tombstone_grace", RingSetting::kTombstoneGrace},
-    {"lexicon", RingSetting::kLexicon},
+    {"replication_factor", RingSetting::kReplicationFactor,
+     [](const Config& c) -> uint64_t { return c.replication_factor; }},
+    {"read_quorum", RingSetting::kReadQuorum,
+     [](const Config& c) -> uint64_t { return c.read_quorum; }},
+    {"write_quorum", RingSetting::kWriteQuorum,
+     [](const Config& c) -> uint64_t { return c.write_quorum; }},
+    {"tombstone_grace", RingSetting::kTombstoneGrace,
+     [](const Config& c) -> uint64_t { return c.tombstone_grace.count(); }},
+    {"lexicon", RingSetting::kLexicon, [](const Config&) -> uint64_t { return 0; }},
 };
-
-Result<net::SettingChange> ParseValue(RingSetting setting, std::string_view value) {
-  using std::chrono::milliseconds;
-  if (setting == RingSetting::kLexicon) {
-    TRIFECTA_RETURN_IF_ERROR(net::CheckLexicon(value));
-    return net::SettingChange{setting, 0, std::string(value)};
-  }
-  if (setting == RingSetting::kTombstoneGrace) {
-    const Result<Duration> grace = ParseDuration(value, milliseconds(net::kTombstoneGraceMsMin),
-                                                 milliseconds(net::kTombstoneGraceMsMax));
-    if (!grace.ok()) return grace.status();
-    return net::SettingChange{setting, static_cast<uint64_t>(grace->count())};
-  }
-  if (setting == RingSetting::kReplicationFactor) {
-    const Result<uint64_t> copies = ParseNumber(value, 1, net::kCopiesMax);
-    if (!copies.ok()) return copies.status();
-    return net::SettingChange{setting, *copies};
-  }
-  const Result<Quorum> quorum = ParseQuorum(value, net::kCopiesMax);
-  if (!quorum.ok()) return quorum.status();
-  return net::SettingChange{setting, *quorum};
-}
 
 }  // namespace
 
 Result<net::SettingChange> ParseSetting(std::string_view key, std::string_view value) {
   for (const NamedSetting& known : kSettings) {
     if (known.name != key) continue;
-    Result<net::SettingChange> change = ParseValue(known.setting, value);
-    if (!change.ok()) return change.status().WithContext(key);
-    return change;
+    Config config;
+    TRIFECTA_RETURN_IF_ERROR(FindKey(key)->set(&config, value).WithContext(key));
+    return net::SettingChange{known.setting, known.number(config), config.lexicon};
   }
   if (key == "k_factor" || key == "partitions") {
     return InvalidArgument(

@@ -17,8 +17,6 @@ namespace trifecta::daemon {
 namespace {
 
 using std::chrono::hours;
-using std::chrono::minutes;
-using std::chrono::seconds;
 using Text = std::string_view;
 
 // Seeds are asked one after the other at start; a handful is enough to find any cluster.
@@ -26,7 +24,6 @@ constexpr size_t kSeedsMax = 64;
 // Each has a thread.
 constexpr unsigned kThreadsMax = 4'096;
 
-constexpr std::array<Text, 4> kLevels = {"debug", "info", "warning", "error"};
 constexpr std::array<Text, 5> kFormats = {"auto", "text", "journal", "json", "logfmt"};
 
 // Moves a parsed value to its member, or passes the error on.
@@ -136,6 +133,33 @@ constexpr auto kNumber = ValueKind::kNumber;
 constexpr auto kEither = ValueKind::kTextOrNumber;
 constexpr auto kList = ValueKind::kList;
 
+constexpr uint64_t kMinuteMs = 60'000, kDayMs = 24 * net::kHourMs;
+
+template <auto member, uint64_t least, uint64_t most>
+constexpr Key NumberKey(Text name, Text help, bool reloads) {
+  const auto set = [](Config* c, Text t) {
+    return Take(ParseNumber(t, least, most), &(c->*member));
+  };
+  const auto show = [](const Config& c) { return StrCat(c.*member); };
+  return {name, kNumber, "N", help, reloads, set, show};
+}
+
+template <auto member, uint64_t least_ms, uint64_t most_ms>
+constexpr Key TimeKey(Text name, Text help, bool reloads) {
+  const auto set = [](Config* c, Text t) {
+    return Take(ParseDuration(t, Duration(least_ms), Duration(most_ms)), &(c->*member));
+  };
+  const auto show = [](const Config& c) { return ShowDuration(c.*member); };
+  return {name, kText, "TIME", help, reloads, set, show};
+}
+
+template <auto member>
+constexpr Key FileKey(Text name, Text help, bool reloads, Text alias = {}) {
+  const auto set = [](Config* c, Text t) { return TakePath(t, true, &(c->*member)); };
+  const auto show = [](const Config& c) { return c.*member; };
+  return {name, kText, "FILE", help, reloads, set, show, alias};
+}
+
 const Key kKeys[] = {
     {"cluster", kText, "NAME", "cluster name; peers must have the same one", false,
      [](Config* c, Text t) { return Take(ParseName(t, false), &c->cluster); },
@@ -170,43 +194,26 @@ const Key kKeys[] = {
        return std::string(kWhenCutOffNames[static_cast<size_t>(c.when_cut_off)]);
      }},
 
-    {"replication_factor", kNumber, "N", "replicas of each word", false,
-     [](Config* c, Text t) {
-       return Take(ParseNumber(t, 1, net::kCopiesMax), &c->replication_factor);
-     },
-     [](const Config& c) { return StrCat(c.replication_factor); }},
+    NumberKey<&Config::replication_factor, 1, net::kCopiesMax>("replication_factor",
+                                                               "replicas of each word", false),
     {"read_quorum", kEither, "N", "replicas that must respond to a read", false,
      [](Config* c, Text t) { return Take(ParseQuorum(t, net::kCopiesMax), &c->read_quorum); },
      [](const Config& c) { return ShowQuorum(c.read_quorum); }},
     {"write_quorum", kEither, "N", "replicas that must store a write", false,
      [](Config* c, Text t) { return Take(ParseQuorum(t, net::kCopiesMax), &c->write_quorum); },
      [](const Config& c) { return ShowQuorum(c.write_quorum); }},
-    {"k_factor", kNumber, "N", "preferred length of a partition boundary, in characters", false,
-     [](Config* c, Text t) { return Take(ParseNumber(t, 1, net::kFactorMax), &c->k_factor); },
-     [](const Config& c) { return StrCat(c.k_factor); }},
-    {"partitions", kNumber, "N", "initial number of partitions in a new cluster", false,
-     [](Config* c, Text t) { return Take(ParseNumber(t, 1, net::kPartitionsMax), &c->partitions); },
-     [](const Config& c) { return StrCat(c.partitions); }},
-    {"gossip_interval", kText, "TIME", "interval between probes of other nodes", false,
-     [](Config* c, Text t) {
-       return Take(ParseDuration(t, Duration(50), minutes(1)), &c->gossip_interval);
-     },
-     [](const Config& c) { return ShowDuration(c.gossip_interval); }},
-    {"hint_window", kText, "TIME", "how long to keep hints for a node that is down", false,
-     [](Config* c, Text t) {
-       return Take(ParseDuration(t, Duration(0), hours(24 * 30)), &c->hint_window);
-     },
-     [](const Config& c) { return ShowDuration(c.hint_window); }},
-    {"tombstone_grace", kText, "TIME", "minimum time to keep a tombstone", false,
-     [](Config* c, Text t) {
-       return Take(ParseDuration(t, hours(1), hours(24 * 3650)), &c->tombstone_grace);
-     },
-     [](const Config& c) { return ShowDuration(c.tombstone_grace); }},
-    {"max_shard_words", kNumber, "N", "split a partition that has more words than this", false,
-     [](Config* c, Text t) {
-       return Take(ParseNumber(t, 1'000, 1'000'000'000), &c->max_shard_words);
-     },
-     [](const Config& c) { return StrCat(c.max_shard_words); }},
+    NumberKey<&Config::k_factor, 1, net::kFactorMax>(
+        "k_factor", "preferred length of a partition boundary, in characters", false),
+    NumberKey<&Config::partitions, 1, net::kPartitionsMax>(
+        "partitions", "initial number of partitions in a new cluster", false),
+    TimeKey<&Config::gossip_interval, 50, kMinuteMs>(
+        "gossip_interval", "interval between probes of other nodes", false),
+    TimeKey<&Config::hint_window, 0, 30 * kDayMs>(
+        "hint_window", "how long to keep hints for a node that is down", false),
+    TimeKey<&Config::tombstone_grace, net::kTombstoneGraceMsMin, net::kTombstoneGraceMsMax>(
+        "tombstone_grace", "minimum time to keep a tombstone", false),
+    NumberKey<&Config::max_shard_words, 1'000, 1'000'000'000>(
+        "max_shard_words", "split a partition that has more words than this", false),
     {"lexicon", kText, "CHARACTERS", "characters allowed in words; empty allows all", false,
      [](Config* c, Text t) { return TakeLexicon(t, &c->lexicon); },
      [](const Config& c) { return c.lexicon; }},
@@ -220,48 +227,31 @@ const Key kKeys[] = {
     {"page_size", kEither, "SIZE", "how much repairs, moves, exports and peers read at a time",
      false, [](Config* c, Text t) { return Take(ParseSize(t, 1, kPageBytesMax), &c->page_size); },
      [](const Config& c) { return ShowSize(c.page_size); }},
-    {"max_connections", kNumber, "N", "maximum client connections", false,
-     [](Config* c, Text t) { return Take(ParseNumber(t, 16, 1'000'000), &c->max_connections); },
-     [](const Config& c) { return StrCat(c.max_connections); }},
-    {"max_streams", kNumber, "N", "maximum concurrent bulk loads, and exports", false,
-     [](Config* c, Text t) { return Take(ParseNumber(t, 1, kThreadsMax), &c->max_streams); },
-     [](const Config& c) { return StrCat(c.max_streams); }},
-    {"workers", kNumber, "N", "worker threads for client requests", false,
-     [](Config* c, Text t) { return Take(ParseNumber(t, 1, kThreadsMax), &c->workers); },
-     [](const Config& c) { return StrCat(c.workers); }},
-    {"max_queue", kNumber, "N", "maximum queued requests; more get 503", false,
-     [](Config* c, Text t) { return Take(ParseNumber(t, 1, 1'000'000), &c->max_queue); },
-     [](const Config& c) { return StrCat(c.max_queue); }},
-    {"request_timeout", kText, "TIME", "time limit for a request", false,
-     [](Config* c, Text t) {
-       return Take(ParseDuration(t, Duration(100), minutes(10)), &c->request_timeout);
-     },
-     [](const Config& c) { return ShowDuration(c.request_timeout); }},
-    {"idle_timeout", kText, "TIME", "how long an idle connection stays open", false,
-     [](Config* c, Text t) {
-       return Take(ParseDuration(t, seconds(1), hours(24)), &c->idle_timeout);
-     },
-     [](const Config& c) { return ShowDuration(c.idle_timeout); }},
-    {"drain_wait", kText, "TIME", "how long to keep serving after /ready turns 503", true,
-     [](Config* c, Text t) {
-       return Take(ParseDuration(t, Duration(0), hours(1)), &c->drain_wait);
-     },
-     [](const Config& c) { return ShowDuration(c.drain_wait); }},
+    NumberKey<&Config::max_connections, 16, 1'000'000>("max_connections",
+                                                       "maximum client connections", false),
+    NumberKey<&Config::max_streams, 1, kThreadsMax>(
+        "max_streams", "maximum concurrent bulk loads, and exports", false),
+    NumberKey<&Config::workers, 1, kThreadsMax>("workers", "worker threads for client requests",
+                                                false),
+    NumberKey<&Config::max_queue, 1, 1'000'000>("max_queue",
+                                                "maximum queued requests; more get 503", false),
+    TimeKey<&Config::request_timeout, 100, 10 * kMinuteMs>("request_timeout",
+                                                           "time limit for a request", false),
+    TimeKey<&Config::idle_timeout, 1'000, kDayMs>("idle_timeout",
+                                                  "how long an idle connection stays open", false),
+    TimeKey<&Config::drain_wait, 0, net::kHourMs>(
+        "drain_wait", "how long to keep serving after /ready turns 503", true),
 
-    {"slow_request", kText, "TIME", "log timings of requests slower than this", true,
-     [](Config* c, Text t) {
-       return Take(ParseDuration(t, Duration(0), minutes(10)), &c->slow_request);
-     },
-     [](const Config& c) { return ShowDuration(c.slow_request); }},
+    TimeKey<&Config::slow_request, 0, 10 * kMinuteMs>(
+        "slow_request", "log timings of requests slower than this", true),
     {"log_level", kText, "LEVEL", "debug, info, warning or error", true,
-     [](Config* c, Text t) { return TakeOneOf(kLevels, t, &c->log_level); },
-     [](const Config& c) { return std::string(kLevels[static_cast<size_t>(c.log_level)]); }},
+     [](Config* c, Text t) { return TakeOneOf(kLogLevelNames, t, &c->log_level); },
+     [](const Config& c) { return std::string(kLogLevelNames[static_cast<size_t>(c.log_level)]); }},
     {"log_format", kText, "FORMAT", "auto, text, journal, json or logfmt", true,
      [](Config* c, Text t) { return TakeOneOf(kFormats, t, &c->log_format); },
      [](const Config& c) { return std::string(kFormats[static_cast<size_t>(c.log_format)]); }},
-    {"token_file", kText, "FILE", "require one of these bearer tokens, one per line", true,
-     [](Config* c, Text t) { return TakePath(t, true, &c->token_file); },
-     [](const Config& c) { return c.token_file; }},
+    FileKey<&Config::token_file>("token_file", "require one of these bearer tokens, one per line",
+                                 true),
     {"allow_anonymous", ValueKind::kBoolean, "BOOL", "serve other machines without a token", true,
      [](Config* c, Text t) { return TakeOneOf(kBooleans, t, &c->allow_anonymous); },
      [](const Config& c) { return std::string(kBooleans[c.allow_anonymous ? 1 : 0]); }},
@@ -271,41 +261,27 @@ const Key kKeys[] = {
     {"allow_origins", kList, "ORIGIN,...", "web origins that may use the API", false,
      [](Config* c, Text t) { return Take(ParseOrigins(t), &c->allow_origins); },
      [](const Config& c) { return JoinList(c.allow_origins); }},
-    {"read_token_file", kText, "FILE", "read-only tokens", true,
-     [](Config* c, Text t) { return TakePath(t, true, &c->read_token_file); },
-     [](const Config& c) { return c.read_token_file; }},
-    {"scoped_token_file", kText, "FILE", "tokens limited to some collections", true,
-     [](Config* c, Text t) { return TakePath(t, true, &c->scoped_token_file); },
-     [](const Config& c) { return c.scoped_token_file; }},
-    {"peer_token_file", kText, "FILE", "tokens for internode requests; defaults to token_file",
-     true, [](Config* c, Text t) { return TakePath(t, true, &c->peer_token_file); },
-     [](const Config& c) { return c.peer_token_file; }},
-    {"search_key_file", kText, "FILE", "secrets that sign search keys for web pages", true,
-     [](Config* c, Text t) { return TakePath(t, true, &c->search_key_file); },
-     [](const Config& c) { return c.search_key_file; }},
-    {"revoked_key_file", kText, "FILE", "search keys that are no longer accepted", true,
-     [](Config* c, Text t) { return TakePath(t, true, &c->revoked_key_file); },
-     [](const Config& c) { return c.revoked_key_file; }},
-    {"search_key_rate", kNumber, "N", "searches with keys per second and client; 0: any", true,
-     [](Config* c, Text t) { return Take(ParseNumber(t, 0, 1'000'000), &c->search_key_rate); },
-     [](const Config& c) { return StrCat(c.search_key_rate); }},
-    {"search_key_budget", kText, "TIME", "work per request with a key; 0s: any", true,
-     [](Config* c, Text t) {
-       return Take(ParseDuration(t, Duration(0), minutes(10)), &c->search_key_budget);
-     },
-     [](const Config& c) { return ShowDuration(c.search_key_budget); }},
+    FileKey<&Config::read_token_file>("read_token_file", "read-only tokens", true),
+    FileKey<&Config::scoped_token_file>("scoped_token_file", "tokens limited to some collections",
+                                        true),
+    FileKey<&Config::peer_token_file>(
+        "peer_token_file", "tokens for internode requests; defaults to token_file", true),
+    FileKey<&Config::search_key_file>("search_key_file",
+                                      "secrets that sign search keys for web pages", true),
+    FileKey<&Config::revoked_key_file>("revoked_key_file",
+                                       "search keys that are no longer accepted", true),
+    NumberKey<&Config::search_key_rate, 0, 1'000'000>(
+        "search_key_rate", "searches with keys per second and client; 0: any", true),
+    TimeKey<&Config::search_key_budget, 0, 10 * kMinuteMs>(
+        "search_key_budget", "work per request with a key; 0s: any", true),
     {"trusted_proxies", kList, "CIDR,...", "proxies whose X-Forwarded-For is believed", true,
      [](Config* c, Text t) { return TakeNetworks(t, &c->trusted_proxies); },
      [](const Config& c) { return JoinList(c.trusted_proxies); }},
-    {"tls_cert_file", kText, "FILE", "this node's certificate; enables https://", false,
-     [](Config* c, Text t) { return TakePath(t, true, &c->tls_cert_file); },
-     [](const Config& c) { return c.tls_cert_file; }, "tls_certificate_file"},
-    {"tls_key_file", kText, "FILE", "private key of the certificate", false,
-     [](Config* c, Text t) { return TakePath(t, true, &c->tls_key_file); },
-     [](const Config& c) { return c.tls_key_file; }},
-    {"tls_ca_file", kText, "FILE", "CA that signs the certificates of all nodes", false,
-     [](Config* c, Text t) { return TakePath(t, true, &c->tls_ca_file); },
-     [](const Config& c) { return c.tls_ca_file; }},
+    FileKey<&Config::tls_cert_file>("tls_cert_file", "this node's certificate; enables https://",
+                                    false, "tls_certificate_file"),
+    FileKey<&Config::tls_key_file>("tls_key_file", "private key of the certificate", false),
+    FileKey<&Config::tls_ca_file>("tls_ca_file", "CA that signs the certificates of all nodes",
+                                  false),
 };
 
 std::string TomlString(Text text) {
@@ -484,16 +460,6 @@ const Key* FindKey(std::string_view name) {
     if (key.name == name || (!name.empty() && key.alias == name)) return &key;
   }
   return nullptr;
-}
-
-std::span<const std::string_view> KeyNames() {
-  static const auto names = [] {
-    std::array<Text, std::size(kKeys)> all;
-    std::transform(std::begin(kKeys), std::end(kKeys), all.begin(),
-                   [](const Key& k) { return k.name; });
-    return all;
-  }();
-  return names;
 }
 
 std::string FlagName(std::string_view key) {

@@ -25,6 +25,10 @@
 
 namespace trifecta::daemon {
 
+// By LogLevel.
+inline constexpr std::array<std::string_view, 4> kLogLevelNames = {"debug", "info", "warning",
+                                                                   "error"};
+
 enum class LogFormat {
   kAuto,     // kJournal when standard error is the journal's stream, else kText
   kText,     // a time stamp, a level, a sentence
@@ -113,7 +117,6 @@ struct Key {
 std::span<const Key> Keys();
 // By name or alias. Null when there is none.
 const Key* FindKey(std::string_view name);
-std::span<const std::string_view> KeyNames();
 
 std::string FlagName(std::string_view key);         // "--data-dir"
 std::string EnvironmentName(std::string_view key);  // "TRIFECTAD_DATA_DIR"

@@ -3,6 +3,7 @@
 #include <toml++/toml.h>
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "storage/base/small_file.h"
@@ -71,33 +72,29 @@ std::optional<std::string> ValueText(const toml::node& value, ValueKind kind) {
   return {};
 }
 
-struct Line {
-  toml::source_index number;
-  std::string error;  // empty: `setting` counts
-  Setting setting;    // with an error, its key alone, null where there is none
-};
-
-Line ReadLine(const toml::table& table, const toml::key& name, const toml::node& value,
-              std::string_view file) {
-  Line line{name.source().begin.line, "", {}};
-  const std::string place = StrCat(file, ":", line.number);
-  const Key* key = FindKey(name.str());
+// Adds the setting of one of the table's keys to `file`, or its error.
+void ReadKey(const toml::table& table, std::string_view name, const std::string& place,
+             FileSettings* file) {
+  const toml::node& value = *table.get(name);
+  const Key* key = FindKey(name);
+  const auto refuse = [&](const auto&... parts) {
+    if (key != nullptr) file->faulty.push_back(key->name);
+    file->errors.push_back(StrCat(place, ": ", parts...));
+  };
   if (key == nullptr && value.is_table()) {
-    line.error = StrCat(place, ": unknown table '", name.str(), "'; all keys are at the top level");
+    refuse("unknown table '", name, "'; all keys are at the top level");
   } else if (key == nullptr) {
-    line.error =
-        StrCat(place, ": unknown key '", name.str(), "'", DidYouMean(name.str(), KeyNames()));
-  } else if (name.str() == key->alias && table.contains(key->name)) {
-    line.setting.key = key;
-    line.error = StrCat(place, ": ", key->alias, " is another name for ", key->name,
-                        ", which is also set; remove one of them");
+    std::vector<std::string_view> names;
+    for (const Key& known : Keys()) names.push_back(known.name);
+    refuse("unknown key '", name, "'", DidYouMean(name, names));
+  } else if (name == key->alias && table.contains(key->name)) {
+    refuse(key->alias, " is another name for ", key->name,
+           ", which is also set; remove one of them");
   } else if (std::optional<std::string> text = ValueText(value, key->kind)) {
-    line.setting = {key, std::move(*text), place};
+    file->settings.push_back({key, std::move(*text), place});
   } else {
-    line.setting.key = key;
-    line.error = StrCat(place, ": ", key->name, " must be ", KindName(key->kind));
+    refuse(key->name, " must be ", KindName(key->kind));
   }
-  return line;
 }
 
 // What goes wrong most in TOML: "; text stands in quotes, ..." where line `number` has a value that
@@ -124,25 +121,15 @@ FileSettings ParseConfigText(std::string_view text, std::string_view name) {
                                  " dots; keys are not nested, and lists must be shorter"));
     return file;
   }
-  std::vector<Line> lines;
   try {  // toml++ as Debian builds it reports by exceptions
     const toml::table table = toml::parse(text);
-    for (const auto& [key, value] : table) lines.push_back(ReadLine(table, key, value, name));
+    std::multimap<toml::source_index, std::string_view> by_line;
+    for (const auto& [key, value] : table) by_line.emplace(key.source().begin.line, key.str());
+    for (const auto& [line, key] : by_line) ReadKey(table, key, StrCat(name, ":", line), &file);
   } catch (const toml::parse_error& error) {
     const size_t line = error.source().begin.line;
     file.errors.push_back(
         StrCat(name, ":", line, ": ", error.description(), QuotesHint(text, line)));
-    return file;
-  }
-  std::stable_sort(lines.begin(), lines.end(),
-                   [](const Line& a, const Line& b) { return a.number < b.number; });
-  for (Line& line : lines) {
-    if (!line.error.empty()) {
-      if (line.setting.key != nullptr) file.faulty.push_back(line.setting.key->name);
-      file.errors.push_back(std::move(line.error));
-    } else {
-      file.settings.push_back(std::move(line.setting));
-    }
   }
   return file;
 }

@@ -13,11 +13,6 @@
 namespace trifecta::daemon {
 namespace {
 
-using std::chrono::hours;
-using std::chrono::milliseconds;
-using std::chrono::minutes;
-using std::chrono::seconds;
-
 // A cluster's and a zone's name travel in every gossip message.
 constexpr size_t kNameBytesMax = 64;
 
@@ -150,11 +145,7 @@ std::vector<std::string> SplitList(std::string_view text) {
   return parts;
 }
 
-std::string JoinList(const std::vector<std::string>& parts) {
-  std::string text;
-  for (const std::string& part : parts) text += StrCat(text.empty() ? "" : ",", part);
-  return text;
-}
+std::string JoinList(const std::vector<std::string>& parts) { return StrJoin(parts, ","); }
 
 Result<std::vector<std::string>> ParseHosts(std::string_view text) {
   std::vector<std::string> hosts;
