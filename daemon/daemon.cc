@@ -151,9 +151,9 @@ ExitStatus Daemon::Listen() {
 
 ExitStatus Daemon::Run() {
   server_->Serve();
-  ExitStatus status = kExitClean;
-  if (!Open(&status)) return status;
-  if (!stop_deadline_ && !Join(&status)) return status;
+  ExitStatus status = Open();
+  if (status == kExitClean && !stop_deadline_) status = Join();
+  if (status != kExitClean) return status;
   if (!stop_deadline_ && !failed() && cluster_->ready()) {
     BecomeReady();
     Serve();
@@ -163,7 +163,7 @@ ExitStatus Daemon::Run() {
   return Stop();
 }
 
-bool Daemon::Open(ExitStatus* status) {
+ExitStatus Daemon::Open() {
   std::future<Result<std::unique_ptr<LocalNode>>> opening =
       std::async(std::launch::async, [this, config = config_] {
         auto node = LocalNode::Open(config, parts_.protocol, parts_.open_store, &time_, log_);
@@ -180,17 +180,16 @@ bool Daemon::Open(ExitStatus* status) {
         full ? FullDisk(config_.data_dir) : AdviceOnReadOnly(config_.data_dir);
     log_->Error(StrCat(node.status().message(), advice.empty() ? "" : "; ", advice));
     server_->Stop(milliseconds(0));
-    *status = ExitStatusForFolder(node.status());
-    return false;
+    return ExitStatusForFolder(node.status());
   }
   node_ = std::move(*node);
   time_.NoteLastUse(Version{node_->clock()->Latest()}.milliseconds());
   time_file_.emplace(config_.data_dir, &time_, log_);
   node_->OnFailure([this](const Status& failure) { Fail(failure); });
-  return true;
+  return kExitClean;
 }
 
-bool Daemon::Join(ExitStatus* status) {
+ExitStatus Daemon::Join() {
   ClusterParts parts;
   parts.config = &config_;
   parts.address = context_.address;
@@ -234,8 +233,7 @@ bool Daemon::Join(ExitStatus* status) {
   if (!cluster.ok()) {
     log_->Error(cluster.status().message());
     server_->Stop(milliseconds(0));
-    *status = ExitStatusForFolder(cluster.status());
-    return false;
+    return ExitStatusForFolder(cluster.status());
   }
   cluster_ = std::move(*cluster);
   context_.peers = cluster_->peers();
@@ -243,7 +241,7 @@ bool Daemon::Join(ExitStatus* status) {
     TellWaiting();
     HandleStartupEvent(kBeat, waiting_);
   }
-  return true;
+  return kExitClean;
 }
 
 void Daemon::TellWaiting() {
@@ -524,8 +522,7 @@ void Daemon::FailCluster(const Status& status) {
 void Daemon::EndWith(const Status& status, ExitStatus exit_status) {
   {
     MutexLock lock(&failure_mutex_);
-    if (!failure_.ok()) return;
-    failure_ = status;
+    if (failure_exit_ != kExitClean) return;
     failure_exit_ = exit_status;
     failure_deadline_.emplace(parts_.times.failure, exit_status,
                               "shutdown after a failure timed out; exiting now", parts_.log);
@@ -537,11 +534,6 @@ void Daemon::EndWith(const Status& status, ExitStatus exit_status) {
 ExitStatus Daemon::FailureExit() {
   MutexLock lock(&failure_mutex_);
   return failure_exit_;
-}
-
-bool Daemon::failed() {
-  MutexLock lock(&failure_mutex_);
-  return !failure_.ok();
 }
 
 std::string Daemon::Summary() const {

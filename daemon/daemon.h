@@ -93,10 +93,10 @@ class Daemon {
   const std::optional<Config>& next_life() const { return next_life_; }
 
  private:
-  // Opens the data folder while signals are served. False: the life ends here, with `*status`.
-  bool Open(ExitStatus* status);
-  // Finds its place in the cluster while signals are served. False: the life ends here.
-  bool Join(ExitStatus* status);
+  // Opens the data folder while signals are served. The life ends here unless it is kExitClean.
+  ExitStatus Open();
+  // Finds its place in the cluster while signals are served. The result is as for Open.
+  ExitStatus Join();
   void TellWaiting();
   // Waits for an event and handles it. Without one, reports `activity` to systemd.
   Event HandleStartupEvent(std::chrono::milliseconds timeout, std::string_view activity);
@@ -125,7 +125,7 @@ class Daemon {
   // This node has no place in its cluster (any more).
   void FailCluster(const Status& status);
   void EndWith(const Status& status, ExitStatus exit_status);
-  bool failed();
+  bool failed() { return FailureExit() != kExitClean; }
   ExitStatus FailureExit();
   std::string Summary() const;
 
@@ -136,8 +136,7 @@ class Daemon {
   // Before what may take long to end, or may fail while it ends.
   std::optional<ExitDeadline> stop_deadline_;
   Mutex failure_mutex_;
-  Status failure_ TRIFECTA_GUARDED_BY(failure_mutex_);
-  ExitStatus failure_exit_ TRIFECTA_GUARDED_BY(failure_mutex_) = kExitIoError;
+  ExitStatus failure_exit_ TRIFECTA_GUARDED_BY(failure_mutex_) = kExitClean;
   std::optional<ExitDeadline> failure_deadline_ TRIFECTA_GUARDED_BY(failure_mutex_);
 
   Readiness readiness_;

@@ -8,23 +8,15 @@ namespace trifecta::daemon {
 
 ExitDeadline::ExitDeadline(std::chrono::milliseconds time, int status, std::string reason,
                            LogWriter* log)
-    : timer_([this, time, status, reason = std::move(reason), log] {
-        MutexLock lock(&mutex_);
-        const auto end = std::chrono::steady_clock::now() + time;
-        bool in_time = true;
-        while (!met_ && in_time) in_time = changed_.WaitUntil(&mutex_, end);
-        if (met_) return;
+    : timer_([met = met_.get_future(), time, status, reason = std::move(reason), log] {
+        if (met.wait_for(time) == std::future_status::ready) return;
         log->Warning(reason);
         log->Flush();
         _exit(status);
       }) {}
 
 ExitDeadline::~ExitDeadline() {
-  {
-    MutexLock lock(&mutex_);
-    met_ = true;
-  }
-  changed_.NotifyAll();
+  met_.set_value();
   timer_.join();
 }
 

@@ -2,11 +2,11 @@
 #pragma once
 
 #include <chrono>
+#include <future>
 #include <string>
 #include <thread>
 
 #include "daemon/log.h"
-#include "storage/base/mutex.h"
 
 namespace trifecta::daemon {
 
@@ -20,9 +20,7 @@ class ExitDeadline {
   ExitDeadline& operator=(const ExitDeadline&) = delete;
 
  private:
-  Mutex mutex_;
-  Condition changed_;
-  bool met_ TRIFECTA_GUARDED_BY(mutex_) = false;
+  std::promise<void> met_;
   std::thread timer_;
 };
 

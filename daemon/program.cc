@@ -1,6 +1,5 @@
 #include "daemon/program.h"
 
-#include <fcntl.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
@@ -24,10 +23,10 @@
 #include "daemon/data_folder.h"
 #include "daemon/heap.h"
 #include "daemon/log.h"
-#include "daemon/notify.h"
 #include "daemon/signals.h"
 #include "net/socket.h"
 #include "storage/base/last_words.h"
+#include "storage/base/standard_streams.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon {
@@ -35,19 +34,6 @@ namespace {
 
 // Descriptors beside those of clients' connections: files, and some connections to other nodes.
 constexpr rlim_t kOwnDescriptors = 1'024;
-
-// A descriptor that is closed at the start would be given to a data file, and what is printed
-// would end up in it.
-void OpenStandardStreams() {
-  while (true) {
-    const int fd = open("/dev/null", O_RDWR);
-    if (fd > STDERR_FILENO) {
-      close(fd);
-      return;
-    }
-    if (fd < 0) return;
-  }
-}
 
 std::string FaultLine(std::string_view text) {
   const bool journal = DetectLogFormat(STDERR_FILENO) == LogFormat::kJournal;

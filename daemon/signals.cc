@@ -6,8 +6,8 @@
 #include <sys/signalfd.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <cerrno>
+#include <charconv>
 #include <csignal>
 #include <string_view>
 
@@ -32,10 +32,6 @@ bool say_to_journal = false;  // set before the handler is installed
 // Reads /proc/self/maps by lines, without memory of its own beyond the stack.
 class MapLines {
  public:
-  MapLines() : fd_(open("/proc/self/maps", O_RDONLY | O_CLOEXEC)) {}
-  ~MapLines() {
-    if (fd_ >= 0) close(fd_);
-  }
   // The next line without its end; empty at the end. A line longer than the buffer is cut.
   std::string_view Next() {
     size_t length = 0;
@@ -49,7 +45,7 @@ class MapLines {
  private:
   bool Get(char* c) {
     if (at_ == filled_) {
-      const ssize_t got = read(fd_, buffer_, sizeof buffer_);
+      const ssize_t got = read(fd_.get(), buffer_, sizeof buffer_);
       if (got <= 0) return false;
       at_ = 0;
       filled_ = static_cast<size_t>(got);
@@ -58,23 +54,11 @@ class MapLines {
     return true;
   }
 
-  int fd_;
+  const Descriptor fd_{open("/proc/self/maps", O_RDONLY | O_CLOEXEC)};
   size_t at_ = 0, filled_ = 0;
   char buffer_[1024];
   char line_[1024];
 };
-
-uintptr_t TakeHex(std::string_view* text) {
-  uintptr_t value = 0;
-  while (!text->empty()) {
-    const char c = text->front();
-    const bool digit = c >= '0' && c <= '9', letter = c >= 'a' && c <= 'f';
-    if (!digit && !letter) break;
-    value = value * 16 + static_cast<uintptr_t>(digit ? c - '0' : c - 'a' + 10);
-    text->remove_prefix(1);
-  }
-  return value;
-}
 
 // Reports the file mapped at `address`; false when none is.
 bool SayMappedFile(uintptr_t address) {
@@ -82,10 +66,10 @@ bool SayMappedFile(uintptr_t address) {
   for (;;) {
     const std::string_view line = lines.Next();
     if (line.empty()) return false;
-    std::string_view rest = line;
-    const uintptr_t begin = TakeHex(&rest);
-    rest.remove_prefix(std::min<size_t>(1, rest.size()));
-    const uintptr_t end = TakeHex(&rest);
+    uintptr_t begin = 0, end = 0;
+    const char* const line_end = line.data() + line.size();
+    const char* const dash = std::from_chars(line.data(), line_end, begin, 16).ptr;
+    if (dash != line_end) std::from_chars(dash + 1, line_end, end, 16);
     const size_t path = line.find('/');
     if (address < begin || address >= end || path == std::string_view::npos) continue;
     // One write, because another thread may log, or meet the same page.
@@ -118,33 +102,25 @@ Result<std::unique_ptr<SignalEvents>> SignalEvents::Create() {
   }
   const int signal_fd = signalfd(-1, &signals, SFD_CLOEXEC | SFD_NONBLOCK);
   if (signal_fd < 0) return ErrnoStatus(errno, "signalfd");
-  const int wake_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-  if (wake_fd < 0) {
-    const Status failed = ErrnoStatus(errno, "eventfd");
-    close(signal_fd);
-    return failed;
-  }
-  return std::unique_ptr<SignalEvents>(new SignalEvents(signal_fd, wake_fd));
-}
-
-SignalEvents::~SignalEvents() {
-  close(signal_fd_);
-  close(wake_fd_);
+  std::unique_ptr<SignalEvents> events(
+      new SignalEvents(signal_fd, eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)));
+  if (!events->wake_fd_.open()) return ErrnoStatus(errno, "eventfd");
+  return events;
 }
 
 Event SignalEvents::Wait(std::chrono::milliseconds most) {
-  pollfd ready[2] = {{signal_fd_, POLLIN, 0}, {wake_fd_, POLLIN, 0}};
+  pollfd ready[2] = {{signal_fd_.get(), POLLIN, 0}, {wake_fd_.get(), POLLIN, 0}};
   if (poll(ready, 2, static_cast<int>(most.count())) <= 0) return Event::kTimeout;
   uint64_t count = 0;
-  if (ready[1].revents != 0 && read(wake_fd_, &count, sizeof count) > 0) return Event::kWake;
+  if (ready[1].revents != 0 && read(wake_fd_.get(), &count, sizeof count) > 0) return Event::kWake;
   signalfd_siginfo info{};
-  if (read(signal_fd_, &info, sizeof info) != sizeof info) return Event::kTimeout;
+  if (read(signal_fd_.get(), &info, sizeof info) != sizeof info) return Event::kTimeout;
   return info.ssi_signo == SIGHUP ? Event::kReload : Event::kStop;
 }
 
 void SignalEvents::Wake() {
   const uint64_t one = 1;
-  (void)!write(wake_fd_, &one, sizeof one);
+  (void)!write(wake_fd_.get(), &one, sizeof one);
 }
 
 void SignalEvents::LetSignalsKill() {

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <memory>
 
+#include "storage/base/descriptor.h"
 #include "storage/base/status.h"
 
 namespace trifecta::daemon {
@@ -33,7 +34,6 @@ class SignalEvents : public EventSource {
   // Takes SIGTERM, SIGINT and SIGHUP from this thread and from those it starts, and has SIGPIPE
   // ignored. Call once, before there are other threads.
   static Result<std::unique_ptr<SignalEvents>> Create();
-  ~SignalEvents() override;
 
   Event Wait(std::chrono::milliseconds most) override;
   void Wake() override;
@@ -41,7 +41,7 @@ class SignalEvents : public EventSource {
 
  private:
   SignalEvents(int signal_fd, int wake_fd) : signal_fd_(signal_fd), wake_fd_(wake_fd) {}
-  const int signal_fd_, wake_fd_;
+  const Descriptor signal_fd_, wake_fd_;
 };
 
 // From now on a page of a mapped file that cannot be read (a bad sector, a file cut short by
