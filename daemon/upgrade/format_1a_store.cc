@@ -3,7 +3,6 @@
 #include <cstddef>
 #include <cstring>
 #include <utility>
-#include <vector>
 
 #include "daemon/upgrade/file_headers.h"
 #include "storage/base/coding.h"
@@ -12,6 +11,7 @@
 #include "storage/log/log_format.h"
 #include "storage/tablet/base_file.h"
 #include "storage/tablet/base_salvage.h"
+#include "storage/tablet/entry_buffer.h"
 
 namespace trifecta::upgrade {
 namespace {
@@ -45,40 +45,6 @@ void SkipTablets(Decoder* body) {
 Status CorruptBase(const std::string& path, uint64_t offset, std::string_view what) {
   return {StatusCode::kDataDamaged, StrCat(path, ": at offset ", offset, ": ", what)};
 }
-
-// Entries in order, with their words in one buffer.
-class EntryList {
- public:
-  void Add(std::string_view word, const WordState& state) {
-    // Checksums do not prove the order, and the builder relies on it.
-    if (word.empty() || (!entries_.empty() && word <= last_word())) {
-      in_order_ = false;
-      return;
-    }
-    starts_.push_back(words_.size());
-    words_.append(word);
-    entries_.emplace_back(std::string_view(), state);
-  }
-
-  bool in_order() const { return in_order_; }
-
-  // Valid until the next Add.
-  std::span<const Entry> Entries() {
-    for (size_t i = 0; i < entries_.size(); ++i) {
-      const size_t end = i + 1 < starts_.size() ? starts_[i + 1] : words_.size();
-      entries_[i].word = std::string_view(words_).substr(starts_[i], end - starts_[i]);
-    }
-    return entries_;
-  }
-
- private:
-  std::string_view last_word() const { return std::string_view(words_).substr(starts_.back()); }
-
-  std::string words_;
-  std::vector<size_t> starts_;
-  std::vector<Entry> entries_;
-  bool in_order_ = true;
-};
 
 }  // namespace
 
@@ -158,20 +124,25 @@ RebuiltTablet RebuildTablet(const std::string& path, const storage::TabletRecord
   const auto file = storage::BaseFile::FromBytes(path, *adapted);
   if (!file.ok()) return {std::nullopt, file.status()};
 
-  EntryList list;
+  storage::EntryBuffer entries;
+  std::string last_word;
   bool has_gap = false;
-  storage::BaseSalvage(
-      file->get(),
-      [&list](const storage::BaseCursor& cursor) { list.Add(cursor.word(), cursor.state()); },
-      [&has_gap] { has_gap = true; })
-      .Run();
+  const auto add = [&](const storage::BaseCursor& cursor) {
+    // Checksums do not prove the order, and the builder relies on it.
+    if (cursor.word() <= last_word) {
+      has_gap = true;
+      return;
+    }
+    last_word = cursor.word();
+    const WordState& state = cursor.state();
+    entries.Add(last_word, state, state.value.bytes());
+  };
+  storage::BaseSalvage(file->get(), add, [&has_gap] { has_gap = true; }).Run();
 
   RebuiltTablet rebuilt;
-  const std::span<const Entry> entries = list.Entries();
-  if (!entries.empty()) {
-    rebuilt.file = storage::BuildBaseFile(file_number, entries);
-  }
-  if (has_gap || !list.in_order() || entries.size() != record.live + record.tombstones) {
+  const bool is_whole = !has_gap && entries.size() == record.live + record.tombstones;
+  if (!entries.empty()) rebuilt.file = storage::BuildBaseFile(file_number, &entries);
+  if (!is_whole) {
     rebuilt.corruption = (*file)->CheckAgain();
     if (rebuilt.corruption.ok()) {
       rebuilt.corruption = CorruptBase(path, kBasePageBytes, "entries are missing or out of order");
