@@ -46,7 +46,11 @@ void Exchange::Start(ViewPtr view, Millis now, Actions* actions) {
   started_ = now;
   divergence_->Begin();
   ChooseFences();
-  if (fences_.empty()) return End(Status::Ok());
+  if (fences_.empty()) {
+    // The peer may share only partitions outside the prefix.
+    result_.whole = result_.settled = !options_.prefix.empty();
+    return End(Status::Ok());
+  }
   DigestRequest request;
   request.fences = fences_;
   Job job;

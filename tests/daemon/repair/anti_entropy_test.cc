@@ -275,6 +275,19 @@ TEST_CASE(
   CHECK(sole.next_due() > alone.now());
 }
 
+TEST_CASE("A repair of a prefix is whole, although a peer has no replica of that prefix") {
+  MiniCluster cluster({5, 8, 2, nullptr});
+  for (NodeNumber node = 1; node <= cluster.size(); ++node) {
+    FullRepair repair(*cluster.ViewOf(node), PartsOf(&cluster, node), "tri");
+    while (const auto exchange = repair.Next()) {
+      cluster.Run(exchange.get(), node);
+      repair.OnEnded(*exchange);
+    }
+    CHECK(repair.peers_done() > 0);
+    CHECK(repair.result().whole);
+  }
+}
+
 TEST_CASE(
     "A repair compares this node with every peer at once, of all words or those below a prefix") {
   Random random(9);
