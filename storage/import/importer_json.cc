@@ -245,6 +245,13 @@ Status Importer::AddTag() {
   if (plan_.fields() != nullptr && plan_.fields()->IsExact(tag))
     return InvalidArgument(
         StrCat("the row lacks the exact tag '", tag, "', which --tag cannot add"));
+  // The sync of that other source would delete the item.
+  const std::string_view name = std::string_view(tag).substr(0, tag.find('=') + 1);
+  const auto other =
+      std::ranges::find_if(tags, [name](auto& one) { return one.starts_with(name); });
+  if (plan_.fields() != nullptr && !name.empty() && other != tags.end())
+    return InvalidArgument(
+        StrCat("the row has the tag '", *other, "', so --tag cannot add '", tag, "'"));
   if (!is_verbatim_) SkipSurplusTags(note_, &tags, tag);
   tags.push_back(tag);
   is_verbatim_ = false;

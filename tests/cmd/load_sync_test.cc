@@ -154,6 +154,14 @@ TEST_CASE("a sync with --tag adds the tag, and leaves all other items alone") {
   CHECK(shop.Run({"-C", "words", "load", "--sync", "--tag", "t"}, {.input = "a\n"}).status == 4);
 }
 
+TEST_CASE("a sync with --tag rejects a row that names another source") {
+  SyncedShop shop;
+  shop.Sync("id,name,vendor\na,Anvil,acme\nb,Bolt,\nc,Cog,other\n",
+            {"--tag", "vendor=acme", "--tag-field", "vendor", "--on-error", "skip"}, 6,
+            "the row has the tag 'vendor=other', so --tag cannot add 'vendor=acme'");
+  CHECK(!Mentions(shop.Dump(), "Cog"));
+}
+
 TEST_CASE("a sync equals a load and the deletion of the rest, and a second one changes nothing") {
   const SyncFlags keys = {"a",  "a b", "a!",    "ab", "\"", "\\", "é", "x,\"weight\":1",
                           "10", "9",   "\u2028"};
