@@ -83,7 +83,7 @@ class RepairCommand {
 
   void Fail(const net::Client& client, NodeRepair* repair) {
     interrupted_ = client.problem().code == "interrupted";
-    repair->failures.push_back(Escaped(context_.Explain(client.problem()).message));
+    repair->failures.push_back(context_.Explain(client.problem()).message);
   }
 
   void Tell(const NodeRepair& repair) {

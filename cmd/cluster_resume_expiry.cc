@@ -14,7 +14,7 @@ int RunClusterResumeExpiry(Context& context) {
   if (out.json()) {
     out.Data(*response + "\n");
   } else {
-    for (const JsonValue& note : unconfirmed) out.Note(note.string());
+    for (const JsonValue& note : unconfirmed) out.Note(Escaped(note.string()));
     if (unconfirmed.empty()) out.Data("expiry runs on all nodes\n");
   }
   return unconfirmed.empty() ? kExitDone : kExitPartial;

@@ -22,7 +22,7 @@ int RunClusterSet(Context& context) {
   out.Data(StrCat(key, " is ", value.empty() ? "empty" : value, " for the whole cluster\n"));
   const auto json = ParseJson(*answer);
   if (!json.ok()) return kExitDone;
-  for (const JsonValue& note : (*json)["notes"].array()) out.Note(note.string());
+  for (const JsonValue& note : (*json)["notes"].array()) out.Note(Escaped(note.string()));
   return kExitDone;
 }
 

@@ -42,9 +42,9 @@ std::string NodeTable(const ClusterDocument& cluster, size_t width) {
                                     {"VERSION", 2},
                                     {"ENTRIES", 9, true},
                                     {"DATA", 6, true},
-                                    {"OWNS", 5, true},
+                                    {"SHARE", 5, true},
                                     {"REQ/S", 4, true},
-                                    {"SHARDS", 3, true},
+                                    {"PARTITIONS", 3, true},
                                     {"HINTS", 4, true},
                                     {"SEEN", 3, true},
                                     {"CLOCK", 1, true}});
@@ -85,7 +85,7 @@ int RunClusterStatus(Context& context) {
   print(StrCat("cluster ", cluster->name, " (* the contacted node)"));
   out.Data(NodeTable(*cluster, width));
   print(
-      "OWNS: share of all data, by bytes; HINTS: writes held for nodes that are down; SEEN: time "
+      "SHARE: of all data, by bytes; HINTS: writes held for nodes that are down; SEEN: time "
       "since the node's last message");
   if (cluster->HasSearchNodes())
     print("LAG: time since a search node's mirrors were known to be current");

@@ -420,7 +420,7 @@ Result<BulkSummary> Client::Bulk(BulkOp op, std::string_view body, bool ndjson, 
       !reply.ok() && problem_.http_status == 422 && !JsonMember(problem_.body, "lines").empty();
   if (!reply.ok() && !has_rejected) return reply.status();
   auto json = ParseJson(has_rejected ? problem_.body : reply->body);
-  if (!json.ok()) return NotOurs(json.status());
+  if (!json.ok()) return InvalidResponse(json.status());
   BulkSummary summary = ParseSummary(*json, op);
   summary.stopped = has_rejected && stop;
   summary.repeated = unsure_;
@@ -532,7 +532,7 @@ Result<std::vector<std::string>> Client::Owners(std::string_view word) {
            {});
   if (!reply.ok()) return reply.status();
   auto json = ParseJson(reply->body);
-  if (!json.ok()) return NotOurs(json.status());
+  if (!json.ok()) return InvalidResponse(json.status());
   return Strings((*json)["node"]);
 }
 

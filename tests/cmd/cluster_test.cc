@@ -46,11 +46,11 @@ TEST_CASE("cluster-status shows the nodes, and a verdict") {
   CHECK(result.status == 0);
   CHECK(result.output ==
         "cluster words (* the contacted node)\n"
-        "   NODE      ADDRESS        ZONE  STATE  VERSION     ENTRIES     DATA    OWNS  REQ/S  "
-        "SHARDS  HINTS  SEEN  CLOCK\n"
+        "   NODE      ADDRESS        ZONE  STATE  VERSION     ENTRIES     DATA   SHARE  REQ/S  "
+        "PARTITIONS  HINTS  SEEN  CLOCK\n"
         "*  46a7c62a  10.0.0.1:8000  a     up     1.0.0    12,406,113  1.1 GiB  100.0%  1,234  "
-        "   671      0     -      -\n"
-        "OWNS: share of all data, by bytes; HINTS: writes held for nodes that are down; SEEN: time "
+        "       671      0     -      -\n"
+        "SHARE: of all data, by bytes; HINTS: writes held for nodes that are down; SEEN: time "
         "since the node's last message\n"
         "replication 3, read quorum 1, write quorum 1, ring epoch 1, 12,406,113 entries\n"
         "tolerates no node failure\n"
@@ -129,6 +129,13 @@ TEST_CASE(
   CHECK(RunAt(server, {"cluster", "ring"}).output ==
         "0\t\t7\ta:1 b:1\n4\ttri\t0\tb:1\tc:1\tstreaming\n");
   CHECK(RunAt(server, {"cluster", "ring", "--json"}).output == document + "\n");
+}
+
+TEST_CASE("cluster owners reports a response that is not JSON") {
+  CannedServer server([](const CannedRequest&) { return Answer(200, "<html>"); });
+  const ToolResult result = RunAt(server, {"cluster", "owners", "trial"});
+  CHECK(result.status == 5);
+  CHECK(Mentions(result.error, "invalid response"));
 }
 
 TEST_CASE("cluster nodes and owners print a line each") {
