@@ -98,9 +98,6 @@ Daemon::Daemon(Config config, DaemonParts parts)
   context_.data_dir = config_.data_dir;
   context_.tls = config_.tls();
   context_.certified_peers = !config_.tls_ca_file.empty();
-  context_.k_factor = config_.k_factor;
-  context_.replication_factor = config_.replication_factor;
-  context_.partitions = config_.partitions;
   context_.request_timeout = config_.request_timeout;
   context_.batch_words = config_.budget.batch_words;
   // The names that clients and the other nodes may have for this one.

@@ -72,10 +72,7 @@ struct ApiContext {
   bool tls = false;              // clients and nodes reach this one at https://
   bool certified_peers = false;  // other nodes have to show a certificate
   std::string version = TRIFECTA_VERSION;
-  unsigned k_factor = 2;            // characters of a shard's root
-  unsigned replication_factor = 3;  // copies wanted; with fewer nodes there are fewer
-  unsigned partitions = 64;         // that a new cluster begins with
-  SiteRules site;                   // under which names, and from which web pages
+  SiteRules site;  // under which names, and from which web pages
   // Deadline of each batch of a bulk request; the request itself has none.
   std::chrono::milliseconds request_timeout{10'000};
   size_t batch_words = net::kBulkBatchWords;  // of a bulk request, at most

@@ -219,7 +219,7 @@ std::vector<ObjectSchema> Schemas() {
     {"MatchedField", {{"name", "string", false}, {"matched", "string[]"}}},
     {"Explanation", {{"cost", "integer"}, {"exact_cost", "number", false},
                      {"strength", "string", false},
-                     {"exact_name", "boolean"}, {"exact_code", "boolean", false},
+                     {"exact_name", "boolean"},
                      {"terms", "TermMatch[]"},
                      {"factors",
                       R"({"type":"object","additionalProperties":{"type":"number"}})"}}},

@@ -11,7 +11,7 @@ namespace {
 
 using net::Request;
 using net::Response;
-using Clock = std::chrono::steady_clock;
+using std::chrono::steady_clock;
 
 // The answered items whose time is not over yet, and where their answers belong.
 struct LiveCalls {
@@ -35,7 +35,7 @@ std::string ClientRequests(const net::PeerRequest& message) {
 
 void Serve(const ApiContext& context, PeerHandler* handler, const Request& request,
            const net::PeerRequest& message, std::vector<net::PeerAnswer>* answers) {
-  const Clock::time_point now = Clock::now();
+  const auto now = steady_clock::now();
   const bool fenced = !handler->fence().Admits(message.mark);
   LiveCalls live;
   for (const net::PeerItem& item : message.items) {
@@ -47,7 +47,7 @@ void Serve(const ApiContext& context, PeerHandler* handler, const Request& reque
       answers->push_back({true, std::string(net::MarkFence::kRefusal)});
       continue;
     }
-    const Clock::time_point deadline = request.arrived + item.patience;
+    const auto deadline = request.arrived + item.patience;
     if (deadline > now) {
       live.calls.push_back({item.kind, item.bytes, deadline});
       live.places.push_back(answers->size());
@@ -58,7 +58,7 @@ void Serve(const ApiContext& context, PeerHandler* handler, const Request& reque
   std::vector<net::PeerAnswer> given(live.calls.size());
   handler->Answer(message.from, live.calls, &given);
   if (request.trace != nullptr) {
-    const Clock::time_point done = Clock::now();
+    const auto done = steady_clock::now();
     request.trace->store = done - now;
     const bool slow =
         context.slow_log != nullptr && context.slow_log->IsSlow(done - request.arrived);

@@ -104,7 +104,7 @@ class RankedScan : public QuorumScan {
 
   storage::Ranker ranker_{&spec_.plan};
   storage::Cursor settled_ = ranker_.Start();  // everything up to this place is given out
-  // The same, unless such a replica has stopped at an earlier place.
+  // The same, unless a replica's list has ended at an earlier place.
   storage::Cursor asked_after_ = settled_;
   std::vector<Told> told_;  // by source
   Candidates candidates_;

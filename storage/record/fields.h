@@ -43,7 +43,7 @@ struct Fields {
   std::vector<std::string> order{};  // paths, each after a minus if it descends
   char decimal = '.';                // the mark in the weights of rows
   NumberStyles styles{};
-  bool rederives = false;        // only that member; see RecordRules::derives
+  bool rederives = false;        // only that member of the setting
   bool numbers_repeats = false;  // see storage/import/repeated_ids.h
   // For these two, see storage/record/internal_numbers.h.
   bool all_numbers = false;  // "*" is among the numbers of the setting, but not of `members`

@@ -286,8 +286,8 @@ def word_headlines() -> list[Row]:
         rows.append(headline(measure, row["CPU time"], f"{peer}: {row[peer]} times as much"))
     exact = find(read(page, run, "Ratio, on 3 and on 48 connections"), "CPU of an exact search")
     ratios = sorted(exact["Words"].split("; "), key=number)
-    return [*rows, headline("Three nodes: CPU of an up-to-date search of words, relative to one "
-                            "that may be stale", " to ".join(ratios))]
+    return [*rows, headline("Three nodes: CPU of a search that reflects every write, relative to "
+                            "one that may be stale", " to ".join(ratios))]
 
 
 def item_headlines(outputs: Outputs) -> list[Row]:

@@ -32,7 +32,6 @@ export interface Item {
     cost: number;
     exact_cost?: number;
     strength?: 'close' | 'weak' | 'faint';
-    exact_code?: boolean;
     exact_name: boolean;
     terms: { term: string; match: string; text?: string; in?: 'details'; field?: string; cost: number; exact_cost?: number }[];
     factors: Record<string, number>;

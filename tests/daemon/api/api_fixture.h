@@ -107,9 +107,8 @@ class LoneNode : public daemon::ClusterSource {
   }
   daemon::ClusterSnapshot LocalSnapshot() override {
     const net::NodeId id = *net::NodeId::Parse(context_.node_id);
-    const auto ring = net::FoundRing(
-        {context_.cluster, id, context_.partitions, context_.replication_factor, context_.k_factor},
-        {id, context_.address, context_.zone});
+    const auto ring = net::FoundRing({context_.cluster, id, 64, replication_factor, 2},
+                                     {id, context_.address, context_.zone});
     REQUIRE(ring.ok());
     daemon::NodeSnapshot node{ring->members[0], net::Liveness::kAlive, true, {}, {}, {}};
     node.status =
@@ -129,6 +128,7 @@ class LoneNode : public daemon::ClusterSource {
 
   std::string allowed;  // the lexicon
   std::string given_up;
+  unsigned replication_factor = 3;
 
  private:
   const daemon::ApiContext& context_;

@@ -30,7 +30,7 @@ TEST_CASE("A cluster of one node is healthy and says that it keeps one copy") {
 
 TEST_CASE("With replication_factor 1 there is nothing to note") {
   Api api;
-  api.context.replication_factor = 1;
+  api.members.replication_factor = 1;
   CHECK(Json(api.Call("GET", "/api/v1/cluster"))["notes"].array().empty());
 }
 
