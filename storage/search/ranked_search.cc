@@ -29,14 +29,6 @@ bool ComesBehind(const RankedWalk::Place& place, const Found& found) {
 
 bool IsBetter(const Found& a, const Found& b) { return ComesBehind({a.state.weight, a.word}, b); }
 
-// Fills the page up to `limit`, with weights alone.
-void AddBestWords(std::vector<SortKey>* words, size_t limit, Page* page) {
-  std::ranges::sort(*words, [](const SortKey& a, const SortKey& b) { return ComesFirst(a, b); });
-  for (size_t i = 0; i < words->size() && page->size() < limit; ++i) {
-    page->Add({(*words)[i].key, WordState::Weighing((*words)[i].score)});
-  }
-}
-
 // Sorts them, and leaves out what comes twice.
 void KeepDistinct(std::vector<std::string>* words) {
   std::sort(words->begin(), words->end());
@@ -149,29 +141,10 @@ Status RankedSearch::FillFirstPage(size_t limit, Page* page) {
       !view_.active.For(typed)->empty()) {
     if (cache_->Find(key, limit, page, &ticket)) return Status::Ok();
   }
-  if (!is_plain && FillFromEarlierKeystroke(key, limit, page)) return Status::Ok();
   TRIFECTA_RETURN_IF_ERROR(is_plain ? WalkAsTyped(limit, page) : FillByQuery(limit, page));
   if (keep || walk_.opened() > kSlowSources)
     cache_->Keep(key, limit, ticket, *page, beginnings_ ? &*beginnings_ : nullptr);
   return Status::Ok();
-}
-
-// Filters and ranks the matches of a prefix of the query, if the cache has all of them.
-bool RankedSearch::FillFromEarlierKeystroke(const ResultCache::Key& key, size_t limit,
-                                            Page* page) const {
-  static thread_local Page candidates;
-  candidates.Clear();
-  if (!cache_->FindCandidates(key, &candidates)) return false;
-  if (candidates.empty()) return true;
-  const Query query(plan_.prefix, words_.fold, words_.typos.allowed);
-  std::vector<SortKey> words;
-  words.reserve(candidates.size());
-  for (size_t i = 0; i < candidates.size(); ++i) {
-    const SortKey word = query.KeyOf(candidates.word(i), candidates.state(i).weight);
-    if (word.matches()) words.push_back(word);
-  }
-  AddBestWords(&words, limit, page);
-  return true;
 }
 
 // Words that begin with the prefix byte by byte, and before them the prefix itself.

@@ -54,7 +54,6 @@ class RankedSearch {
   Status FillFirstPage(size_t limit, Page* page);
   Result<bool> FillFirstPageWithStates(size_t limit, Page* page);
   Status WalkAsTyped(size_t limit, Page* page);
-  bool FillFromEarlierKeystroke(const ResultCache::Key& key, size_t limit, Page* page) const;
   Status FillByQuery(size_t limit, Page* page);
   // `is_answer` says of a word of the walk whether it is one.
   template <typename IsAnswer>

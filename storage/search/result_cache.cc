@@ -127,11 +127,6 @@ bool ResultCache::FindBeginnings(const Key& key, std::vector<std::string>* begin
   return true;
 }
 
-bool ResultCache::FindCandidates(const Key& key, Page* page) const {
-  Record record;
-  return ReadLongestPrefix(key, &record) && record.TakeResults(LeadOf(key.query), SIZE_MAX, page);
-}
-
 void ResultCache::Keep(const Key& key, size_t limit, const Ticket& ticket, const Page& page,
                        const std::vector<std::string>* beginnings) {
   if (ticket.groups % 2 != 0 || !IsValidUtf8(key.query)) return;

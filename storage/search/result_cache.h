@@ -49,9 +49,6 @@ class ResultCache {
   // Appends the beginnings of the longest prefix of the query, or the query itself, that has them
   // cached. False: there is no such prefix.
   bool FindBeginnings(const Key& key, std::vector<std::string>* beginnings) const;
-  // Fills an empty page with all matches of that prefix, which include those of the query. False:
-  // they are not all cached, and the page is of no use.
-  bool FindCandidates(const Key& key, Page* page) const;
   // Caches the result of a search for `limit` words, and `beginnings` unless null, as far as they
   // fit. All must have the lead of the query. `ticket` is from the Find that preceded the search.
   void Keep(const Key& key, size_t limit, const Ticket& ticket, const Page& page,
