@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "cmd/cli/settings_file.h"
+#include "storage/base/ascii.h"
 #include "storage/base/key.h"
 #include "storage/base/small_file.h"
 #include "storage/base/text.h"
@@ -103,14 +104,7 @@ class Sources {
 };
 
 Status SetNodes(const Value& value, Settings* settings) {
-  std::string_view left = value.text;
-  while (!left.empty()) {
-    const size_t comma = std::min(left.find(','), left.size());
-    std::string_view item = left.substr(0, comma);
-    left.remove_prefix(std::min(comma + 1, left.size()));
-    while (item.starts_with(' ')) item.remove_prefix(1);
-    while (item.ends_with(' ')) item.remove_suffix(1);
-    if (item.empty()) continue;
+  for (const std::string& item : SplitAtCommas(value.text)) {
     auto endpoint = net::ParseNodeUrl(item);
     if (!endpoint.ok()) return Wrong(value, endpoint.status().message());
     settings->nodes.push_back(std::move(*endpoint));

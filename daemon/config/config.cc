@@ -9,6 +9,7 @@
 #include "net/api/host_pattern.h"
 #include "net/client_address.h"
 #include "net/ring/ring.h"
+#include "storage/base/ascii.h"
 #include "storage/base/key.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
@@ -46,7 +47,7 @@ Status TakeOneOf(const std::array<Text, N>& names, Text text, Enum* member) {
 
 Status TakeSeeds(Text text, std::vector<Endpoint>* seeds) {
   std::vector<Endpoint> parsed;
-  for (const std::string& part : SplitList(text)) {
+  for (const std::string& part : SplitAtCommas(text)) {
     Result<Endpoint> seed = net::ParseEndpoint(part);
     if (!seed.ok()) return seed.status();
     parsed.push_back(std::move(*seed));
@@ -92,7 +93,7 @@ Status TakePath(Text text, bool may_be_empty, std::string* path) {
 }
 
 Status TakeNetworks(Text text, std::vector<std::string>* networks) {
-  std::vector<std::string> parts = SplitList(text);
+  std::vector<std::string> parts = SplitAtCommas(text);
   const auto parsed = net::ParseIpNetworks(parts);
   if (parsed.ok()) *networks = std::move(parts);
   return parsed.status();
@@ -105,7 +106,7 @@ Status TakeMemoryLimit(Text text, uint64_t* bytes) {
 }
 
 Status TakeMirror(Text text, std::vector<std::string>* patterns) {
-  std::vector<std::string> parts = SplitList(text);
+  std::vector<std::string> parts = SplitAtCommas(text);
   for (const Text part : parts) {
     const Text name = part.ends_with('*') ? part.substr(0, part.size() - 1) : part;
     if (part == "*" || ValidateCollectionName(name).ok()) continue;
@@ -485,7 +486,7 @@ std::string ShowTomlLine(const Key& key, const Config& config) {
     value = text;
   } else if (key.kind == ValueKind::kList) {
     value = "[";
-    for (const std::string& part : SplitList(text)) {
+    for (const std::string& part : SplitAtCommas(text)) {
       value += StrCat(value.size() > 1 ? ", " : "", TomlString(part));
     }
     value += "]";

@@ -8,6 +8,7 @@
 #include <span>
 
 #include "net/api/host_pattern.h"
+#include "storage/base/ascii.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon {
@@ -132,24 +133,11 @@ bool IsEveryInterface(const Endpoint& endpoint) {
          IN6_IS_ADDR_UNSPECIFIED(&address6);
 }
 
-std::vector<std::string> SplitList(std::string_view text) {
-  std::vector<std::string> parts;
-  while (!text.empty()) {
-    const size_t comma = std::min(text.find(','), text.size());
-    std::string_view part = text.substr(0, comma);
-    text.remove_prefix(std::min(comma + 1, text.size()));
-    while (part.starts_with(' ')) part.remove_prefix(1);
-    while (part.ends_with(' ')) part.remove_suffix(1);
-    if (!part.empty()) parts.emplace_back(part);
-  }
-  return parts;
-}
-
 std::string JoinList(const std::vector<std::string>& parts) { return StrJoin(parts, ","); }
 
 Result<std::vector<std::string>> ParseHosts(std::string_view text) {
   std::vector<std::string> hosts;
-  for (const std::string& part : SplitList(text)) {
+  for (const std::string& part : SplitAtCommas(text)) {
     Result<Endpoint> parsed = net::ParseEndpoint(part);
     if (!parsed.ok()) return parsed.status();
     hosts.push_back(std::move(parsed->host));
@@ -159,7 +147,7 @@ Result<std::vector<std::string>> ParseHosts(std::string_view text) {
 
 Result<std::vector<std::string>> ParseOrigins(std::string_view text) {
   std::vector<std::string> origins;
-  for (std::string& part : SplitList(text)) {
+  for (std::string& part : SplitAtCommas(text)) {
     if (part.ends_with('/')) part.pop_back();
     if (!IsOriginPattern(part)) {
       return InvalidArgument(StrCat(Quoted(part),

@@ -37,9 +37,7 @@ Result<Endpoint> ParseListen(std::string_view text);
 // 0.0.0.0 or ::, every interface: an address to listen on, not one to connect to.
 bool IsEveryInterface(const Endpoint& endpoint);
 
-// The parts between commas, spaces around them dropped; none for an empty text.
-std::vector<std::string> SplitList(std::string_view text);
-// What SplitList gives again.
+// What SplitAtCommas gives again.
 std::string JoinList(const std::vector<std::string>& parts);
 
 // A list of names by which a node may be asked; a port is dropped.

@@ -1,5 +1,6 @@
 #include "daemon/config/values.h"
 
+#include "storage/base/ascii.h"
 #include "tests/support/catch.h"
 
 namespace trifecta::daemon {
@@ -103,10 +104,10 @@ TEST_CASE("every interface is told from one address") {
 }
 
 TEST_CASE("a list is split at commas, spaces and empty parts dropped") {
-  CHECK(SplitList("").empty());
-  CHECK(SplitList(" , ,").empty());
-  CHECK(SplitList("a") == std::vector<std::string>{"a"});
-  CHECK(SplitList("a, b ,c,") == std::vector<std::string>{"a", "b", "c"});
+  CHECK(SplitAtCommas("").empty());
+  CHECK(SplitAtCommas(" , ,").empty());
+  CHECK(SplitAtCommas("a") == std::vector<std::string>{"a"});
+  CHECK(SplitAtCommas("a, b ,c,") == std::vector<std::string>{"a", "b", "c"});
 }
 
 TEST_CASE("a quorum is a number of replicas or their majority") {
