@@ -52,6 +52,7 @@ class PartitionStream : public Operation {
       : partition_(partition), session_(session), parts_(parts) {}
 
   uint32_t partition() const { return partition_; }
+  net::Epoch session() const { return session_; }
 
   // Once done: ok when this node has all of the partition. kCancelled when the change is not
   // under way any more, or the partition is not at the step kStreaming; kUnavailable when

@@ -47,7 +47,7 @@ std::string EntriesOfTable(std::string text, char separator, size_t piece = 4096
   reader.on_note = [&entries](const Finding&) { entries.emplace_back("?"); };
   for (ItemObject entry; reader.Next();) {
     if (reader.row().is_blank()) continue;
-    entries.push_back(reader.Convert(&entry).ok()
+    entries.push_back(reader.Convert(&entry, false).ok()
                           ? StrCat(entry.item.text, "=", entry.weight.value_or(0))
                           : StrCat("!", reader.line(), "-", reader.last_line()));
   }
