@@ -132,7 +132,8 @@ TEST_CASE(
 }
 
 TEST_CASE("cluster owners reports a response that is not JSON") {
-  CannedServer server([](const CannedRequest&) { return Answer(200, "<html>"); });
+  CannedServer server(
+      [](const CannedRequest&) { return Answer(200, "<html>", "Trifecta-Cluster: 1\r\n"); });
   const ToolResult result = RunAt(server, {"cluster", "owners", "trial"});
   CHECK(result.status == 5);
   CHECK(Mentions(result.error, "invalid response"));
