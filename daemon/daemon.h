@@ -93,9 +93,9 @@ class Daemon {
   const std::optional<Config>& next_life() const { return next_life_; }
 
  private:
-  // Opens the data folder while signals are served. The life ends here unless it is kExitClean.
+  // Opens the data directory while handling signals. Any result but kExitClean stops the node.
   ExitStatus Open();
-  // Finds its place in the cluster while signals are served. The result is as for Open.
+  // Joins the cluster while handling signals. The result is as for Open.
   ExitStatus Join();
   void TellWaiting();
   // Waits for an event and handles it. Without one, reports `activity` to systemd.

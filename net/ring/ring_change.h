@@ -108,7 +108,7 @@ Result<Ring> BeginBalance(const Ring& ring, Away away = {});
 // number of copies, which has the same kind, does not.
 bool EvensOut(const Ring& ring);
 
-// What the change under way does, such as "node NODE joins" or "node NODE replaces REPLACED".
+// Describes the change in progress, as in "node NODE joins" or "node NODE replaces REPLACED".
 std::string DescribeChange(const Ring& ring, std::string_view node, std::string_view replaced);
 
 // What operators can change while the cluster serves.
